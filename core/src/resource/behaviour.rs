@@ -3,6 +3,7 @@
 //! Every member of [`Resource`] is public API, so new hooks go here: add each with a default to
 //! [`Behaviour`], and as a field to [`BehaviourTable`].
 
+use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
 use super::{Common, Known, Planned, Ready, Resource};
 use crate::host::Host;
@@ -38,6 +39,11 @@ pub(crate) trait Behaviour: Resource {
     /// As [`Behaviour::READS_AHEAD`], for a type that needs the later resources only now and then.
     fn needs_later(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
         false
+    }
+
+    /// The account that the resource wants. Only asked of types with [`Behaviour::HAS_HOME`].
+    fn declared_user(&self, _name: &Text) -> Option<DeclaredUser> {
+        None
     }
 
     /// Drops the slips of properties that will not be used. Called after `read` was evaluated.
@@ -84,6 +90,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) reads_ahead: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) ensure_of_all: Option<&'static str>,
     pub(crate) sweep: fn(&Ready) -> Option<Sweep>,
+    pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) on_read: fn(&Planned, &Resolve<'_>, &Known),
     pub(crate) on_name: fn(&Text, &Known),
@@ -107,6 +114,7 @@ impl BehaviourTable {
             },
             ensure_of_all: R::ENSURE_OF_ALL,
             sweep: |resource| resource.own::<R>()?.sweep(&resource.common.name),
+            declared_user: |resource| resource.own::<R>()?.declared_user(&resource.common.name),
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
             on_read: R::on_read,
             on_name: R::on_name,
@@ -122,6 +130,7 @@ impl BehaviourTable {
         Self {
             reads_ahead: |_, _, _| false,
             sweep: |_| None,
+            declared_user: |_| None,
             unpacked_file: |_| None,
             on_read: |_, _, _| {},
             on_name: |_, _| {},

@@ -235,6 +235,11 @@ impl Manifests {
         Some((gap, format!("{} at {}", apply.id(), apply.common.site)))
     }
 
+    /// Whether the resources of any child manifest are unknown.
+    pub(crate) fn has_gaps(&self) -> bool {
+        !self.gaps.is_empty()
+    }
+
     /// All manifests that are known.
     pub(crate) fn all(&self) -> impl Iterator<Item = &Rc<Manifest>> {
         let children = self.children.iter();

@@ -28,6 +28,10 @@ properties! {
     ///     - group:
     ///         - media: {gid: 2000, members: [ann]}
     /// ```
+    ///
+    /// If /home has survived a new installation, the primary group of a user of the run gets the
+    /// number of that user's home. Other groups get their old numbers only if the accounts are
+    /// created in the same order, so give `gid` to a group that owns shared files.
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -49,7 +53,15 @@ pub struct State {
     exists: bool,
 }
 
-impl Behaviour for Group {}
+impl Behaviour for Group {
+    /// The number of a new group depends on the users who return to their homes.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.ensure == Ensure::Present
+            && self.gid.is_none()
+            && matches!(host.group(&common.name), Ok(None))
+            && known.run.orphans.has_homes(host).unwrap_or_default()
+    }
+}
 
 impl Resource for Group {
     const NAME: &'static str = "group";
@@ -242,7 +254,8 @@ impl Group {
         match (old_gid, self.gid) {
             (None, Some(gid)) => tables.add_group(name, tables.require_free(File::Group, gid)?),
             (None, None) => {
-                let leftovers = known.run.orphans.leftovers(File::Group, name, None, host)?;
+                let manifests = known.run.manifests.borrow();
+                let leftovers = known.run.orphans.for_group(name, &manifests, host)?;
                 let rules = Rules::read(host)?;
                 let gid = match rules.former_id(File::Group, self.system, tables, &leftovers) {
                     Some(gid) => gid,

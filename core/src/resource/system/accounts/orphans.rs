@@ -2,18 +2,19 @@
 //! their homes or processes.
 
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use super::File;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
 use crate::resource::known::Memo;
+use crate::resource::system::manifests::Manifests;
 use crate::resource::system::optional::unless_refused;
 use crate::resource::system::processes;
 use crate::text::path;
-use crate::value::NameMap;
+use crate::value::{NameMap, Text};
 
 /// What a run knows about the homes and processes that accounts leave behind.
 #[derive(Debug, Default)]
@@ -24,6 +25,26 @@ pub(crate) struct Orphans {
     removed: RefCell<Vec<Ids>>,
     /// The pairs of uid and process id, sorted.
     processes: Memo<Vec<(u32, u32)>>,
+    /// The users who return to a home, and the number of resources that were searched for them.
+    returning: RefCell<Option<(usize, Vec<Returning>)>>,
+}
+
+/// A user that a manifest of the run wants.
+pub(crate) struct DeclaredUser {
+    pub(crate) name: Text,
+    pub(crate) uid: Option<u32>,
+    pub(crate) home: Option<Text>,
+    /// The primary group.
+    pub(crate) group: Text,
+}
+
+/// A user who is yet to be created, and whose home exists.
+#[derive(Debug)]
+struct Returning {
+    /// The owner of the home.
+    ids: Ids,
+    /// The primary group, if it may have had the gid of the home.
+    group: Option<Text>,
 }
 
 /// A uid and a gid.
@@ -38,6 +59,13 @@ pub(crate) struct Leftovers {
 }
 
 impl Leftovers {
+    fn new(avoided: &[Ids], own: Option<Ids>) -> Self {
+        let mut ids = avoided.as_flattened().to_vec();
+        ids.retain(|id| own.is_none_or(|own| !own.contains(id)));
+        ids.sort_unstable();
+        Self { ids, own }
+    }
+
     /// Whether a new account avoids this id.
     pub(crate) fn contains(&self, id: u32) -> bool {
         self.ids.binary_search(&id).is_ok()
@@ -56,17 +84,74 @@ impl Orphans {
         (found == uid).then_some(pid)
     }
 
-    /// The leftovers for the new account `name`, whose `home` is by default `/home/NAME`. A group
-    /// avoids only the private groups of users, since any other gid may be its own from before.
-    pub(crate) fn leftovers(
+    /// Whether an entry of `/home` belongs to no user.
+    pub(crate) fn has_homes(&self, host: &dyn Host) -> Result<bool> {
+        let owners = self.owners(host)?;
+        Ok(owners.iter().any(|[uid, _]| host.user_name(*uid).is_none()))
+    }
+
+    /// The leftovers for a new user, whose `home` is by default `/home/NAME`.
+    pub(crate) fn for_user(
         &self,
-        file: File,
         name: &str,
         home: Option<&str>,
         host: &dyn Host,
     ) -> Result<Leftovers> {
-        let usual = format!("{HOMES}/{name}");
-        let home = path::clean(home.unwrap_or(&usual));
+        let (owners, home) = (self.owners(host)?, home_path(name, home));
+        let mut leftovers = Leftovers::new(&owners, owner(&home, host));
+        // A home of another name may be shared, and its owner may have left a private one too.
+        let is_only_entry = |[uid, _]: &Ids| {
+            path::parent(&home) == HOMES
+                && owners.iter().filter(|other| other[0] == *uid).count() == 1
+        };
+        let is_usual = home == home_path(name, None);
+        leftovers.own = leftovers.own.filter(|own| is_usual || is_only_entry(own));
+        Ok(leftovers)
+    }
+
+    /// The leftovers for a new group. It avoids only the groups of other users, since any other gid
+    /// may be its own from before.
+    pub(crate) fn for_group(
+        &self,
+        name: &str,
+        manifests: &Manifests,
+        host: &dyn Host,
+    ) -> Result<Leftovers> {
+        let (owners, mut cache) = (self.owners(host)?, self.returning.borrow_mut());
+        cache.take_if(|(size, _)| *size != manifests.size);
+        if cache.is_none() && self.has_homes(host)? {
+            let users = returning(&declared_users(manifests, host), &owners, host);
+            *cache = Some((manifests.size, users));
+        }
+        let returning = cache.as_ref().map_or(&[][..], |(_, users)| users);
+        let has_left = |uid| {
+            host.user_name(uid).is_none()
+                && returning
+                    .binary_search_by_key(&uid, |user| user.ids[0])
+                    .is_err()
+        };
+        // A private group has the number of its user, unless it was created by itself.
+        let is_private = |&[uid, gid]: &Ids| {
+            let is_shared = |other: &Ids| shares_gid([uid, gid], *other);
+            uid == gid || (has_left(uid) && !owners.iter().any(is_shared))
+        };
+        let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect_small();
+        let mut own = None;
+        for user in returning {
+            match user.group.as_deref() {
+                Some(group) if group == name => own = own.or(Some(user.ids)),
+                Some(_) => avoided.push([user.ids[1]; 2]),
+                None => {}
+            }
+        }
+        Ok(Leftovers::new(
+            &avoided,
+            own.or_else(|| owner(&home_path(name, None), host)),
+        ))
+    }
+
+    /// The owners of the entries of `/home`, and the removed users who still have processes.
+    fn owners(&self, host: &dyn Host) -> Result<Vec<Ids>> {
         let (mut owners, mut homes) = (Vec::new(), self.homes.borrow_mut());
         for name in unless_refused(host.list(HOMES))?.unwrap_or_default() {
             if homes.get(&name).is_none() {
@@ -80,28 +165,71 @@ impl Orphans {
                 .iter()
                 .filter(|[uid, _]| self.process_of(*uid, host).is_some()),
         );
-        // A private group has the number of its user, unless it was created by itself.
-        let is_private = |&[uid, gid]: &Ids| {
-            let is_shared = |other: &Ids| other[0] != uid && other[1] == gid;
-            uid == gid || (host.user_name(uid).is_none() && !owners.iter().any(is_shared))
-        };
-        let avoided = owners
-            .iter()
-            .filter(|ids| file == File::Passwd || is_private(ids));
-        let mut ids: Vec<u32> = avoided.flatten().copied().collect_small();
-        ids.sort_unstable();
-        let own = owner(&home, host);
-        if let Some([uid, gid]) = own {
-            ids.retain(|id| *id != uid && *id != gid);
-        }
-        // A home of another name may be shared, and its owner may have left a private one too.
-        let is_only_entry = |[uid, _]: &Ids| {
-            path::parent(&home) == HOMES
-                && owners.iter().filter(|other| other[0] == *uid).count() == 1
-        };
-        let own = own.filter(|own| home == usual || is_only_entry(own));
-        Ok(Leftovers { ids, own })
+        Ok(owners)
     }
+}
+
+fn declared_users(manifests: &Manifests, host: &dyn Host) -> Vec<DeclaredUser> {
+    let mut users = Vec::new();
+    for manifest in manifests.all() {
+        for resource in &manifest.resources {
+            let behaviour = &resource.kind.behaviour;
+            if behaviour.has_home
+                && let Ok(ready) = resource.preview(&manifest.world, host)
+            {
+                users.extend((behaviour.declared_user)(&ready));
+            }
+        }
+    }
+    users
+}
+
+/// Those of the `declared` users who return to a home, sorted by uid.
+fn returning(declared: &[DeclaredUser], owners: &[Ids], host: &dyn Host) -> Vec<Returning> {
+    let homes = declared.iter().filter_map(|user| {
+        let home = home_path(&user.name, user.home.as_deref());
+        let ids = owner(&home, host)?;
+        // A home of another name may be shared, and its owner may have left a private one too.
+        let entries = || owners.iter().filter(|other| **other == ids).count();
+        let is_own = path::name(&home) == &*user.name
+            || entries() <= usize::from(path::parent(&home) == HOMES);
+        let returns = user.uid.map_or(is_own, |uid| uid == ids[0])
+            && host.user_name(ids[0]).is_none()
+            && matches!(host.user(&user.name), Ok(None));
+        returns.then_some((ids, user))
+    });
+    let homes: Vec<(Ids, &DeclaredUser)> = homes.collect_small();
+    let mut users: Vec<Returning> = Vec::new();
+    for &(ids, DeclaredUser { name, group, .. }) in &homes {
+        // A gid that others have too is only that of a common primary group which is still missing.
+        let is_common = || {
+            let mut sharers = homes.iter().filter(|(other, _)| shares_gid(ids, *other));
+            group != name
+                && matches!(host.group(group), Ok(None))
+                && sharers.all(|(_, other)| other.group == *group)
+        };
+        let is_primary = !owners.iter().any(|other| shares_gid(ids, *other)) || is_common();
+        // A user can be declared twice, and the first resource creates the account.
+        if let Err(at) = users.binary_search_by_key(&ids[0], |user| user.ids[0]) {
+            users.insert(
+                at,
+                Returning {
+                    ids,
+                    group: is_primary.then(|| group.clone()),
+                },
+            );
+        }
+    }
+    users
+}
+
+/// Whether two different users have the same gid.
+fn shares_gid(one: Ids, other: Ids) -> bool {
+    one[0] != other[0] && one[1] == other[1]
+}
+
+fn home_path(name: &str, home: Option<&str>) -> String {
+    home.map_or_else(|| format!("{HOMES}/{name}"), path::clean)
 }
 
 /// The owner of a home, or of its target if it is a symlink. Errors are ignored, so that one

@@ -37,10 +37,7 @@ impl User {
             .transpose()?;
         if old.is_none() {
             let home = self.home.as_deref();
-            let leftovers = known
-                .run
-                .orphans
-                .leftovers(File::Passwd, name, home, host)?;
+            let leftovers = known.run.orphans.for_user(name, home, host)?;
             self.add(name, uid, &Rules::read(host)?, &leftovers, tables)?;
             tables.set(File::Passwd, name, SHELL, default_shell(host)?);
         }

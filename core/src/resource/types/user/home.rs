@@ -112,4 +112,4 @@ fn copy_skeleton(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<
 const NO_HOMES: [&str; 2] = ["/nonexistent", "/dev/null"];
 
 /// The directory whose content is copied into each new home directory.
-const SKELETON: &str = "/etc/skel";
+pub(super) const SKELETON: &str = "/etc/skel";

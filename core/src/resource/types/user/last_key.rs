@@ -82,13 +82,13 @@ pub(crate) fn has_empty_key_list(common: &Common) -> bool {
 
 /// Where a resource is, seen from the current one.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Side {
+pub(super) enum Side {
     Earlier,
     Later,
 }
 
 /// Whether a resource that runs on one side of the current one passes `test`.
-fn any_on(
+pub(super) fn any_on(
     side: Side,
     cx: &Context<'_, User>,
     host: &dyn Host,
@@ -131,7 +131,7 @@ fn any_on(
 }
 
 /// Whether a later resource is going to give any account a key.
-fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
+pub(super) fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
     let is_set = |key| resource.common.node(key).is_some();
     let has_key = match resource.own::<User>() {
         Some(user) => user.key_lines().next().is_some(),
@@ -167,7 +167,7 @@ fn gives_key(
     })
 }
 
-fn has_key(path: &str, host: &dyn Host) -> bool {
+pub(super) fn has_key(path: &str, host: &dyn Host) -> bool {
     let content = text_file::read(path, host).unwrap_or_default();
     lines::split(&content)
         .any(|line| Key::parse(&lines::text(line)).is_some_and(|key| key.is_intact()))

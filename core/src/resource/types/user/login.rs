@@ -70,6 +70,20 @@ impl<'a> Login<'a> {
             .collect_small())
     }
 
+    /// As [`Login::key_paths`], with the files that sshd reads but ccm does not fill.
+    pub(super) fn searched_paths(&self, known: &Known, host: &dyn Host) -> Result<Vec<String>> {
+        let mut paths = self.key_paths(known, host)?;
+        if paths.pop_if(|path| *path == self.keys_at_home()).is_some() {
+            let setting = sshd_setting("authorizedkeysfile", host)?;
+            let setting = setting.unwrap_or_else(|| format!("{KEYS} {KEYS}2"));
+            for pattern in setting.split_whitespace() {
+                let file = pattern.trim_matches('"').replace("%u", self.name);
+                paths.push(path::resolve(self.home, &file.replace("%h", self.home)));
+            }
+        }
+        Ok(paths)
+    }
+
     fn keys_at_home(&self) -> String {
         path::join(&[self.home, KEYS])
     }

@@ -13,7 +13,9 @@ use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
-use crate::resource::system::accounts::{Action, File, Tables, check_field, check_name};
+use crate::resource::system::accounts::{
+    Action, DeclaredUser, File, Tables, check_field, check_name,
+};
 use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::undo::Undo;
 use crate::resource::{
@@ -31,6 +33,7 @@ mod key;
 mod key_file;
 mod last_key;
 mod login;
+mod new_home;
 mod password;
 pub(crate) mod things;
 mod upgrade;
@@ -63,7 +66,8 @@ properties! {
     /// Without `uid`, a new user gets the free number that owns its home in /home. Otherwise it
     /// skips numbers that own entries of /home, and that of a user whom this run has removed while
     /// processes run. A removed user's files elsewhere keep the old number, so a new user who gets
-    /// that number owns them.
+    /// that number owns them. Give `uid` to an account whose files outside its home must survive a
+    /// new installation.
     ///
     /// ## Keys
     ///
@@ -76,11 +80,20 @@ properties! {
     /// earlier resource gives another account a key; without `authorized_keys`, a later one counts
     /// too. A literal `[]` always removes all keys.
     ///
+    /// A new `home` moves no files, so ccm warns if all keys stay behind. For the login of
+    /// `--host`, the resource fails instead, unless another resource is a command, or writes in or
+    /// above the new home.
+    ///
+    /// An sshd without PAM refuses keys if the password is `!`, as after `useradd`. Give such an
+    /// account `locked: false`.
+    ///
     /// ## Limits
     ///
     /// - ccm cannot hash a password: use `openssl passwd -6`.
     /// - If sshd's `AuthorizedKeysFile` names other files, ccm only warns.
     /// - Expiry dates are not managed, and an existing user gets no subordinate ids.
+    /// - With `--root`, a password is as old as `SOURCE_DATE_EPOCH`, so it may already have expired
+    ///   under `PASS_MAX_DAYS`.
     /// - OpenWrt's `sysupgrade` empties a home directory except for its keys, and gives it to
     ///   root. The next run corrects the owner.
     pub struct User {
@@ -143,8 +156,17 @@ pub struct State {
 impl Behaviour for User {
     const HAS_HOME: bool = true;
 
+    fn declared_user(&self, name: &Text) -> Option<DeclaredUser> {
+        (self.ensure == Ensure::Present).then(|| DeclaredUser {
+            name: name.clone(),
+            uid: self.uid.map(i32::unsigned_abs),
+            home: self.home.as_deref().map(Into::into),
+            group: self.group.as_ref().unwrap_or(name).clone(),
+        })
+    }
+
     fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
-        self.closes_login(common, host)
+        self.closes_login(common, host) || self.moves_without_keys(common, host)
     }
 }
 
@@ -284,6 +306,7 @@ impl Resource for User {
             }
         }
         state.wanted = wanted;
+        self.require_keys_in_new_home(cx, &state, host)?;
         Ok(state)
     }
 
@@ -351,6 +374,7 @@ impl Resource for User {
             Ensure::Present => {
                 let mut warnings = self.login_warnings(entry.unwrap_or_default().text(SHELL), host);
                 warnings.extend(self.last_key_warning(cx, seen, host));
+                warnings.extend(self.new_home_warning(cx, seen, host));
                 warnings
             }
             Ensure::Absent => Vec::from_iter(process_warning(cx, seen, host)),

@@ -1,0 +1,16 @@
+# A machine keeps its /home over a new installation. Its users are in a later role, have a common primary group, or share their homes.
+# Right: every entry of /home has its old owner and group.
+. "$LIB/reinstall.sh"
+first_install
+owners() { stat -c %n=%U:%G /home/*; }
+site() { reinstall; find /home -mindepth 1 -delete; printf -- '- %s\n' "$@" | manifest; applies; }
+returns() { local old; old=$(owners); reinstall; applies; [ "$(owners)" = "$old" ] || fail "$old became $(owners)"; }
+
+manifest role.yaml <<<'- user: {name: "{{ Item }}", each: [ann, bob], home: "/home/of-{{ Item }}"}'
+site 'group: [family: {}]' 'apply: [role.yaml: {}]'; install -d -o ann -g family /home/photos; returns
+for users in 'ann: {group: family}' 'ann: {group: family}, bob: {group: family}'; do
+    site 'group: [family: {}]' "user: [$users]"; sed -i 's/group: \[/&guests: {}, /' m.yaml; returns
+done
+for primary in '' 'group: users'; do
+    site 'group: [family: {}]' "user: [ann: {$primary}, bob: {$primary}]"; chgrp family /home/*; returns
+done
