@@ -43,6 +43,9 @@ const LAST_STEP: Duration = Duration::from_secs(2);
 const HANDOVER: Duration = Duration::from_secs(600);
 /// The host names of a machine that has not got its own yet.
 pub(super) const NO_NAME: [&str; 3] = ["localhost", "localhost.localdomain", "(none)"];
+/// The default host names of images. They count as no name only for the cached bundle: a trial
+/// that stores one of them does rename the machine.
+const FACTORY_NAMES: [&str; 2] = ["buildroot", "OpenWrt"];
 
 /// Reads a task from standard input and writes the result to standard output.
 pub(crate) fn work(console: &Console) -> Result<u8> {
@@ -317,7 +320,7 @@ impl Worker<'_> {
                 // name changed goes on with its bundle, which may set the name again. So does a
                 // machine without a name: its bundle may set up the network that brings one.
                 let name = supervisor::host_name();
-                if !NO_NAME.contains(&&*name) {
+                if !NO_NAME.contains(&&*name) && !FACTORY_NAMES.contains(&&*name) {
                     check_kept(kept, &order.settings.host_name)
                         .or_else(|_| check_kept(kept, &name))?;
                 }
