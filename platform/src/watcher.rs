@@ -284,7 +284,9 @@ pub fn paths_for_boot() -> Result<(String, String)> {
     };
     let mut program = program()
         .ok_or_else(|| Error::invalid("without /proc, ccm cannot find its own executable"))?;
-    if received::request().is_some() && is_lost_at_boot(&program) == Some(true) {
+    // A ccm that was sent to the disk is not flushed, and the upload of another version removes it.
+    let is_temporary = program.contains("/ccm-0/") || is_lost_at_boot(&program) == Some(true);
+    if received::request().is_some() && is_temporary {
         program = boot_copy::path();
     }
     for path in [&program, &state, "/etc"] {

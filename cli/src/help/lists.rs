@@ -130,6 +130,10 @@ const FILES: &[(&str, &str)] = &[
         "the ccm that `--host` has sent; in `/dev/shm` or `/run` if `/tmp` is not RAM, is full or allows no programs",
     ),
     (
+        "/var/lib/ccm-0/",
+        "the same for root, if none of those three allows programs",
+    ),
+    (
         "/run/ccm.lock",
         "keeps two runs apart; without `/run`, this file and those of the agent are in `/var/run`",
     ),

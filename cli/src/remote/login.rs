@@ -246,13 +246,17 @@ impl<'a> Login<'a> {
             return Err(needs_build(&format!("{what} ({said})"), target));
         }
         let refusals = self.greeting.take().unwrap_or_default().refusals;
-        Err(Fault::Refused(if refusals.is_empty() {
-            "the target has no folder for ccm: /tmp, /dev/shm and /run are noexec or cannot be \
-             written"
+        let reason = if refusals.is_empty() {
+            "/tmp, /dev/shm and /run are noexec or cannot be written, and only root can use a \
+             writable /var/lib instead"
                 .into()
         } else {
-            format!("the target has no folder for ccm: {}", refusals.join("; "))
-        }))
+            refusals.join("; ")
+        };
+        Err(Fault::Refused(format!(
+            "the target has no folder for ccm: {reason}. It needs none if this version of ccm is \
+             installed there"
+        )))
     }
 
     /// Uploads a build, trying each folder of the target in order. Returns whether the build has

@@ -36,6 +36,9 @@ done </proc/mounts;
 [ "$run" != ram ] || folders="$folders /run/ccm-$uid";
 [ "$user" != ram ] || folders="$folders /run/user/$uid/ccm-$uid";
 [ "$tmp" != disk ] || folders="$folders /tmp/ccm-$uid";
+# A hardened system has none of them. The folders of the login are no choice for root: that user could replace the program.
+lasting=/var/lib/ccm-0;
+[ -n "$folders" ] || [ "$uid" != 0 ] || folders=$lasting;
 
 say system "$(uname -sm)";
 [ ! -r /proc/meminfo ] || while read -r name amount _; do
@@ -58,7 +61,8 @@ while read -r choice digest size; do
             file=$folder/$digest/ccm;
             is_own_folder "$folder" && [ -O "$file" ] && [ -x "$file" ] || continue;
             # A router needs a second for the digest, so it is only computed if the file may have changed.
-            [ "$file.verified" -nt "$file" ] || { is_intact "$file" && { echo >"$file.verified"; true; }; } || { rm -f "$file"; continue; };
+            # On the disk, a power cut can damage the file without changing its time.
+            [ "$file.verified" -nt "$file" ] || { is_intact "$file" && { [ "$folder" = "$lasting" ] || echo >"$file.verified"; true; }; } || { rm -f "$file"; continue; };
             start "$file";
         done;
         say gone;
