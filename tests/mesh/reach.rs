@@ -113,9 +113,9 @@ fn the_file_of_a_machine_behind_nat_is_this() {
     let record = record(&text(MESH));
     let key = |at: u8| format!("{}{at}=", "K".repeat(42));
     let wanted = format!(
-        "[Interface]\nAddress = 10.20.0.17/32\nPostUp = wg set %i private-key /etc/wireguard/mesh0.key\n\n\
-         # hub\n[Peer]\nPublicKey = {}\nAllowedIPs = 10.20.0.1/32, fd20::5/128\nEndpoint = hub.example:51820\nPersistentKeepalive = 25\n\n\
-         # open\n[Peer]\nPublicKey = {}\nAllowedIPs = 10.20.0.9/32\nEndpoint = [2001:db8::9]:51821\nPersistentKeepalive = 25\n",
+        "[Interface]\nAddress = 10.20.0.17/32\nPostUp = wg set %i private-key /etc/wireguard/mesh0.key peer {0} peer {1}\n\n\
+         # hub\n[Peer]\nPublicKey = {0}\nAllowedIPs = 10.20.0.1/32, fd20::5/128\nEndpoint = hub.example:51820\nPersistentKeepalive = 25\n\n\
+         # open\n[Peer]\nPublicKey = {1}\nAllowedIPs = 10.20.0.9/32\nEndpoint = [2001:db8::9]:51821\nPersistentKeepalive = 25\n",
         key(0),
         key(1)
     );
@@ -123,10 +123,24 @@ fn the_file_of_a_machine_behind_nat_is_this() {
     let hub = Network::of(&record).file("hub").unwrap();
     assert!(hub.starts_with(
         "[Interface]\nAddress = 10.20.0.1/32\nListenPort = 51820\nPostUp = wg set %i private-key /etc/wireguard/mesh0.key\n\
-         PostUp = sysctl -q -w net.ipv4.ip_forward=1\nPostUp = sysctl -q -w net.ipv6.conf.all.forwarding=1\n"
+         PostUp = sysctl -q -w net.ipv4.ip_forward=1 || true\nPostUp = sysctl -q -w net.ipv6.conf.all.forwarding=1 || true\n"
     ));
     assert_eq!(Network::of(&record).file("shelf"), None);
     assert_eq!(Network::of(&record).file("spare"), None);
+}
+
+#[test]
+fn many_peers_with_a_keepalive_are_named_in_short_lines() {
+    let mut mesh = MESH.to_owned();
+    for at in 5..9 {
+        mesh += &format!(
+            "  z{at}: {{address: 10.20.1.{at}, wireguard: {{public_key: KEY{at}, endpoint: \"z:{at}\", listen_port: {at}}}}}\n"
+        );
+    }
+    let file = Network::of(&record(&text(&mesh))).file("attic").unwrap();
+    let hooks = "mesh0.key peer KEY0 peer KEY1 peer KEY5 peer KEY6\n\
+                 PostUp = wg set %i peer KEY7 peer KEY8\n\n";
+    assert!(file.contains(&text(hooks)), "{file}");
 }
 
 #[test]

@@ -25,6 +25,9 @@ use crate::text::region::{self, Position, Region};
 use crate::value::{NameMap, NameSet, Text, Value};
 use crate::yaml::{self, Node};
 
+/// The start of a composed manifest.
+pub(crate) const COMPOSED_HEAD: &str = "# Composed for ";
+
 /// A validated mesh record (`mesh.yaml`), with the modules that its machines run.
 #[derive(Debug)]
 pub struct Mesh {
@@ -36,6 +39,8 @@ pub struct Mesh {
     homes: Homes,
     /// The resource that follows the WireGuard configuration.
     drop_in: Option<Node>,
+    /// The same resource for a hub.
+    hub_drop_in: Option<Node>,
     /// For each module, the rendered content of each fact, or `None` if it depends on the machine.
     common: NameMap<Vec<Option<Text>>>,
 }
@@ -97,11 +102,12 @@ impl Mesh {
         let mut mesh = Self {
             aliases: Aliases::of(&record, &named),
             homes: Homes::of(&record, logins, &named),
+            drop_in: wireguard::drop_in(&[]),
+            hub_drop_in: wireguard::drop_in(&Network::of(&record).forwarding()),
             record,
             modules: named,
             view,
             logins: logins.clone(),
-            drop_in: wireguard::drop_in(),
             common: NameMap::default(),
         };
         let mut faults = mesh.missing_modules(found);
@@ -165,7 +171,11 @@ impl Mesh {
         let mut resources = Vec::new();
         if let Some(file) = network.file(node) {
             resources.push(Resource::Wireguard(file.into()));
-            resources.extend(self.drop_in.iter().map(Resource::Carried));
+            let drop_in = match &machine.wireguard {
+                Some(wireguard) if wireguard.hub => &self.hub_drop_in,
+                _ => &self.drop_in,
+            };
+            resources.extend(drop_in.iter().map(Resource::Carried));
         }
         let account = self.logins.of(node).account;
         let rewritten = self.aliases.rewritten(machine);
@@ -395,7 +405,7 @@ impl Composition<'_> {
     /// If a resource of a module is nested too deeply.
     pub fn yaml(&self) -> Result<String> {
         let head = format!(
-            "# Composed for {} by ccm mesh. Changes belong into the record and its modules.\n",
+            "{COMPOSED_HEAD}{} by ccm mesh. Changes belong into the record and its modules.\n",
             self.node
         );
         yaml::write(self).map(|text| head + &text)

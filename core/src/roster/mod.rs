@@ -25,6 +25,7 @@ pub mod view;
 pub mod wireguard;
 
 pub(crate) use aliases::aliases_of;
+pub(crate) use compose::COMPOSED_HEAD;
 pub use compose::{Composition, Mesh};
 pub use login::Logins;
 pub use module::Module;

@@ -27,6 +27,8 @@ pub(crate) const DROP_IN_ALIAS: &str = "mesh/wireguard-reload";
 
 /// Maximum number of warnings about pairs of machines that cannot reach each other.
 const LISTED: usize = 200;
+/// Maximum number of peers in one `PostUp`. wg-quick needs seconds to parse a line with a hundred.
+const PEERS_PER_LINE: usize = 4;
 
 /// The topology of the private network, computed once for the whole mesh.
 #[derive(Debug)]
@@ -135,9 +137,12 @@ impl<'r> Network<'r> {
         if let Some(port) = member.wireguard.listen_port {
             writeln!(out, "ListenPort = {port}")?;
         }
-        writeln!(out, "PostUp = wg set %i private-key {KEY}")?;
+        self.write_key(own, member, out)?;
         if member.wireguard.hub {
-            self.forwarding(out)?;
+            // Ubuntu's AppArmor profile forbids this, and a failure would remove the interface.
+            for command in self.forwarding() {
+                writeln!(out, "PostUp = {command} || true")?;
+            }
         }
         let relayed = self.relayed(own);
         for (at, peer) in self.members.iter().enumerate() {
@@ -170,18 +175,32 @@ impl<'r> Network<'r> {
         Ok(())
     }
 
-    /// Enables forwarding on a hub, for the address families in use.
-    fn forwarding(&self, out: &mut String) -> core::fmt::Result {
+    /// Sets the private key, and then names each peer that has a keepalive. A kernel from before
+    /// July 2023 sends the first keepalive only if a peer is set after the key.
+    fn write_key(&self, own: usize, member: Member<'_>, out: &mut String) -> core::fmt::Result {
+        write!(out, "PostUp = wg set %i private-key {KEY}")?;
+        let members = self.members.iter().enumerate();
+        let peers =
+            members.filter(|(at, _)| member.wireguard.nat && *at != own && self.is_open(*at));
+        for (count, (_, peer)) in peers.enumerate() {
+            if count > 0 && count.is_multiple_of(PEERS_PER_LINE) {
+                write!(out, "\nPostUp = wg set %i")?;
+            }
+            write!(out, " peer {}", peer.wireguard.public_key)?;
+        }
+        writeln!(out)
+    }
+
+    /// The commands that enable forwarding on a hub, for the address families in use.
+    pub(super) fn forwarding(&self) -> Vec<&'static str> {
         let has = |wanted: fn(&IpAddr) -> bool| {
             self.members.iter().any(|member| wanted(&member.address.ip))
         };
-        if has(IpAddr::is_ipv4) {
-            writeln!(out, "PostUp = sysctl -q -w net.ipv4.ip_forward=1")?;
-        }
-        if has(IpAddr::is_ipv6) {
-            writeln!(out, "PostUp = sysctl -q -w net.ipv6.conf.all.forwarding=1")?;
-        }
-        Ok(())
+        let commands = [
+            has(IpAddr::is_ipv4).then_some("sysctl -q -w net.ipv4.ip_forward=1"),
+            has(IpAddr::is_ipv6).then_some("sysctl -q -w net.ipv6.conf.all.forwarding=1"),
+        ];
+        commands.into_iter().flatten().collect_small()
     }
 
     /// The sorted addresses of the machines that the member at index `own` reaches through the hub.
@@ -199,8 +218,13 @@ impl<'r> Network<'r> {
 }
 
 /// The resource that sets the private key again after a reload of `wg-quick@mesh0`. The reload
-/// erases the key, since it skips `PostUp`.
-pub(super) fn drop_in() -> Option<Node> {
+/// erases the key, since it skips `PostUp`. systemd also runs `commands` after each start, outside
+/// the AppArmor profile of wg-quick.
+pub(super) fn drop_in(commands: &[&str]) -> Option<Node> {
+    let mut after_start = String::new();
+    for command in commands {
+        after_start.extend(["\n    ExecStartPost=-/usr/bin/env ", command]);
+    }
     let text = format!(
         r#"file:
   name: {DROP_IN}
@@ -212,7 +236,7 @@ pub(super) fn drop_in() -> Option<Node> {
   parents: true
   content: |
     [Service]
-    ExecReload=/usr/bin/env wg set %i private-key {KEY}
+    ExecReload=/usr/bin/env wg set %i private-key {KEY}{after_start}
   control:
     if: fileExists("/lib/systemd/systemd") || fileExists("/usr/lib/systemd/systemd")
 "#

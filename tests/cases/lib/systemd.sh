@@ -37,7 +37,7 @@ boot_systemd() {
 # unit NAME LINE...
 unit() { printf '%s\n' "${@:2}" >"/etc/systemd/system/$1"; }
 
-# boot_with_journal: as boot_systemd, with the journal and journalctl.
+# boot_with_journal: as boot_systemd, with the journal and journalctl. $BEFORE_SYSTEMD runs in its namespaces first.
 boot_with_journal() {
     need systemctl journalctl
     mkdir /run/kept && cp /lib/systemd/system/systemd-journald.{service,socket} /run/kept/
@@ -47,7 +47,7 @@ boot_with_journal() {
     cp /run/kept/systemd-journald.socket /lib/systemd/system/
     printf '[Journal]\nReadKMsg=no\nAudit=\n' >/etc/systemd/journald.conf
     [ -s /etc/machine-id ] || echo 0123456789abcdef0123456789abcdef >/etc/machine-id
-    start_systemd "$group" --log-target=journal; run_inside
+    start_systemd "$group" --log-target=journal "${BEFORE_SYSTEMD:-}"; run_inside
     journalctl() { inside journalctl "$@"; }
     systemctl start multi-user.target systemd-journald.service || fail "setup: the journal does not start"
 }

@@ -20,3 +20,13 @@ has_peer() { wg show mesh0 peers | grep -qxF "$1"; }
 warns() { grep level=WARN out.txt | grep -qF -- "$1" || fail "no warning '$1' in: $(cat out.txt)"; }
 is_quiet() { exits 1 grep level=WARN out.txt || fail "the run warns"; }
 changes() { grep -qE "Changed Resources: *$1\$" out.txt || fail "not $1 changes: $(cat out.txt)"; }
+# hub_record PREFIX: a record with the hub gw, whose manifest is m.yaml if that exists, and a machine behind NAT.
+hub_record() {
+    record "$(machine gw "${1}1" "$own" 'endpoint: "127.0.0.1:51820", listen_port: 51820, hub: true')" "$(machine boat "${1}2" "$(new_key)" 'nat: true')"
+    [ ! -e m.yaml ] || sed -i 's/gw: {/&manifest: m.yaml, /' mesh.yaml
+}
+stop_forwarding() { echo 0 | tee /proc/sys/net/{ipv4/ip_forward,ipv6/conf/all/forwarding} >/dev/null; }
+# forwards IPV4 IPV6: the kernel must have these settings.
+forwards() { has_text /proc/sys/net/ipv4/ip_forward "$1"; has_text /proc/sys/net/ipv6/conf/all/forwarding "$2"; }
+# read_only_etc: only /etc/wireguard stays writable.
+read_only_etc() { quietly mount --bind /etc/wireguard /etc/wireguard; quietly mount --rbind /etc /etc; quietly mount -o remount,bind,ro /etc; }

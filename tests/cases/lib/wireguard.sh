@@ -2,7 +2,8 @@
 . "$LIB/systemd.sh"
 . "$LIB/wireguard-quick.sh"
 cp /lib/systemd/system/wg-quick* /run/
-boot_with_journal
+# The parameters of the network belong to the case, so units may write them.
+BEFORE_SYSTEMD='mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net' boot_with_journal
 cp /run/wg-quick* /lib/systemd/system/; quietly systemctl daemon-reload
 
 # mesh [NAME NUMBER KEY]...: applies a record with gw and these machines to gw, whose manifest is m.yaml if that exists.

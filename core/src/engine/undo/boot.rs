@@ -10,7 +10,7 @@ use crate::roster::wireguard::DROP_IN;
 /// Whether a boot must do more than restore a path, to undo what a journal entry records.
 #[must_use]
 pub fn needs_ccm_at_boot(entry: Stored<'_>) -> bool {
-    // The drop-in of a mesh only matters to a reload.
+    // The drop-in of a mesh cannot keep its interface from starting.
     let is_read_early = |path: &str| {
         READ_BEFORE_HOOK.iter().any(|it| path.starts_with(it))
             && !path.ends_with("/wg-quick@mesh0.service.d")

@@ -252,8 +252,10 @@ pub(crate) fn load_drop_in(host: &mut dyn Host) -> Option<String> {
 fn enable_forwarding(old: &Config, new: &Config, host: &mut dyn Host) -> Result<()> {
     for name in ["net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding"] {
         let path = format!("/proc/sys/{}", name.replace('.', "/"));
-        let line = format!("{name}=1");
-        if new.hooks.contains(&line) && !old.hooks.contains(&line) && read(&path, host)? == "0\n" {
+        // The hook of ccm 0.6.0 lacks `|| true`, and has had no effect under AppArmor.
+        let hooks = [format!("{name}=1"), format!("{name}=1||true")];
+        let is_new = |hook: &String| new.hooks.contains(&**hook) && !old.hooks.contains(&**hook);
+        if hooks.iter().any(is_new) && read(&path, host)? == "0\n" {
             host.write(&path, Content::Bytes(b"1\n"), &Attributes::default())?;
         }
     }
