@@ -433,6 +433,7 @@ impl Processes for Traced<'_> {
         fn proxy_variables(&self) -> Vec<String>;
         fn runs(&self) -> u64;
         fn is_writable_for_now(&self, point: &str) -> bool;
+        fn stays_read_only(&self, path: &str) -> bool;
         fn stop_requested(&self) -> Option<Stop>;
     }
 

@@ -1,14 +1,17 @@
 //! Puts the two WireGuard files of a mesh to use, as part of their steps. They are recognized by
-//! the aliases that `ccm mesh` gives them.
+//! the aliases that `ccm mesh` gives them. Also explains errors that come from the order of a
+//! composed manifest.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::error::Result;
+use super::{Event, Note, Stage};
+use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::tunnel::{self, Tunnel};
-use crate::resource::{Deltas, Ready, Taken};
-use crate::roster::wireguard::{ALIAS, DROP_IN_ALIAS, PATH};
+use crate::resource::{Common, Deltas, Ready, Reference, Taken};
+use crate::roster::COMPOSED_HEAD;
+use crate::roster::wireguard::{ALIAS, DROP_IN, DROP_IN_ALIAS, PATH, REFERENCE};
 
 /// The interface that follows `resource`, if that is the mesh's configuration.
 pub(super) fn tunnel(resource: &Ready, host: &dyn Host) -> Option<Tunnel> {
@@ -17,6 +20,42 @@ pub(super) fn tunnel(resource: &Ready, host: &dyn Host) -> Option<Tunnel> {
         return None;
     }
     Tunnel::open(host)
+}
+
+/// Whether `resource` is the drop-in, and is skipped because it would change a read-only file
+/// system. The user has not asked for that file, so only a run that changes the configuration warns.
+pub(super) fn skips_drop_in(resource: &Common, event: &Event, stage: &mut Stage<'_>) -> bool {
+    let host = &*stage.host;
+    if resource.alias.as_deref() != Some(DROP_IN_ALIAS) || !host.stays_read_only(DROP_IN) {
+        return false;
+    }
+    let wanted = resource.node("content").and_then(|node| node.text());
+    if host.read(DROP_IN, 1 << 16).ok().as_deref() == wanted.map(str::as_bytes) {
+        let found = host.stat(DROP_IN).ok().flatten();
+        return found.is_none_or(|found| (found.uid, found.gid, found.mode) != (0, 0, 0o644));
+    }
+    let has_changed = |file| matches!(stage.session.has_changed(&file), Ok(true));
+    if Reference::parse(REFERENCE).is_some_and(has_changed) {
+        stage.observer.note(&Note::Warning {
+            title: &event.title(),
+            text: "the drop-in for wg-quick@mesh0 is skipped, since its file system is read-only. \
+                   Without it, a reload erases the private key, and AppArmor can keep a hub from \
+                   forwarding: use `--remount`, or add the file to the image",
+        });
+    }
+    true
+}
+
+/// Adds the remedy to the error of a module's resource whose account does not exist yet.
+pub(super) fn explain_order(error: Error, resource: &Common) -> Error {
+    let is_account = |name: &str| name.starts_with("user ") || name.starts_with("group ");
+    let is_composed = resource.site.source.text().starts_with(COMPOSED_HEAD);
+    if is_composed && error.missing().is_some_and(is_account) {
+        return error.with_hint(
+            "create the account in an earlier module, since the machine's own manifest runs last",
+        );
+    }
+    error
 }
 
 /// Finishes the step of a resource, and returns the warnings.

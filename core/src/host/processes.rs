@@ -85,6 +85,12 @@ pub trait Processes {
         false
     }
 
+    /// Whether `path` is on a read-only file system that this run may not remount.
+    #[doc(hidden)]
+    fn stays_read_only(&self, _path: &str) -> bool {
+        false
+    }
+
     /// Keeps the mount at `point` writable after the run.
     fn keep_writable(&mut self, _point: &str) {}
 

@@ -94,6 +94,10 @@ impl Processes for Linux {
         remount::is_temporary(point)
     }
 
+    fn stays_read_only(&self, path: &str) -> bool {
+        remount::stays_read_only(path)
+    }
+
     fn keep_writable(&mut self, point: &str) {
         remount::keep(point);
     }

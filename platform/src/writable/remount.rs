@@ -110,6 +110,11 @@ pub(crate) fn is_needed_for(path: &str) -> bool {
     reals.any(|it| line_above(&table, &it) == mount)
 }
 
+/// Whether a path is on a read-only file system that is not allowed.
+pub(crate) fn stays_read_only(path: &str) -> bool {
+    nearest_existing(path).is_some_and(|real| is_protected(&real)) && !is_needed_for(path)
+}
+
 /// Whether the mount at `point` is writable only until the end of this run or another one.
 pub(crate) fn is_temporary(point: &str) -> bool {
     let own = state().writable.as_ref().map(|it| it.changed.clone());

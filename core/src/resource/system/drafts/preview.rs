@@ -236,6 +236,7 @@ impl Processes for Preview<'_> {
         fn is_offline(&self) -> bool;
         fn build_time(&self) -> Option<i64>;
         fn is_writable_for_now(&self, point: &str) -> bool;
+        fn stays_read_only(&self, path: &str) -> bool;
         fn hide_in_log(&self, secrets: &Secrets);
         fn stop_requested(&self) -> Option<Stop>;
     }
