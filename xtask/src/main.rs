@@ -44,7 +44,7 @@ const USAGE: &str = "usage: cargo xtask TASK
                            scripts in which real programs judge ccm (default tests/cases)
   compat                   the Rust interface of the libraries, against that of the last release
   regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
-                           generated sites with the last release and this ccm: files, refreshes and exit codes
+                           generated sites with the last release and this ccm: files, refreshes, requests, warnings and exit codes
   bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball] [--ccm BIN]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;

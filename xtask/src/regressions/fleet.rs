@@ -224,12 +224,12 @@ const MACHINES: [(&str, &str, &str); 3] = [
 
 #[cfg(test)]
 mod tests {
-    use super::super::SEEDS;
+    use super::super::MIXED_SEEDS;
     use super::*;
 
     /// Whether the default seeds give a feature to such a machine, and no false alarm hides it.
     fn is_met(name: &str, is_wanted: fn(&Machine) -> bool) -> bool {
-        (0..SEEDS).filter_map(Fleet::of).any(|fleet| {
+        (0..MIXED_SEEDS).filter_map(Fleet::of).any(|fleet| {
             let mut machines = fleet.machines.iter().filter(|machine| is_wanted(machine));
             machines.any(|machine| {
                 let has = |name: &str| {

@@ -23,10 +23,10 @@ pub struct Machine {
 pub struct Run {
     pub machine: Machine,
     pub arguments: String,
-    /// What is compared, as lines: the `exit` code, the calls of each `mark` command, and the
-    /// attributes and content of each path.
+    /// What is compared, as lines: the `exit` code, the calls of each `mark` command, each `request`
+    /// to the server, each `warning`, and the attributes and content of each path.
     pub results: BTreeMap<String, Vec<String>>,
-    /// Events and messages are not compared. They only explain a difference.
+    /// Events and other messages are not compared. They only explain a difference.
     pub events: Vec<Value>,
     pub messages: String,
 }
@@ -62,7 +62,13 @@ impl Run {
         };
         match line.split_once(' ') {
             Some(("event", json)) => self.events.push(serde_json::from_str(json)?),
-            Some(("says", message)) => self.messages += &format!("{message}\n"),
+            Some(("says", message)) => {
+                if let Some(text) = warning(message) {
+                    add(&format!("{WARNING}{}", without_numbers(text)), "printed");
+                }
+                self.messages += &format!("{message}\n");
+            }
+            Some(("request", _)) => add(line, "received"),
             Some(("mark", _)) => add(line, "ran"),
             Some(("exit", code)) => {
                 let (arguments, messages) = (&self.arguments, &self.messages);
@@ -77,6 +83,27 @@ impl Run {
         }
         Ok(())
     }
+}
+
+/// The text of a warning, from a line of the log or of `ccm check`.
+fn warning(line: &str) -> Option<&str> {
+    let logged = line.split_once(" level=WARN msg=").map(|(_, text)| text);
+    // A notice about a slow step depends on the load of the host.
+    let logged = logged.filter(|text| !text.starts_with("\"still "));
+    logged.or_else(|| line.trim_start_matches("ccm: ").strip_prefix("warning: "))
+}
+
+/// Replaces each word with a digit by `N`, since times and temporary names differ in each run.
+fn without_numbers(text: &str) -> String {
+    let mut masked = String::new();
+    for part in text.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
+        if part.contains(char::is_numeric) {
+            masked.extend(["N", part.trim_start_matches(char::is_alphanumeric)]);
+        } else {
+            masked += part;
+        }
+    }
+    masked
 }
 
 impl fmt::Display for Run {
@@ -128,6 +155,10 @@ pub fn read_runs(output: &str) -> Result<Vec<Run>> {
     }
     Ok(runs)
 }
+
+/// How the keys of warnings and requests start in [`Run::results`].
+pub const WARNING: &str = "warning ";
+pub const REQUEST: &str = "request ";
 
 /// Takes a mount point, the folder of the tests, ccm and a script. A trial refuses a state
 /// directory on tmpfs, so the machine is an overlay.

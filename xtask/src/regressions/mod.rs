@@ -1,13 +1,19 @@
 //! `cargo xtask regressions`: applies generated sites with the last release and with this ccm, and
-//! compares files, refreshes and exit codes after each run.
+//! compares files, refreshes, requests, warnings and exit codes after each run.
 //!
-//! `roles` and `fleet` generate, `machine` runs, and `allowed` names the intended differences.
+//! `machine` runs a `site`, and `allowed` names the intended differences. The other modules generate
+//! sites; a new generator is a row of [`TOPICS`].
 
+mod accounts;
 mod allowed;
 mod features;
 mod fleet;
+mod levels;
 mod machine;
+mod read_only;
 mod roles;
+mod server;
+mod shared;
 mod site;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,12 +24,13 @@ use anyhow::{Context, Result, anyhow, ensure};
 
 use self::allowed::{ALLOWED, Difference};
 use self::fleet::Fleet;
-use self::machine::{Run, play};
+use self::machine::{REQUEST, Run, WARNING, play};
 use self::site::Site;
 use crate::Outcome;
+use crate::dice::Dice;
 use crate::support::{left_out, passed, shell, tools};
 
-pub const NEEDS: &[&str] = &["root", "mounts", "overlay", "netns", "ip"];
+pub const NEEDS: &[&str] = &["root", "mounts", "overlay", "netns", "ip", "busybox"];
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -58,12 +65,9 @@ pub fn run(flags: Flags) -> Outcome {
     let binaries = [shell::ccm(Some(old))?, shell::ccm(flags.ccm)?];
 
     let (mut counts, mut kinds) = (BTreeMap::<_, usize>::new(), BTreeSet::new());
-    let (mut applied, mut checked) = (Tally::default(), Tally::default());
+    let mut tallies = BTreeMap::<_, Tally>::new();
     for seed in (flags.from..).take(flags.seeds.try_into()?) {
-        let fleet = Fleet::of(seed);
-        let site = fleet
-            .as_ref()
-            .map_or_else(|| roles::site(seed), Fleet::site);
+        let (topic, site) = generate(seed);
         if flags.verbose {
             println!("{site}");
             for ccm in &binaries {
@@ -73,12 +77,12 @@ pub fn run(flags: Flags) -> Outcome {
         }
         let found = compare(&site, &binaries).with_context(|| format!("\n{site}seed {seed}"))?;
         passed::add(usize::from(found.faults.is_empty()));
-        if fleet.is_some() {
+        if let Some(topic) = topic {
             for run in &found.released {
                 if run.is_check() {
-                    checked.add(run);
+                    tallies.entry((topic, "checks")).or_default().add(run);
                 } else if run.is_real() {
-                    applied.add(run);
+                    tallies.entry((topic, "runs")).or_default().add(run);
                 }
             }
         }
@@ -95,8 +99,9 @@ pub fn run(flags: Flags) -> Outcome {
     for (note, count) in &counts {
         println!("{count:>5} {note}");
     }
-    applied.print("strict runs that the last release has", "applied");
-    checked.print("checks that the last release has", "passed");
+    for ((topic, calls), Tally { accepted, refused }) in &tallies {
+        println!("{accepted:>5} {calls} with {topic} pass with the last release, {refused} do not");
+    }
     ensure!(
         kinds.is_empty(),
         "the binaries differ; `--from SEED --seeds 1` repeats a site"
@@ -107,13 +112,25 @@ pub fn run(flags: Flags) -> Outcome {
         "no site was applied"
     );
     ensure!(
-        applied.is_enough() && checked.is_enough(),
-        "the last release accepts too few strict sites; `-v` shows its messages"
+        flags.seeds == 1 || tallies.values().all(Tally::is_enough),
+        "the last release accepts too few sites; `-v` shows its messages"
     );
     Ok(())
 }
 
-/// How the last release has answered for the strict sites. A site that it refuses cannot show a
+/// The site of a seed. It has a topic if its runs are meant to succeed.
+fn generate(seed: u64) -> (Option<&'static str>, Site) {
+    if let Some(rest) = (seed % SEEDS).checked_sub(MIXED_SEEDS) {
+        let (topic, generator) = TOPICS[(rest / TOPIC_SEEDS) as usize];
+        return (Some(topic), generator(&mut Dice(seed)));
+    }
+    match Fleet::of(seed) {
+        Some(fleet) => (Some("strict fleets"), fleet.site()),
+        None => (None, roles::site(seed)),
+    }
+}
+
+/// How the last release has answered for the sites of a topic. A site that it refuses cannot show a
 /// regression.
 #[derive(Default)]
 struct Tally {
@@ -133,11 +150,6 @@ impl Tally {
     /// At most one of a fleet's three machines is meant to be refused.
     fn is_enough(&self) -> bool {
         self.accepted >= 2 * self.refused
-    }
-
-    fn print(&self, subject: &str, accepted: &str) {
-        println!("{:>5} {subject} {accepted}", self.accepted);
-        println!("{:>5} {subject} refused or failed", self.refused);
     }
 }
 
@@ -198,6 +210,10 @@ impl Findings {
             if was == is {
                 continue;
             }
+            if key.starts_with(WARNING) && is.len() > was.len() {
+                notes.insert(NEW_WARNING.into());
+                continue;
+            }
             if let Some(rule) = ALLOWED.iter().find(|rule| (rule.covers)(&difference)) {
                 notes.insert(format!("allowed, {}: {}", rule.name, rule.reason));
                 diverges |= rule.diverges;
@@ -210,7 +226,7 @@ impl Findings {
                 text.extend(run.errors().map(|error| format!("\n#   {error}")));
             }
             self.faults.entry(kind(&difference, run)).or_insert(text);
-            diverges = true;
+            diverges |= !key.starts_with(WARNING) && !key.starts_with(REQUEST);
             // Another exit code explains all other differences of the run.
             if key == "exit" {
                 break;
@@ -232,6 +248,8 @@ fn kind(difference: &Difference<'_>, run: &Run) -> String {
         difference.key.split(' ').nth(1),
         difference.key.rsplit_once('/'),
     ) {
+        _ if difference.key.starts_with(WARNING) => "lost warning".into(),
+        _ if difference.key.starts_with(REQUEST) => format!("{how} request"),
         (Some(mark), _) => format!("{how} {mark}"),
         (_, Some((folder, _))) => format!("{how} file in {folder}"),
         _ if run.is_check() => format!("check exits {}", run.get("exit").concat()),
@@ -256,7 +274,21 @@ fn shrink(mut site: Site, kind: &str, mut text: String, binaries: &[PathBuf; 2])
     format!("{site}# {text}")
 }
 
-const SEEDS: u64 = 50;
+type Generator = fn(&mut Dice) -> Site;
+
+const TOPICS: [(&str, Generator); 5] = [
+    ("accounts", accounts::site),
+    ("a read-only /etc", read_only::site),
+    ("a server", server::site),
+    ("shared data", shared::site),
+    ("levels", levels::site),
+];
+/// The first seeds alternate between `roles` and `fleet`. Those of each topic follow.
+const MIXED_SEEDS: u64 = 50;
+const TOPIC_SEEDS: u64 = 20;
+/// After this many seeds, the order of the generators repeats.
+const SEEDS: u64 = MIXED_SEEDS + TOPIC_SEEDS * TOPICS.len() as u64;
+const NEW_WARNING: &str = "runs with a new warning, which `-v` shows";
 const APPLIED: &str = "runs compared that have applied a site";
 const OTHER: &str = "runs compared that have checked, previewed, undone, confirmed or refused";
 const NOT_COMPARED: &str = "runs not compared, after a difference";
@@ -265,6 +297,38 @@ const NOT_COMPARED: &str = "runs not compared, after a difference";
 mod tests {
     use super::machine::read_runs;
     use super::*;
+
+    /// The kinds of fault, if the same output goes on with `old` and with `new`.
+    pub(super) fn faults(start: &str, old: &str, new: &str) -> Vec<String> {
+        let runs = |end| read_runs(&format!("run --version\n{start}\n{end}")).unwrap();
+        Findings::of(runs(old), &runs(new))
+            .faults
+            .into_keys()
+            .collect()
+    }
+
+    #[test]
+    fn a_warning_may_come_but_not_go() {
+        for start in ["time=1 level=WARN msg=", "warning: ", "ccm: warning: "] {
+            let says = |text| format!("says {start}{text}\n");
+            let faults = |old: &str, new: &str| faults("run apply a", old, new);
+            let old = says("/tmp/a1 is open");
+            assert!(faults("", &old).is_empty());
+            assert!(faults(&old, &says("/tmp/2b is open")).is_empty());
+            assert_eq!(faults(&old, &says("another")), ["lost warning"]);
+            assert_eq!(faults(&old.repeat(2), &old), ["lost warning"]);
+        }
+    }
+
+    #[test]
+    fn a_further_request_is_a_fault_and_hides_no_later_run() {
+        let old = "request /a\nrun apply a\nexit 0";
+        let new = "request /a\nrequest /a\nrun apply a\nexit 4";
+        assert_eq!(
+            faults("run apply a", old, new),
+            ["other request", "run exits 4"]
+        );
+    }
 
     #[test]
     fn a_difference_hides_only_the_later_runs_of_its_machine() {
