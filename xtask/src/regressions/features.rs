@@ -304,7 +304,7 @@ pub const FEATURES: &[Feature] = &[
         Writes("graphics", "{{ lookup('facts.gpu', 'none') }}"),
     ]),
     feature("a map has exceptions by host name", &[
-        Own("workers: {gate-b: 8}"),
+        Group("workers: {gate-b: 8}"),
         Writes("workers", "{{ lookup('data.workers.' + Facts.host.info.hostname, 2) }}"),
     ]),
     feature("an optional variable is near another", &[
@@ -312,7 +312,7 @@ pub const FEATURES: &[Feature] = &[
         Writes("proxy", "{{ Environ.https_proxy ?? 'DIRECT' }}"),
     ]),
     feature("an optional key is the plural of another", &[
-        Own("server: time.example.org"),
+        Group("server: time.example.org"),
         Writes("servers", "{{ join(Data.servers ?? [Data.server], ' ') }}"),
     ]),
     feature("an optional level has an empty default", &[
