@@ -80,6 +80,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]
                            trials that cut a virtual machine off, with Debian's network managers and firewalls
   selinux [--ccm BIN]      new users and files on Debian 13 under qemu, with enforcing SELinux
+  wireguard [--ccm BIN]    boots a mesh's hub and a machine behind NAT, with the kernel's WireGuard
   rescue [--only TRIAL]… [--ccm BIN]
                            --root on real systems: trees that are then booted, a broken disk, a tree for ARM
   ssh [--only processors|openwrt|router|alpine]… [--ccm BIN] [--binaries DIR] [--openwrt TAR] [--alpine TAR] [--cuts N] [--from SEED]
@@ -156,6 +157,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "regressions" => regressions::run(flags::read(rest)?),
         "release" => dist::release::run(flags::read(rest)?),
         "rescue" => system::rescue::run(flags::read(rest)?),
+        "wireguard" => system::wireguard::run(flags::read(rest)?),
         "selinux" => system::selinux::run(flags::read(rest)?),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
         "slips" => slips::run(flags::read(rest)?),

@@ -17,3 +17,4 @@ pub mod ssh;
 mod stick;
 pub mod tree;
 pub mod vm;
+pub mod wireguard;

@@ -21,6 +21,7 @@ use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, needs, passed};
 use crate::system::{
     flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
+    wireguard,
 };
 use crate::{Outcome, cases, compat, judge, powercut, regressions, scenarios, slips};
 
@@ -79,6 +80,7 @@ const SYSTEM: &[Part] = &[
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
     ("selinux", selinux::NEEDS, || selinux::run(read(&[])?)),
+    ("wireguard", wireguard::NEEDS, || wireguard::run(read(&[])?)),
     ("ssh", &["overlay", ZIG], || ssh::run(read(&[])?)),
     ("vm", &[ZIG], || vm::run(read(&[])?)),
     ("flash", &[ZIG], || flash::run(read(&[])?)),
