@@ -291,7 +291,7 @@ fn opens_call(code: &str, is_wanted: fn(&Function) -> bool) -> bool {
 /// Whether a literal is a `lookup` path or a file name. These are not redacted, because errors need
 /// to show them.
 fn is_path(before: &str, literal: &str, is_in_path: bool) -> bool {
-    let scopes = ["data.", "facts.", "environ."];
+    let scopes = ["data.", "facts.", "environ.", "env."];
     let is_argument = is_in_path || opens_call(before.trim_end(), Function::takes_path);
     scopes.iter().any(|scope| literal.starts_with(scope))
         || (is_argument && !literal.contains(['{', '[', '<', '=']))
