@@ -131,13 +131,18 @@ impl Level<'_> {
     pub(super) fn misspelt_fact(&self, world: &World) -> Option<Error> {
         let path = self.fact().filter(|path| self.text.contains(path))?;
         let near = world.similar_nested_fact(&path)?;
+        Some(self.suggest(&path, &near))
+    }
+
+    /// The warning that the level reads the missing fact `path`, and probably means `near`.
+    pub(super) fn suggest(&self, path: &str, near: &str) -> Error {
         let text = format!("level {}: fact {path} does not exist", self.text);
         let advice = format!("did you mean {near}? If not, write its name in brackets, with ??");
         let warning = Error::advising(text, &advice);
-        Some(match &self.site {
+        match &self.site {
             Some(site) => warning.at(site.clone()),
             None => warning,
-        })
+        }
     }
 
     /// If this level refers to a fact that does not exist on this machine, returns the fact's path

@@ -44,6 +44,16 @@ impl Resolved {
         }
     }
 
+    /// Warns that a level reads `facts.NAME` with a default, and so misses the override that
+    /// `facts.host.info.NAME` would select.
+    pub(super) fn warn_of_misplaced_fact(&mut self, level: &Level<'_>, name: &str, env: &Env<'_>) {
+        let warning = level.suggest(&format!("facts.{name}"), &format!("facts.host.info.{name}"));
+        match env.world().slips.manifest {
+            Some(_) => env.slip(Severity::Plain, warning),
+            None => self.warnings.push(warning.into_plain()),
+        }
+    }
+
     /// Warns once if a level was skipped by its default, and its fact looks misspelt. `earlier` is
     /// the number of slips before the level.
     pub(super) fn warn_of_optional_fact(

@@ -268,6 +268,13 @@ impl Document {
             } else if !counts && !lacks_default.get() {
                 resolved.warn_of_optional_fact(level, env, slips);
             }
+            if !lacks_default.get()
+                && let Some((fact, meant)) = env.level_with_host_info(level.text, fuel)
+                && meant != name
+                && hierarchy.overrides.get(&meant).is_some()
+            {
+                resolved.warn_of_misplaced_fact(level, fact, env);
+            }
             if !counts || data_key == Some(name.as_str()) {
                 continue;
             }

@@ -1,9 +1,11 @@
 //! Suggests a path if the given one does not exist: `Data.port` for `Data.prot`.
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 
 use super::{Env, World};
+use crate::names::Fuel;
 use crate::text::nearest::nearest;
 use crate::value::{Map, Value};
 
@@ -35,6 +37,15 @@ impl World {
         known_in(self.variables(), path, purpose)
     }
 
+    /// Whether the top-level fact `name` is missing, but `host.info` has that key.
+    fn is_only_in_host_info(&self, name: &str) -> bool {
+        let has = |path: &[&str]| {
+            let mut keys = path.iter();
+            (keys.try_fold(self.facts(), |map, key| map.as_map()?.field(key))).is_some()
+        };
+        !has(&[name]) && has(&["host", "info", name])
+    }
+
     /// If a nested fact such as `Facts.site.nmae` is missing, returns a similar path inside of the
     /// same top-level fact. This gathers no other family of facts.
     pub(crate) fn similar_nested_fact(&self, path: &str) -> Option<String> {
@@ -52,6 +63,33 @@ impl Env<'_> {
     /// Like [`World::known_path`], but also checks paths that start with `Item`.
     pub(crate) fn known_path(&self, path: &str) -> Known {
         known_in(self.variables(), path, Use::Value)
+    }
+
+    /// Evaluates a level as if its missing facts, such as `facts.hostname`, were those of
+    /// `host.info`. Returns the first such fact, and the value of the level.
+    pub(crate) fn level_with_host_info<'t>(
+        &self,
+        level: &'t str,
+        fuel: &Fuel,
+    ) -> Option<(&'t str, String)> {
+        let ends_name = |letter: char| !letter.is_alphanumeric() && !"_-".contains(letter);
+        let (mut corrected, mut first) = (String::new(), None);
+        for part in level.split_inclusive('.') {
+            let name = part.split(ends_name).next().unwrap_or(part);
+            if (corrected.ends_with("facts.") || corrected.ends_with("Facts."))
+                && self.world.is_only_in_host_info(name)
+            {
+                corrected.push_str("host.info.");
+                first = first.or(Some(name));
+            }
+            corrected.push_str(part);
+        }
+        let first = first?;
+        // The author has not written this text, so its slips are discarded.
+        let world = self.world.with_data(self.world.data().clone());
+        let world = &world.with_slips(Rc::default());
+        let filled = Env { world, ..*self }.level(&corrected, fuel).ok()?;
+        filled.matched.then_some((first, filled.text))
     }
 
     /// Returns the most similar existing path if `path` does not exist. In `ccm check`, also
