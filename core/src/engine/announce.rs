@@ -13,6 +13,7 @@ use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::render::Env;
 use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address, is_seed};
+use crate::resource::system::sweep::{Sweep, Verdict};
 use crate::resource::{Planned, Ready};
 use crate::text::address::{has_scheme, is_remote, local_path};
 use crate::value::{NameMap, Text};
@@ -39,6 +40,15 @@ struct Share {
     is_whole: bool,
     /// Whether the run is going to apply the manifest.
     is_applied: bool,
+}
+
+/// Which child manifests are fetched from their servers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fetch {
+    None,
+    /// Those that `control` does not skip.
+    Running,
+    All,
 }
 
 /// Pushes the manifest of `plan` onto the stack of running manifests.
@@ -110,7 +120,7 @@ pub(super) fn prepare(
     let behaviour = &resource.kind.behaviour;
     let Some(sweep) = (behaviour.sweep)(resource) else {
         if (behaviour.reads_ahead)(resource, &stage.session.known, &*stage.host) {
-            read_children(false, run, stage)?;
+            read_children(Fetch::None, run, stage)?;
         }
         return Ok(());
     };
@@ -122,11 +132,13 @@ pub(super) fn prepare(
         ahead.rereads += 1;
         manifests.borrow_mut().reread(ahead.rereads <= MOST_REREADS);
     }
-    read_children(true, run, stage)?;
-    let managed = &known.run.managed;
-    let gap = manifests.borrow().worst_gap(sweep, &resource.common.name);
-    let verdict = sweep.gate(gap, managed.failure().is_some())?;
-    managed.is_held.set(verdict.is_held);
+    read_children(Fetch::Running, run, stage)?;
+    let mut verdict = gate(sweep, resource, stage)?;
+    if !verdict.is_held && needs_skipped(sweep, resource, stage) {
+        manifests.borrow_mut().read_deferred();
+        read_children(Fetch::All, run, stage)?;
+        verdict = gate(sweep, resource, stage)?;
+    }
     if let Some(text) = &verdict.warning {
         let title = &event.title();
         stage.observer.note(&Note::Warning { title, text });
@@ -139,7 +151,32 @@ pub(super) fn prepare(
 /// # Errors
 /// When they have too many resources.
 pub(super) fn read_later(run: &Run, stage: &mut Stage<'_>) -> Result<()> {
-    read_children(false, run, stage)
+    read_children(Fetch::None, run, stage)
+}
+
+/// Decides whether a sweep may run with the manifests that are known, and holds it if not.
+fn gate(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> Result<Verdict> {
+    let (state, name) = (&stage.session.known.run, &resource.common.name);
+    let gap = state.manifests.borrow().worst_gap(sweep, name);
+    let verdict = sweep.gate(gap, state.managed.failure().is_some())?;
+    state.managed.is_held.set(verdict.is_held);
+    Ok(verdict)
+}
+
+/// Whether a sweep is about to change something that a skipped manifest on a server may protect.
+fn needs_skipped(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> bool {
+    let (known, host) = (&stage.session.known, &*stage.host);
+    if !known.run.manifests.borrow().has_deferred() {
+        return false;
+    }
+    match sweep {
+        Sweep::Files | Sweep::Owners => {
+            known.run.managed.begin_step(resource, known, host);
+            !(resource.kind.behaviour.sweeps_nothing)(resource, known, host)
+        }
+        // In a whole run, a skipped manifest protects only its seeds, which are files.
+        Sweep::Sections | Sweep::Packages => stage.session.selection.leaves_out(),
+    }
 }
 
 /// Returns the position of the current `apply` in the tree of manifests. It is empty until the
@@ -224,12 +261,12 @@ pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
     }
 }
 
-fn read_children(may_fetch: bool, run: &Run, stage: &mut Stage<'_>) -> Result<()> {
+fn read_children(fetch: Fetch, run: &Run, stage: &mut Stage<'_>) -> Result<()> {
     let known = stage.session.known.clone();
     let manifests = &known.run.manifests;
     let next = || manifests.borrow_mut().next_unread();
     while let Some((place, child)) = next() {
-        let content = read_child(&place, &child, may_fetch, run, stage);
+        let content = read_child(&place, &child, fetch, run, stage);
         manifests.borrow_mut().set(&place, content, false);
         if stage.session.limit.is_exceeded() {
             return Err(limit::exceeded());
@@ -242,7 +279,7 @@ fn read_children(may_fetch: bool, run: &Run, stage: &mut Stage<'_>) -> Result<()
 fn read_child(
     place: &Text,
     child: &Child,
-    may_fetch: bool,
+    fetch: Fetch,
     run: &Run,
     stage: &mut Stage<'_>,
 ) -> Content {
@@ -251,7 +288,7 @@ fn read_child(
     if outlook == Outlook::Never {
         return Content::None;
     }
-    match read_manifest(place, child, may_fetch, is_skipped, run, stage) {
+    match read_manifest(place, child, fetch, is_skipped, run, stage) {
         // A manifest that does not run need not be readable.
         Content::Unknown(_) if is_skipped => Content::None,
         content => content,
@@ -262,7 +299,7 @@ fn read_child(
 fn read_manifest(
     place: &Text,
     Child { parent, apply, .. }: &Child,
-    may_fetch: bool,
+    fetch: Fetch,
     is_skipped: bool,
     run: &Run,
     stage: &mut Stage<'_>,
@@ -270,6 +307,10 @@ fn read_manifest(
     let env = Env::new(&parent.world, &*stage.host);
     let (name, ahead) = (&apply.common.name, &mut stage.session.read_ahead);
     if is_remote(name) && ahead.fetched.get(name).is_none() {
+        if is_skipped && fetch != Fetch::All {
+            return Content::Deferred;
+        }
+        let may_fetch = fetch != Fetch::None;
         ahead.is_outdated |= !may_fetch;
         match may_fetch.then(|| (stage.load)(parent.world.directory(), name)) {
             Some(Ok(loaded)) => ahead.fetched.insert(name.clone(), loaded),

@@ -36,6 +36,11 @@ pub(crate) trait Behaviour: Resource {
         None
     }
 
+    /// Whether the sweep would change nothing that it does not name. False if that is not known.
+    fn sweeps_nothing(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
+        false
+    }
+
     /// As [`Behaviour::READS_AHEAD`], for a type that needs the later resources only now and then.
     fn needs_later(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
         false
@@ -91,6 +96,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) ensure_of_all: Option<&'static str>,
     pub(crate) sweep: fn(&Ready) -> Option<Sweep>,
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
+    pub(crate) sweeps_nothing: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) on_read: fn(&Planned, &Resolve<'_>, &Known),
     pub(crate) on_name: fn(&Text, &Known),
@@ -115,6 +121,10 @@ impl BehaviourTable {
             ensure_of_all: R::ENSURE_OF_ALL,
             sweep: |resource| resource.own::<R>()?.sweep(&resource.common.name),
             declared_user: |resource| resource.own::<R>()?.declared_user(&resource.common.name),
+            sweeps_nothing: |resource, known, host| {
+                let own = resource.own::<R>();
+                own.is_some_and(|own| own.sweeps_nothing(&resource.common, known, host))
+            },
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
             on_read: R::on_read,
             on_name: R::on_name,
@@ -131,6 +141,7 @@ impl BehaviourTable {
             reads_ahead: |_, _, _| false,
             sweep: |_| None,
             declared_user: |_| None,
+            sweeps_nothing: |_, _, _| false,
             unpacked_file: |_| None,
             on_read: |_, _, _| {},
             on_name: |_, _| {},

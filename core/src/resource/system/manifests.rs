@@ -34,6 +34,8 @@ pub(crate) struct Manifests {
     unread: BTreeSet<Text>,
     /// The index paths of the child manifests whose resources are unknown. See [`Gap`].
     gaps: BTreeSet<Text>,
+    /// The index paths of the child manifests that are [`Content::Deferred`].
+    deferred: BTreeSet<Text>,
     /// The number of resources in all manifests that are known.
     pub(crate) size: usize,
 }
@@ -80,6 +82,8 @@ pub(crate) struct Child {
 pub(crate) enum Content {
     /// The `apply` is skipped, or nothing has asked for its manifest.
     None,
+    /// The `apply` is skipped for now, and no sweep has needed the manifest from its server yet.
+    Deferred,
     Read(Rc<Manifest>),
     Unknown(Gap),
 }
@@ -148,6 +152,7 @@ impl Manifests {
         self.forget(place);
         match &content {
             Content::None => {}
+            Content::Deferred => _ = self.deferred.insert(place.clone()),
             Content::Read(manifest) => self.add(manifest),
             Content::Unknown(_) => _ = self.gaps.insert(place.clone()),
         }
@@ -187,6 +192,7 @@ impl Manifests {
     fn forget(&mut self, place: &str) {
         self.unread.remove(place);
         self.gaps.remove(place);
+        self.deferred.remove(place);
         let Some(child) = self.children.get_mut(place) else {
             return;
         };
@@ -211,6 +217,15 @@ impl Manifests {
         self.unread.extend(places.filter(is_open).cloned());
     }
 
+    pub(crate) fn has_deferred(&self) -> bool {
+        !self.deferred.is_empty()
+    }
+
+    /// Marks the deferred children to be read.
+    pub(crate) fn read_deferred(&mut self) {
+        self.unread.extend(self.deferred.iter().cloned());
+    }
+
     /// Takes the next child manifest that must be read, with its index path, and discards its
     /// previous content.
     pub(crate) fn next_unread(&mut self) -> Option<(Text, Child)> {
@@ -229,7 +244,7 @@ impl Manifests {
                 Some((sweep.later_gap(gap, child.is_in(directory)), &child.apply))
             }
             Content::Unknown(gap) => Some((gap, &child.apply)),
-            Content::None | Content::Read(_) => None,
+            Content::None | Content::Deferred | Content::Read(_) => None,
         });
         let (gap, apply) = gaps.rev().max_by_key(|(gap, _)| *gap)?;
         Some((gap, format!("{} at {}", apply.id(), apply.common.site)))
@@ -245,7 +260,7 @@ impl Manifests {
         let children = self.children.iter();
         let read = children.filter_map(|(_, child)| match &child.content {
             Content::Read(manifest) => Some(manifest),
-            Content::None | Content::Unknown(_) => None,
+            Content::None | Content::Deferred | Content::Unknown(_) => None,
         });
         self.begun.first().into_iter().chain(read)
     }
@@ -255,7 +270,7 @@ impl Manifests {
         let children = self.children.iter();
         children.filter_map(|(_, child)| match &child.content {
             Content::Read(manifest) if !child.is_final => Some(manifest),
-            Content::Read(_) | Content::None | Content::Unknown(_) => None,
+            Content::Read(_) | Content::None | Content::Deferred | Content::Unknown(_) => None,
         })
     }
 

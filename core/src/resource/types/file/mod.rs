@@ -239,6 +239,12 @@ keywords! {
 impl Behaviour for File {
     const IS_FILE: bool = true;
 
+    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        place::followed(self, common, host)
+            .and_then(|common| look::observe(self, &common, known, host))
+            .is_ok_and(|seen| seen.tree.removed == 0 && seen.owners.differing.count == 0)
+    }
+
     fn sweep(&self, _: &str) -> Option<Sweep> {
         if self.is_tree() {
             self.purge.then_some(Sweep::Files)

@@ -24,8 +24,8 @@ use crate::resource::system::paths::is_anchored;
 use crate::resource::system::sweep::Sweep;
 use crate::resource::system::{ignored, submodule};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Offer, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Wants,
+    Writes, member,
 };
 use crate::text::path;
 use crate::value::{Map, Text, Value};
@@ -101,6 +101,12 @@ keywords! {
 }
 
 impl Behaviour for Scaffold {
+    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        Record::read(&common.name, host)
+            .and_then(|record| target::find(self, &common.name, &record, &known.run.managed, host))
+            .is_ok_and(|found| found.foreign.is_empty())
+    }
+
     fn sweep(&self, _: &str) -> Option<Sweep> {
         (self.purge && self.ensure == Ensure::Present).then_some(Sweep::Files)
     }
