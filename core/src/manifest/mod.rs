@@ -17,6 +17,7 @@ mod needs;
 mod overlay;
 mod paths;
 mod reads;
+mod relisted;
 mod secrets;
 pub(crate) mod shared;
 pub(crate) mod slips;

@@ -2,7 +2,8 @@
 //!
 //! The manifest that names the files resolves them once, and its own data wins over them. A role
 //! gets the result from its caller's world, and there the result wins over the role's own data.
-//! `suspects` finds the values that this order makes doubtful.
+//! `suspects` finds the values that this order makes doubtful, and `relisted` handles a role that
+//! lists its callers' files again.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -11,12 +12,12 @@ use alloc::vec::Vec;
 
 use super::reads::Reads;
 use super::unused_keys::layers;
-use super::{Inputs, SecretFile, merge_sources, overlay, slips, suspects};
+use super::{Inputs, SecretFile, merge_sources, overlay, relisted, slips, suspects};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::hiera::Resolved;
 use crate::host::Files;
-use crate::render::{Env, Shared, Slips, Target};
+use crate::render::{Env, Layer, Shared, Slips, Target};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, Text, Value, merge};
@@ -31,6 +32,8 @@ pub struct SharedFiles(pub(super) Vec<yaml::Document>);
 pub(super) struct Step<'a> {
     pub(super) file: &'a yaml::Document,
     pub(super) path: String,
+    /// The index of the file among the inherited layers, if a caller has loaded it.
+    pub(super) layer: Option<usize>,
     pub(super) reads: Rc<Reads>,
     /// The top-level keys of the earlier files.
     pub(super) earlier_keys: Map,
@@ -131,18 +134,28 @@ impl SharedFiles {
         }
         let before = inherited.unwrap_or_default();
         let (mut shared, mut steps) = self.resolve(&before, own, inputs, &mut |_, _| Ok(()))?;
-        // Loading the files again would reset what the callers have put over them.
-        let is_loaded = |path: &String| {
-            let mut files = before.files.iter();
-            files.any(|loaded| loaded == path || inputs.host.is_same_inode(loaded, path))
-        };
-        if picked(&own.data, &before.keys).is_empty() && paths.iter().all(is_loaded) {
-            return Ok(Some(before));
-        }
         for (step, path) in steps.iter_mut().zip(paths) {
-            shared.files.push(path.clone());
+            let is_same = |other: &str| other == path || inputs.host.is_same_inode(other, &path);
+            let mut layers = before.layers.iter();
+            step.layer = layers.rposition(|layer| layer.path.as_deref().is_some_and(is_same));
             step.path = path;
         }
+        let are_loaded = steps.iter().all(|step| step.layer.is_some());
+        if are_loaded && picked(&own.data, &before.keys).is_empty() {
+            return relisted::build_again(&before, &steps, inputs).map(Some);
+        }
+        for step in &steps {
+            shared.layers.push(Layer {
+                path: Some(step.path.clone()),
+                data: step.data.clone(),
+                seen: step.seen.clone(),
+                result: shared.data.clone(),
+            });
+        }
+        shared.layers.push(Layer {
+            data: picked(&own.data, &shared.keys),
+            ..Layer::default()
+        });
         let search = suspects::Search {
             manifest,
             own: &own.data,
@@ -176,6 +189,7 @@ impl SharedFiles {
             steps.push(Step {
                 file,
                 path: String::new(),
+                layer: None,
                 earlier_keys: keys.clone(),
                 seen: if reads.0.is_empty() {
                     Map::new()
@@ -199,19 +213,24 @@ impl SharedFiles {
         }
         let own = picked(&own.data, &keys);
         let data = merge::only_maps(data, own.clone());
-        let with_external = match inputs.overlay {
-            Some(external) => overlay::merged(&data, None, &external.data, &external.data),
-            None => data.clone(),
-        };
+        let with_external = with_external(&data, inputs);
         let shared = Shared {
             data,
             keys,
             with_external,
             own: merge::only_maps(inherited.own.clone(), own),
-            files: inherited.files.clone(),
+            layers: inherited.layers.clone(),
             suspects: Vec::new(),
         };
         Ok((shared, steps))
+    }
+}
+
+/// Merges the external data of the run over shared values.
+pub(super) fn with_external(data: &Map, inputs: &Inputs<'_>) -> Map {
+    match inputs.overlay {
+        Some(external) => overlay::merged(data, None, &external.data, &external.data),
+        None => data.clone(),
     }
 }
 

@@ -1,8 +1,8 @@
 //! Finds values of `shared_data` that are probably not what their author meant.
 //!
 //! A value is a suspect if it is built from a key that changes later, if a role replaces its
-//! caller's own value, or if it belongs to a file that only a shared file lists. Nothing is reported
-//! here: `render::watch` does that when a resource reads a suspect.
+//! caller's own value or resets that of a later file, or if it belongs to a file that only a shared
+//! file lists. Nothing is reported here: `render::watch` does that when a resource reads a suspect.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -15,7 +15,7 @@ use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::render::{Env, Severity, Shared, Slips, Suspect, Watch};
+use crate::render::{Env, Layer, Severity, Shared, Slips, Suspect, Watch};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
@@ -85,7 +85,8 @@ impl<'a> Search<'a> {
         warnings: &mut Vec<Error>,
     ) -> Vec<Rc<Suspect>> {
         let mut found = Vec::new();
-        let lost = self.add_lost(&mut found);
+        let reset = self.add_reset(&mut found);
+        let lost = merge::only_maps(reset, self.add_lost(&mut found));
         self.add_built(&lost, &mut found);
         self.add_unlisted(secrets, &mut found, warnings);
         let mut all = NameMap::default();
@@ -100,7 +101,7 @@ impl<'a> Search<'a> {
     }
 
     /// Adds the values that would differ if their file could see the final data, and the
-    /// callers' own values that are `lost`.
+    /// callers' values that are `lost`.
     fn add_built(&self, lost: &Map, suspects: &mut Vec<Suspect>) {
         if self.steps.iter().all(|step| step.reads.0.is_empty()) {
             return;
@@ -212,6 +213,55 @@ impl<'a> Search<'a> {
         Some(resolved.ok()?.data)
     }
 
+    /// Adds the callers' values that are lost because this manifest loads an earlier file of theirs
+    /// again, and returns them.
+    fn add_reset(&self, suspects: &mut Vec<Suspect>) -> Map {
+        let mut lost = Map::new();
+        let (theirs, external) = (&self.inherited.data, self.external());
+        let steps = self.steps.iter().enumerate();
+        for (at, step) in steps.filter(|(_, step)| step.layer.is_some()) {
+            let mut done = NameSet::default();
+            for entry in entries(step.file).filter(|entry| done.insert(entry.key.clone())) {
+                for path in differences(theirs, &step.data, &entry.key) {
+                    if let Some(meant) = find(theirs, &path)
+                        && self.resets(at, &path)
+                        && !external_replaces(&external, &path)
+                    {
+                        let error = Error::invalid(format!(
+                            "{} loses the caller's value, since {} lists this file again: remove \
+                             the file there, or set the key in the `data` of the `apply`",
+                            path.join("."),
+                            self.manifest.source().name()
+                        ));
+                        let error = error.at(entry.site(step.file));
+                        insert(&mut lost, &path, meant.clone());
+                        let meant = Some(meant.clone());
+                        suspects.push(self.suspect(path, meant, Severity::Plain, error));
+                    }
+                }
+            }
+        }
+        lost
+    }
+
+    /// Whether the file of the step `at` discards a value that the callers have put over that file,
+    /// and the manifest neither loads that value again nor chooses another.
+    fn resets(&self, at: usize, path: &[String]) -> bool {
+        let has = |data: &Map| find(data, path).is_some();
+        // A file that reads the value extends it.
+        let replaces = |step: &Step<'_>| has(&step.data) && !step.reads.covers(path);
+        let (step, later) = (&self.steps[at], &self.steps[at + 1..]);
+        let is_discarded = |(index, layer): (usize, &Layer)| {
+            Some(index) > step.layer
+                && has(&layer.data)
+                && later.iter().all(|step| step.layer != Some(index))
+        };
+        replaces(step)
+            && !has(self.own)
+            && !later.iter().any(replaces)
+            && self.inherited.layers.iter().enumerate().any(is_discarded)
+    }
+
     /// Adds the own values of the callers that this manifest or its files replace, and returns them.
     fn add_lost(&self, suspects: &mut Vec<Suspect>) -> Map {
         let mut lost = Map::new();
@@ -272,7 +322,8 @@ impl<'a> Search<'a> {
                                 || host.is_same_inode(path, other)
                         })
                     };
-                    if self.shared.files.iter().chain(&secrets()).any(is_same) {
+                    let loaded = self.shared.layers.iter().flat_map(|layer| &layer.path);
+                    if loaded.chain(&secrets()).any(is_same) {
                         continue;
                     }
                     let error = Error::invalid(format!(
@@ -352,7 +403,7 @@ pub(super) fn find<'a>(data: &'a Map, path: &[String]) -> Option<&'a Value> {
 }
 
 /// Sets the value at a path, with the maps above it.
-fn insert(data: &mut Map, path: &[String], value: Value) {
+pub(super) fn insert(data: &mut Map, path: &[String], value: Value) {
     let wrap =
         |value, key: &String| Map::from_entries([(key.as_str().into(), value)].into()).into();
     if let Value::Map(only) = path.iter().rev().fold(value, wrap) {
@@ -373,7 +424,7 @@ fn differ_at(left: &Map, right: &Map, path: &[String]) -> bool {
 
 /// The paths at or below `key` at which two maps differ. None of them leads to a map, unless the
 /// other side has a value of another type.
-fn differences(left: &Map, right: &Map, key: &str) -> Vec<Vec<String>> {
+pub(super) fn differences(left: &Map, right: &Map, key: &str) -> Vec<Vec<String>> {
     // The nesting limit of data bounds the recursion.
     fn add(values: [Option<&Value>; 2], path: &mut Vec<String>, found: &mut Vec<Vec<String>>) {
         let none = Map::new();

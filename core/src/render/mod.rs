@@ -45,7 +45,7 @@ pub use tree::literals;
 pub(crate) use unevaluated::{unclosed, undelimited, value_mistake};
 pub(crate) use watch::{Suspect, Watch};
 pub(crate) use whole::whole_expression;
-pub(crate) use world::Shared;
+pub(crate) use world::{Layer, Shared};
 pub use world::{Missing, World};
 
 use self::compile::cached;

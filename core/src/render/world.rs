@@ -52,10 +52,22 @@ pub(crate) struct Shared {
     pub(crate) with_external: Map,
     /// The values that the manifests have put over their files.
     pub(crate) own: Map,
-    /// The paths of the files.
-    pub(crate) files: Vec<String>,
+    /// The sources of `data`. Later ones win.
+    pub(crate) layers: Vec<Layer>,
     /// Sorted by path.
     pub(crate) suspects: Vec<Rc<Suspect>>,
+}
+
+/// A file of `shared_data`, or the values that a manifest has put over its files.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Layer {
+    /// The path of the file.
+    pub(crate) path: Option<String>,
+    pub(crate) data: Map,
+    /// The `Data` that the file has seen, if it reads any.
+    pub(crate) seen: Map,
+    /// The shared values of the manifest that has resolved the file.
+    pub(crate) result: Map,
 }
 
 /// The result of `lookup` without a default if the path does not exist.

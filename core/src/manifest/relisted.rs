@@ -1,0 +1,109 @@
+//! The shared data of a role that lists only files which its callers have loaded.
+//!
+//! Loading such files over the callers' values would reset what a group or the machine has set. So
+//! each file keeps its place among the layers, and is resolved again there if it reads a key that
+//! has changed since.
+
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::shared::{Step, with_external};
+use super::suspects::{differences, find, insert};
+use super::{Inputs, slips};
+use crate::error::Result;
+use crate::render::{Env, Layer, Severity, Shared, Suspect};
+use crate::value::{Map, Value, merge};
+
+/// Returns the inherited values, with those of `steps` built from the current keys.
+///
+/// # Errors
+/// If a file cannot be resolved with those keys.
+pub(super) fn build_again(
+    inherited: &Rc<Shared>,
+    steps: &[Step<'_>],
+    inputs: &Inputs<'_>,
+) -> Result<Rc<Shared>> {
+    let mut shared = Rc::clone(inherited);
+    for step in steps.iter().filter(|step| !step.reads.0.is_empty()) {
+        let Some(at) = step.layer else { continue };
+        let seen = current_view(step, at, steps, inherited, &shared);
+        if seen == shared.layers[at].seen {
+            continue;
+        }
+        let (source, host) = (step.file.source(), inputs.host);
+        let world = slips::world_of_data(source, inputs.facts, inputs.environ)
+            .with_earlier_data(seen.clone());
+        let data = slips::resolve_in(source, &Env::timed(&world, host), host)?.data;
+        let shared = Rc::make_mut(&mut shared);
+        let layer = &mut shared.layers[at];
+        (layer.seen, layer.data, layer.result) = (seen, data, shared.data.clone());
+        shared.data = merged(&shared.layers);
+        Value::Map(shared.data.clone()).check_extent()?;
+    }
+    if !Rc::ptr_eq(&shared, inherited) {
+        let shared = Rc::make_mut(&mut shared);
+        shared.with_external = with_external(&shared.data, inputs);
+        keep_suspects(shared, inherited, steps, inputs);
+    }
+    Ok(shared)
+}
+
+/// The `Data` that the file of `step` has seen as the layer `at`, with the changes since then.
+fn current_view(
+    step: &Step<'_>,
+    at: usize,
+    steps: &[Step<'_>],
+    inherited: &Shared,
+    shared: &Shared,
+) -> Map {
+    let layer = &shared.layers[at];
+    let [old_below, new_below] = [inherited, shared].map(|shared| merged(&shared.layers[..at]));
+    let mut changes = Map::new();
+    for (key, _) in shared.data.iter() {
+        if !step.reads.covers(&[String::from(&**key)]) {
+            continue;
+        }
+        for path in differences(&layer.seen, &shared.data, key) {
+            let is_listed = || steps.iter().any(|step| find(&step.data, &path).is_some());
+            let value = if find(&layer.data, &path).is_some() {
+                // A file that extends a value must not see its own result.
+                find(&new_below, &path).filter(|new| Some(*new) != find(&old_below, &path))
+            } else {
+                // For a key of the role's own list, the caller's order of the files still holds.
+                let is_new = |value: &Value| Some(value) != find(&layer.result, &path);
+                find(&shared.data, &path).filter(|value| is_new(value) || !is_listed())
+            };
+            if let Some(value) = value {
+                insert(&mut changes, &path, value.clone());
+            }
+        }
+    }
+    merge::only_maps(layer.seen.clone(), changes)
+}
+
+fn merged(layers: &[Layer]) -> Map {
+    let all = layers.iter().map(|layer| layer.data.clone());
+    all.fold(Map::new(), merge::only_maps)
+}
+
+/// Lets suspects follow their new values, if they are about data that no shared file can see.
+fn keep_suspects(shared: &mut Shared, inherited: &Shared, steps: &[Step<'_>], inputs: &Inputs<'_>) {
+    let is_external = |path: &Vec<String>| {
+        (inputs.overlay).is_some_and(|external| find(&external.data, path).is_some())
+    };
+    let reads_external = steps.iter().flat_map(|step| &step.reads.0).any(is_external);
+    for suspect in &mut shared.suspects {
+        if (reads_external || suspect.severity > Severity::Plain)
+            && suspect.used.as_ref() == find(&inherited.with_external, &suspect.path)
+        {
+            *suspect = Rc::new(Suspect {
+                path: suspect.path.clone(),
+                used: find(&shared.with_external, &suspect.path).cloned(),
+                meant: suspect.meant.clone(),
+                severity: suspect.severity,
+                error: suspect.error.copy(),
+            });
+        }
+    }
+}
