@@ -100,6 +100,13 @@ fn manifests() -> Vec<Shape> {
                 )
             })
         }),
+        run("changes after their wildcards", 100, |n| {
+            lines(n, |at| {
+                format!(
+                    "    - exec: {{name: e{at}-a, command: /bin/true}}\n    - exec: {{name: r{at}, command: /bin/true, subscribe: ['exec#e{at}-*']}}\n    - exec: {{name: e{at}-b, command: /bin/true}}\n"
+                )
+            })
+        }),
         run("aliases", 100, |n| {
             lines(n, |at| {
                 let require = if at == 0 {

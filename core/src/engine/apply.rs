@@ -76,6 +76,10 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         tally.resources = selected;
     } else {
         select::warn_of_refreshes(run, stage);
+        let will_be_undone = !is_complete && stage.session.stops_at_failure();
+        if !will_be_undone && !stage.session.is_rehearsal {
+            stage.session.warn_of_late_changes(stage.observer);
+        }
         if run.mode.changes() {
             ending::end(is_complete, &mut tally, stage);
         }
@@ -117,6 +121,10 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     }
     let saved = stage.session.record(event, &mut *stage.host);
     stage.warn_if_unsaved(saved);
+    stage.session.note_late_change(resource, event);
+    if !event.outcome.skipped || !event.unmet.is_empty() {
+        stage.session.watch_wildcards(resource, event.noop);
+    }
     stage.session.read_ahead.is_outdated |= event.outcome.changed && !event.noop;
     if event.outcome.failed || select::has_refused(event, stage) {
         let title = event.without(&stage.private()).title();

@@ -24,7 +24,8 @@ pub(super) fn matching_keys<'a, V>(
     candidates.filter(move |name| matches(pattern, name))
 }
 
-fn literal_prefix(pattern: &str) -> &str {
+/// The text before the first `*`.
+pub(super) fn literal_prefix(pattern: &str) -> &str {
     pattern.split('*').next().unwrap_or(pattern)
 }
 

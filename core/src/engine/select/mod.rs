@@ -150,6 +150,7 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
                 is_dry: run.mode.noop,
             };
             stage.session.selection.subscribers.push(subscriber);
+            stage.session.watch_wildcards(resource, run.mode.noop);
         }
         if run.mode.changes()
             && (behaviour.has_changed_early)(resource, &stage.session.known, host)

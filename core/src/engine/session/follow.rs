@@ -117,6 +117,7 @@ impl Session {
             let mut named = self.named(core::slice::from_ref(written));
             self.add_unselected_matches(written, &mut named);
             let named = &named;
+            self.handle_late_changes(named, depth);
             self.pending.follow(
                 resource,
                 &Resolved {

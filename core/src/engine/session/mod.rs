@@ -5,6 +5,7 @@
 //! reported. Since it may record a change, subscriptions then count as triggered.
 
 mod follow;
+mod late;
 mod scope;
 mod unselected;
 
@@ -67,6 +68,7 @@ pub struct Session {
     began: Duration,
     /// The refreshes that are due.
     pub(super) pending: Pending,
+    late: late::LateChanges,
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
@@ -345,7 +347,7 @@ impl Session {
     pub(super) fn begin_run(&mut self) {
         self.history.begin_run(self.last);
         self.pending = self.pending.unread_copy();
-        (self.read_ahead, self.limit, self.warned) = Default::default();
+        (self.read_ahead, self.limit, self.warned, self.late) = Default::default();
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {
             known.run = Default::default();

@@ -1,0 +1,76 @@
+//! A change that comes after the subscriber whose wildcard matches it gives a warning.
+
+use ccm_core::engine::Mode;
+
+use crate::machine::{Case, machine};
+
+const LATE: &str = "file: {name: /d/late.conf, alias: config, ensure: present}";
+
+fn reload(name: &str, to: &str) -> String {
+    format!("exec: {{name: {name}, command: /bin/reload, refreshonly: true, subscribe: ['{to}']}}")
+}
+
+/// The number of warnings if a role subscribes `to` something, and the site goes on with `rest`.
+fn warnings(to: &str, rest: &str) -> usize {
+    let first = "file: {name: /d/first.conf, alias: conf1, ensure: present}";
+    let web = format!("ccm: {{resources: [{first}, {}]}}", reload("reload", to));
+    let blog = format!("ccm: {{resources: [{LATE}]}}");
+    let site = format!("ccm: {{resources: [apply: {{name: web}}, {rest}]}}");
+    let case = Case::new(&[("m.yaml", &site), ("web", &web), ("blog", &blog)]);
+    let mut host = machine().with_directory("/d").with_file("/source/a", "");
+    let mut count = |noop| {
+        let mode = Mode {
+            noop,
+            ..Mode::default()
+        };
+        let (tally, told) = case.run(mode, &mut host).unwrap();
+        assert_eq!(tally.failed, 0, "{:?}", told.notes);
+        told.notes.concat().matches("is not refreshed for").count()
+    };
+    let (dry, real) = (count(true), count(false));
+    assert!(dry >= real, "{rest}");
+    assert_eq!(count(false), 0, "{rest}");
+    real
+}
+
+#[test]
+fn each_kind_of_late_change_warns_once() {
+    for rest in [
+        LATE,
+        "apply: {name: blog, require: ['apply#web']}",
+        "file: {each: '{{ 1..9 }}', name: '/d/{{ Item }}', ensure: present}",
+        "file: {name: /d, ensure: directory, source: /source, recurse: true}",
+    ] {
+        assert_eq!(warnings("file#/d/*", rest), 1, "{rest}");
+    }
+    assert_eq!(warnings("file#/d/*.conf", LATE), 1);
+}
+
+#[test]
+fn a_later_subscriber_ends_the_warning() {
+    for to in [
+        "file#/d/*",
+        "file#/d/late.conf",
+        "file#config",
+        "apply#blog",
+    ] {
+        let rest = format!("apply: {{name: blog}}, {}", reload("other", to));
+        assert_eq!(warnings("file#/d/*", &rest), 0, "{to}");
+    }
+    let unrelated = format!("{LATE}, {}", reload("other", "file#/d/first.conf"));
+    assert_eq!(warnings("file#/d/*", &unrelated), 1);
+}
+
+#[test]
+fn changes_that_the_wildcard_does_not_mean_are_silent() {
+    for to in ["file#*.conf", "file#conf*", "file#/d/*t.conf"] {
+        assert_eq!(warnings(to, LATE), 0, "{to}");
+    }
+    for rest in [
+        "apply: {name: blog, noop: true}",
+        "file: {name: /d, ensure: directory, mode: '0700'}",
+        "file: {name: /d/built, ensure: present, require: ['exec#re*']}",
+    ] {
+        assert_eq!(warnings("file#/d/*", rest), 0, "{rest}");
+    }
+}
