@@ -42,9 +42,11 @@ fn value([site, outer, inner]: [&str; 3], key: &str) -> (String, String) {
     for (name, text) in FILES {
         host = host.with_file(&format!("/{name}"), text);
     }
-    let (tally, told) = case.run(Mode::default(), &mut host).unwrap();
+    let (tally, mut told) = case.run(Mode::default(), &mut host).unwrap();
     assert_eq!(tally.failed, 0, "{:?}", told.notes);
     let written = String::from_utf8(host.read("/out", 100).unwrap()).unwrap();
+    // The plan of a role also holds the warnings that are never given.
+    told.notes.retain(|note| !note.starts_with("Planned"));
     (written, told.notes.concat())
 }
 
