@@ -8,6 +8,7 @@ mod dice;
 #[path = "../support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]
 mod support;
+mod versions;
 mod wide;
 
 use std::fs;

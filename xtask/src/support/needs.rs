@@ -81,6 +81,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("bzip2", Package("bzip2")),
     ("cpio", Package("cpio")),
     ("depmod", Package("kmod")),
+    ("dpkg", Package("dpkg")),
     ("dpkg-reconfigure", Package("debconf")),
     ("dnsmasq", Package("dnsmasq-base")),
     ("dropbear", Package("dropbear-bin")),

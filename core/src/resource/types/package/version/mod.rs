@@ -2,44 +2,16 @@
 //!
 //! Any two texts can be compared. Numbers can have any number of digits.
 
+mod alpine;
+mod debian;
+
 use core::cmp::Ordering;
 
 /// Compares versions like dpkg and opkg: by epoch, version and revision. `~` sorts before the end
 /// of the string, and letters sort before other characters.
 #[must_use]
 pub fn dpkg(a: &str, b: &str) -> Ordering {
-    let (a, b) = (parts(a), parts(b));
-    numeric(a.0.unwrap_or("").as_bytes(), b.0.unwrap_or("").as_bytes())
-        .then_with(|| dpkg_part(a.1.as_bytes(), b.1.as_bytes()))
-        .then_with(|| dpkg_part(a.2.unwrap_or("").as_bytes(), b.2.unwrap_or("").as_bytes()))
-}
-
-fn dpkg_part(mut a: &[u8], mut b: &[u8]) -> Ordering {
-    // Compare the non-digit prefixes character by character, then the numbers. Within a prefix, a
-    // digit sorts like the end of the string.
-    let weight = |letter: Option<&u8>| match letter {
-        Some(b'~') => -1,
-        None | Some(b'0'..=b'9') => 0,
-        Some(letter) if letter.is_ascii_alphabetic() => i32::from(*letter),
-        Some(sign) => i32::from(*sign) + 256,
-    };
-    while !(a.is_empty() && b.is_empty()) {
-        let (left, right) = (weight(a.first()), weight(b.first()));
-        let order = match (left, right) {
-            (0, 0) => numeric(
-                take(&mut a, u8::is_ascii_digit),
-                take(&mut b, u8::is_ascii_digit),
-            ),
-            _ => left.cmp(&right),
-        };
-        if order.is_ne() {
-            return order;
-        }
-        if left != 0 {
-            (a, b) = (a.get(1..).unwrap_or(&[]), b.get(1..).unwrap_or(&[]));
-        }
-    }
-    Ordering::Equal
+    debian::Key::of(a).cmp(&debian::Key::of(b))
 }
 
 /// Compares versions like rpm: by epoch, version and release. A part that is missing on either side
@@ -80,10 +52,7 @@ fn rpm_part(mut a: &[u8], mut b: &[u8]) -> Ordering {
             (3, 3) => {
                 take(&mut a, u8::is_ascii_alphabetic).cmp(take(&mut b, u8::is_ascii_alphabetic))
             }
-            (4, 4) => numeric(
-                take(&mut a, u8::is_ascii_digit),
-                take(&mut b, u8::is_ascii_digit),
-            ),
+            (4, 4) => Number::take(&mut a).cmp(&Number::take(&mut b)),
             (left, right) => left.cmp(&right),
         };
         if order.is_ne() {
@@ -92,126 +61,10 @@ fn rpm_part(mut a: &[u8], mut b: &[u8]) -> Ordering {
     }
 }
 
-/// Compares versions like apk, one component of `1.2.3b_rc4_p5~abcdef-r6` at a time.
+/// Compares versions like apk, such as `1.2.3b_rc4_p5~abcdef-r6`.
 #[must_use]
 pub fn apk(a: &str, b: &str) -> Ordering {
-    let (mut a, mut b) = (
-        Parts {
-            rest: a.as_bytes(),
-            kind: 0,
-        },
-        Parts {
-            rest: b.as_bytes(),
-            kind: 0,
-        },
-    );
-    let (mut left, mut right) = (a.number(FIRST), b.number(FIRST));
-    loop {
-        let order = match (a.kind, b.kind) {
-            (END, END) => return Ordering::Equal,
-            (SUFFIX, SUFFIX) => suffix(left).cmp(&suffix(right)),
-            // A part that begins with 0 is read as a fraction: 1.05 is lower than 1.1.
-            (NUMBER, NUMBER) if left.first() == Some(&b'0') || right.first() == Some(&b'0') => {
-                left.cmp(right)
-            }
-            (FIRST | NUMBER | COUNT | REVISION, kind) if kind == a.kind => numeric(left, right),
-            (kind, other) if kind == other => left.cmp(right),
-            // If the component kinds differ, the lower kind is newer, so a longer version wins. The
-            // exception is a pre-release suffix such as `_rc`, which sorts before the release.
-            (SUFFIX, _) if suffix(left) < RELEASE => Ordering::Less,
-            (_, SUFFIX) if suffix(right) < RELEASE => Ordering::Greater,
-            (kind, other) => other.cmp(&kind),
-        };
-        if order.is_ne() || a.kind == OTHER {
-            return order;
-        }
-        (left, right) = (a.next(), b.next());
-    }
-}
-
-/// The kinds of parts in the order in which they may follow each other.
-const FIRST: u8 = 0;
-const NUMBER: u8 = 1;
-const LETTER: u8 = 2;
-const SUFFIX: u8 = 3;
-const COUNT: u8 = 4;
-const HASH: u8 = 5;
-const REVISION: u8 = 6;
-const END: u8 = 7;
-const OTHER: u8 = 8;
-
-/// The suffixes in their order. The empty one is the release itself.
-const SUFFIXES: [&[u8]; 10] = [
-    b"alpha", b"beta", b"pre", b"rc", b"", b"cvs", b"svn", b"git", b"hg", b"p",
-];
-const RELEASE: usize = 4;
-
-fn suffix(word: &[u8]) -> usize {
-    SUFFIXES
-        .iter()
-        .position(|known| *known == word)
-        .unwrap_or(RELEASE)
-}
-
-/// A tokenizer for apk versions: the remaining input and the kind of the last component read.
-struct Parts<'a> {
-    rest: &'a [u8],
-    kind: u8,
-}
-
-impl<'a> Parts<'a> {
-    fn next(&mut self) -> &'a [u8] {
-        let Some((first, after)) = self.rest.split_first() else {
-            self.kind = END;
-            return &[];
-        };
-        match (first, self.kind) {
-            (b'a'..=b'z', FIRST | NUMBER) => {
-                let (letter, rest) = self.rest.split_at(1);
-                (self.rest, self.kind) = (rest, LETTER);
-                return letter;
-            }
-            (b'.', FIRST | NUMBER) => {
-                self.rest = after;
-                return self.number(NUMBER);
-            }
-            (b'0'..=b'9', SUFFIX) => return self.number(COUNT),
-            (b'_', ..=COUNT) => {
-                let mut rest = after;
-                let word = take(&mut rest, u8::is_ascii_lowercase);
-                if suffix(word) != RELEASE {
-                    (self.rest, self.kind) = (rest, SUFFIX);
-                    return word;
-                }
-            }
-            (b'~', ..=COUNT) => {
-                (self.rest, self.kind) = (after, HASH);
-                return take(&mut self.rest, u8::is_ascii_hexdigit);
-            }
-            (b'-', ..=HASH) if after.first() == Some(&b'r') => {
-                self.rest = after.get(1..).unwrap_or(&[]);
-                return self.number(REVISION);
-            }
-            _ => {}
-        }
-        self.other()
-    }
-
-    fn number(&mut self, kind: u8) -> &'a [u8] {
-        self.kind = kind;
-        let digits = take(&mut self.rest, u8::is_ascii_digit);
-        if digits.is_empty() {
-            self.other()
-        } else {
-            digits
-        }
-    }
-
-    /// Consumes the rest of an invalid version, which is then compared as text.
-    fn other(&mut self) -> &'a [u8] {
-        self.kind = OTHER;
-        core::mem::take(&mut self.rest)
-    }
+    alpine::Key::of(a).cmp(&alpine::Key::of(b))
 }
 
 /// Splits `epoch:version-revision` into its parts.
@@ -227,14 +80,25 @@ pub fn parts(text: &str) -> (Option<&str>, &str, Option<&str>) {
     }
 }
 
-/// Compares runs of digits as numbers of any length.
-fn numeric(a: &[u8], b: &[u8]) -> Ordering {
-    let significant = |mut digits| {
+/// The sort key of a number of any length. The default is zero.
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Number<'a> {
+    length: usize,
+    /// Without leading zeros.
+    digits: &'a [u8],
+}
+
+impl<'a> Number<'a> {
+    fn of(mut digits: &'a [u8]) -> Self {
         take(&mut digits, |digit| *digit == b'0');
-        digits
-    };
-    let (a, b) = (significant(a), significant(b));
-    a.len().cmp(&b.len()).then_with(|| a.cmp(b))
+        let length = digits.len();
+        Self { length, digits }
+    }
+
+    /// Removes the leading digits from `rest`. Without digits, the number is zero.
+    fn take(rest: &mut &'a [u8]) -> Self {
+        Self::of(take(rest, u8::is_ascii_digit))
+    }
 }
 
 /// Removes from `rest` the longest prefix whose bytes satisfy `fits`, and returns that prefix.
