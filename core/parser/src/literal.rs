@@ -1,4 +1,9 @@
-//! Block scalars, which are written below `|` and `>`.
+//! Block scalars, which are written below `|` and `>` (YAML 1.2, section 8.1).
+//!
+//! Each line goes into the buffer with its line break. Folding and chomping then remove breaks
+//! from the end of the buffer.
+
+use alloc::string::String;
 
 use super::{Events, Fault, Kind, Leaf, Reason, Style, space};
 
@@ -10,57 +15,60 @@ enum Chomp {
     Keep,
 }
 
-impl Events<'_> {
+impl<'t> Events<'t> {
     /// Parses a block scalar from its indicator on. `around` is the column of the block that
     /// contains it.
     pub(super) fn literal(&mut self, around: isize) -> Result<Leaf, Fault> {
-        let start = self.at;
-        let style = if self.peek(0) == b'|' {
-            Style::Literal
-        } else {
-            Style::Folded
+        let (start, from) = (self.at, self.buffer.len());
+        let style = match self.peek(0) {
+            b'>' => Style::Folded,
+            _ => Style::Literal,
         };
         let (chomp, wanted) = self.header(start)?;
-        let from = self.buffer.len();
-        let has_break = self.at < self.bytes.len();
         self.skip_break();
-        if self.peek(0) == b'\t' && self.indent == 0 {
-            return Err(Fault {
-                at: self.at,
-                reason: Reason::Tab,
-            });
+        let refuse = |at, reason| Err(Fault { at, reason });
+        if self.bytes.get(self.line) == Some(&b'\t') {
+            return refuse(self.line, Reason::Tab);
         }
-        let mut blank = 0;
-        let indent = match wanted {
-            0 => self.find_indent(around, &mut blank),
-            wanted => wanted + usize::try_from(around).unwrap_or(0),
+        let least = usize::try_from(around + 1).unwrap_or(0);
+        let margin = match wanted {
+            0 => self.detected_margin().max(least),
+            _ => least.saturating_sub(1) + wanted,
         };
-        if wanted > 0 {
-            self.skip_empty(indent, &mut blank);
-        }
-        if self.at >= self.bytes.len() {
-            if chomp == Chomp::Keep && has_break {
-                let is_line = blank == 0 && self.at > self.line;
-                self.push_newlines(blank + usize::from(is_line));
-            }
-            return Ok(self.leaf_of(style, start, from));
-        }
-        let depth = self.at - self.line;
-        if depth < indent && depth as isize > around {
-            let is_past = around < 0 && depth == 0 && (self.is_marker() || self.peek(0) == b'#');
-            if !is_past {
-                return self.fault(Reason::Depth);
-            }
-        }
-        let start = self.at;
-        let is_complete = self.lines(style, indent, &mut blank);
-        if chomp != Chomp::Strip && is_complete {
-            self.push_newlines(1);
-        }
-        if chomp == Chomp::Keep {
-            self.push_newlines(blank);
-        }
+        let start = match self.copy_lines(margin, style) {
+            Some(first_text) => first_text,
+            None if self.at == self.bytes.len() => start,
+            // The scalar is empty, so the next line must belong to something else.
+            None if self.indent < least || self.is_marker() => self.at,
+            None if self.bytes.get(self.line) == Some(&b'#') => self.at,
+            None => return refuse(self.at, Reason::Depth),
+        };
+        let length = chomp.length(self.buffer.get(from..).unwrap_or_default());
+        self.buffer.truncate(from + length);
         Ok(self.leaf_of(style, start, from))
+    }
+
+    /// Copies the lines to the buffer. Returns where the first line with text begins.
+    fn copy_lines(&mut self, margin: usize, style: Style) -> Option<usize> {
+        let (from, mut first_text, mut after_prose) = (self.buffer.len(), None, false);
+        while let Some(line) = self.block_line(margin) {
+            if !line.is_empty() {
+                let is_prose = style == Style::Folded && !line.starts_with([' ', '\t']);
+                if is_prose && after_prose {
+                    fold(&mut self.buffer);
+                }
+                after_prose = is_prose;
+                first_text.get_or_insert(self.line + margin);
+                self.buffer.push_str(line);
+            }
+            // The YAML test suite gives a last line of white space the break that it lacks.
+            let is_white = || !line.is_empty() && line.bytes().all(space::is_blank);
+            if self.at < self.bytes.len() || self.buffer.len() == from || is_white() {
+                self.buffer.push('\n');
+            }
+            self.skip_break();
+        }
+        first_text
     }
 
     fn leaf_of(&self, style: Style, start: usize, from: usize) -> Leaf {
@@ -98,62 +106,47 @@ impl Events<'_> {
         Ok((chomp.unwrap_or(Chomp::Clip), wanted.unwrap_or(0)))
     }
 
-    /// Finds the indentation, which is that of the first line with text. Empty lines before it must
-    /// not have more spaces.
-    fn find_indent(&mut self, around: isize, blank: &mut usize) -> usize {
-        let mut indent = usize::try_from(around + 1).unwrap_or(0).max(self.indent);
-        while self.at < self.bytes.len() && space::is_break(self.peek(0)) {
-            self.skip_break();
-            *blank += 1;
-            indent = indent.max(self.indent);
+    /// The widest indentation of the lines up to the first line with text.
+    fn detected_margin(&self) -> usize {
+        let rest = self.bytes.get(self.line..).unwrap_or_default();
+        let (mut spaces, mut widest) = (0, 0);
+        for &byte in rest {
+            spaces = match byte {
+                b' ' => spaces + 1,
+                b'\n' | b'\r' => 0,
+                _ => break,
+            };
+            widest = widest.max(spaces);
         }
-        indent
+        widest
     }
 
-    /// Skips empty lines, and the indentation of the next line.
-    fn skip_empty(&mut self, indent: usize, blank: &mut usize) {
-        loop {
-            self.at = self.line + self.indent.min(indent);
-            if self.at >= self.bytes.len() || !space::is_break(self.peek(0)) {
-                return;
-            }
-            self.skip_break();
-            *blank += 1;
+    /// Takes the current line without its margin and its break, if it belongs to the scalar.
+    fn block_line(&mut self, margin: usize) -> Option<&'t str> {
+        let is_outside = self.indent < margin && !space::is_break(self.peek(0));
+        if is_outside || self.line == self.bytes.len() || self.is_marker() {
+            return None;
         }
+        self.skip_to_break();
+        self.text.get(self.line + self.indent.min(margin)..self.at)
     }
+}
 
-    /// Parses the lines with text. Returns whether the last one ends with a line break, which is
-    /// not yet in the buffer.
-    fn lines(&mut self, style: Style, indent: usize, blank: &mut usize) -> bool {
-        let (mut is_open, mut was_blank) = (false, false);
-        while self.at - self.line == indent && self.at < self.bytes.len() {
-            if indent == 0 && self.is_marker() {
-                break;
-            }
-            let is_blank = matches!(self.peek(0), b' ' | b'\t');
-            if style == Style::Folded && is_open && !was_blank && !is_blank {
-                if *blank == 0 {
-                    self.buffer.push(' ');
-                }
-                self.push_newlines(*blank);
-            } else {
-                self.push_newlines(*blank + usize::from(is_open));
-            }
-            (was_blank, *blank) = (is_blank, 0);
-            let from = self.at;
-            self.skip_to_break();
-            let line = self.text.get(from..self.at).unwrap_or("");
-            self.buffer.push_str(line);
-            if self.at >= self.bytes.len() {
-                self.at_line_start = false;
-                // The input ends without a line break. Treat the last line as terminated only if it
-                // is blank.
-                return line.bytes().all(space::is_blank);
-            }
-            self.skip_break();
-            is_open = true;
-            self.skip_empty(indent, blank);
+/// Joins two lines of prose: a single line break becomes a space, and of several, one is dropped.
+fn fold(text: &mut String) {
+    text.pop();
+    if !text.ends_with('\n') {
+        text.push(' ');
+    }
+}
+
+impl Chomp {
+    /// How many bytes of a scalar stay.
+    fn length(self, text: &str) -> usize {
+        match (self, text.trim_end_matches('\n').len()) {
+            (Self::Keep, _) => text.len(),
+            (Self::Clip, length @ 1..) => length + 1,
+            (Self::Clip | Self::Strip, length) => length,
         }
-        is_open
     }
 }
