@@ -5,7 +5,7 @@ use std::io::{Read, Write};
 use std::sync::Arc;
 
 use rustls::pki_types::ServerName;
-use rustls::{ClientConfig, ClientConnection, StreamOwned};
+use rustls::{ClientConfig, ClientConnection, Stream};
 use ureq::Error;
 use ureq::unversioned::transport::{
     Buffers, ConnectionDetails, Connector, Either, LazyBuffers, NextTimeout, Transport,
@@ -24,58 +24,87 @@ impl<In: Transport> Connector<In> for TlsConnector {
         details: &ConnectionDetails<'_>,
         chained: Option<In>,
     ) -> Result<Option<Self::Out>, Error> {
-        let Some(transport) = chained else {
-            return Ok(None);
-        };
-        if !details.needs_tls() || transport.is_tls() {
-            return Ok(Some(Either::A(transport)));
-        }
-        let host = details.uri.host().unwrap_or_default();
-        let name = ServerName::try_from(host.trim_matches(['[', ']']).to_owned())
-            .map_err(|_| Error::Tls("the host name is not valid"))?;
-        let settings = self.0.clone().map_err(|text| Error::Other(text.into()))?;
-        let mut connection = ClientConnection::new(settings, name).map_err(other)?;
-        let mut socket = TransportAdapter::new(transport.boxed(), details.current_time.clone());
-        socket.set_timeout(details.timeout);
-        connection.complete_io(&mut socket)?;
-        let config = details.config;
-        Ok(Some(Either::B(TlsTransport {
-            buffers: LazyBuffers::new(config.input_buffer_size(), config.output_buffer_size()),
-            stream: StreamOwned::new(connection, socket),
-        })))
+        Ok(match chained {
+            Some(socket) if details.needs_tls() && !socket.is_tls() => {
+                let host = details.uri.host().unwrap_or_default();
+                let session = self.session(host).map_err(Error::Other)?;
+                Some(Either::B(TlsTransport::open(
+                    session,
+                    socket.boxed(),
+                    details,
+                )?))
+            }
+            unchanged => unchanged.map(Either::A),
+        })
     }
 }
 
-fn other(error: rustls::Error) -> Error {
-    Error::Io(std::io::Error::other(error))
+impl TlsConnector {
+    /// A session that accepts only a certificate for `host`, as it is written in a URL.
+    fn session(
+        &self,
+        host: &str,
+    ) -> Result<ClientConnection, Box<dyn std::error::Error + Send + Sync>> {
+        let name = ServerName::try_from(host.trim_matches(['[', ']']))?;
+        Ok(ClientConnection::new(self.0.clone()?, name.to_owned())?)
+    }
 }
 
-/// A connection inside TLS.
+/// A TLS session on another transport.
 pub(super) struct TlsTransport {
-    buffers: LazyBuffers,
-    stream: StreamOwned<ClientConnection, TransportAdapter>,
+    session: ClientConnection,
+    socket: TransportAdapter,
+    plaintext: LazyBuffers,
+}
+
+impl TlsTransport {
+    /// Completes the handshake, which counts towards the time limit of connecting.
+    fn open(
+        mut session: ClientConnection,
+        socket: Box<dyn Transport>,
+        details: &ConnectionDetails<'_>,
+    ) -> Result<Self, Error> {
+        let mut socket = TransportAdapter::new(socket, details.current_time.clone());
+        socket.set_timeout(details.timeout);
+        session.complete_io(&mut socket)?;
+        let config = details.config;
+        let plaintext = LazyBuffers::new(config.input_buffer_size(), config.output_buffer_size());
+        Ok(Self {
+            session,
+            socket,
+            plaintext,
+        })
+    }
+
+    /// The decrypted stream with a time limit, and the buffers to use with it.
+    fn within(&mut self, timeout: NextTimeout) -> (impl Read + Write, &mut LazyBuffers) {
+        self.socket.set_timeout(timeout);
+        (
+            Stream::new(&mut self.session, &mut self.socket),
+            &mut self.plaintext,
+        )
+    }
 }
 
 impl Transport for TlsTransport {
     fn buffers(&mut self) -> &mut dyn Buffers {
-        &mut self.buffers
+        &mut self.plaintext
     }
 
     fn transmit_output(&mut self, amount: usize, timeout: NextTimeout) -> Result<(), Error> {
-        self.stream.sock.set_timeout(timeout);
-        let output = self.buffers.output().get(..amount).unwrap_or_default();
-        Ok(self.stream.write_all(output)?)
+        let (mut stream, buffers) = self.within(timeout);
+        Ok(stream.write_all(&buffers.output()[..amount])?)
     }
 
     fn await_input(&mut self, timeout: NextTimeout) -> Result<bool, Error> {
-        self.stream.sock.set_timeout(timeout);
-        let count = self.stream.read(self.buffers.input_append_buf())?;
-        self.buffers.input_appended(count);
-        Ok(count > 0)
+        let (mut stream, buffers) = self.within(timeout);
+        let length = stream.read(buffers.input_append_buf())?;
+        buffers.input_appended(length);
+        Ok(length != 0)
     }
 
     fn is_open(&mut self) -> bool {
-        self.stream.sock.get_mut().is_open()
+        self.socket.get_mut().is_open()
     }
 
     fn is_tls(&self) -> bool {
