@@ -95,23 +95,17 @@ fn file_path(rest: &str) -> Result<String> {
 /// Decodes percent escapes, such as `%41` for `A`.
 #[must_use]
 pub fn percent_decoded(text: &str) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut left = text.as_bytes();
-    while let Some((&byte, rest)) = left.split_first() {
-        let code = rest
-            .get(..2)
-            .filter(|_| byte == b'%')
-            .and_then(|hex| str::from_utf8(hex).ok());
-        let decoded = code.and_then(|hex| u8::from_str_radix(hex, 16).ok());
-        bytes.push(decoded.unwrap_or(byte));
-        left = if decoded.is_some() { &rest[2..] } else { rest };
-    }
-    bytes
+    percent_encoding::percent_decode_str(text).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_two_hex_digits_make_an_escape() {
+        assert_eq!(percent_decoded("%41%+5%4%zz%"), b"A%+5%4%zz%");
+    }
 
     #[test]
     fn paths_and_file_addresses_are_local() {

@@ -1,12 +1,14 @@
 //! Unified diffs of two texts.
 //!
-//! Equal lines at both ends are skipped first. In what is left, the longest common subsequence is
-//! found with a table. If the table would be too large, everything in between counts as replaced.
+//! `similar` finds the common lines with Myers' algorithm. It bounds its search, so the diff of very
+//! different texts may not be the shortest.
 
 use alloc::format;
 use alloc::string::String;
-use alloc::vec;
 use alloc::vec::Vec;
+use core::convert::Infallible;
+
+use similar::algorithms::{DiffHook, myers};
 
 use crate::collect::{CollectSmall, ExtendSmall};
 
@@ -14,8 +16,6 @@ use crate::collect::{CollectSmall, ExtendSmall};
 const CONTEXT: usize = 3;
 /// Maximum number of lines that are returned.
 const LINES: usize = 400;
-/// Maximum number of entries in the longest-common-subsequence table.
-const TABLE: usize = 1 << 20;
 
 /// A line of the diff, with its prefix: `+`, `-` or a space.
 type Marked<'a> = (char, &'a str);
@@ -79,56 +79,32 @@ fn hunks(lines: &[Marked<'_>]) -> Vec<(usize, usize)> {
     hunks
 }
 
+/// Marks all lines. Between common lines, the removed lines come before the added lines.
 fn compare<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<Marked<'a>> {
-    let same = |pair: &(&&str, &&str)| pair.0 == pair.1;
-    let before = old.iter().zip(new).take_while(same).count();
-    let (old_rest, new_rest) = (&old[before..], &new[before..]);
-    let backwards = old_rest.iter().rev().zip(new_rest.iter().rev());
-    let after = backwards.take_while(same).count();
-    let (old_end, new_end) = (old.len() - after, new.len() - after);
-    let mut lines: Vec<Marked<'_>> = old[..before]
-        .iter()
-        .map(|line| (' ', *line))
-        .collect_small();
-    replace(&old[before..old_end], &new[before..new_end], &mut lines);
-    lines.extend(old[old_end..].iter().map(|line| (' ', *line)));
+    let mut common = CommonRuns(Vec::new());
+    let Ok(()) = myers::diff(&mut common, old, 0..old.len(), new, 0..new.len());
+    common.0.push((old.len(), new.len(), 0));
+    let mut lines = Vec::new();
+    let mut mark = |mark, run: &[&'a str]| lines.extend_small(run.iter().map(|line| (mark, *line)));
+    let (mut old_end, mut new_end) = (0, 0);
+    for (old_start, new_start, length) in common.0 {
+        mark('-', &old[old_end..old_start]);
+        mark('+', &new[new_end..new_start]);
+        (old_end, new_end) = (old_start + length, new_start + length);
+        mark(' ', &old[old_start..old_end]);
+    }
     lines
 }
 
-/// Appends the diff lines that turn `old` into `new`.
-fn replace<'a>(old: &[&'a str], new: &[&'a str], lines: &mut Vec<Marked<'a>>) {
-    let width = new.len() + 1;
-    if (old.len() + 1).saturating_mul(width) > TABLE {
-        lines.extend_small(old.iter().map(|line| ('-', *line)));
-        lines.extend_small(new.iter().map(|line| ('+', *line)));
-        return;
-    }
-    // `common[i * width + j]` is the length of the longest common subsequence of `old[i..]` and
-    // `new[j..]`.
-    let mut common = vec![0_u32; (old.len() + 1) * width];
-    for i in (0..old.len()).rev() {
-        for j in (0..new.len()).rev() {
-            common[i * width + j] = if old[i] == new[j] {
-                common[(i + 1) * width + j + 1] + 1
-            } else {
-                common[(i + 1) * width + j].max(common[i * width + j + 1])
-            };
-        }
-    }
-    let (mut i, mut j) = (0, 0);
-    while i < old.len() || j < new.len() {
-        if i < old.len() && j < new.len() && old[i] == new[j] {
-            lines.push((' ', old[i]));
-            (i, j) = (i + 1, j + 1);
-        } else if i < old.len()
-            && (j == new.len() || common[(i + 1) * width + j] >= common[i * width + j + 1])
-        {
-            lines.push(('-', old[i]));
-            i += 1;
-        } else {
-            lines.push(('+', new[j]));
-            j += 1;
-        }
+/// The runs of common lines: their starts in the old and the new text, and their lengths.
+struct CommonRuns(Vec<(usize, usize, usize)>);
+
+impl DiffHook for CommonRuns {
+    type Error = Infallible;
+
+    fn equal(&mut self, old: usize, new: usize, length: usize) -> Result<(), Infallible> {
+        self.0.push((old, new, length));
+        Ok(())
     }
 }
 
