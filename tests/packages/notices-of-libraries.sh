@@ -21,6 +21,9 @@ for edition in old/ccm labels/ccm-mini; do
     for holder in 'Rich Felker' 'Zig contributors' 'LLVM Project' 'Rust Project Developers' 'Unicode, Inc' 'Carl Lerche' 'Devon Govett'; do
         grep -q "$holder" "$notices" || fail "$name: no notice of $holder"
     done
+    for model in 'The Go Authors' 'José Santos' 'Anton Medvedev' 'Josh Baker' 'Chen Yuheng' 'WAKAYAMA shirou'; do
+        grep -q "^Copyright .*$model" "$notices" || fail "$name: no notice of $model"
+    done
     ! grep -E '/\.cargo/|/\.rustup/|site-packages' "$notices" "$stem.cdx.json" || fail "$name: a path of the building machine"
 
     [ "$(jq -r .metadata.component.name "$stem.cdx.json")" = "$name" ] || fail "$name has the bill of another edition"
@@ -28,7 +31,7 @@ for edition in old/ccm labels/ccm-mini; do
     for library in musl rust-std compiler_builtins hashbrown llvm-libunwind zig-runtime unicode-data nix ccm-core; do
         grep -q "^$library [0-9]" "$name.list" || fail "$name: the bill lacks $library"
     done
-    ! grep -E '^(syn|serde_derive|cc|gimli) ' "$name.list" || fail "$name: the bill lists what is not linked"
+    ! grep -E '^(syn|serde_derive|cc|gimli|Go) ' "$name.list" || fail "$name: the bill lists what is not linked"
     while read -r library; do
         grep -q "^$library, " "$notices" || fail "$name: no text for $library"
     done < <(grep -v '^ccm-' "$name.list")

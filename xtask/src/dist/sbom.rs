@@ -6,6 +6,9 @@ use serde_json::{Value as Json, json};
 use super::linked::Component;
 
 pub fn cyclonedx(program: &str, version: &str, components: &[Component]) -> Result<String> {
+    let linked = components
+        .iter()
+        .filter(|component| !component.purl.is_empty());
     let document = json!({
         "bomFormat": "CycloneDX",
         "specVersion": "1.5",
@@ -18,7 +21,7 @@ pub fn cyclonedx(program: &str, version: &str, components: &[Component]) -> Resu
                 "licenses": [{ "expression": "Apache-2.0" }],
             },
         },
-        "components": Vec::from_iter(components.iter().map(describe)),
+        "components": Vec::from_iter(linked.map(describe)),
     });
     Ok(serde_json::to_string_pretty(&document).map(|text| text + "\n")?)
 }

@@ -1,9 +1,10 @@
 //! What a binary links, with the licence texts: the input of the notices and the bill of materials.
 //!
-//! No text is stored in this repository. All come from the sources of the crates, and from the
+//! The texts are not stored here. They come from the sources of the crates, and from the
 //! compilers that build the binary.
 
 mod crates;
+mod models;
 mod texts;
 mod toolchain;
 
@@ -25,7 +26,7 @@ pub struct Component {
     pub version: String,
     /// An expression of SPDX.
     pub licence: String,
-    /// Its package URL.
+    /// Its package URL. Empty if the binary does not link it.
     pub purl: String,
     /// Its name in the National Vulnerability Database, if it is not a crate.
     pub cpe: Option<String>,
@@ -50,6 +51,7 @@ impl<'a> Sources<'a> {
         let mut common = rust.standard_library(targets)?;
         common.push(rust.unicode_tables()?);
         common.extend(toolchain::zig()?);
+        common.extend(models::components(&rust)?);
         Ok(Self {
             targets,
             workspace: Workspace::open(&shell::root().join("Cargo.toml"), targets)?,
