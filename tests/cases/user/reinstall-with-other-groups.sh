@@ -14,3 +14,9 @@ done
 for primary in '' 'group: users'; do
     site 'group: [family: {}]' "user: [ann: {$primary}, bob: {$primary}]"; chgrp family /home/*; returns
 done
+site 'group: [family: {}, media: {gid: 2000}]' 'user: [ann: {group: family}]'; chgrp media /home/ann; returns
+
+# A new common group gets neither of the two private homes.
+site 'user: [ann: {}, bob: {}]'; reinstall
+manifest <<<$'- group: [family: {}]\n- user: [ann: {group: family}, bob: {group: family}]'; applies
+has_text <(find /home -group family) ''

@@ -12,6 +12,7 @@ use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
+use crate::resource::system::manifests::Manifests;
 use crate::resource::system::settings;
 use crate::resource::undo::Undo;
 use crate::resource::{
@@ -30,8 +31,9 @@ properties! {
     /// ```
     ///
     /// If /home has survived a new installation, the primary group of a user of the run gets the
-    /// number of that user's home. Other groups get their old numbers only if the accounts are
-    /// created in the same order, so give `gid` to a group that owns shared files.
+    /// number of that user's home, unless the homes of its users differ or another group names that
+    /// `gid`. Other groups get their old numbers only if the accounts are created in the same order,
+    /// so give `gid` to a group that owns shared files.
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
@@ -61,6 +63,17 @@ impl Behaviour for Group {
             && matches!(host.group(&common.name), Ok(None))
             && known.run.orphans.has_homes(host).unwrap_or_default()
     }
+}
+
+/// Whether a group of the run has this `gid`.
+fn is_declared(gid: u32, manifests: &Manifests, host: &dyn Host) -> bool {
+    let has_gid = |group: &Group| group.gid.map(i32::unsigned_abs) == Some(gid);
+    manifests.all().any(|manifest| {
+        let all = manifest.resources.iter();
+        all.filter(|resource| resource.kind.name == Group::NAME && resource.common.gives("gid"))
+            .filter_map(|group| group.preview(&manifest.world, host).ok())
+            .any(|ready| ready.own().is_some_and(has_gid))
+    })
 }
 
 impl Resource for Group {
@@ -255,7 +268,11 @@ impl Group {
             (None, Some(gid)) => tables.add_group(name, tables.require_free(File::Group, gid)?),
             (None, None) => {
                 let manifests = known.run.manifests.borrow();
-                let leftovers = known.run.orphans.for_group(name, &manifests, host)?;
+                let is_declared = &|gid| is_declared(gid, &manifests, host);
+                let leftovers = known
+                    .run
+                    .orphans
+                    .for_group(name, is_declared, &manifests, host)?;
                 let rules = Rules::read(host)?;
                 let gid = match rules.former_id(File::Group, self.system, tables, &leftovers) {
                     Some(gid) => gid,

@@ -110,10 +110,11 @@ impl Orphans {
     }
 
     /// The leftovers for a new group. It avoids only the groups of other users, since any other gid
-    /// may be its own from before.
+    /// may be its own from before. `is_declared` says whether a group of the run names a gid.
     pub(crate) fn for_group(
         &self,
         name: &str,
+        is_declared: &dyn Fn(u32) -> bool,
         manifests: &Manifests,
         host: &dyn Host,
     ) -> Result<Leftovers> {
@@ -136,18 +137,18 @@ impl Orphans {
             uid == gid || (has_left(uid) && !owners.iter().any(is_shared))
         };
         let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect_small();
-        let mut own = None;
-        for user in returning {
-            match user.group.as_deref() {
-                Some(group) if group == name => own = own.or(Some(user.ids)),
-                Some(_) => avoided.push([user.ids[1]; 2]),
-                None => {}
-            }
-        }
-        Ok(Leftovers::new(
-            &avoided,
-            own.or_else(|| owner(&home_path(name, None), host)),
-        ))
+        let with_group = returning.iter().filter(|user| user.group.is_some());
+        avoided.extend(with_group.map(|user| [user.ids[1]; 2]));
+        let of_members = || {
+            let is_member = |user: &&Returning| user.group.as_deref() == Some(name);
+            let mut homes = returning.iter().filter(is_member).map(|user| user.ids);
+            // If the homes differ, any of their gids would open one home to the other members.
+            let first = homes.next()?;
+            homes.all(|other| other[1] == first[1]).then_some(first)
+        };
+        let of_name = owner(&home_path(name, None), host);
+        let own = of_members().filter(|ids| Some(*ids) == of_name || !is_declared(ids[1]));
+        Ok(Leftovers::new(&avoided, own.or(of_name)))
     }
 
     /// The owners of the entries of `/home`, and the removed users who still have processes.
