@@ -5,7 +5,10 @@ use ccm_core::host::Files;
 
 use crate::machine::{Case, machine};
 
-const FILES: [(&str, &str); 11] = [
+const FILES: [(&str, &str); 14] = [
+    ("org", "data: {domain: org}"),
+    ("back", "data: {domain: '{{ Data.relay }}'}"),
+    ("both", "data: {domain: lab, banner: '{{ Data.relay }}'}"),
     (
         "all",
         "data: {domain: org, admins: 'ops guest', size: small}",
@@ -74,6 +77,9 @@ fn a_value_is_built_again_in_the_place_of_its_file() {
         (["/all, /more", "", "/more"], "admins", "ops guest org"),
         (["/all, /more", "/lab", "/more"], "admins", "ops guest lab"),
         (["/all, /level", "/lab", "/level"], "size", "small"),
+        (["/org, /level", "/lab", "/level"], "size", "large"),
+        (["/all, /mail", "/back", "/mail"], "relay", "mail.org"),
+        (["/all, /mail", "/both", "/mail"], "relay", "mail.lab"),
     ] {
         let (written, notes) = value(lists, key);
         assert_eq!(written, expected, "{lists:?}");

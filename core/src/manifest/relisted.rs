@@ -8,12 +8,15 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::reads::Reads;
 use super::shared::{Step, with_external};
-use super::suspects::{differences, find, insert};
+use super::suspects::{differ_at, differences, entries, find, insert};
 use super::{Inputs, slips};
 use crate::error::Result;
+use crate::host::Files;
 use crate::render::{Env, Layer, Severity, Shared, Suspect};
-use crate::value::{Map, Value, merge};
+use crate::value::{Map, NameSet, Value, merge};
+use crate::yaml::{Document, Node};
 
 /// Returns the inherited values, with those of `steps` built from the current keys.
 ///
@@ -27,18 +30,23 @@ pub(super) fn build_again(
     let mut shared = Rc::clone(inherited);
     for step in steps.iter().filter(|step| !step.reads.0.is_empty()) {
         let Some(at) = step.layer else { continue };
-        let seen = current_view(step, at, steps, inherited, &shared);
+        let seen = current_view(step, at, steps, inherited, &shared, inputs.host);
         if seen == shared.layers[at].seen {
             continue;
         }
         let (source, host) = (step.file.source(), inputs.host);
         let world = slips::world_of_data(source, inputs.facts, inputs.environ)
             .with_earlier_data(seen.clone());
-        let data = slips::resolve_in(source, &Env::timed(&world, host), host)?.data;
+        let mut data = slips::resolve_in(source, &Env::timed(&world, host), host)?.data;
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
+        let outdated = keys_reading(step.file, &|path| differ_at(&layer.seen, &seen, path), host);
+        for (key, value) in layer.data.iter().filter(|(key, _)| !outdated.contains(key)) {
+            data.insert(key.clone(), value.clone());
+        }
         (layer.seen, layer.data, layer.result) = (seen, data, shared.data.clone());
-        shared.data = merged(&shared.layers);
+        // A value that no layer supplies any more is still inherited.
+        shared.data = merge::only_maps(shared.data.clone(), merged(&shared.layers));
         Value::Map(shared.data.clone()).check_extent()?;
     }
     if !Rc::ptr_eq(&shared, inherited) {
@@ -56,12 +64,15 @@ fn current_view(
     steps: &[Step<'_>],
     inherited: &Shared,
     shared: &Shared,
+    files: &dyn Files,
 ) -> Map {
     let layer = &shared.layers[at];
     let [old_below, new_below] = [inherited, shared].map(|shared| merged(&shared.layers[..at]));
     let mut changes = Map::new();
     for (key, _) in shared.data.iter() {
-        if !step.reads.covers(&[String::from(&**key)]) {
+        if !step.reads.covers(&[String::from(&**key)])
+            || is_circular(key, step, &shared.layers[at + 1..], files)
+        {
             continue;
         }
         for path in differences(&layer.seen, &shared.data, key) {
@@ -80,6 +91,42 @@ fn current_view(
         }
     }
     merge::only_maps(layer.seen.clone(), changes)
+}
+
+/// Whether the `later` layers build `key` from a value that the file of `step` builds from `key`.
+fn is_circular(key: &str, step: &Step<'_>, later: &[Layer], files: &dyn Files) -> bool {
+    let mut later = later.iter().flat_map(|layer| &layer.file).peekable();
+    if later.peek().is_none() {
+        return false;
+    }
+    let mut built = keys_reading(
+        step.file,
+        &|path| path.first().is_some_and(|first| first == key),
+        files,
+    );
+    // Within one map, the keys say nothing about the values that depend on each other.
+    !built.contains(key)
+        && later.any(|file| {
+            let is_built =
+                |path: &[String]| path.first().is_some_and(|first| built.contains(first));
+            for next in keys_reading(file, &is_built, files).iter() {
+                built.insert(next.clone());
+            }
+            built.contains(key)
+        })
+}
+
+/// The top-level keys of a file that read a `wanted` path, also through the file's hierarchy.
+fn keys_reading(file: &Document, wanted: &dyn Fn(&[String]) -> bool, files: &dyn Files) -> NameSet {
+    let reads = |node: &Node| {
+        Reads::of_data(node, files)
+            .0
+            .iter()
+            .any(|path| wanted(path))
+    };
+    let are_all = file.root().get("hierarchy").is_some_and(reads);
+    let found = entries(file).filter(|entry| are_all || reads(&entry.value));
+    found.map(|entry| entry.key.clone()).collect()
 }
 
 fn merged(layers: &[Layer]) -> Map {

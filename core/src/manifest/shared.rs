@@ -147,6 +147,7 @@ impl SharedFiles {
         for step in &steps {
             shared.layers.push(Layer {
                 path: Some(step.path.clone()),
+                file: (!step.reads.0.is_empty()).then(|| step.file.clone()),
                 data: step.data.clone(),
                 seen: step.seen.clone(),
                 result: shared.data.clone(),

@@ -392,7 +392,7 @@ fn external_replaces(external: &Map, path: &[String]) -> bool {
 }
 
 /// The entries of the overrides and of the `data` of a file.
-fn entries(file: &yaml::Document) -> impl Iterator<Item = &Entry> {
+pub(super) fn entries(file: &yaml::Document) -> impl Iterator<Item = &Entry> {
     layers(file.root()).filter_map(Node::entries).flatten()
 }
 
@@ -412,7 +412,7 @@ pub(super) fn insert(data: &mut Map, path: &[String], value: Value) {
 }
 
 /// Whether code that reads `path` gets different values from two maps. The path may lead into a list.
-fn differ_at(left: &Map, right: &Map, path: &[String]) -> bool {
+pub(super) fn differ_at(left: &Map, right: &Map, path: &[String]) -> bool {
     let Some((key, rest)) = path.split_first() else {
         return left != right;
     };

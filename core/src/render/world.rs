@@ -10,6 +10,7 @@ use super::{Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
 use crate::value::{Map, Shape, Value};
+use crate::yaml;
 
 /// The values that templates can use.
 #[derive(Debug)]
@@ -63,6 +64,8 @@ pub(crate) struct Shared {
 pub(crate) struct Layer {
     /// The path of the file.
     pub(crate) path: Option<String>,
+    /// The file, if it reads `Data`.
+    pub(crate) file: Option<yaml::Document>,
     pub(crate) data: Map,
     /// The `Data` that the file has seen, if it reads any.
     pub(crate) seen: Map,
