@@ -5,7 +5,7 @@ cat >judge.py <<'END'
 import json, sys, tomllib
 
 VALUES = r'''true|0.5|10_000|-0|+1e-06|-inf|0o644|0xBEEF|0b10|1979-05-27|07:32:00.5|1979-05-27 07:32:00Z|1979-05-27T07:32:00-07:00
-["x"]|[]|[ [1, 2], ["]", 'b'], ]|{z=1}|{ a.b = [1], "c d" = {} }|"y"|""|'C:\dir'|"\u00e9\n"|"""a"b""""|5 # five
+["x"]|[]|[ [1, 2], ["]", 'b'], ]|{z=1}|{ a.b = [1], "c d" = {} }|"y"|""|'C:\dir'|"\u00e9\n"|"""a"b""""|5 # five|[1]#one
 /data/containerd||a b|yes|0644|1.2.3|10s|1_|.5|1,2|1 2|0x|12:30|99:99:99|2024-13-01|[::1]|[::]:80|[a]|[1 2]|{name}|a=1|é|#fff|a # b
 it's|say "hi"|"a" b|"open|C:\dir|it's \d|${HOME}/x'''.replace('\n', '|').split('|')
 
@@ -35,3 +35,7 @@ applies; ends 0 python3 judge.py compare; stable
 printf '%s\n' 'version = "1.0"' >/srv/app.toml
 manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, template: false, values: {version: 1.5, port: "${PORT}"}}]'
 applies; has_text /srv/app.toml $'version = "1.5"\nport = ${PORT}'
+
+echo 'port = $PORT' >/srv/app.toml
+manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, values: {port: $PORT, key: $ECRET}}]'
+refuses 0 'key is written as a string'; has_text /srv/app.toml $'port = $PORT\nkey = "$ECRET"'

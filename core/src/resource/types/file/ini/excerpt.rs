@@ -59,8 +59,9 @@ pub(in crate::resource::types::file) fn splices(
         Splice::replace(&mut splices, file, range, &new[start..*end]);
         start = *end;
     }
-    let is_certain =
-        splices.is_empty() || (index.places(UNCLOSED).is_empty() && reads_back(&new, &ends, edit));
+    // In TOML, any line of the file can rule out a new name.
+    let is_certain = splices.is_empty()
+        || (!dialect.is_toml && index.places(UNCLOSED).is_empty() && reads_back(&new, &ends, edit));
     Ok(is_certain.then_some(splices))
 }
 

@@ -31,6 +31,7 @@ mod quoting;
 mod read;
 mod records;
 mod style;
+mod toml_names;
 mod wanted;
 mod warnings;
 
@@ -47,7 +48,11 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
     let items = read::items(edit.path, file, dialect)?;
     let editor = Editor::of(&items, edit, dialect)?;
     editor.require_whole_values(file)?;
-    Ok(editor.write(line_end(file).as_bytes()).0)
+    let (new, _) = editor.write(line_end(file).as_bytes());
+    if dialect.is_toml {
+        toml_names::require_unique(file, &new)?;
+    }
+    Ok(new)
 }
 
 /// Warnings about what [`put`] writes, and about keys that it does not remove.

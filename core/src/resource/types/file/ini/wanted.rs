@@ -38,6 +38,8 @@ pub(super) struct Key<'a> {
     pub(super) values: Vec<Option<&'a str>>,
     /// Whether `values` replaces all existing lines of the key.
     pub(super) is_whole: bool,
+    /// Whether the value is written `[]`.
+    pub(super) is_empty_list: bool,
     /// Whether the key is at the top level of `values`, where its section may have been forgotten.
     pub(super) is_at_top: bool,
     /// The items of the file with this key, and the offsets of their separators.
@@ -107,6 +109,7 @@ impl<'a> Key<'a> {
             name: name.clone(),
             values,
             is_whole,
+            is_empty_list: matches!(setting, Setting::List(items) if items.is_empty()),
             is_at_top: false,
             found: Vec::new(),
             commented: None,

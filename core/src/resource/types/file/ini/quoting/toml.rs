@@ -4,12 +4,21 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::super::dialect::is_one_of;
-use super::{Spelled, imitate, is_remark, quote_of};
+use super::super::read::is_name;
+use super::{Spelled, imitate, quote_of};
 
 /// Formats a value as typed or with the quotes of `example` if that is valid, and else as a string.
 pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
+    let is_variable = value
+        .strip_prefix('$')
+        .is_some_and(|name| is_name(name.as_bytes()) && !name.contains(char::is_lowercase));
+    // A `$NAME` could also be a password, so only the file shows that its program replaces it.
+    if is_variable && example.starts_with(b"$") {
+        return imitate(value, None, false);
+    }
     let (accepts_bare, string) = (is_value(value), quoted(value));
     let is_settled = !accepts_bare && string.as_bytes() == example;
     let imitated = imitate(value, quote_of(example), false);
@@ -22,7 +31,7 @@ pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
     }
     let may_mean_other_type = match example {
         [b'"' | b'\'' | b'$', ..] => false,
-        [] => is_one_of(value, "True False TRUE FALSE"),
+        [] => is_variable || is_one_of(value, "True False TRUE FALSE"),
         old => old == b"[" || is_value(&String::from_utf8_lossy(old)),
     };
     Spelled {
@@ -51,7 +60,7 @@ pub(super) fn quoted(value: &str) -> String {
 }
 
 fn is_value(text: &str) -> bool {
-    after_value(text).is_some_and(|rest| rest.is_empty() || is_remark(rest, "#"))
+    after_value(text).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with('#'))
 }
 
 /// The text after the value at its start.
@@ -83,14 +92,21 @@ fn after_value(mut rest: &str) -> Option<&str> {
     }
 }
 
-fn after_key(mut rest: &str) -> Option<&str> {
+fn after_key(text: &str) -> Option<&str> {
+    Some(split_key(text)?.1)
+}
+
+/// The parts of the dotted key at the start of a text, without their quotes, and the rest.
+pub(in super::super) fn split_key(mut rest: &str) -> Option<(Vec<&str>, &str)> {
     let is_bare = |letter: char| letter.is_ascii_alphanumeric() || "_-".contains(letter);
+    let mut parts = Vec::new();
     loop {
         let bare = || Some(rest.strip_prefix(is_bare)?.trim_start_matches(is_bare));
-        let after = after_string(rest).or_else(bare)?.trim_start();
-        match after.strip_prefix('.') {
+        let after = after_string(rest).or_else(bare)?;
+        parts.push(rest[..rest.len() - after.len()].trim_matches(['"', '\'']));
+        match after.trim_start().strip_prefix('.') {
             Some(next) => rest = next.trim_start(),
-            None => return Some(after),
+            None => return Some((parts, after.trim_start())),
         }
     }
 }
