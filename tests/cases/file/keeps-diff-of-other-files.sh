@@ -1,4 +1,4 @@
-# Two readable files are not OpenWrt's: one has `option` lines elsewhere, one is YAML in /etc/config.
+# Readable files are not OpenWrt's: they have `option` lines elsewhere, or another format in /etc/config.
 # Right: their diffs show the new values.
 printf '%s\n' 'option domain-search old.example;' | install -D -m 644 /dev/stdin /srv/config/dhcpd.conf
 printf '%s\n' "greeting: it's old" | install -D -m 644 /dev/stdin /etc/config/app.yaml
@@ -9,3 +9,8 @@ manifest <<'END'
 END
 applies --noop --diff m.yaml
 grep -q '^+option domain-search new.example' out.txt && grep -q "^+greeting: it's new" out.txt || fail "a value is hidden"
+
+for pair in '/opt/app/etc/config/haproxy.cfg option httplog' '/etc/config/app.ini ; list of ports' '/etc/config/app.hcl config {'; do
+    manifest <<<"- file: [${pair%% *}: {ensure: present, parents: true, content: \"${pair#* }\\nport 80\"}]"
+    refuses 0 '+port 80' --noop --diff m.yaml
+done

@@ -24,6 +24,8 @@ hides 0 'key REDACTED (new)' "$file, content: option key hush-new}"
 hides 0 'key REDACTED (new)' "$file, into: block, content: option key hush-new}"
 hides 0 'a quote is not closed' "$file, source: open}"
 for source in joined mistyped; do hides 0 REDACTED "$file, source: $source}"; done
+for mark in ' #' ';'; do hides 0 'mode ap' "$file, content: 'option mode ap$mark option key hush-new'}"; done
+hides 0 'mode ap' "$file, content: 'option mode ap # old PSK hush-old'}"
 hides 1 colour "$file, colour: red, content: option key hush-new}"
 hides 4 Barn "$file, source: tree/wireless, validate: \"sh -c 'cat % && false'\"}" --no-sync
 printf '//a/b /b cifs pass=hush-old' >/etc/fstab

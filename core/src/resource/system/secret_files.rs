@@ -20,7 +20,10 @@ pub(crate) enum SecretFile {
 impl SecretFile {
     /// Recognises a file by its path alone, also in the tree of another system.
     pub(crate) fn named(file: &str) -> Option<Self> {
-        if path::parent(file).ends_with(uci::DIRECTORY) {
+        let directory = path::parent(file);
+        // Other programs have an `etc/config` too, but the files of uci have no ending.
+        let is_in_tree = directory.ends_with(uci::DIRECTORY) && !path::name(file).contains('.');
+        if directory == uci::DIRECTORY || is_in_tree {
             return Some(Self::Uci);
         }
         (file.ends_with("/fstab") || file == fstab::SCRIPT).then_some(Self::Mounts)

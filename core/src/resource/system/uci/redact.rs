@@ -27,9 +27,14 @@ pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
 /// Redacts the secrets in a file. Secrets that are not in `old` are marked as new. A file of another
 /// format stays as it is. `None` if the file has options, but cannot be parsed.
 pub(crate) fn file(text: &str, old: &str) -> Option<String> {
-    let has_settings = text.split(['\n', ';']).any(looks_like_setting);
-    let is_section =
-        |statement: &Statement| statement.keyword() == "config" && statement.word(1) != "=";
+    let has_settings = text.lines().any(|line| {
+        // In other formats, a semicolon is part of a comment.
+        let is_joined = line.trim_start().starts_with("config ");
+        looks_like_setting(line) || (is_joined && line.split(';').any(looks_like_setting))
+    });
+    let is_section = |statement: &Statement| {
+        statement.keyword() == "config" && statement.word(1).starts_with(char::is_alphanumeric)
+    };
     let statements = match statement::split(text.as_bytes()) {
         Ok(all) if has_settings || all.iter().any(|(statement, _)| is_section(statement)) => all,
         _ => return (!has_settings).then(|| text.into()),
@@ -50,16 +55,23 @@ pub(crate) fn file(text: &str, old: &str) -> Option<String> {
                 &mut redacted,
                 &format!("\t{keyword} {option} {REDACTED}{mark}"),
             );
-        } else if keyword.is_empty()
-            && (lines::text(text).contains("option") || looks_like_setting(&lines::text(text)))
+        } else if let Some((start, comment)) = lines::text(text).split_once(['#', ';'])
+            && may_have_secret(comment)
         {
-            // Redact commented-out options too, since they may hold secrets.
-            lines::push(&mut redacted, &format!("# {REDACTED}"));
+            let start = if keyword.is_empty() { "" } else { start };
+            lines::push(&mut redacted, &format!("{start}# {REDACTED}"));
         } else {
             redacted.extend(text);
         }
     }
     Some(String::from_utf8_lossy(&redacted).into_owned())
+}
+
+/// Whether a comment is a setting that was switched off, or speaks of a secret.
+fn may_have_secret(comment: &str) -> bool {
+    let lower = comment.to_ascii_lowercase();
+    let mut words = "option key psk pass secret token".split(' ');
+    words.any(|word| lower.contains(word)) || looks_like_setting(&format!("#{comment}"))
 }
 
 /// Whether a line starts with `option` or `list`. In a comment, a quoted value must follow.
