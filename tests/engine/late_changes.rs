@@ -68,6 +68,7 @@ fn changes_that_the_wildcard_does_not_mean_are_silent() {
     }
     for rest in [
         "apply: {name: blog, noop: true}",
+        "apply: {name: blog, require: ['exec#reload']}",
         "file: {name: /d, ensure: directory, mode: '0700'}",
         "file: {name: /d/built, ensure: present, require: ['exec#re*']}",
     ] {

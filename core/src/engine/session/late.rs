@@ -101,11 +101,15 @@ impl Session {
             }
         }
         let late = &mut self.late;
-        missed_by.retain(|at| !depends_on(resource, &late.subscribers[*at]));
+        let is_unordered = |at: &usize| !depends_on(resource, &late.subscribers[*at]);
+        missed_by.retain(is_unordered);
         // An `apply` gets its id before its children, and stands for their changes too.
         let newest_first = late.changes.iter().rev();
         let children = newest_first.take_while(|change| change.event > event.id);
         let start = late.changes.len() - children.count();
+        for child in &mut late.changes[start..] {
+            child.missed_by.retain(is_unordered);
+        }
         if !missed_by.is_empty() {
             late.changes.push(Change {
                 event: event.id,
