@@ -2,6 +2,7 @@
 //! that need them. Such a resource is typically a *sweep*, which changes whatever no resource
 //! names: `purge` must keep the children's files, and an upgrade must respect their packages.
 
+use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
@@ -289,6 +290,18 @@ fn read_child(
         return Content::None;
     }
     match read_manifest(place, child, fetch, is_skipped, run, stage) {
+        // Only warn: the server of a role that ran once may be gone for good.
+        Content::Unknown(_)
+            if is_skipped && fetch == Fetch::All && is_remote(&child.apply.common.name) =>
+        {
+            let title = &child.apply.without(&stage.private()).title();
+            let text = &format!(
+                "{title} is skipped and cannot be read, so its files are not protected from \
+                 `purge` and `recurse`"
+            );
+            stage.observer.note(&Note::Warning { title, text });
+            Content::None
+        }
         // A manifest that does not run need not be readable.
         Content::Unknown(_) if is_skipped => Content::None,
         content => content,

@@ -21,3 +21,7 @@ sweep='uci: ["firewall.@rule": {purge: true}]'
 manifest <<<"$ROLE"$'\n'"- $sweep"; stable; downloads 0
 sweep='package: [not-installed: {ensure: absent, autoremove: true}]'
 manifest <<<"$ROLE"$'\n'"- $sweep"; applies --noop m.yaml; downloads 0
+
+# Without the role, the purge goes on, but says so.
+manifest <<<"$ROLE"$'\n- file: [/srv/app: {ensure: directory, source: files, recurse: true, purge: true}]'
+rm www/setup.yaml; refuses 0 'its files are not protected'; has_text <(ls /srv/app) a
