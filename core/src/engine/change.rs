@@ -81,13 +81,21 @@ fn warn_of_sshd(
     stage: &mut Stage<'_>,
 ) -> Result<()> {
     let is_pending = run.mode.noop && taken.would.is_some();
-    for setting in sshd::overridden(resource, is_pending, &stage.session.known, &*stage.host) {
-        // A later role may remove the line that sshd prefers.
-        announce::read_later(run, stage)?;
-        if let Some(text) = &setting.warning(&stage.session.known, &*stage.host) {
-            let title = &event.title();
-            stage.observer.note(&Note::Warning { title, text });
-        }
+    let (known, host) = (&stage.session.known, &*stage.host);
+    let settings = sshd::overridden(resource, is_pending, known, host);
+    let unread = sshd::unread_drop_in(resource, known, host);
+    if settings.is_empty() && unread.is_none() {
+        return Ok(());
+    }
+    // A later role may remove the line that sshd prefers, or add the `Include`.
+    announce::read_later(run, stage)?;
+    let (known, host, title) = (&stage.session.known, &*stage.host, &event.title());
+    let unread = unread.and_then(|path| sshd::unread_warning(&path, known, host));
+    let overridden = settings
+        .iter()
+        .filter_map(|setting| setting.warning(known, host));
+    for text in overridden.chain(unread) {
+        stage.observer.note(&Note::Warning { title, text: &text });
     }
     Ok(())
 }

@@ -7,7 +7,8 @@ early=$(writes $main.d/10-site.conf "$no\nPort 22") late=$(writes $main.d/90-mor
 mkdir tree; echo "$no" >tree/99-copy.conf
 
 wins "$early" "$late"
-wins "$late" "$early"
+wins "$late" "$early" "$(writes $main.d/README 'This is\nThis was')"
+wins "$late" "line: [$main.d/00-first.conf: {create: true, line: $no}]"
 wins "$late" "file: [$cloud: {ensure: absent}]"
 wins "$late" "line: [$cloud: {pattern: ^Password, line: $no}]"
 wins "$late" "file: [$main.d: {ensure: directory, recurse: true, purge: true, source: tree}]"
@@ -15,6 +16,10 @@ wins "$(writes $main "$no" 'into: block, position: start')"
 
 printf -- '- %s\n' "$(writes $main.d/10-jump.conf 'AllowTcpForwarding yes')" "$(writes $cloud '# emptied')" | manifest jump.yaml
 wins "$(writes $main "Include $main.d/*.conf\nAllowTcpForwarding no\n$no")" 'apply: [jump.yaml: {}]'; uses 'AllowTcpForwarding yes'
+
+# The site adds the `Include` later, or the machine has it in a block.
+site "$early" "line: [$main: {line: Include $main.d/1*.conf}]"; echo 'Port 22' >$main; warnings 0 ''; uses "$no"
+site "$early"; printf '%s\n' 'Port 22' 'Match all' "Include $main.d/*.conf" >$main; warnings 0 ''
 
 # The ignored line is not the site's, and sshd does not read a backup.
 site "$(writes $main 'MaxAuthTries 3' 'into: block')" "file: [$main: {ensure: present, mode: '0600'}]" "file: [$main.orig: {ensure: present, source: $main}]"

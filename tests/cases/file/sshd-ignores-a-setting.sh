@@ -23,3 +23,7 @@ loses "$(writes $own "$no")" "file: [$cloud: {ensure: absent, control: {if: 'fal
 
 site "link: [$own: {ensure: present, target: $PWD/tree${own#/etc}}]"; warns "from $cloud:1:"; uses "$yes"
 site "$(writes $main "$yes\n$no")"; warnings 1 "from $main:1:"; uses "$yes"
+
+# sshd does not read the drop-in at all.
+site "$(writes $main.d/00-own "$no")"; warnings 1 'sshd does not read'; uses "$yes"
+site "line: [$own: {create: true, line: $no}]"; echo 'Port 22' >$main; warnings 1 'sshd does not read'; uses "$yes"

@@ -13,6 +13,7 @@ prints() { echo "file: [/srv/out: {ensure: present, content: \"{{ $1 }}\"}]"; }
 site "$rename"; cp /etc/hosts before
 warns /etc/hosts --noop m.yaml; warns /etc/hosts; silent
 [ "$(hostname)" = shed ] && cmp -s before /etc/hosts || fail "wrong name or hosts"
+site "$rename" 'line: [/etc/hosts: {line: 192.0.2.5 nas}]'; warns 'only the old name'
 site "$rename"; echo '127.0.1.1 shed.example.org Shed' >>/etc/hosts; silent
 site "$rename"; hostname localhost; echo localhost >/etc/hostname; silent
 

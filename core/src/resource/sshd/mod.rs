@@ -10,6 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::types::file::File;
+use super::types::line::Line;
 use super::{Known, Ready, Wants};
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Host};
@@ -64,6 +65,10 @@ impl Overridden {
         if is_elsewhere && winner.is_decided_by_site(known, host) {
             return None;
         }
+        // A README among the drop-ins repeats words too.
+        if !is_elsewhere && winner.path.contains(DROP_INS) && !winner.path.ends_with(".conf") {
+            return None;
+        }
         let line = lines::text(&self.own.line);
         let keyword = line.trim_start().split([' ', '\t', '=']).next()?;
         let remedy = if is_elsewhere && winner.path.contains(DROP_INS) {
@@ -78,6 +83,48 @@ impl Overridden {
             winner.place()
         ))
     }
+}
+
+/// A drop-in of a resource that sshd does not read at all.
+pub(crate) fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -> Option<String> {
+    // Other files there, such as `README` or `10-old.conf.off`, are not meant to be read.
+    let is_unread = |path: &str| {
+        let name = path
+            .strip_prefix(MAIN)
+            .and_then(|rest| rest.strip_prefix(".d/"));
+        name.is_some_and(|name| {
+            let is_numbered = name.starts_with(|first: char| first.is_ascii_digit());
+            (name.ends_with(".conf") || (is_numbered && !name.contains('.')))
+                && search::is_left_out(path, MAIN, host)
+        })
+    };
+    match resource
+        .own::<Line>()
+        .filter(|_| &*resource.common.ensure != "absent")
+    {
+        Some(line) => {
+            let path = line.path.as_deref().unwrap_or(&resource.common.name);
+            is_unread(path).then(|| path.into())
+        }
+        None => files_of(resource, known, host)
+            .into_iter()
+            .find(|path| is_unread(path)),
+    }
+}
+
+/// The warning for an [`unread_drop_in`], unless a resource of the run may add its `Include`.
+pub(crate) fn unread_warning(path: &str, known: &Known, host: &dyn Host) -> Option<String> {
+    let manifests = known.run.manifests.borrow();
+    manifests
+        .writers(MAIN, known, host)
+        .next()
+        .is_none()
+        .then(|| {
+            format!(
+                "sshd does not read {path}, because no `Include` of {MAIN} matches it: add an \
+             `Include` at the top of that file, or rename the drop-in"
+            )
+        })
 }
 
 /// The files of sshd that a resource writes.

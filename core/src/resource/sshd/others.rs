@@ -54,9 +54,7 @@ impl Entry {
         };
         let decides = |resource: &Ready| {
             let (wants, writes) = (wants_of(resource, host), resource.writes(known, host));
-            let earlier = writes
-                .files()
-                .filter(|file| is_earlier(file) && wants.is_whole(file));
+            let earlier = writes.files().filter(|file| is_earlier(file));
             let mut contents = earlier.filter_map(|file| resource.edited(file, b"", Some(host)));
             wants.is_whole(path) || contents.any(|content| has_keyword(&content))
         };

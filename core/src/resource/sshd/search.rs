@@ -28,6 +28,8 @@ struct Search<'a> {
     /// The file at which the search ends.
     path: &'a str,
     host: &'a dyn Host,
+    /// Whether the lines after a `Match` are searched too.
+    enters_blocks: bool,
     visited: NameSet,
     entries: Vec<Entry>,
 }
@@ -35,12 +37,7 @@ struct Search<'a> {
 /// The settings that sshd reads before line `end` of a file. Inside a `Match` block, only those of
 /// that block count.
 pub(crate) fn before(path: &str, line: LineAt<'_, '_>, end: usize, host: &dyn Host) -> Vec<Entry> {
-    let mut search = Search {
-        path,
-        host,
-        visited: NameSet::default(),
-        entries: Vec::new(),
-    };
+    let mut search = Search::new(path, host);
     let limit = end.saturating_sub(MOST_LINES);
     let header = (limit..end).rfind(|at| ssh_config::is_match(line(*at)));
     if header.is_none()
@@ -53,6 +50,13 @@ pub(crate) fn before(path: &str, line: LineAt<'_, '_>, end: usize, host: &dyn Ho
     let above = header.map_or(limit, |at| at + 1)..end;
     search.lines(path, &mut above.map(|at| (at, line(at))));
     search.entries
+}
+
+/// Whether the file `main` has settings, but no `Include` that leads to `path`.
+pub(super) fn is_left_out(path: &str, main: &str, host: &dyn Host) -> bool {
+    let mut search = Search::new(path, host);
+    search.enters_blocks = true;
+    !search.file(main) && !search.entries.is_empty() && search.visited.len() < MOST_FILES
 }
 
 /// Those of the `earlier` settings that sshd prefers to `wanted`, the strongest first.
@@ -72,7 +76,17 @@ impl Entry {
     }
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    fn new(path: &'a str, host: &'a dyn Host) -> Self {
+        Self {
+            path,
+            host,
+            enters_blocks: false,
+            visited: NameSet::default(),
+            entries: Vec::new(),
+        }
+    }
+
     /// Adds the global settings of another file. Returns whether the search has ended.
     fn file(&mut self, path: &str) -> bool {
         if path == self.path {
@@ -93,7 +107,7 @@ impl Search<'_> {
                 continue;
             };
             match &*setting.keyword {
-                "match" => break,
+                "match" if !self.enters_blocks => break,
                 "include" => {
                     for pattern in &setting.values {
                         if self.included(pattern).iter().any(|path| self.file(path)) {

@@ -13,8 +13,9 @@ use alloc::vec::Vec;
 
 use super::managed::with_parents;
 use super::sweep::Sweep;
+use crate::host::Host;
 use crate::render::World;
-use crate::resource::Planned;
+use crate::resource::{Known, Planned};
 use crate::text::address::has_scheme;
 use crate::text::path;
 use crate::value::{NameMap, Text};
@@ -253,6 +254,24 @@ impl Manifests {
     /// Whether the resources of any child manifest are unknown.
     pub(crate) fn has_gaps(&self) -> bool {
         !self.gaps.is_empty()
+    }
+
+    /// The resources that get their turn and write the file `path`, each with its world.
+    pub(crate) fn writers<'a>(
+        &'a self,
+        path: &'a str,
+        known: &'a Known,
+        host: &'a dyn Host,
+    ) -> impl Iterator<Item = (&'a Planned, &'a World)> {
+        let all = self.all().flat_map(|manifest| {
+            let runs = |resource: &&Planned| resource.kind.is_path && manifest.will_run(resource);
+            let resources = manifest.resources.iter().filter(runs);
+            resources.map(|resource| (resource, &manifest.world))
+        });
+        all.filter(move |(resource, world)| {
+            let writes = resource.writes(world, known, host);
+            writes.files().any(|file| file == path)
+        })
     }
 
     /// All manifests that are known.

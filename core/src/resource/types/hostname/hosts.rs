@@ -5,8 +5,8 @@ use alloc::string::String;
 
 use super::{Hostname, KERNEL, at_boot, name_in};
 use crate::host::Host;
-use crate::resource::Known;
 use crate::resource::system::text_file;
+use crate::resource::{Known, Ready};
 
 /// The name that `new` is about to replace, if /etc/hosts has only that one.
 pub(super) fn outdated_name(wanted: &Hostname, new: &str, host: &dyn Host) -> Option<String> {
@@ -19,17 +19,19 @@ pub(super) fn outdated_name(wanted: &Hostname, new: &str, host: &dyn Host) -> Op
     (!is_listed(new, host)).then_some(old)
 }
 
-/// The warning for an [`outdated_name`], unless a resource of the run writes the file.
-pub(super) fn warning(old: &str, known: &Known, host: &dyn Host) -> Option<String> {
+/// The warning for an [`outdated_name`], unless a resource of the run may write the `new` name.
+pub(super) fn warning(old: &str, new: &str, known: &Known, host: &dyn Host) -> Option<String> {
+    let file = text_file::read(HOSTS, host).unwrap_or_default();
+    let is_other_line = |line: Ready| {
+        let edited = line.edited(HOSTS, &file, Some(host));
+        edited.is_some_and(|edited| lists(&edited, old) && !lists(&edited, new))
+    };
     let manifests = known.run.manifests.borrow();
-    let is_written = manifests.all().any(|manifest| {
-        let all = manifest.resources.iter();
-        all.filter(|resource| resource.kind.is_path && manifest.will_run(resource))
-            .any(|resource| {
-                let writes = resource.writes(&manifest.world, known, host);
-                writes.files().any(|file| file == HOSTS)
-            })
-    });
+    let is_written = manifests
+        .writers(HOSTS, known, host)
+        .any(|(resource, world)| {
+            !(resource.is_part() && resource.preview(world, host).is_ok_and(is_other_line))
+        });
     (!is_written).then(|| {
         format!(
             "{HOSTS} has only the old name {old}, so sudo and `hostname -f` may not resolve the \
@@ -39,8 +41,11 @@ pub(super) fn warning(old: &str, known: &Known, host: &dyn Host) -> Option<Strin
 }
 
 fn is_listed(name: &str, host: &dyn Host) -> bool {
-    let file = text_file::read(HOSTS, host).unwrap_or_default();
-    String::from_utf8_lossy(&file).lines().any(|line| {
+    lists(&text_file::read(HOSTS, host).unwrap_or_default(), name)
+}
+
+fn lists(file: &[u8], name: &str) -> bool {
+    String::from_utf8_lossy(file).lines().any(|line| {
         let entry = line.split('#').next().unwrap_or_default();
         let mut names = entry.split_ascii_whitespace().skip(1);
         names.any(|listed| listed.eq_ignore_ascii_case(name))

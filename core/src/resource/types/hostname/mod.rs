@@ -46,7 +46,7 @@ properties! {
     /// `host.info.hostname` or `host.info.fqdn`.
     ///
     /// `/etc/hosts` is not changed. That run also warns if the file has only the old name, and no
-    /// resource writes it. On Debian, add a `line` for `/etc/hosts` with
+    /// resource corrects it. On Debian, add a `line` for `/etc/hosts` with
     /// `pattern: '^127\.0\.1\.1\s'` and `line: "127.0.1.1 {{ Data.name }}"`.
     pub struct Hostname {
         /// the only possible state
@@ -197,7 +197,7 @@ impl Resource for Hostname {
         if self.decide(cx, seen).is_some()
             && let Some(old) = hosts::outdated_name(self, &cx.common.name, host)
         {
-            warnings.extend(hosts::warning(&old, cx.known, host));
+            warnings.extend(hosts::warning(&old, &cx.common.name, cx.known, host));
         }
         warnings
     }
