@@ -26,6 +26,7 @@ use node::Node;
 
 mod budget;
 mod modifiers;
+mod nesting;
 mod node;
 mod path;
 mod pretty;

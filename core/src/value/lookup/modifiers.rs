@@ -50,40 +50,6 @@ impl Modifier {
             _ => return None,
         })
     }
-
-    /// Parses the modifier at the start of a path. Returns it with its argument and the rest of the
-    /// path.
-    pub(super) fn parse(path: &str) -> Option<(Self, &str, &str)> {
-        let body = path.get(1..)?;
-        let end = body.find(['|', '.', ':']).unwrap_or(body.len());
-        let modifier = Self::from_name(body.get(..end)?)?;
-        let rest = body.get(end..)?;
-        match rest.strip_prefix(':') {
-            Some(after) => {
-                let length = argument(after);
-                Some((modifier, after.get(..length)?, after.get(length..)?))
-            }
-            None => Some((modifier, "", rest)),
-        }
-    }
-}
-
-/// The length of the modifier argument at the start of `after`: one JSON value, or everything up to
-/// a `|` that is not in brackets or in a string.
-fn argument(after: &str) -> usize {
-    let bytes = after.as_bytes();
-    if matches!(bytes.first(), Some(b'{' | b'[' | b'"')) {
-        return text::squash(bytes, 0);
-    }
-    let mut at = 0;
-    while let Some(&byte) = bytes.get(at) {
-        at = match byte {
-            b'|' => return at,
-            b'{' | b'[' | b'"' | b'(' => text::squash(bytes, at),
-            _ => at.saturating_add(1),
-        };
-    }
-    bytes.len()
 }
 
 /// Applies a modifier to a node. Some modifiers return a result even if `node` is `None`.

@@ -1,8 +1,14 @@
 //! Queries: `#(age>40)`, `#(name%"a*")#`, `#(nets.#(=="b"))`, `#(boss=~true)`.
+//!
+//! ```text
+//! query   = [path] [operator operand]
+//! operand = string | text | "~true" | "~false" | "~null" | "~*"
+//! ```
 
 use alloc::borrow::Cow;
 
 use super::budget::Budget;
+use super::nesting::Nesting;
 use super::node::{Kind, Node};
 use super::text;
 use crate::collect::CollectSmall;
@@ -12,11 +18,9 @@ use crate::text::case;
 /// A condition for the items of a list.
 pub(super) struct Query<'p> {
     /// The path to the value that is compared; empty for the item itself.
-    pub(super) path: &'p str,
+    path: &'p str,
     operator: Operator,
     operand: Cow<'p, str>,
-    /// Whether all matching items are selected, and not only the first one.
-    pub(super) every: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -35,109 +39,55 @@ enum Operator {
 }
 
 impl<'p> Query<'p> {
-    /// A query that every item matches, used when the syntax is invalid.
-    pub(super) fn exists() -> Self {
-        Self {
-            path: "",
-            operator: Operator::Exists,
-            operand: Cow::Borrowed(""),
-            every: false,
-        }
-    }
-
-    pub(super) fn all(self) -> Self {
-        Self {
-            every: true,
-            ..self
-        }
-    }
-
-    /// Parses a query that starts with `#(` or `#[`. Returns it and its length; `None` if it is not
-    /// closed.
-    pub(super) fn parse(source: &'p str) -> Option<(Self, usize)> {
-        let bytes = source.as_bytes();
-        let (mut at, mut depth) = (2, 1_usize);
-        let (mut operator_at, mut escapes) = (None, false);
-        while let Some(&byte) = bytes.get(at) {
-            match byte {
-                b'!' | b'=' | b'<' | b'>' | b'%' if depth == 1 && operator_at.is_none() => {
-                    operator_at = Some(at)
-                }
-                b'\\' => at = at.saturating_add(1),
-                b'[' | b'(' => depth = depth.saturating_add(1),
-                b']' | b')' => {
-                    depth = depth.saturating_sub(1);
-                    if depth == 0 {
-                        break;
-                    }
-                }
-                b'"' => {
-                    let end = text::string_end(bytes, at).unwrap_or(bytes.len());
-                    escapes |= bytes.get(at..end).unwrap_or_default().contains(&b'\\');
-                    at = end.saturating_sub(1);
-                }
-                _ => {}
-            }
-            at = at.saturating_add(1);
-        }
-        if depth > 0 {
-            return None;
-        }
-        let end = at.saturating_add(1);
-        let Some(operator_at) = operator_at else {
-            let path = trim(source.get(2..at).unwrap_or(""));
-            return Some((
-                Self {
-                    path,
-                    ..Self::exists()
-                },
-                end,
-            ));
+    /// Parses the text between the brackets of a query.
+    pub(super) fn parse(condition: &'p str) -> Self {
+        let starts_operator = |byte| matches!(byte, b'!' | b'%' | b'<' | b'=' | b'>');
+        let (path, comparison) = Nesting::Query.split(condition, starts_operator);
+        let (operator, operand) = match trim(comparison) {
+            "!" => (Operator::Unknown, ""),
+            text => OPERATORS
+                .iter()
+                .find_map(|&(sign, operator)| Some((operator, trim(text.strip_prefix(sign)?))))
+                .unwrap_or((Operator::Exists, "")),
         };
-        let path = trim(source.get(2..operator_at).unwrap_or(""));
-        let (operator, operand) = operation(trim(source.get(operator_at..at).unwrap_or("")));
         let operand = match operand
             .strip_prefix('"')
             .and_then(|rest| rest.strip_suffix('"'))
         {
-            Some(quoted) if escapes => Cow::Owned(text::unescape(quoted)),
-            Some(quoted) => Cow::Borrowed(quoted),
-            None => Cow::Borrowed(operand),
+            Some(content) if content.contains('\\') => Cow::Owned(text::unescape(content)),
+            content => Cow::Borrowed(content.unwrap_or(operand)),
         };
-        Some((
-            Self {
-                path,
-                operator,
-                operand,
-                every: false,
-            },
-            end,
-        ))
+        Self {
+            path: trim(path),
+            operator,
+            operand,
+        }
     }
 
-    /// Whether an item matches the query. `found` is the item's value at the query's path.
-    pub(super) fn holds(&self, budget: &Budget, found: Option<&Node<'_>>) -> Result<bool> {
-        if let Some(wanted) = self.operand.strip_prefix('~') {
-            let kind = found.map_or(Kind::Null, Node::kind);
-            let answer = match wanted {
-                "*" => found.is_some(),
-                "null" => kind == Kind::Null,
-                "true" => truth(found) == Some(true),
-                "false" => kind == Kind::Null || truth(found) == Some(false),
-                _ => return Ok(false),
-            };
-            return Ok(self.operator == Operator::Exists || self.bool_holds(answer, "true"));
+    /// Whether an item meets the condition. A scalar can only meet a condition without a path.
+    pub(super) fn selects(&self, budget: &Budget, item: &Node<'_>) -> Result<bool> {
+        if item.is_container() {
+            self.holds(budget, budget.get(Some(item), self.path)?.as_ref())
+        } else {
+            Ok(self.path.is_empty() && self.holds(budget, Some(item))?)
         }
-        let Some(node) = found else { return Ok(false) };
-        if self.operator == Operator::Exists {
-            return Ok(true);
-        }
-        Ok(match node.kind() {
-            Kind::Text => return self.text_holds(budget, &node.text()),
-            Kind::Number => self.number_holds(node.number()),
-            Kind::True => self.bool_holds(true, &self.operand),
-            Kind::False => self.bool_holds(false, &self.operand),
-            Kind::Null | Kind::List | Kind::Map => false,
+    }
+
+    fn holds(&self, budget: &Budget, found: Option<&Node<'_>>) -> Result<bool> {
+        Ok(match (self.operand.strip_prefix('~'), found) {
+            _ if self.operator == Operator::Exists => found.is_some(),
+            (Some(class), _) => {
+                is_of_class(found, class).is_some_and(|is_of| self.bool_holds(is_of, "true"))
+            }
+            (None, None) => false,
+            (None, Some(node)) => match node.kind() {
+                Kind::Text => self.text_holds(budget, &node.text())?,
+                Kind::Number => self.number_holds(node.number()),
+                kind @ (Kind::True | Kind::False) => {
+                    self.bool_holds(kind == Kind::True, &self.operand)
+                }
+                Kind::Null | Kind::List | Kind::Map => false,
+            },
         })
     }
 
@@ -190,6 +140,18 @@ impl<'p> Query<'p> {
     }
 }
 
+/// Whether a value belongs to the class that follows `~`; `None` if there is no such class.
+fn is_of_class(found: Option<&Node<'_>>, class: &str) -> Option<bool> {
+    let is_null = found.is_none_or(|node| node.kind() == Kind::Null);
+    match class {
+        "true" => Some(truth(found) == Some(true)),
+        "false" => Some(is_null || truth(found) == Some(false)),
+        "null" => Some(is_null),
+        "*" => Some(found.is_some()),
+        _ => None,
+    }
+}
+
 /// Interprets a value as a bool, if possible. Strings may use any spelling that Go accepts, in any
 /// case.
 fn truth(found: Option<&Node<'_>>) -> Option<bool> {
@@ -205,24 +167,6 @@ fn truth(found: Option<&Node<'_>>) -> Option<bool> {
         },
         Kind::Null | Kind::List | Kind::Map => None,
     }
-}
-
-fn operation(source: &str) -> (Operator, &str) {
-    let (operator, length) = match source.as_bytes() {
-        [b'!', b'=', ..] => (Operator::Unequal, 2),
-        [b'!', b'%', ..] => (Operator::Unlike, 2),
-        [b'<', b'=', ..] => (Operator::LessOrEqual, 2),
-        [b'>', b'=', ..] => (Operator::GreaterOrEqual, 2),
-        [b'=', b'=', ..] => (Operator::Equal, 2),
-        [b'<', ..] => (Operator::Less, 1),
-        [b'>', ..] => (Operator::Greater, 1),
-        [b'=', ..] => (Operator::Equal, 1),
-        [b'%', ..] => (Operator::Like, 1),
-        [b'!'] => (Operator::Unknown, 1),
-        // As in gjson, a query with an unknown operator only checks whether the value exists.
-        _ => (Operator::Exists, 0),
-    };
-    (operator, trim(source.get(length..).unwrap_or("")))
 }
 
 /// Removes spaces and control characters from both ends.
@@ -278,6 +222,19 @@ pub(super) fn matches(budget: &Budget, text: &str, pattern: &str) -> Result<bool
     }
     Ok(false)
 }
+
+/// The operators. Each comes before the shorter one that it starts with.
+const OPERATORS: [(&str, Operator); 9] = [
+    ("==", Operator::Equal),
+    ("=", Operator::Equal),
+    ("!=", Operator::Unequal),
+    ("<=", Operator::LessOrEqual),
+    ("<", Operator::Less),
+    (">=", Operator::GreaterOrEqual),
+    (">", Operator::Greater),
+    ("%", Operator::Like),
+    ("!%", Operator::Unlike),
+];
 
 /// Matching is charged to the budget once in this many steps.
 const STEPS: usize = 64;

@@ -63,6 +63,29 @@ fn multipaths_literals_and_modifiers_keep_their_order() {
 }
 
 #[test]
+fn a_bar_ends_the_path_for_each_item_except_in_some_places() {
+    let document = r#"[{"a":["|"],"a|b":1},{"a":[]}]"#;
+    for (path, wanted) in [
+        ("#.a|#", "2"),
+        ("#.{a}|#", "2"),
+        ("#.a\\|b", "[1]"),
+        (r#"#.a.#(="|")"#, r#"["|"]"#),
+        (r#"#.a.#[="|"]"#, r#"["|"]"#),
+        ("#.a.#|@tostr", r#"["1","0"]"#),
+        ("#.{a}.a|#", "[1,0]"),
+        (r#"#.{"x":a}|x.#"#, "[1,0]"),
+    ] {
+        assert_eq!(found(document, path), wanted, "{path}");
+    }
+}
+
+#[test]
+fn the_data_decides_between_a_key_and_a_query() {
+    assert_eq!(found(r#"[{"a":{"b":1}}]"#, "#(a.b)"), r#"{"a":{"b":1}}"#);
+    assert_eq!(found(r##"{"#(a":{"b)":1}}"##, "#(a.b)"), "1");
+}
+
+#[test]
 fn roots_are_named_and_env_is_environ() {
     let (facts, environ) = (
         json::parse(r#"{"x":1.0}"#).unwrap(),

@@ -7,10 +7,10 @@
 
 use alloc::borrow::Cow;
 use alloc::string::String;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::nesting::Nesting;
 use super::node::Kind;
 use crate::value::{Text, json};
 
@@ -25,23 +25,14 @@ impl Json {
     /// Finds the first value in a text. The range of a list or map extends to the end of the text.
     pub(super) fn parse(text: &str) -> Option<Self> {
         let bytes = text.as_bytes();
-        let start = bytes.iter().position(|&byte| byte > b' ')?;
-        let end = match *bytes.get(start)? {
-            b'{' | b'[' => bytes.len(),
-            b'"' => string_end(bytes, start).unwrap_or(bytes.len()),
-            b't' | b'f' => literal_end(bytes, start),
-            b'n' if bytes
-                .get(start.saturating_add(1))
-                .is_none_or(|&byte| byte == b'u') =>
-            {
-                literal_end(bytes, start)
-            }
-            b'+' | b'-' | b'0'..=b'9' | b'i' | b'I' | b'N' | b'n' => number_end(bytes, start),
-            _ => return None,
+        let start = find(bytes, 0, |byte| byte > b' ')?;
+        let end = match Token::at(bytes, start)? {
+            Token::Collection => None,
+            token => token.end(bytes, start),
         };
         Some(Self {
-            source: Arc::from(text),
-            range: start..end,
+            source: text.into(),
+            range: start..end.unwrap_or(bytes.len()),
         })
     }
 
@@ -126,10 +117,12 @@ impl Json {
             let Some(key_end) = string_end(bytes, key_at) else {
                 break;
             };
-            let Some(value_at) = find(bytes, key_end, starts_value) else {
+            let Some((value_at, token)) =
+                (key_end..bytes.len()).find_map(|at| Some((at, Token::at(bytes, at)?)))
+            else {
                 break;
             };
-            let Some(value_end) = value_end(bytes, value_at) else {
+            let Some(value_end) = token.end(bytes, value_at).or(token.cut_off_end(bytes)) else {
                 break;
             };
             members.push((
@@ -147,39 +140,39 @@ impl Json {
         let mut tokens = Vec::new();
         let mut at = 1;
         while let Some(&byte) = bytes.get(at) {
-            let end = match byte {
+            let token = match byte {
                 b']' | b'}' => break,
-                b'{' | b'[' => squash(bytes, at),
-                b'"' => string_end(bytes, at).unwrap_or(bytes.len()),
-                b'n' | b't' | b'f' => literal_end(bytes, at),
-                b'0'..=b'9' | b'-' => number_end(bytes, at),
+                b'{' | b'[' => Token::Collection,
+                b'"' => Token::String,
+                b'n' | b't' | b'f' => Token::Word,
+                b'0'..=b'9' | b'-' => Token::Number,
                 _ => {
                     at = at.saturating_add(1);
                     continue;
                 }
             };
+            let end = token.end(bytes, at).unwrap_or(bytes.len());
             tokens.push(self.part(at..end));
             at = end;
         }
         tokens
     }
 
-    /// Reads consecutive values up to the byte `close`. The flag is false if a value was truncated.
+    /// Reads consecutive values up to the byte `close`. The flag is false if a string is cut off.
     fn spans(&self, from: usize, close: u8) -> (Vec<Self>, bool) {
         let bytes = self.text().as_bytes();
         let mut spans = Vec::new();
         let mut at = from;
-        while let Some(start) = find(bytes, at, |byte| byte == close || starts_value(byte)) {
-            if bytes.get(start) == Some(&close) {
-                break;
-            }
-            let Some(end) = value_end(bytes, start) else {
-                return (spans, false);
+        while bytes.get(at).is_some_and(|&byte| byte != close) {
+            let Some(token) = Token::at(bytes, at) else {
+                at += 1;
+                continue;
             };
-            spans.push(self.part(start..end));
-            if matches!(bytes.get(start), Some(b'{' | b'[')) && balanced(bytes, start).is_none() {
-                return (spans, false);
-            }
+            let Some(end) = token.end(bytes, at) else {
+                spans.extend(token.cut_off_end(bytes).map(|end| self.part(at..end)));
+                return (spans, !ends_in_string(bytes, at));
+            };
+            spans.push(self.part(at..end));
             at = end;
         }
         (spans, true)
@@ -195,6 +188,66 @@ impl Json {
     }
 }
 
+/// The classes of values, by the way in which they end.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Token {
+    Collection,
+    String,
+    /// `true`, `false` or `null`, and any lower-case letters after the start of one.
+    Word,
+    /// A number, infinity or NaN, and anything up to the next delimiter.
+    Number,
+}
+
+impl Token {
+    /// The class of the value that starts at an offset, if one does.
+    fn at(bytes: &[u8], start: usize) -> Option<Self> {
+        match bytes.get(start..)? {
+            [b'[' | b'{', ..] => Some(Self::Collection),
+            [b'"', ..] => Some(Self::String),
+            [b't' | b'f', ..] | [b'n', b'u', ..] => Some(Self::Word),
+            [b'0'..=b'9' | b'+' | b'-' | b'I' | b'i' | b'N' | b'n', ..] => Some(Self::Number),
+            _ => None,
+        }
+    }
+
+    /// The offset after the value at `start`; `None` if the value is not closed.
+    fn end(self, bytes: &[u8], start: usize) -> Option<usize> {
+        let delimiter = match self {
+            Self::Collection | Self::String => return closed_end(bytes, start),
+            Self::Word => find(bytes, start, |byte| !byte.is_ascii_lowercase()),
+            Self::Number => find(bytes, start, |byte| {
+                matches!(byte, 0..=b' ' | b',' | b']' | b'}')
+            }),
+        };
+        delimiter.or(Some(bytes.len()))
+    }
+
+    /// The end of a value that is not closed. A path can find such a collection, but not a string.
+    fn cut_off_end(self, bytes: &[u8]) -> Option<usize> {
+        (self == Self::Collection).then_some(bytes.len())
+    }
+}
+
+/// The offset after the quote or bracket that closes the one at `start`.
+pub(super) fn closed_end(bytes: &[u8], start: usize) -> Option<usize> {
+    match bytes.get(start)? {
+        b'"' => string_end(bytes, start),
+        _ => Nesting::Json.end(bytes, start),
+    }
+}
+
+/// Whether a string after the offset `from` is not closed.
+fn ends_in_string(bytes: &[u8], mut from: usize) -> bool {
+    while let Some(quote) = find(bytes, from, |byte| byte == b'"') {
+        match string_end(bytes, quote) {
+            Some(end) => from = end,
+            None => return true,
+        }
+    }
+    false
+}
+
 fn find(bytes: &[u8], from: usize, wanted: impl Fn(u8) -> bool) -> Option<usize> {
     bytes
         .get(from..)?
@@ -203,89 +256,17 @@ fn find(bytes: &[u8], from: usize, wanted: impl Fn(u8) -> bool) -> Option<usize>
         .and_then(|found| from.checked_add(found))
 }
 
-fn starts_value(byte: u8) -> bool {
-    matches!(
-        byte,
-        b'"' | b'{' | b'[' | b'n' | b't' | b'f' | b'+' | b'-' | b'0'..=b'9' | b'i' | b'I' | b'N'
-    )
-}
-
-/// The end of the value at `start`; `None` for an unterminated string.
-fn value_end(bytes: &[u8], start: usize) -> Option<usize> {
-    match bytes.get(start)? {
-        b'"' => string_end(bytes, start),
-        b'{' | b'[' => Some(squash(bytes, start)),
-        b't' | b'f' => Some(literal_end(bytes, start)),
-        b'n' if bytes
-            .get(start.saturating_add(1))
-            .is_none_or(|&byte| byte == b'u') =>
-        {
-            Some(literal_end(bytes, start))
-        }
-        _ => Some(number_end(bytes, start)),
-    }
-}
-
 /// The offset after the closing quote of the string at `start`; `None` if the string is
 /// unterminated.
 pub(super) fn string_end(bytes: &[u8], start: usize) -> Option<usize> {
-    let mut escaped = false;
-    for (at, &byte) in bytes.iter().enumerate().skip(start.saturating_add(1)) {
-        match byte {
-            _ if escaped => escaped = false,
-            b'\\' => escaped = true,
-            b'"' => return at.checked_add(1),
-            _ => {}
+    let mut at = start + 1;
+    loop {
+        match bytes.get(at)? {
+            b'"' => return Some(at + 1),
+            b'\\' => at += 2,
+            _ => at += 1,
         }
     }
-    None
-}
-
-fn literal_end(bytes: &[u8], start: usize) -> usize {
-    let from = start.saturating_add(1);
-    find(bytes, from, |byte| !byte.is_ascii_lowercase()).unwrap_or(bytes.len())
-}
-
-fn number_end(bytes: &[u8], start: usize) -> usize {
-    let from = start.saturating_add(1);
-    find(bytes, from, |byte| {
-        byte <= b' ' || matches!(byte, b',' | b']' | b'}')
-    })
-    .unwrap_or(bytes.len())
-}
-
-/// The offset after the closing bracket of the value at `start`. All kinds of brackets are counted
-/// alike, except in strings.
-///
-/// The first character counts as an opening bracket, whatever it is. But if it is a quote, the
-/// value is a string.
-pub(super) fn squash(bytes: &[u8], start: usize) -> usize {
-    if bytes.get(start) == Some(&b'"') {
-        return string_end(bytes, start).unwrap_or(bytes.len());
-    }
-    balanced(bytes, start).unwrap_or(bytes.len())
-}
-
-/// As [`squash`], but a quote at the start also counts as an opening bracket, as gjson does it for
-/// literals. `None` if a string has no end.
-pub(super) fn balanced(bytes: &[u8], start: usize) -> Option<usize> {
-    let mut depth = 1_usize;
-    let mut at = start.saturating_add(1);
-    while let Some(&byte) = bytes.get(at) {
-        at = at.saturating_add(1);
-        match byte {
-            b'"' => at = string_end(bytes, at.saturating_sub(1))?,
-            b'{' | b'[' | b'(' => depth = depth.saturating_add(1),
-            b'}' | b']' | b')' => {
-                depth = depth.saturating_sub(1);
-                if depth == 0 {
-                    return Some(at);
-                }
-            }
-            _ => {}
-        }
-    }
-    Some(bytes.len())
 }
 
 /// Replaces the escapes in the content of a string. The result ends at an invalid escape. Half of a

@@ -4,14 +4,12 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use super::budget::Budget;
-use super::modifiers::{self, Modifier};
+use super::modifiers;
 use super::node::{Kind, Node};
-use super::path::{self, Item, Rest, Which};
-use super::query::{self, Query};
-use super::text::{self, Json};
-use crate::collect::CollectSmall;
+use super::path::{self, Item, Producer, Rest, Which};
+use super::query;
+use super::text::Json;
 use crate::error::Result;
-use crate::value::json;
 
 /// The state of evaluating one path.
 #[derive(Default)]
@@ -19,6 +17,16 @@ struct Walk<'a, 'p> {
     found: Option<Node<'a>>,
     /// The path after a `|`, which is applied to the result.
     pipe: Option<&'p str>,
+}
+
+impl<'p> Walk<'_, 'p> {
+    /// Returns the part of `rest` that applies to each selected item, and keeps the part after `|`.
+    fn path_for_items(&mut self, rest: Rest<'p>) -> Option<&'p str> {
+        let Rest::More(more) = rest else { return None };
+        let (path, pipe) = path::split_pipe(more);
+        self.pipe = pipe.or(self.pipe);
+        Some(path)
+    }
 }
 
 impl Budget {
@@ -29,9 +37,11 @@ impl Budget {
         let (mut node, mut path) = (node.cloned(), path);
         loop {
             self.spend((path.len() / 32).saturating_add(1))?;
-            if let Some((made, rest)) = self.special(node.as_ref(), &mut path)? {
-                node = made;
-                match rest.strip_prefix(['|', '.']) {
+            let (producer, rest) = path::producer(path);
+            path = rest;
+            if let Some(producer) = producer {
+                node = self.produce(producer, node)?;
+                match rest.strip_prefix(path::SEPARATORS) {
                     Some(rest) => path = rest,
                     None => return Ok(node),
                 }
@@ -57,69 +67,33 @@ impl Budget {
         }
     }
 
-    /// Applies the modifier, literal or multipath at the start of a path. Returns its result and
-    /// the rest of the path. As in gjson, a multipath that is not closed, or is followed by
-    /// anything other than `|` or `.`, is skipped, and the path continues after it.
-    fn special<'a, 'p>(
+    fn produce<'a>(
         &self,
-        node: Option<&Node<'a>>,
-        path: &mut &'p str,
-    ) -> Result<Option<(Option<Node<'a>>, &'p str)>> {
-        if path.len() < 2 {
-            return Ok(None);
-        }
-        match path.as_bytes().first() {
-            Some(b'@') => match Modifier::parse(path) {
-                Some((modifier, argument, rest)) => Ok(Some((
-                    modifiers::apply(self, modifier, argument, node.cloned())?,
-                    rest,
-                ))),
-                None => Ok(None),
-            },
-            Some(b'!') => Ok(literal(path).map(|(json, rest)| (json.map(Node::Json), rest))),
-            Some(b'[' | b'{') => {
-                let Some((selectors, rest)) = path::selectors(path) else {
-                    *path = "";
-                    return Ok(None);
-                };
-                if !(rest.is_empty() || rest.starts_with(['|', '.'])) {
-                    *path = rest;
-                    return Ok(None);
-                }
-                let node = self.multipath(node, path.starts_with('{'), &selectors)?;
-                Ok(Some((Some(node), rest)))
+        producer: Producer<'_>,
+        node: Option<Node<'a>>,
+    ) -> Result<Option<Node<'a>>> {
+        match producer {
+            Producer::Modifier(modifier, argument) => {
+                modifiers::apply(self, modifier, argument, node)
             }
-            _ => Ok(None),
+            Producer::Literal(text) => Ok(Json::parse(text).map(Node::Json)),
+            Producer::List(selectors) => {
+                let mut items = Vec::new();
+                for selector in selectors {
+                    items.extend(self.get(node.as_ref(), selector.path)?);
+                }
+                Ok(Some(Node::list(items)))
+            }
+            Producer::Map(selectors) => {
+                let mut members = Vec::new();
+                for selector in selectors {
+                    if let Some(found) = self.get(node.as_ref(), selector.path)? {
+                        members.push((Cow::Owned(selector.key()), found));
+                    }
+                }
+                Ok(Some(Node::map(members)))
+            }
         }
-    }
-
-    fn multipath<'a>(
-        &self,
-        node: Option<&Node<'a>>,
-        named: bool,
-        selectors: &[path::Selector<'_>],
-    ) -> Result<Node<'a>> {
-        let mut members = Vec::new();
-        for selector in selectors {
-            let Some(node) = self.get(node, selector.path)? else {
-                continue;
-            };
-            let key = match selector.name {
-                "" => Cow::Owned(path::last_name(selector.path).into()),
-                quoted if quoted.starts_with('"') && json::is_valid(quoted) => Cow::Owned(
-                    Json::parse(quoted)
-                        .map(|name| name.string().into_owned())
-                        .unwrap_or_default(),
-                ),
-                name => Cow::Owned(name.into()),
-            };
-            members.push((key, node));
-        }
-        Ok(if named {
-            Node::map(members)
-        } else {
-            Node::list(members.into_iter().map(|(_, node)| node).collect_small())
-        })
     }
 
     /// Applies the first component to a node. Returns true if the whole path was applied, which
@@ -218,18 +192,39 @@ impl Budget {
         rest: Rest<'p>,
     ) -> Result<bool> {
         match which {
-            Which::Query(query) => self.in_query(walk, items, whole, &query, rest),
+            Which::First(query) => {
+                for item in items {
+                    if query.selects(self, item)? {
+                        let path = walk.path_for_items(rest);
+                        walk.found = self.in_selected(item, path)?;
+                        return Ok(true);
+                    }
+                }
+                Ok(false)
+            }
             _ if !whole => Ok(false),
+            Which::All(query) => {
+                // A `|` further on in the path only takes effect once an item is selected.
+                let (mut found, mut path) = (Vec::new(), None);
+                for item in items {
+                    if query.selects(self, item)? {
+                        path = path.or_else(|| walk.path_for_items(rest));
+                        found.extend(self.in_selected(item, path)?);
+                    }
+                }
+                // The first list stays the result, but a wildcard goes on to its next member.
+                walk.found.get_or_insert(Node::list(found));
+                Ok(false)
+            }
             Which::Count => {
                 walk.found = Some(Node::Count(items.len() as u64));
                 Ok(true)
             }
-            Which::Each(each) => {
-                let (each, pipe) = path::split_pipe(each);
-                walk.pipe = pipe.or(walk.pipe);
+            Which::Each => {
+                let path = walk.path_for_items(rest);
                 let mut found = Vec::new();
                 for item in items {
-                    found.extend(self.get(Some(item), each)?);
+                    found.extend(self.in_selected(item, path)?);
                 }
                 walk.found = Some(Node::list(found));
                 Ok(true)
@@ -238,62 +233,10 @@ impl Budget {
         }
     }
 
-    /// Finds the items that a query selects. As in gjson, the result of `#(…)#` does not end the
-    /// search, so that a wildcard before it continues with the next member.
-    fn in_query<'a, 'p>(
-        &self,
-        walk: &mut Walk<'a, 'p>,
-        items: &[Node<'a>],
-        whole: bool,
-        query: &Query<'p>,
-        rest: Rest<'p>,
-    ) -> Result<bool> {
-        let mut selected = Vec::new();
-        for item in items {
-            let value = if item.is_container() {
-                self.get(Some(item), query.path)?
-            } else if query.path.is_empty() {
-                Some(item.clone())
-            } else {
-                continue;
-            };
-            if !query.holds(self, value.as_ref())? {
-                continue;
-            }
-            let result = match rest {
-                Rest::More(more) => {
-                    let (more, pipe) = path::split_pipe(more);
-                    walk.pipe = pipe.or(walk.pipe);
-                    self.get(Some(item), more)?
-                }
-                Rest::End | Rest::Pipe(_) => Some(item.clone()),
-            };
-            if query.every {
-                selected.extend(result);
-            } else {
-                walk.found = result;
-                return Ok(true);
-            }
+    fn in_selected<'a>(&self, item: &Node<'a>, path: Option<&str>) -> Result<Option<Node<'a>>> {
+        match path {
+            Some(path) => self.get(Some(item), path),
+            None => Ok(Some(item.clone())),
         }
-        if whole && query.every && walk.found.is_none() {
-            walk.found = Some(Node::list(selected));
-        }
-        Ok(false)
     }
-}
-
-/// Parses a literal at the start of a path: `!"text"`, `!{"a":1}`, `!5`, `!true`.
-fn literal(path: &str) -> Option<(Option<Json>, &str)> {
-    let body = path.get(1..)?;
-    if body.starts_with(['{', '[', '"', '+', '-']) || body.starts_with(|c: char| c.is_ascii_digit())
-    {
-        let end = text::balanced(body.as_bytes(), 0).unwrap_or(body.len());
-        return Some((Json::parse(body.get(..end)?), body.get(end..)?));
-    }
-    let end = body.find(['|', '.']).unwrap_or(body.len());
-    let word = body.get(..end)?;
-    let known = ["true", "false", "null", "nan", "inf"]
-        .iter()
-        .any(|known| word.eq_ignore_ascii_case(known));
-    known.then(|| (Json::parse(word), body.get(end..).unwrap_or("")))
 }
