@@ -53,79 +53,48 @@ fn binary(value: f64) -> String {
 
 /// Formats a float for `%x`, as in `0x1.8p+00`.
 fn hexadecimal(value: f64, precision: Option<usize>, upper: bool) -> String {
-    let (mut mantissa, mut exponent) = parts(value);
-    exponent += 52;
-    mantissa <<= 8;
-    if mantissa == 0 {
-        exponent = 0;
-    }
-    while mantissa != 0 && mantissa >> 60 == 0 {
-        mantissa <<= 1;
-        exponent -= 1;
-    }
-    if let Some(digits @ 0..15) = precision {
-        let shift = 60 - 4 * digits;
-        let (kept, extra) = (mantissa >> shift, mantissa & ((1_u64 << shift) - 1));
-        let half = 1_u64 << (shift - 1);
-        mantissa = (kept + u64::from(extra > half || (extra == half && kept & 1 == 1))) << shift;
-        if mantissa >> 61 != 0 {
-            mantissa >>= 1;
-            exponent += 1;
-        }
-    }
-    let mut text = format!(
-        "{}0x{}",
-        if value.is_sign_negative() { "-" } else { "" },
-        mantissa >> 60
-    );
-    let mut fraction = mantissa << 4;
-    let mut digits = precision;
-    if digits.map_or(fraction != 0, |digits| digits > 0) {
-        text.push('.');
-    }
-    while digits.map_or(fraction != 0, |digits| digits > 0) {
-        text.push(char::from_digit((fraction >> 60) as u32, 16).unwrap_or('0'));
-        fraction <<= 4;
-        digits = digits.map(|digits| digits - 1);
-    }
-    let sign = if exponent < 0 { '-' } else { '+' };
-    let text = format!("{text}p{sign}{:02}", exponent.unsigned_abs());
-    if upper {
-        text.to_ascii_uppercase()
+    let places = precision.unwrap_or(HEX_PLACES).min(HEX_PLACES);
+    let bits = 4 * places as i32;
+    let exponent = if value == 0.0 { 0 } else { libm::ilogb(value) };
+    // Scale until the wanted digits are the whole part. The first is 1, or 2 after rounding up.
+    let digits = libm::rint(libm::scalbn(value.abs(), bits - exponent)) as u64;
+    let exponent = exponent + i32::from(digits >> bits == 2);
+    let sign = if value.is_sign_negative() { "-" } else { "" };
+    let fraction = format!("{:0places$x}", digits % (1 << bits));
+    let fraction = fraction.trim_end_matches('0');
+    let zeros = "0".repeat(precision.unwrap_or(0).saturating_sub(fraction.len()));
+    let point = if fraction.len() + zeros.len() > 0 {
+        "."
     } else {
-        text
+        ""
+    };
+    let first = digits.min(1);
+    let mut text = format!("{sign}0x{first}{point}{fraction}{zeros}p{exponent:+03}");
+    if upper {
+        text.make_ascii_uppercase();
     }
+    text
 }
 
-/// Implements the flag `#`: the decimal point is always printed, and `%g` keeps its trailing zeros.
-pub(super) fn with_point(text: &str, verb: char, precision: Option<usize>) -> String {
-    let is_hex = matches!(verb, 'x' | 'X');
-    let marks: &[char] = if is_hex {
-        &['p', 'P']
-    } else {
-        &['e', 'E', 'p', 'P']
-    };
-    let (number, tail) = text.split_at(text.find(marks).unwrap_or(text.len()));
-    let mut missing = if matches!(verb, 'v' | 'g' | 'G' | 'x') {
-        precision.unwrap_or(6)
-    } else {
-        0
-    };
-    let mut significant = false;
-    for digit in number.chars().skip(1).filter(|&next| next != '.') {
-        significant |= digit != '0';
-        if significant {
-            missing = missing.saturating_sub(1);
+/// Applies the flag `#` to the text of a finite number without a sign: there is always a point,
+/// and some verbs keep trailing zeros.
+pub(super) fn alternate(text: &str, verb: char, precision: Option<usize>) -> String {
+    // The only sign is that of the exponent, and follows its letter.
+    let end = text.find(['+', '-']).map_or(text.len(), |sign| sign - 1);
+    let (number, exponent) = text.split_at(end);
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let (wanted, present) = match verb {
+        'b' => return text.into(),
+        'x' => (precision.unwrap_or(4), fraction.len()),
+        'g' | 'G' | 'v' => {
+            let significant = number.trim_start_matches(['0', '.']).replace('.', "");
+            (precision.unwrap_or(6), significant.len().max(1))
         }
-    }
-    let mut out = String::from(number);
-    if !number.contains('.') {
-        if number.len() == 2 && number.ends_with('0') {
-            missing = missing.saturating_sub(1);
-        }
-        out.push('.');
-    }
-    out.extend(core::iter::repeat_n('0', missing));
-    out.push_str(tail);
-    out
+        _ => (0, 0),
+    };
+    let zeros = "0".repeat(wanted.saturating_sub(present));
+    [whole, ".", fraction, &zeros, exponent].concat()
 }
+
+/// The hexadecimal digits in the 52 bits of a fraction.
+const HEX_PLACES: usize = 13;

@@ -38,8 +38,49 @@ pub(super) struct Flags {
     pub(super) go_syntax: bool,
 }
 
+impl Flags {
+    /// With `%v`, the flags `+` and `#` have other meanings.
+    pub(super) fn for_verb(mut self, verb: char) -> Self {
+        if matches!(verb, 'v' | 'w') {
+            self.field_names = core::mem::take(&mut self.plus);
+            self.go_syntax = core::mem::take(&mut self.sharp);
+        }
+        self
+    }
+
+    fn sign(&self, is_negative: bool) -> &'static str {
+        match (is_negative, self.plus, self.space) {
+            (true, ..) => "-",
+            (_, true, _) => "+",
+            (.., true) => " ",
+            _ => "",
+        }
+    }
+}
+
+/// A formatted value before it is padded. Its parts are written in this order.
+#[derive(Default)]
+struct Field<'a> {
+    sign: &'a str,
+    prefix: &'a str,
+    zeros: usize,
+    body: &'a [u8],
+    /// Whether the padding consists of spaces in spite of the flag `0`.
+    ignores_zero_flag: bool,
+}
+
+impl<'a> Field<'a> {
+    fn blank_padded(body: &'a [u8]) -> Self {
+        Self {
+            body,
+            ignores_zero_flag: true,
+            ..Self::default()
+        }
+    }
+}
+
 pub(super) struct Printer<'o> {
-    pub(super) out: &'o mut Vec<u8>,
+    out: &'o mut Vec<u8>,
     pub(super) flags: Flags,
     fuel: &'o Fuel,
     /// Maximum length of the output.
@@ -85,6 +126,20 @@ impl<'o> Printer<'o> {
         self.stopped.map_or(Ok(()), Err)
     }
 
+    pub(super) fn write(&mut self, text: impl AsRef<[u8]>) {
+        self.out.extend_from_slice(text.as_ref());
+    }
+
+    /// Writes the error mark for values that the format has not used.
+    pub(super) fn extra(&mut self, values: &[Val<'_>]) {
+        self.flags = Flags::default();
+        for (at, value) in values.iter().enumerate() {
+            self.write(if at == 0 { "%!(EXTRA " } else { ", " });
+            self.with_type(value);
+        }
+        self.write(")");
+    }
+
     pub(super) fn fault(&mut self, verb: char, what: &str) {
         self.out.extend_from_slice(b"%!");
         self.push_char(verb);
@@ -121,12 +176,16 @@ impl<'o> Printer<'o> {
             Val::Bool(flag) if matches!(verb, 't' | 'v') => {
                 self.pad(if *flag { b"true" } else { b"false" })
             }
-            Val::Int(int) => self.integer(value, int.unsigned_abs(), *int < 0, true, verb),
-            Val::Uint(int) => self.integer(value, *int, false, false, verb),
-            Val::Byte(byte) => self.integer(value, u64::from(*byte), false, false, verb),
-            Val::Float(float) if float::is_verb(verb) => self.float(*float, verb),
+            Val::Int(int) => self.integer(value, (*int).into(), verb),
+            Val::Uint(int) => self.integer(value, (*int).into(), verb),
+            Val::Byte(byte) => self.integer(value, (*byte).into(), verb),
+            Val::Float(float) if float::is_verb(verb) => self.float(*float, verb, self.flags),
             Val::Complex(real, imaginary) if float::is_verb(verb) => {
-                self.complex(*real, *imaginary, verb)
+                self.write("(");
+                self.float(*real, verb, self.flags);
+                let plus = true;
+                self.float(*imaginary, verb, Flags { plus, ..self.flags });
+                self.write("i)");
             }
             Val::Text(text) => self.string(value, text.as_slice(), verb),
             Val::List(list) => self.list(value, list.items(), verb),
@@ -146,10 +205,17 @@ impl<'o> Printer<'o> {
 
     fn bad_verb(&mut self, value: &Val<'_>, verb: char) {
         self.fault(verb, "(");
-        self.out.extend_from_slice(value.type_name().as_bytes());
-        self.out.push(b'=');
+        self.with_type(value);
+        self.write(")");
+    }
+
+    fn with_type(&mut self, value: &Val<'_>) {
+        if matches!(value, Val::Absent | Val::Nil) {
+            return self.pad(b"<nil>");
+        }
+        self.write(value.type_name().as_bytes());
+        self.write("=");
         self.value(value, 'v');
-        self.out.push(b')');
     }
 
     fn list(&mut self, value: &Val<'_>, items: &[Value], verb: char) {
@@ -211,40 +277,41 @@ impl<'o> Printer<'o> {
 
     // Padding.
 
-    fn padding(&mut self, count: usize) {
-        if !self.fits(count) {
-            return;
-        }
-        let byte = if self.flags.zero && !self.flags.minus {
-            b'0'
-        } else {
-            b' '
-        };
-        self.out.resize(self.out.len() + count, byte);
+    fn pad(&mut self, body: &[u8]) {
+        self.field(&Field {
+            body,
+            ..Field::default()
+        });
     }
 
-    fn pad(&mut self, text: &[u8]) {
-        let missing = match self.flags.width {
-            Some(width) if width > 0 => width.saturating_sub(quote::count(text)),
-            _ => 0,
-        };
-        if !self.flags.minus {
-            self.padding(missing);
-        }
-        if !self.fits(text.len()) {
+    /// Writes a field, padded to the width. No other function pads.
+    fn field(&mut self, field: &Field<'_>) {
+        let head = field.sign.len() + field.prefix.len() + field.zeros;
+        let missing = |width: usize| width.saturating_sub(head + quote::count(field.body));
+        let padding = self.flags.width.map_or(0, missing);
+        if !self.fits(head + padding + field.body.len()) {
             return;
         }
-        self.out.extend_from_slice(text);
-        if self.flags.minus {
-            self.padding(missing);
+        if head + padding == 0 {
+            return self.write(field.body);
         }
+        let (left, inside, right) = match self.flags {
+            Flags { minus: true, .. } => (0, 0, padding),
+            Flags { zero: true, .. } if !field.ignores_zero_flag => (0, padding, 0),
+            _ => (padding, 0, 0),
+        };
+        self.repeat(b' ', left);
+        self.write(field.sign);
+        self.write(field.prefix);
+        self.repeat(b'0', field.zeros + inside);
+        self.write(field.body);
+        self.repeat(b' ', right);
     }
 
-    /// As [`Printer::pad`], but never with zeros.
-    fn pad_blank(&mut self, text: &[u8]) {
-        let zero = core::mem::take(&mut self.flags.zero);
-        self.pad(text);
-        self.flags.zero = zero;
+    fn repeat(&mut self, byte: u8, count: usize) {
+        if count > 0 {
+            self.out.resize(self.out.len() + count, byte);
+        }
     }
 
     // Text.
@@ -299,155 +366,77 @@ impl<'o> Printer<'o> {
         }
     }
 
+    /// Formats bytes as one hexadecimal word, or with the space flag as one word each.
     fn hex(&mut self, text: &[u8], upper: bool) {
-        let Flags {
-            space,
-            sharp,
-            width,
-            precision,
-            minus,
-            ..
-        } = self.flags;
-        let text = &text[..text.len().min(precision.unwrap_or(usize::MAX))];
-        if text.is_empty() {
-            return self.padding(width.unwrap_or(0));
-        }
-        let mut length = 2 * text.len();
-        match (space, sharp) {
-            (true, true) => length = 2 * length + text.len() - 1,
-            (true, false) => length += text.len() - 1,
-            (false, true) => length += 2,
-            (false, false) => {}
-        }
-        let missing = width.unwrap_or(0).saturating_sub(length);
-        if !self.fits(length) {
+        let text = &text[..text.len().min(self.flags.precision.unwrap_or(usize::MAX))];
+        let (prefix, alphabet) = if upper {
+            (b" 0X", UPPER)
+        } else {
+            (b" 0x", LOWER)
+        };
+        let prefix = if self.flags.sharp { &prefix[..] } else { b" " };
+        let count = if self.flags.space { text.len() } else { 1 };
+        let length = count * prefix.len() + 2 * text.len();
+        // Fail before allocating. The first space is not printed.
+        if length.saturating_sub(1) > self.most && !self.fits(length) {
             return;
         }
-        if !minus {
-            self.padding(missing);
-        }
-        let lead: &[u8] = if upper { b"0X" } else { b"0x" };
-        let digits = if upper { UPPER } else { LOWER };
-        for (at, byte) in text.iter().enumerate() {
-            if space && at > 0 {
-                self.out.push(b' ');
+        let mut words = Vec::with_capacity(length);
+        for byte in text {
+            if self.flags.space || words.is_empty() {
+                words.extend_from_slice(prefix);
             }
-            if sharp && (space || at == 0) {
-                self.out.extend_from_slice(lead);
-            }
-            self.out.push(digits[usize::from(byte >> 4)]);
-            self.out.push(digits[usize::from(byte & 15)]);
+            words.push(alphabet[usize::from(byte / 16)]);
+            words.push(alphabet[usize::from(byte % 16)]);
         }
-        if minus {
-            self.padding(missing);
-        }
+        self.pad(words.trim_ascii_start());
     }
 
     // Numbers.
 
-    fn integer(
-        &mut self,
-        value: &Val<'_>,
-        magnitude: u64,
-        negative: bool,
-        signed: bool,
-        verb: char,
-    ) {
+    fn integer(&mut self, value: &Val<'_>, int: i128, verb: char) {
         let character = || {
-            let code = if negative {
-                None
-            } else {
-                u32::try_from(magnitude).ok()
-            };
-            code.and_then(char::from_u32)
-                .unwrap_or(char::REPLACEMENT_CHARACTER)
+            let valid = u32::try_from(int).ok().and_then(char::from_u32);
+            valid.unwrap_or(char::REPLACEMENT_CHARACTER)
         };
-        match verb {
-            'v' if self.flags.go_syntax && !signed => {
-                let sharp = core::mem::replace(&mut self.flags.sharp, true);
-                self.digits(magnitude, 16, negative, verb);
-                self.flags.sharp = sharp;
-            }
-            'v' | 'd' => self.digits(magnitude, 10, negative, verb),
-            'b' => self.digits(magnitude, 2, negative, verb),
-            'o' | 'O' => self.digits(magnitude, 8, negative, verb),
-            'x' | 'X' => self.digits(magnitude, 16, negative, verb),
-            'c' => self.pad(character().encode_utf8(&mut [0; 4]).as_bytes()),
-            'q' => {
-                let quoted = quote::quote_char(character(), self.flags.plus);
-                self.pad(quoted.as_bytes());
-            }
-            // As in Go, a negative number is shown as its two's complement.
-            'U' => self.code_point(if negative {
-                magnitude.wrapping_neg()
-            } else {
-                magnitude
-            }),
-            _ => self.bad_verb(value, verb),
+        // The prefixes are those without and with the flag `#`.
+        let (radix, alphabet, prefixes) = match verb {
+            'v' if self.flags.go_syntax && !matches!(value, Val::Int(_)) => (16, LOWER, ["0x"; 2]),
+            'v' | 'd' => (10, LOWER, [""; 2]),
+            'b' => (2, LOWER, ["", "0b"]),
+            'o' => (8, LOWER, [""; 2]),
+            'O' => (8, LOWER, ["0o"; 2]),
+            'x' => (16, LOWER, ["", "0x"]),
+            'X' => (16, UPPER, ["", "0X"]),
+            'c' => return self.pad(character().encode_utf8(&mut [0; 4]).as_bytes()),
+            'q' => return self.pad(quote::quote_char(character(), self.flags.plus).as_bytes()),
+            'U' => return self.code_point(int as u64),
+            _ => return self.bad_verb(value, verb),
+        };
+        let flags = self.flags;
+        let (mut buffer, mut start) = ([0; 64], 64);
+        let mut rest = int.unsigned_abs() as u64;
+        while rest > 0 {
+            start -= 1;
+            (rest, buffer[start]) = (rest / radix, alphabet[(rest % radix) as usize]);
         }
-    }
-
-    fn digits(&mut self, magnitude: u64, base: u64, negative: bool, verb: char) {
-        let Flags {
-            width,
-            precision,
-            plus,
-            space,
-            zero,
-            minus,
-            sharp,
-            ..
-        } = self.flags;
-        let mut least = precision.unwrap_or(0);
-        if precision == Some(0) && magnitude == 0 {
-            let zero = core::mem::take(&mut self.flags.zero);
-            self.padding(width.unwrap_or(0));
-            self.flags.zero = zero;
-            return;
+        let digits = &buffer[start..];
+        let sign = flags.sign(int < 0);
+        // The flag `0` fills the width without counting the prefix.
+        let filled = flags.width.filter(|_| flags.zero && !flags.minus);
+        let least = filled.unwrap_or(0).saturating_sub(sign.len()).max(1);
+        let zeros = flags
+            .precision
+            .unwrap_or(least)
+            .saturating_sub(digits.len());
+        let mut field = Field::blank_padded(digits);
+        // Without any digit, as for 0 with `%.0d`, there is no sign or prefix either.
+        if zeros + digits.len() > 0 {
+            field.sign = sign;
+            field.prefix = prefixes[usize::from(flags.sharp)];
+            field.zeros = zeros.max(usize::from(radix == 8 && flags.sharp));
         }
-        if precision.is_none() && zero && !minus && width.is_some() {
-            // Implement zero padding as a minimum number of digits, so that the zeros come after
-            // the sign.
-            least = width
-                .unwrap_or(0)
-                .saturating_sub(usize::from(negative || plus || space));
-        }
-        // Charge extra fuel for wide numbers, since the digits are written, reversed and copied.
-        if least > WIDE && !self.fits(least.saturating_mul(2)) {
-            return;
-        }
-        // The last digit comes first here; the text is reversed at the end.
-        let digits = if verb == 'X' { UPPER } else { LOWER };
-        let mut text = Vec::with_capacity(least.max(24) + 4);
-        let mut rest = magnitude;
-        loop {
-            text.push(digits[(rest % base) as usize]);
-            rest /= base;
-            if rest == 0 {
-                break;
-            }
-        }
-        if text.len() < least {
-            text.resize(least, b'0');
-        }
-        match base {
-            2 if sharp => text.extend_from_slice(b"b0"),
-            8 if sharp && text.last() != Some(&b'0') => text.push(b'0'),
-            16 if sharp => text.extend_from_slice(if verb == 'X' { b"X0" } else { b"x0" }),
-            _ => {}
-        }
-        if verb == 'O' {
-            text.extend_from_slice(b"o0");
-        }
-        if negative {
-            text.push(b'-');
-        } else if plus {
-            text.push(b'+');
-        } else if space {
-            text.push(b' ');
-        }
-        text.reverse();
-        self.pad_blank(&text);
+        self.field(&field);
     }
 
     /// Formats a code point as `U+0041`. The `#` flag also appends the character.
@@ -472,62 +461,28 @@ impl<'o> Printer<'o> {
             text.push(character);
             text.push('\'');
         }
-        self.pad_blank(text.as_bytes());
+        self.field(&Field::blank_padded(text.as_bytes()));
     }
 
-    fn complex(&mut self, real: f64, imaginary: f64, verb: char) {
-        let plus = self.flags.plus;
-        self.out.push(b'(');
-        self.float(real, verb);
-        self.flags.plus = true;
-        self.float(imaginary, verb);
-        self.out.extend_from_slice(b"i)");
-        self.flags.plus = plus;
-    }
-
-    fn float(&mut self, value: f64, verb: char) {
-        let precision = self
-            .flags
-            .precision
-            .or(if matches!(verb, 'e' | 'E' | 'f' | 'F') {
-                Some(6)
-            } else {
-                None
-            });
-        // Charge extra fuel for a large precision, since each digit is copied several times.
-        if precision
-            .is_some_and(|precision| precision > WIDE && !self.fits(precision.saturating_mul(4)))
-        {
+    fn float(&mut self, value: f64, verb: char, flags: Flags) {
+        let default = matches!(verb, 'e' | 'E' | 'f' | 'F').then_some(6);
+        let precision = flags.precision.or(default);
+        if precision.is_some_and(|digits| digits > WIDE && !self.fits(digits * 4)) {
             return;
         }
         let mut text = float::text(value, verb, precision);
-        if !text.starts_with(['-', '+']) {
-            text.insert(0, '+');
+        let sign = match flags.sign(text.starts_with('-')) {
+            "" if value.is_infinite() => "+",
+            sign => sign,
+        };
+        if flags.sharp && value.is_finite() {
+            text = float::alternate(text.trim_start_matches('-'), verb, precision);
         }
-        if self.flags.space && text.starts_with('+') && !self.flags.plus {
-            text.replace_range(..1, " ");
-        }
-        if !value.is_finite() {
-            // Infinities always print a sign. NaN prints one only if a flag asks for it.
-            let bare = value.is_nan() && !self.flags.space && !self.flags.plus;
-            let shown = if bare { &text[1..] } else { &text };
-            return self.pad_blank(shown.as_bytes());
-        }
-        if self.flags.sharp && verb != 'b' {
-            text = float::with_point(&text, verb, precision);
-        }
-        let signed = self.flags.plus || !text.starts_with('+');
-        let width = self.flags.width.unwrap_or(0);
-        if signed && self.flags.zero && !self.flags.minus && width > text.len() {
-            self.out.extend_from_slice(&text.as_bytes()[..1]);
-            self.padding(width - text.len());
-            self.out.extend_from_slice(&text.as_bytes()[1..]);
-            return;
-        }
-        self.pad(if signed {
-            text.as_bytes()
-        } else {
-            &text.as_bytes()[1..]
+        self.field(&Field {
+            sign,
+            body: text.trim_start_matches(['+', '-']).as_bytes(),
+            ignores_zero_flag: !value.is_finite(),
+            ..Field::default()
         });
     }
 }
