@@ -1,9 +1,16 @@
 //! Parses and formats durations in nanoseconds. Supports Go's syntax, and the manifest syntax that
 //! adds days, weeks, months and years.
+//!
+//! ```text
+//! duration = ("+" | "-")? ("0" | term+)
+//! term     = (digit+ ("." digit*)? | "." digit+) unit
+//! ```
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use core::fmt;
+
+use crate::text::cursor::Cursor;
 
 /// The errors that a duration can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,94 +95,50 @@ fn go_unit(unit: &str) -> Option<Unit> {
     Some(Unit { nanos, whole: 1 })
 }
 
-fn sum(text: &str, known: impl Fn(&str) -> Option<Unit>) -> Result<i64, DurationFault> {
-    let (negative, mut rest) = match text.as_bytes().first() {
-        Some(b'-') => (true, text.get(1..).unwrap_or("")),
-        Some(b'+') => (false, text.get(1..).unwrap_or("")),
-        _ => (false, text),
-    };
-    if rest == "0" {
+fn sum(text: &str, unit_of: fn(&str) -> Option<Unit>) -> Result<i64, DurationFault> {
+    let terms = text.strip_prefix(['+', '-']).unwrap_or(text);
+    if terms == "0" {
         return Ok(0);
     }
-    if rest.is_empty() {
-        return Err(DurationFault::Malformed);
+    let mut cursor = Cursor::new(terms);
+    let mut total = term(&mut cursor, unit_of)?;
+    while !cursor.is_done() {
+        total = total.saturating_add(term(&mut cursor, unit_of)?);
     }
-    let mut total = 0_u64;
-    while !rest.is_empty() {
-        let (nanos, after) = part(rest, &known)?;
-        total = total
-            .checked_add(nanos)
-            .filter(|total| *total <= 1 << 63)
-            .ok_or(DurationFault::TooLong)?;
-        rest = after;
-    }
-    match (negative, i64::try_from(total)) {
-        (true, _) => Ok((total as i64).wrapping_neg()),
-        (false, total) => total.map_err(|_| DurationFault::TooLong),
-    }
+    let sign = if text.starts_with('-') { -1 } else { 1 };
+    i64::try_from(sign * i128::from(total)).map_err(|_| DurationFault::TooLong)
 }
 
-/// Parses the first number and unit of `text`, such as `1.5h`. Returns that duration in nanoseconds
-/// and the remaining text.
-fn part<'a>(
-    text: &'a str,
-    known: &impl Fn(&str) -> Option<Unit>,
-) -> Result<(u64, &'a str), DurationFault> {
-    let (whole, rest) = digits(text);
-    let (fraction, rest) = match rest.strip_prefix('.') {
-        Some(rest) => digits(rest),
-        None => ("", rest),
+/// Reads a number with its unit as nanoseconds. Saturates instead of overflowing.
+fn term(cursor: &mut Cursor<'_>, unit_of: fn(&str) -> Option<Unit>) -> Result<u64, DurationFault> {
+    let whole = cursor.take_while(|next| next.is_ascii_digit());
+    cursor.eat('.');
+    let fraction = cursor.take_while(|next| next.is_ascii_digit());
+    let name = cursor.take_while(|next| !matches!(next, '0'..='9' | '.'));
+    let count = match (whole, fraction, name) {
+        ("", "", _) => return Err(DurationFault::Malformed),
+        (.., "") => return Err(DurationFault::NoUnit),
+        ("", ..) => 0,
+        _ => whole.parse().unwrap_or(u64::MAX),
     };
-    if whole.is_empty() && fraction.is_empty() {
-        return Err(DurationFault::Malformed);
-    }
-    let end = rest
-        .find(|next: char| next == '.' || next.is_ascii_digit())
-        .unwrap_or(rest.len());
-    let (name, rest) = rest.split_at(end);
-    if name.is_empty() {
-        return Err(DurationFault::NoUnit);
-    }
-    let unit = known(name).ok_or(DurationFault::UnknownUnit)?;
-    let count = if whole.is_empty() {
-        0
-    } else {
-        whole.parse::<u64>().map_err(|_| DurationFault::TooLong)?
-    };
+    let unit = unit_of(name).ok_or(DurationFault::UnknownUnit)?;
     let nanos = count
-        .checked_mul(unit.nanos)
-        .filter(|nanos| *nanos <= 1 << 63)
-        .ok_or(DurationFault::TooLong)?;
-    let nanos = nanos.saturating_add(fraction_of(fraction, unit.nanos));
-    if nanos > 1 << 63 {
-        return Err(DurationFault::TooLong);
-    }
-    Ok((nanos / unit.whole * unit.whole, rest))
+        .saturating_mul(unit.nanos)
+        .saturating_add(share(unit.nanos, fraction));
+    Ok(nanos - nanos % unit.whole)
 }
 
-fn digits(text: &str) -> (&str, &str) {
-    text.split_at(
-        text.find(|next: char| !next.is_ascii_digit())
-            .unwrap_or(text.len()),
-    )
-}
-
-/// Converts the `digits` after a decimal point to that fraction of `unit`. As in Go, this is
-/// computed as a float from all digits that fit in 63 bits.
-fn fraction_of(digits: &str, unit: u64) -> u64 {
-    let mut value = 0_u64;
-    let mut scale = 1.0_f64;
-    for digit in digits.bytes() {
-        let next = value
-            .checked_mul(10)
-            .and_then(|value| value.checked_add(u64::from(digit - b'0')));
-        match next.filter(|next| *next <= 1 << 63) {
-            Some(next) => value = next,
-            None => break,
-        }
-        scale *= 10.0;
-    }
-    (value as f64 * (unit as f64 / scale)) as u64
+/// Multiplies `nanos` by `0.DIGITS`, with as many digits as fit into 63 bits. The product is a
+/// float, so that `0.3333333333333333333h` is 20 minutes, as in Go.
+fn share(nanos: u64, digits: &str) -> u64 {
+    // Later digits are worth far less than a nanosecond in any unit.
+    const PLACES: usize = 38;
+    let product = (1..=digits.len().min(PLACES)).rev().find_map(|places| {
+        let numerator: i64 = digits[..places].parse().ok()?;
+        let denominator: f64 = core::iter::repeat_n(10.0, places).product();
+        Some(numerator as f64 * (nanos as f64 / denominator))
+    });
+    product.unwrap_or(0.0) as u64
 }
 
 /// A duration as Go prints it: `1h30m0s`, `1.5s`, `15µs`, `0s`.

@@ -12,6 +12,8 @@ pub mod zone;
 use alloc::format;
 use alloc::string::String;
 
+use tz::UtcDateTime;
+
 pub use zone::Zone;
 
 /// A point in time, in seconds and nanoseconds since 1970 UTC.
@@ -27,6 +29,10 @@ pub struct Timestamp {
 const SECOND: i64 = 1_000_000_000;
 /// Seconds in a day.
 const DAY: i64 = 86_400;
+/// Dates and weekdays repeat after this many years and days. `tz` has years of 32 bits, so it is
+/// only asked about one such cycle.
+const CYCLE_YEARS: i64 = 400;
+const CYCLE_DAYS: i64 = 146_097;
 
 impl Timestamp {
     /// The first second of the year 1, which is Go's zero time.
@@ -95,50 +101,45 @@ impl Timestamp {
 /// Reads RFC 3339. Returns the time, and the offset from UTC in seconds that the text contains.
 #[must_use]
 pub fn parse_rfc3339(text: &str) -> Option<(Timestamp, i32)> {
-    let bytes = text.as_bytes();
-    let number = |from: usize, to: usize, least: i64, most: i64| -> Option<i64> {
-        let digits = bytes.get(from..to)?;
-        let value = digits.iter().try_fold(0_i64, |sum, byte| {
-            byte.is_ascii_digit()
-                .then(|| sum * 10 + i64::from(byte - b'0'))
-        })?;
-        (least..=most).contains(&value).then_some(value)
-    };
-    let year = number(0, 4, 0, 9999)?;
-    let month = number(5, 7, 1, 12)?;
-    let day = number(8, 10, 1, i64::from(days_in(year, month as u8)))?;
-    let time = number(11, 13, 0, 23)? * 3600 + number(14, 16, 0, 59)? * 60 + number(17, 19, 0, 59)?;
-    let marks = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
-    if marks.iter().any(|(at, mark)| bytes.get(*at) != Some(mark)) {
-        return None;
-    }
-    let rest = bytes.get(19..)?;
-    let digits = match rest.split_first() {
-        Some((b'.', digits)) => digits
-            .iter()
-            .take_while(|byte| byte.is_ascii_digit())
-            .count(),
-        _ => 0,
-    };
-    let fraction = if digits > 0 {
-        rest.get(1..=digits)?
-    } else {
-        &[]
-    };
-    let nanos = nanos_of(fraction);
-    let zone = rest.get(if digits > 0 { digits + 1 } else { 0 }..)?;
-    let offset = match zone {
-        b"Z" => 0,
-        [sign @ (b'+' | b'-'), _, _, b':', _, _] => {
-            let at = bytes.len() - zone.len();
-            let seconds =
-                (number(at + 1, at + 3, 0, 23)? * 60 + number(at + 4, at + 6, 0, 59)?) * 60;
-            if *sign == b'-' { -seconds } else { seconds }
+    let (clock, rest) = text.as_bytes().split_at_checked(19)?;
+    let [century, year, month, day, hour, minute, second] = pairs(clock, b"####-##-##T##:##:##")?;
+    let (fraction, offset) = match rest {
+        [fraction @ .., b'Z'] => (fraction, 0),
+        [fraction @ .., sign @ (b'+' | b'-'), _, _, _, _, _] => {
+            let [hours @ ..24, minutes @ ..60] = pairs(rest.last_chunk::<5>()?, b"##:##")? else {
+                return None;
+            };
+            let seconds = i32::from(hours) * 3600 + i32::from(minutes) * 60;
+            (fraction, if *sign == b'-' { -seconds } else { seconds })
         }
         _ => return None,
     };
-    let seconds = days_before(year, month, day) * DAY + time - offset;
-    Some((Timestamp { seconds, nanos }, i32::try_from(offset).ok()?))
+    let nanos = match fraction {
+        [] => 0,
+        [b'.'] => return None,
+        [b'.', digits @ ..] if digits.iter().all(u8::is_ascii_digit) => nanos_of(digits),
+        _ => return None,
+    };
+    let year = i32::from(century) * 100 + i32::from(year);
+    let local = UtcDateTime::new(year, month, day, hour, minute, second, 0).ok()?;
+    let seconds = local.unix_time() - i64::from(offset);
+    // `tz` accepts a leap second, and Go does not.
+    (second < 60).then_some((Timestamp { seconds, nanos }, offset))
+}
+
+/// Matches a text with a pattern of the same length, and returns the number for each `##`.
+fn pairs<const N: usize>(text: &[u8], pattern: &[u8]) -> Option<[u8; N]> {
+    let (mut numbers, mut digits) = ([0; N], 0);
+    for (byte, wanted) in text.iter().zip(pattern) {
+        if *wanted == b'#' {
+            let number = numbers.get_mut(digits / 2)?;
+            *number = *number * 10 + char::from(*byte).to_digit(10)? as u8;
+            digits += 1;
+        } else if byte != wanted {
+            return None;
+        }
+    }
+    Some(numbers)
 }
 
 /// The digits of a fraction as nanoseconds. Digits after the ninth are dropped.
@@ -305,35 +306,23 @@ fn is_leap(year: i64) -> bool {
 }
 
 /// Days from 1970-01-01 to a date. Months and days out of range carry over.
-///
-/// The calendar repeats every 400 years. Years are counted from March here, so that the leap day is
-/// the last of its year.
 fn days_before(year: i64, month: i64, day: i64) -> i64 {
-    // Clamp inputs to a bound that is far beyond any useful date, but prevents overflow below.
-    const FAR: i64 = 200_000_000_000_000;
-    let months = year.clamp(-FAR / 400, FAR / 400) * 12 + month.clamp(-FAR, FAR) - 3;
-    let (year, month) = (months.div_euclid(12), months.rem_euclid(12));
-    let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
-    let day_of_year = (153 * month + 2) / 5;
-    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    era * 146_097 + day_of_era - 719_468 + day.clamp(-FAR, FAR) - 1
+    let months = month.saturating_sub(1);
+    let year = year.saturating_add(months.div_euclid(12));
+    let month = months.rem_euclid(12) as u8 + 1;
+    let first = UtcDateTime::new((year % CYCLE_YEARS) as i32, month, 1, 0, 0, 0, 0);
+    (year / CYCLE_YEARS)
+        .saturating_mul(CYCLE_DAYS)
+        .saturating_add(first.map_or(0, |first| first.unix_time() / DAY) - 1)
+        .saturating_add(day)
 }
 
-/// Year, month and day of a number of days since 1970-01-01: the inverse of [`days_before`].
+/// The year, month and day of a number of days since 1970-01-01.
 fn date_of(days: i64) -> (i64, i64, i64) {
-    let shifted = days.saturating_add(719_468);
-    let (era, day_of_era) = (shifted.div_euclid(146_097), shifted.rem_euclid(146_097));
-    let year_of_era =
-        (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let from_march = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * from_march + 2) / 5 + 1;
-    let month = if from_march < 10 {
-        from_march + 3
-    } else {
-        from_march - 9
-    };
-    (era * 400 + year_of_era + i64::from(month <= 2), month, day)
+    UtcDateTime::from_timespec(days % CYCLE_DAYS * DAY, 0).map_or((1970, 1, 1), |date| {
+        let year = i64::from(date.year()) + days / CYCLE_DAYS * CYCLE_YEARS;
+        (year, date.month().into(), date.month_day().into())
+    })
 }
 
 #[cfg(test)]

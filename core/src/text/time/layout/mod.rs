@@ -1,13 +1,15 @@
 //! Go's layouts for dates and times. A layout is an example of the wanted text: how Monday 2
 //! January 2006, 15:04:05 -0700 MST would be written.
 
+mod element;
 mod read;
 
 use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use super::{MONTHS, Moment, WEEKDAYS};
+use self::element::{Element, Offset, Pad, Quantity, elements};
+use super::{Civil, MONTHS, Moment, WEEKDAYS};
 
 pub use read::{LayoutFault, parse};
 
@@ -22,104 +24,35 @@ pub const RFC1123: &str = "Mon, 02 Jan 2006 15:04:05 MST";
 /// The layout in which Go prints a time.
 pub const STRING: &str = "2006-01-02 15:04:05.999999999 -0700 MST";
 
-/// What a number is padded with.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Pad {
-    None,
-    Zero,
-    Blank,
-}
-
-/// How a UTC offset is written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Offset {
-    /// Whether UTC is written as `Z`.
-    zulu: bool,
-    colons: bool,
-    /// 1 for hours only, 2 with minutes, 3 with seconds.
-    parts: u8,
-}
-
-/// An element of a layout.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Element {
-    Year,
-    LongYear,
-    MonthName {
-        long: bool,
-    },
-    Month(Pad),
-    WeekdayName {
-        long: bool,
-    },
-    Day(Pad),
-    YearDay(Pad),
-    Hour,
-    Hour12(Pad),
-    Minute(Pad),
-    Second(Pad),
-    Noon {
-        upper: bool,
-    },
-    Offset(Offset),
-    Abbreviation,
-    Fraction {
-        digits: usize,
-        fixed: bool,
-        comma: bool,
-    },
-}
-
 /// Formats a time according to a layout, like Go's `Time.Format`.
 #[must_use]
 pub fn format(moment: &Moment, layout: &str) -> String {
     let civil = moment.civil();
     let local = moment.zone.at(moment.at.seconds);
     let mut text = String::with_capacity(layout.len() + 10);
-    let mut rest = layout;
-    while let Some((before, element, _, after)) = next_element(rest) {
-        text.push_str(before);
-        rest = after;
+    for element in elements(layout) {
         match element {
-            Element::Year => number(&mut text, civil.year.saturating_abs() % 100, 2, Pad::Zero),
-            Element::LongYear => {
-                if civil.year < 0 {
-                    text.push('-');
-                }
-                number(&mut text, civil.year.saturating_abs(), 4, Pad::Zero);
+            Element::Literal(character) => text.push(character),
+            Element::Spaces(count) => text.extend(core::iter::repeat_n(' ', count)),
+            Element::Number(quantity, pad) => {
+                let value = value_of(quantity, &civil);
+                number(
+                    &mut text,
+                    value,
+                    quantity.digits() + usize::from(value < 0),
+                    pad,
+                );
             }
             Element::MonthName { long } => {
                 text.push_str(name(&MONTHS, usize::from(civil.month) - 1, long))
             }
-            Element::Month(pad) => number(&mut text, i64::from(civil.month), 2, pad),
             Element::WeekdayName { long } => {
                 text.push_str(name(&WEEKDAYS, usize::from(civil.weekday), long))
             }
-            Element::Day(pad) => number(&mut text, i64::from(civil.day), 2, pad),
-            Element::YearDay(pad) => number(&mut text, i64::from(civil.year_day), 3, pad),
-            Element::Hour => number(&mut text, i64::from(civil.hour), 2, Pad::Zero),
-            Element::Hour12(pad) => {
-                number(&mut text, i64::from((civil.hour + 11) % 12 + 1), 2, pad)
-            }
-            Element::Minute(pad) => number(&mut text, i64::from(civil.minute), 2, pad),
-            Element::Second(pad) => number(&mut text, i64::from(civil.second), 2, pad),
-            Element::Noon { upper } => text.push_str(match (civil.hour >= 12, upper) {
-                (true, true) => "PM",
-                (true, false) => "pm",
-                (false, true) => "AM",
-                (false, false) => "am",
-            }),
+            Element::Noon(marks) => text.push_str(marks[usize::from(civil.hour >= 12)]),
             Element::Offset(form) => offset(&mut text, local.offset, form),
             Element::Abbreviation if local.abbreviation.is_empty() => {
-                offset(
-                    &mut text,
-                    local.offset,
-                    Offset {
-                        zulu: false,
-                        colons: false,
-                        parts: 2,
-                    },
-                );
+                offset(&mut text, local.offset, Offset::of("-0700"));
             }
             Element::Abbreviation => text.push_str(local.abbreviation),
             Element::Fraction {
@@ -129,8 +62,21 @@ pub fn format(moment: &Moment, layout: &str) -> String {
             } => fraction(&mut text, moment.at.nanos, digits, fixed, comma),
         }
     }
-    text.push_str(rest);
     text
+}
+
+fn value_of(quantity: Quantity, civil: &Civil) -> i64 {
+    match quantity {
+        Quantity::Year => civil.year,
+        Quantity::ShortYear => (civil.year % 100).abs(),
+        Quantity::Month => civil.month.into(),
+        Quantity::Day => civil.day.into(),
+        Quantity::YearDay => civil.year_day.into(),
+        Quantity::Hour => civil.hour.into(),
+        Quantity::Hour12 => ((civil.hour + 11) % 12 + 1).into(),
+        Quantity::Minute => civil.minute.into(),
+        Quantity::Second => civil.second.into(),
+    }
 }
 
 fn name<'a>(names: &[&'a str], at: usize, long: bool) -> &'a str {
@@ -181,104 +127,6 @@ fn fraction(text: &mut String, nanos: u32, digits: usize, fixed: bool, comma: bo
         '0',
         if fixed { digits.saturating_sub(9) } else { 0 },
     ));
-}
-
-/// The first element of a layout: the text before it, the element, its text, and the rest.
-fn next_element(layout: &str) -> Option<(&str, Element, &str, &str)> {
-    let bytes = layout.as_bytes();
-    for at in 0..bytes.len() {
-        let rest = bytes.get(at..).unwrap_or(&[]);
-        if let Some((skip, element, length)) = element_at(rest) {
-            let start = at + skip;
-            let end = start + length;
-            return Some((
-                layout.get(..start)?,
-                element,
-                layout.get(start..end)?,
-                layout.get(end..)?,
-            ));
-        }
-    }
-    None
-}
-
-/// Recognizes a layout element at the start of `rest`. Returns the number of literal bytes before
-/// it (1 for `_2006`, otherwise 0), the element, and its length.
-fn element_at(rest: &[u8]) -> Option<(usize, Element, usize)> {
-    let begins = |text: &str| rest.starts_with(text.as_bytes());
-    let ends_word = |length: usize| !rest.get(length).is_some_and(u8::is_ascii_lowercase);
-    let element = match *rest.first()? {
-        b'J' if begins("January") => (Element::MonthName { long: true }, 7),
-        b'J' if begins("Jan") && ends_word(3) => (Element::MonthName { long: false }, 3),
-        b'M' if begins("Monday") => (Element::WeekdayName { long: true }, 6),
-        b'M' if begins("Mon") && ends_word(3) => (Element::WeekdayName { long: false }, 3),
-        b'M' if begins("MST") => (Element::Abbreviation, 3),
-        b'0' => match rest.get(1)? {
-            b'1' => (Element::Month(Pad::Zero), 2),
-            b'2' => (Element::Day(Pad::Zero), 2),
-            b'3' => (Element::Hour12(Pad::Zero), 2),
-            b'4' => (Element::Minute(Pad::Zero), 2),
-            b'5' => (Element::Second(Pad::Zero), 2),
-            b'6' => (Element::Year, 2),
-            b'0' if begins("002") => (Element::YearDay(Pad::Zero), 3),
-            _ => return None,
-        },
-        b'1' if begins("15") => (Element::Hour, 2),
-        b'1' => (Element::Month(Pad::None), 1),
-        b'2' if begins("2006") => (Element::LongYear, 4),
-        b'2' => (Element::Day(Pad::None), 1),
-        b'_' if begins("_2006") => return Some((1, Element::LongYear, 4)),
-        b'_' if begins("_2") => (Element::Day(Pad::Blank), 2),
-        b'_' if begins("__2") => (Element::YearDay(Pad::Blank), 3),
-        b'3' => (Element::Hour12(Pad::None), 1),
-        b'4' => (Element::Minute(Pad::None), 1),
-        b'5' => (Element::Second(Pad::None), 1),
-        b'P' if begins("PM") => (Element::Noon { upper: true }, 2),
-        b'p' if begins("pm") => (Element::Noon { upper: false }, 2),
-        sign @ (b'-' | b'Z') => offset_at(rest.get(1..)?, sign == b'Z')?,
-        mark @ (b'.' | b',') => fraction_at(rest.get(1..)?, mark == b',')?,
-        _ => return None,
-    };
-    Some((0, element.0, element.1))
-}
-
-/// Reads an offset after its `-` or `Z`.
-fn offset_at(rest: &[u8], zulu: bool) -> Option<(Element, usize)> {
-    let forms = [
-        ("070000", false, 3),
-        ("07:00:00", true, 3),
-        ("0700", false, 2),
-        ("07:00", true, 2),
-        ("07", false, 1),
-    ];
-    let (text, colons, parts) = forms
-        .into_iter()
-        .find(|(text, ..)| rest.starts_with(text.as_bytes()))?;
-    Some((
-        Element::Offset(Offset {
-            zulu,
-            colons,
-            parts,
-        }),
-        text.len() + 1,
-    ))
-}
-
-/// Reads a fraction after its point: only zeros or only nines, and no other digit after them.
-fn fraction_at(rest: &[u8], comma: bool) -> Option<(Element, usize)> {
-    let first = *rest.first().filter(|first| matches!(first, b'0' | b'9'))?;
-    let digits = rest.iter().take_while(|byte| **byte == first).count();
-    if rest.get(digits).is_some_and(u8::is_ascii_digit) {
-        return None;
-    }
-    Some((
-        Element::Fraction {
-            digits,
-            fixed: first == b'0',
-            comma,
-        },
-        digits + 1,
-    ))
 }
 
 #[cfg(test)]

@@ -1,11 +1,12 @@
 //! Parses a time according to a Go layout.
 
 use core::fmt;
+use core::ops::RangeInclusive;
 
 use super::super::{
     DAY, MONTHS, Moment, Timestamp, WEEKDAYS, Zone, days_before, days_in, is_leap, nanos_of,
 };
-use super::{Element, Offset, Pad, RFC3339, name, next_element};
+use super::{Element, Offset, Pad, Quantity, elements, name};
 
 /// The reasons why a text does not match a layout.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,63 +41,51 @@ impl fmt::Display for LayoutFault {
 /// # Errors
 /// [`LayoutFault`].
 pub fn parse(layout: &str, text: &str, zone: &Zone) -> Result<Moment, LayoutFault> {
-    if layout == RFC3339
-        && let Some((at, offset)) = super::super::parse_rfc3339(text)
-    {
-        let zone = if text.ends_with('Z') {
-            Zone::utc()
-        } else if zone.at(at.seconds).offset == offset {
-            zone.clone()
-        } else {
-            Zone::fixed("", offset)
-        };
-        return Ok(Moment { at, zone });
-    }
+    let mut input = Input { all: text, at: 0 };
     let mut found = Found::default();
-    let mut input = Input {
-        all: text.as_bytes(),
-        at: 0,
-    };
-    let mut rest = layout;
-    loop {
-        let next = next_element(rest);
-        let before = next.map_or(rest, |(before, ..)| before);
-        input.skip(before).ok_or_else(|| input.differs())?;
-        let Some((_, element, _, after)) = next else {
-            break;
-        };
-        rest = after;
+    let mut elements = elements(layout).peekable();
+    while let Some(element) = elements.next() {
         let start = input.at;
-        let fraction_follows = || {
-            next_element(rest).is_some_and(|(before, element, ..)| {
-                before.is_empty() && matches!(element, Element::Fraction { .. })
-            })
-        };
-        if found.read(element, &mut input, fraction_follows).is_none() {
-            input.at = start;
-            return Err(input.differs());
+        found.store(input.token(element).ok_or(LayoutFault::Differs(start))?)?;
+        // Seconds may have a fraction that the layout does not mention.
+        if matches!(element, Element::Number(Quantity::Second, _))
+            && !matches!(elements.peek(), Some(Element::Fraction { .. }))
+        {
+            found.store(input.optional_fraction())?;
         }
-        found.check()?;
     }
-    if input.at < input.all.len() {
+    if !input.rest().is_empty() {
         return Err(LayoutFault::Extra(input.at));
     }
-    found.moment(zone)
+    let local = found.local_seconds()?;
+    let (seconds, zone) = found.locate(local, zone);
+    let nanos = found.nanos;
+    Ok(Moment {
+        at: Timestamp { seconds, nanos },
+        zone,
+    })
+}
+
+/// The meaning of the text of one element. Ranges are not checked yet.
+enum Token<'a> {
+    Ignored,
+    Number(Quantity, i64),
+    Nanos(u32),
+    Afternoon(bool),
+    /// The sign, with hours, minutes and seconds.
+    Offset(i64, [i64; 3]),
+    Abbreviation(&'a str),
 }
 
 /// The text, and how much of it has been read.
 struct Input<'a> {
-    all: &'a [u8],
+    all: &'a str,
     at: usize,
 }
 
 impl<'a> Input<'a> {
     fn rest(&self) -> &'a [u8] {
-        self.all.get(self.at..).unwrap_or(&[])
-    }
-
-    fn differs(&self) -> LayoutFault {
-        LayoutFault::Differs(self.at)
+        self.all.as_bytes().get(self.at..).unwrap_or(&[])
     }
 
     fn eat(&mut self, byte: u8) -> bool {
@@ -105,36 +94,95 @@ impl<'a> Input<'a> {
         found
     }
 
-    /// Consumes the layout's literal text `plain` from the input. A run of spaces matches one or
-    /// more spaces, or the end of the input.
-    fn skip(&mut self, plain: &str) -> Option<()> {
-        let mut plain = plain.as_bytes();
-        while let Some((first, rest)) = plain.split_first() {
-            if *first == b' ' {
-                if self.rest().first().is_some_and(|next| *next != b' ') {
-                    return None;
-                }
-                while self.eat(b' ') {}
-                let blanks = plain.iter().take_while(|byte| **byte == b' ').count();
-                plain = plain.get(blanks..).unwrap_or(&[]);
-                continue;
+    fn eat_str(&mut self, text: &str) -> bool {
+        let found = self.rest().starts_with(text.as_bytes());
+        self.at += if found { text.len() } else { 0 };
+        found
+    }
+
+    /// Skips up to `most` spaces, and returns their number.
+    fn spaces(&mut self, most: usize) -> usize {
+        (0..most).take_while(|_| self.eat(b' ')).count()
+    }
+
+    /// Reads one element; `None` if the text does not fit it.
+    fn token(&mut self, element: Element) -> Option<Token<'a>> {
+        let skipped = |matches: bool| matches.then_some(Token::Ignored);
+        match element {
+            Element::Literal(wanted) => skipped(self.eat_str(wanted.encode_utf8(&mut [0; 4]))),
+            Element::Spaces(_) => skipped(self.spaces(usize::MAX) > 0 || self.rest().is_empty()),
+            Element::WeekdayName { long } => skipped(self.name(&WEEKDAYS, long).is_some()),
+            Element::MonthName { long } => Some(Token::Number(
+                Quantity::Month,
+                self.name(&MONTHS, long)? + 1,
+            )),
+            Element::Number(quantity, pad) => {
+                Some(Token::Number(quantity, self.number(quantity, pad)?))
             }
-            if !self.eat(*first) {
+            Element::Noon(marks) => {
+                let half = marks.iter().position(|mark| self.eat_str(mark))?;
+                Some(Token::Afternoon(half == 1))
+            }
+            Element::Fraction { fixed: false, .. } => Some(self.optional_fraction()),
+            Element::Fraction { digits, .. } => self.fraction(digits, digits),
+            Element::Offset(form) if form.zulu && self.eat(b'Z') => {
+                Some(Token::Abbreviation("UTC"))
+            }
+            Element::Offset(form) => self.offset(form),
+            Element::Abbreviation => {
+                let name = abbreviation(self.all.get(self.at..)?)?;
+                self.at += name.len();
+                Some(Token::Abbreviation(name))
+            }
+        }
+    }
+
+    fn number(&mut self, quantity: Quantity, pad: Pad) -> Option<i64> {
+        let most = quantity.digits();
+        if pad == Pad::Blank {
+            self.spaces(most - 1);
+        }
+        // `15` has no unpadded spelling, so it stands for both.
+        let is_full = pad == Pad::Zero && !matches!(quantity, Quantity::Hour);
+        self.digits(if is_full { most } else { 1 }, most)
+    }
+
+    fn optional_fraction(&mut self) -> Token<'a> {
+        self.fraction(1, usize::MAX).unwrap_or(Token::Ignored)
+    }
+
+    /// Reads a separator and `least` to `most` digits.
+    fn fraction(&mut self, least: usize, most: usize) -> Option<Token<'a>> {
+        let [b'.' | b',', digits @ ..] = self.rest() else {
+            return None;
+        };
+        let count = count_digits(digits, most);
+        (count >= least).then(|| {
+            self.at += 1 + count;
+            Token::Nanos(nanos_of(&digits[..count]))
+        })
+    }
+
+    fn offset(&mut self, form: Offset) -> Option<Token<'a>> {
+        let sign = if self.eat(b'+') {
+            1
+        } else {
+            self.eat(b'-').then_some(-1)?
+        };
+        let mut parts = [0; 3];
+        for (at, part) in parts.iter_mut().take(form.parts.into()).enumerate() {
+            if at > 0 && form.colons && !self.eat(b':') {
                 return None;
             }
-            plain = rest;
+            *part = self.digits(2, 2)?;
         }
-        Some(())
+        Some(Token::Offset(sign, parts))
     }
 
     /// Reads a decimal number of `least` to `most` digits.
     fn digits(&mut self, least: usize, most: usize) -> Option<i64> {
         let rest = self.rest();
-        let count = rest
-            .iter()
-            .take(most)
-            .take_while(|byte| byte.is_ascii_digit())
-            .count();
+        let count = count_digits(rest, most);
         if count < least {
             return None;
         }
@@ -176,224 +224,76 @@ struct Found<'a> {
     /// `true` for `PM`, `false` for `AM`.
     noon: Option<bool>,
     zulu: bool,
-    offset: Option<i64>,
-    offset_parts: [i64; 3],
-    abbreviation: Option<&'a [u8]>,
-    twelve: bool,
+    offset: Option<i32>,
+    abbreviation: Option<&'a str>,
 }
 
 impl<'a> Found<'a> {
-    /// Reads one element; `None` if the text does not fit it.
-    fn read(
-        &mut self,
-        element: Element,
-        input: &mut Input<'a>,
-        fraction_follows: impl Fn() -> bool,
-    ) -> Option<()> {
-        let least = |pad: Pad, width: usize| if pad == Pad::Zero { width } else { 1 };
-        match element {
-            Element::Year => {
-                let year = input.digits(2, 2)?;
-                self.year = if year >= 69 { year + 1900 } else { year + 2000 };
+    fn store(&mut self, token: Token<'a>) -> Result<(), LayoutFault> {
+        match token {
+            Token::Ignored => {}
+            Token::Number(quantity, value) => match quantity {
+                Quantity::Year => self.year = value,
+                Quantity::ShortYear => self.year = 1969 + (value - 69).rem_euclid(100),
+                Quantity::Month => self.month = Some(within(value, 1..=12, "month")?),
+                Quantity::Day => self.day = Some(value),
+                Quantity::YearDay => self.year_day = Some(value),
+                Quantity::Hour => self.hour = within(value, 0..=23, "hour")?,
+                Quantity::Hour12 => self.hour = within(value, 0..=12, "hour")?,
+                Quantity::Minute => self.minute = within(value, 0..=59, "minute")?,
+                Quantity::Second => self.second = within(value, 0..=59, "second")?,
+            },
+            Token::Nanos(nanos) => self.nanos = nanos,
+            Token::Afternoon(is_afternoon) => self.noon = Some(is_afternoon),
+            Token::Offset(sign, [hours, minutes, seconds]) => {
+                let total = within(hours, 0..=24, "time zone offset hour")? * 3600
+                    + within(minutes, 0..=60, "time zone offset minute")? * 60
+                    + within(seconds, 0..=60, "time zone offset second")?;
+                self.offset = Some((sign * total) as i32);
             }
-            Element::LongYear => self.year = input.digits(4, 4)?,
-            Element::MonthName { long } => self.month = Some(input.name(&MONTHS, long)? + 1),
-            Element::Month(pad) => self.month = Some(input.digits(least(pad, 2), 2)?),
-            Element::WeekdayName { long } => {
-                input.name(&WEEKDAYS, long)?;
-            }
-            Element::Day(pad) => {
-                if pad == Pad::Blank {
-                    input.eat(b' ');
-                }
-                self.day = Some(input.digits(least(pad, 2), 2)?);
-            }
-            Element::YearDay(pad) => {
-                if pad == Pad::Blank && input.eat(b' ') {
-                    input.eat(b' ');
-                }
-                self.year_day = Some(input.digits(least(pad, 3), 3)?);
-            }
-            Element::Hour => (self.hour, self.twelve) = (input.digits(1, 2)?, false),
-            Element::Hour12(pad) => {
-                self.hour = input.digits(least(pad, 2), 2)?;
-                self.twelve = true;
-            }
-            Element::Minute(pad) => self.minute = input.digits(least(pad, 2), 2)?,
-            Element::Second(pad) => {
-                self.second = input.digits(least(pad, 2), 2)?;
-                // Seconds may have a fraction even if the layout has none.
-                if self.second < 60 && !fraction_follows() {
-                    self.fraction(input);
-                }
-            }
-            Element::Noon { upper } => {
-                let word = input.rest().get(..2)?;
-                self.noon = Some(match (word, upper) {
-                    (b"PM", true) | (b"pm", false) => true,
-                    (b"AM", true) | (b"am", false) => false,
-                    _ => return None,
-                });
-                input.at += 2;
-            }
-            Element::Offset(form) => {
-                if form.zulu && input.eat(b'Z') {
-                    self.zulu = true;
-                } else {
-                    self.read_offset(form, input)?;
-                }
-            }
-            Element::Abbreviation => {
-                let rest = input.rest();
-                if rest.starts_with(b"UTC") {
-                    self.zulu = true;
-                    input.at += 3;
-                } else {
-                    let length = abbreviation(rest)?;
-                    self.abbreviation = rest.get(..length);
-                    input.at += length;
-                }
-            }
-            Element::Fraction {
-                digits,
-                fixed: true,
-                ..
-            } => {
-                let written = input.rest().get(..=digits)?;
-                let (mark, digits) = written.split_first()?;
-                if !matches!(mark, b'.' | b',') || !digits.iter().all(u8::is_ascii_digit) {
-                    return None;
-                }
-                self.nanos = nanos_of(digits);
-                input.at += written.len();
-            }
-            Element::Fraction { .. } => self.fraction(input),
+            Token::Abbreviation("UTC") => self.zulu = true,
+            Token::Abbreviation(name) => self.abbreviation = Some(name),
         }
-        Some(())
+        Ok(())
     }
 
-    /// Reads a fraction of any length, if there is one.
-    fn fraction(&mut self, input: &mut Input<'a>) {
-        let Some((b'.' | b',', digits)) = input.rest().split_first() else {
-            return;
-        };
-        let count = digits
-            .iter()
-            .take_while(|byte| byte.is_ascii_digit())
-            .count();
-        if count > 0 {
-            self.nanos = nanos_of(digits.get(..count).unwrap_or(&[]));
-            input.at += count + 1;
-        }
-    }
-
-    fn read_offset(&mut self, form: Offset, input: &mut Input<'a>) -> Option<()> {
-        let sign = if input.eat(b'+') {
-            1
-        } else if input.eat(b'-') {
-            -1
-        } else {
-            return None;
-        };
-        self.offset_parts = [0; 3];
-        for (at, part) in self
-            .offset_parts
-            .iter_mut()
-            .take(usize::from(form.parts))
-            .enumerate()
-        {
-            if at > 0 && form.colons && !input.eat(b':') {
-                return None;
-            }
-            *part = input.digits(2, 2)?;
-        }
-        let [hours, minutes, seconds] = self.offset_parts;
-        self.offset = Some(sign * ((hours * 60 + minutes) * 60 + seconds));
-        Some(())
-    }
-
-    /// Checks the range of each element.
-    fn check(&self) -> Result<(), LayoutFault> {
-        let [hours, minutes, seconds] = self.offset_parts;
-        let month = self.month.unwrap_or(1);
-        let most_hours = if self.twelve { 12 } else { 23 };
-        let checks = [
-            ("month", (1..=12).contains(&month)),
-            ("hour", self.hour <= most_hours),
-            ("minute", self.minute < 60),
-            ("second", self.second < 60),
-            // Go accepts offsets of 24 hours and of 60 minutes, since people write them.
-            ("time zone offset hour", hours <= 24),
-            ("time zone offset minute", minutes <= 60),
-            ("time zone offset second", seconds <= 60),
-        ];
-        match checks.iter().find(|(_, in_range)| !in_range) {
-            Some((element, _)) => Err(LayoutFault::OutOfRange(element)),
-            None => Ok(()),
-        }
-    }
-
-    /// The time that all elements together describe.
-    fn moment(mut self, zone: &Zone) -> Result<Moment, LayoutFault> {
-        match self.noon {
-            Some(true) if self.hour < 12 => self.hour += 12,
-            Some(false) if self.hour == 12 => self.hour = 0,
-            _ => {}
-        }
+    /// The date and time of day as seconds since 1970, without regard to a zone.
+    fn local_seconds(&self) -> Result<i64, LayoutFault> {
         let (month, day) = self.date()?;
-        let of_day = self.hour * 3600 + self.minute * 60 + self.second;
-        let date = (self.year, month, day);
-        if self.zulu {
-            return Ok(Moment::from_clock(date, of_day, self.nanos, Zone::utc()));
+        let hour = match self.noon {
+            Some(is_afternoon) if self.hour <= 12 => self.hour % 12 + 12 * i64::from(is_afternoon),
+            _ => self.hour,
+        };
+        Ok(days_before(self.year, month, day) * DAY + hour * 3600 + self.minute * 60 + self.second)
+    }
+
+    /// The Unix time of `local`, and its zone: `default`, unless the text contradicts that.
+    fn locate(&self, local: i64, default: &Zone) -> (i64, Zone) {
+        let utc = |offset: i32| local - i64::from(offset);
+        let agrees = |offset| {
+            let actual = default.at(utc(offset));
+            actual.offset == offset
+                && self
+                    .abbreviation
+                    .is_none_or(|name| name == actual.abbreviation)
+        };
+        match (self.offset, self.abbreviation) {
+            _ if self.zulu => (local, Zone::utc()),
+            (None, None) => (default.utc_of_local(local), default.clone()),
+            (None, Some(name)) => match default.offset_of_name(name, local) {
+                Some(offset) => (utc(offset), default.clone()),
+                // An unknown name is read as UTC. `GMT+2` only changes how the time is shown.
+                None => {
+                    let hours = name.strip_prefix("GMT").and_then(signed_hours);
+                    (
+                        local,
+                        Zone::fixed(name, hours.map_or(0, |(hours, _)| hours * 3600)),
+                    )
+                }
+            },
+            (Some(offset), _) if agrees(offset) => (utc(offset), default.clone()),
+            (Some(offset), name) => (utc(offset), Zone::fixed(name.unwrap_or(""), offset)),
         }
-        let seconds = days_before(self.year, month, day) * DAY + of_day;
-        let fixed = |name: &str, offset: i64| Zone::fixed(name, i32::try_from(offset).unwrap_or(0));
-        let abbreviation = self
-            .abbreviation
-            .and_then(|name| core::str::from_utf8(name).ok())
-            .unwrap_or("");
-        if let Some(offset) = self.offset {
-            let at = Timestamp {
-                seconds: seconds - offset,
-                nanos: self.nanos,
-            };
-            let own = zone.at(at.seconds);
-            let ours = i64::from(own.offset) == offset
-                && (abbreviation.is_empty() || abbreviation == own.abbreviation);
-            let zone = if ours {
-                zone.clone()
-            } else {
-                fixed(abbreviation, offset)
-            };
-            return Ok(Moment { at, zone });
-        }
-        if let Some(offset) = zone.offset_of_name(abbreviation, seconds) {
-            let at = Timestamp {
-                seconds: seconds - i64::from(offset),
-                nanos: self.nanos,
-            };
-            return Ok(Moment {
-                at,
-                zone: zone.clone(),
-            });
-        }
-        if !abbreviation.is_empty() {
-            // The offset of an unknown abbreviation cannot be determined, except for forms like
-            // `GMT+3`. Interpret the time as UTC.
-            let hours = abbreviation
-                .strip_prefix("GMT")
-                .and_then(|hours| hours.parse::<i64>().ok())
-                .unwrap_or(0);
-            let at = Timestamp {
-                seconds,
-                nanos: self.nanos,
-            };
-            return Ok(Moment {
-                at,
-                zone: fixed(abbreviation, hours * 3600),
-            });
-        }
-        Ok(Moment::from_clock(date, of_day, self.nanos, zone.clone()))
     }
 
     /// Month and day, from the day of the year if the text has it.
@@ -424,53 +324,41 @@ impl<'a> Found<'a> {
     }
 }
 
-/// The length of the abbreviation of a time zone at the start of a text.
-fn abbreviation(text: &[u8]) -> Option<usize> {
-    if text.len() < 3 {
-        return None;
-    }
-    if text.starts_with(b"ChST") || text.starts_with(b"MeST") {
-        return Some(4);
-    }
-    if let Some(rest) = text.strip_prefix(b"GMT") {
-        return Some(3 + signed_hours(rest));
-    }
-    if matches!(text.first(), Some(b'+' | b'-')) {
-        return Some(signed_hours(text)).filter(|length| *length > 0);
-    }
-    let upper = text
-        .iter()
-        .take(6)
-        .take_while(|byte| byte.is_ascii_uppercase())
-        .count();
-    let ends_in_t = text.get(upper.wrapping_sub(1)) == Some(&b'T');
-    match upper {
-        3 => Some(3),
-        4 if ends_in_t || text.starts_with(b"WITA") => Some(4),
-        5 if ends_in_t => Some(5),
-        _ => None,
-    }
+fn within(value: i64, range: RangeInclusive<i64>, name: &'static str) -> Result<i64, LayoutFault> {
+    range
+        .contains(&value)
+        .then_some(value)
+        .ok_or(LayoutFault::OutOfRange(name))
 }
 
-/// The byte length of a signed hour offset such as `+3` or `-11` at the start of `text`; 0 if there
-/// is none or it exceeds 23 hours.
-fn signed_hours(text: &[u8]) -> usize {
-    let Some((b'+' | b'-', digits)) = text.split_first() else {
-        return 0;
-    };
-    let count = digits
-        .iter()
-        .take_while(|byte| byte.is_ascii_digit())
+fn count_digits(text: &[u8], most: usize) -> usize {
+    let start = text.iter().take(most);
+    start.take_while(|byte| byte.is_ascii_digit()).count()
+}
+
+/// The abbreviation of a time zone at the start of a text.
+fn abbreviation(text: &str) -> Option<&str> {
+    let capitals = text
+        .bytes()
+        .take(6)
+        .take_while(u8::is_ascii_uppercase)
         .count();
-    let hours = digits.iter().take(count).fold(0_u32, |sum, digit| {
-        sum.saturating_mul(10)
-            .saturating_add(u32::from(digit - b'0'))
-    });
-    if count == 0 || hours > 23 {
-        0
-    } else {
-        count + 1
-    }
+    let length = match &text.as_bytes()[..capitals] {
+        [b'U', b'T', b'C', ..] => 3,
+        [b'G', b'M', b'T', ..] => 3 + signed_hours(&text[3..]).map_or(0, |(_, length)| length),
+        [_, _, _] | [_, _, _, b'T'] | [_, _, _, _, b'T'] | b"WITA" => capitals,
+        [_] if matches!(text.get(..4), Some("ChST" | "MeST")) => 4,
+        [] if text.len() > 2 => signed_hours(text)?.1,
+        _ => return None,
+    };
+    text.get(..length)
+}
+
+/// The value and length of the hours from `-23` to `+23` at the start of a text.
+fn signed_hours(text: &str) -> Option<(i32, usize)> {
+    let length = 1 + count_digits(text.strip_prefix(['+', '-'])?.as_bytes(), usize::MAX);
+    let hours = text[..length].parse().ok()?;
+    (-23..=23).contains(&hours).then_some((hours, length))
 }
 
 #[cfg(test)]
