@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::process::Command;
 
-use ccm_core::resource::types::package::version;
+use ccm_core::resource::package::version;
 
 use crate::dice::Dice;
 use crate::support::is_quick;

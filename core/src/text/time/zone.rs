@@ -1,5 +1,6 @@
 //! Time zones, read from TZif files (RFC 8536) with the package `tz-rs`.
 
+use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use core::fmt;
@@ -19,7 +20,7 @@ struct Rules {
 
 enum Offsets {
     Fixed(i32),
-    File(ZoneFile),
+    File(Box<ZoneFile>),
 }
 
 /// The two parts of a TZif file.
@@ -32,6 +33,7 @@ struct ZoneFile {
 
 /// The local time of a zone at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Local<'a> {
     /// Seconds east of UTC.
     pub offset: i32,
@@ -81,7 +83,7 @@ impl Zone {
     /// Bytes that are not a TZif file.
     pub fn read(name: &str, bytes: &[u8]) -> Result<Self, ZoneFault> {
         let file = ZoneFile::read(bytes).ok_or(ZoneFault)?;
-        Ok(Self::new(name, Offsets::File(file)))
+        Ok(Self::new(name, Offsets::File(file.into())))
     }
 
     /// The name under which the zone was loaded, such as `Europe/Zurich`.
