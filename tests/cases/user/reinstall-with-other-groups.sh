@@ -14,7 +14,9 @@ done
 for primary in '' 'group: users'; do
     site 'group: [family: {}]' "user: [ann: {$primary}, bob: {$primary}]"; chgrp family /home/*; returns
 done
-site 'group: [family: {}, media: {gid: 2000}]' 'user: [ann: {group: family}]'; chgrp media /home/ann; returns
+for others in '' ', bob: {group: family}' ', bob: {group: family}, cy: {group: family}'; do
+    site 'group: [family: {}, media: {gid: 2000}]' "user: [ann: {group: family}$others]"; chgrp media /home/ann; returns
+done
 
 # A new common group gets neither of the two private homes.
 site 'user: [ann: {}, bob: {}]'; reinstall

@@ -139,15 +139,22 @@ impl Orphans {
         let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect_small();
         let with_group = returning.iter().filter(|user| user.group.is_some());
         avoided.extend(with_group.map(|user| [user.ids[1]; 2]));
-        let of_members = || {
-            let is_member = |user: &&Returning| user.group.as_deref() == Some(name);
-            let mut homes = returning.iter().filter(is_member).map(|user| user.ids);
-            // If the homes differ, any of their gids would open one home to the other members.
-            let first = homes.next()?;
-            homes.all(|other| other[1] == first[1]).then_some(first)
-        };
         let of_name = owner(&home_path(name, None), host);
-        let own = of_members().filter(|ids| Some(*ids) == of_name || !is_declared(ids[1]));
+        let members = returning
+            .iter()
+            .filter(|user| user.group.as_deref() == Some(name));
+        let mut homes: Vec<Ids> = members.map(|user| user.ids).collect_small();
+        homes.sort_unstable_by_key(|[_, gid]| *gid);
+        let is_free = |same: &&[Ids]| Some(same[0]) == of_name || !is_declared(same[0][1]);
+        let by_gid: Vec<&[Ids]> = homes
+            .chunk_by(|one, next| one[1] == next[1])
+            .filter(is_free)
+            .collect_small();
+        // If the gids differ, that of a single home would open this home to the other members.
+        let own = by_gid
+            .iter()
+            .find(|same| same.len() > 1 || by_gid.len() == 1)
+            .map(|same| same[0]);
         Ok(Leftovers::new(&avoided, own.or(of_name)))
     }
 
