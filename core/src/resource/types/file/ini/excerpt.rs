@@ -16,11 +16,12 @@ use super::read::{self, Item, Kind, Parts, exported, header, separator, uncommen
 use super::style::Style;
 use super::wanted::{self, Key, Section, adds_up, subject};
 use super::warnings::{is_php_ini, is_php_special, require_lines, spaced_key};
-use super::{Editor, key_ends};
+use super::{Editor, key_ends, toml_names};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::resource::types::file::index::{Index, Places, Splice};
 use crate::resource::types::file::settings::{Edit, line_end};
+use crate::resource::types::file::values::Setting;
 use crate::text::{region, ssh_config};
 
 /// Indexes the items of a file; `None` if it cannot be parsed.
@@ -59,10 +60,24 @@ pub(in crate::resource::types::file) fn splices(
         Splice::replace(&mut splices, file, range, &new[start..*end]);
         start = *end;
     }
-    // In TOML, any line of the file can rule out a new name.
     let is_certain = splices.is_empty()
-        || (!dialect.is_toml && index.places(UNCLOSED).is_empty() && reads_back(&new, &ends, edit));
+        || (!(dialect.is_toml && may_repeat_name(index, edit, dialect))
+            && index.places(UNCLOSED).is_empty()
+            && reads_back(&new, &ends, edit));
     Ok(is_certain.then_some(splices))
+}
+
+/// Whether a TOML file may have a name of `edit` in another spelling.
+fn may_repeat_name(index: &Index, edit: Edit<'_>, dialect: Dialect) -> bool {
+    let has = |tag: &str| !index.places(tag).is_empty();
+    let is_doubtful = |key: &str| key.contains(['.', '"', '\'']) || has(&[HIDDEN, key].concat());
+    edit.members.iter().any(|(name, setting)| match setting {
+        Setting::Map(keys) => {
+            !has(&header_tag(name.as_bytes(), dialect))
+                || keys.iter().any(|(key, _)| is_doubtful(key))
+        }
+        _ => is_doubtful(name),
+    })
 }
 
 /// Returns the same warnings as [`super::warnings()`], but reads only an excerpt of the file.
@@ -97,6 +112,11 @@ fn reads_back(new: &[u8], ends: &[usize], edit: Edit<'_>) -> bool {
 
 fn tag_item(item: &Item<'_>, dialect: Dialect, tag: &mut dyn FnMut(&str)) {
     let line = item.line;
+    if dialect.is_toml {
+        for name in toml_names::hidden_names(&String::from_utf8_lossy(line)) {
+            tag(&[HIDDEN, name].concat());
+        }
+    }
     let mut tag_if = |is_so: bool, name: &str| {
         if is_so {
             tag(name);
@@ -349,3 +369,5 @@ const KEY: &str = "=";
 /// Like [`KEY`], but for an entry of a cumulative key, such as `Environment`, whose name is
 /// unambiguous.
 const ADDED: &str = "+";
+/// The tag prefix for [`toml_names::hidden_names`].
+const HIDDEN: &str = ".";

@@ -1,4 +1,4 @@
-//! Refuses an edit that would define a name of a TOML file twice.
+//! Refuses an edit that would define a name of a TOML file twice, or inside an array.
 //!
 //! The editor compares names as they are written. To TOML, `a.b`, `"a".'b'` and `b` below `[a]` are
 //! the same name.
@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::quoting::toml::split_key;
+use super::quoting::toml::{split_key, track_brackets};
 use crate::error::Result;
 use crate::resource::types::file::values::fault;
 use crate::value::NameMap;
@@ -26,35 +26,46 @@ enum Defined {
 }
 
 /// # Errors
-/// If `new` defines a name twice, and `old` does not.
+/// If a name of `new` is repeated or misplaced, and `old` has no such name.
 pub(super) fn require_unique(old: &[u8], new: &[u8]) -> Result<()> {
-    match repeated(new).filter(|_| repeated(old).is_none()) {
-        Some(name) => Err(fault(&name, TWICE)),
-        None => Ok(()),
+    match check(new) {
+        Err(error) if check(old).is_ok() => Err(error),
+        _ => Ok(()),
     }
 }
 
-/// The first name that is defined again.
-fn repeated(file: &[u8]) -> Option<String> {
+fn check(file: &[u8]) -> Result<()> {
     let (mut names, mut table) = (NameMap::default(), String::new());
-    let mut is_in_string = false;
+    let (mut is_in_string, mut open) = (false, Vec::new());
     for (number, line) in String::from_utf8_lossy(file).lines().enumerate() {
-        let statement = statement(line.trim(), number).filter(|_| !is_in_string);
+        if !is_in_string {
+            match (statement(line.trim(), number), open.last()) {
+                (Some((Defined::Value, parts)), None) => {
+                    define(&mut names, table.clone(), &parts, Defined::Value)?;
+                }
+                (Some((header, parts)), None) => {
+                    table = define(&mut names, String::new(), &parts, header)?;
+                }
+                (Some((Defined::Value, parts)), Some('[')) => {
+                    return Err(fault(&parts.join("."), IN_ARRAY));
+                }
+                _ => {}
+            }
+            track_brackets(line, &mut open);
+        }
         is_in_string ^= ["'''", "\"\"\""]
             .iter()
             .any(|quotes| line.matches(quotes).count() == 1);
-        let Some((kind, parts)) = statement else {
-            continue;
-        };
-        let is_key = matches!(kind, Defined::Value);
-        let start = if is_key { &table } else { "" };
-        match define(&mut names, start.into(), &parts, kind) {
-            None => return Some(parts.join(".")),
-            Some(path) if !is_key => table = path,
-            Some(_) => {}
-        }
     }
-    None
+    Ok(())
+}
+
+/// The names in a line that the editor may not recognise: those of a header, and of a key with dots
+/// or quotes.
+pub(super) fn hidden_names(line: &str) -> Vec<&str> {
+    let (_, parts) = statement(line.trim(), 0).unzip();
+    let is_plain = |parts: &[&str]| parts.len() == 1 && line.trim().starts_with(parts[0]);
+    parts.filter(|parts| !is_plain(parts)).unwrap_or_default()
 }
 
 /// What a line defines, and the parts of its name.
@@ -71,13 +82,13 @@ fn statement(line: &str, number: usize) -> Option<(Defined, Vec<&str>)> {
     Some((kind, parts))
 }
 
-/// Adds a name below `path`, and returns its whole path. `None` if TOML forbids that.
+/// Adds a name below `path`, and returns its whole path. Fails if TOML forbids that.
 fn define(
     names: &mut NameMap<Defined>,
     mut path: String,
     parts: &[&str],
     kind: Defined,
-) -> Option<String> {
+) -> Result<String> {
     use Defined::{Array, DottedKey, Header, Parent, Value};
     let above = if matches!(kind, Value) {
         DottedKey
@@ -97,15 +108,16 @@ fn define(
             | (Some(DottedKey), DottedKey)
             | (Some(Array(_)), Array(_)) => new,
             (Some(old @ (DottedKey | Header | Array(_) | Parent)), Parent) => old,
-            _ => return None,
+            _ => return Err(fault(&parts.join("."), TWICE)),
         };
         names.insert(path.as_str().into(), defined);
         if let Array(line) = defined {
             path += &format!("\r{line}");
         }
     }
-    Some(path)
+    Ok(path)
 }
 
+const IN_ARRAY: &str = "would be added inside a nested TOML array: use `line` with `before`";
 const TWICE: &str = "would be defined twice, which TOML forbids: write the name as the file does, \
      or use `line` for an inline table or an array of tables";

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::super::dialect::is_one_of;
 use super::super::read::is_name;
-use super::{Spelled, imitate, quote_of};
+use super::{Spelled, imitate, is_remark, quote_of};
 
 /// Formats a value as typed or with the quotes of `example` if that is valid, and else as a string.
 pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
@@ -60,7 +60,27 @@ pub(super) fn quoted(value: &str) -> String {
 }
 
 fn is_value(text: &str) -> bool {
-    after_value(text).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with('#'))
+    // `1234#pass` is more likely a password than a number with a comment.
+    let is_closed = text.starts_with(['[', '{', '"', '\'']);
+    after_value(text).is_some_and(|rest| {
+        rest.is_empty() || is_remark(rest, "#") || (is_closed && rest.starts_with('#'))
+    })
+}
+
+/// Updates the stack of open brackets for one line.
+pub(in super::super) fn track_brackets(mut rest: &str, open: &mut Vec<char>) {
+    while let Some(first) = rest.chars().next() {
+        match first {
+            '#' => return,
+            '[' | '{' => open.push(first),
+            ']' | '}' => _ = open.pop(),
+            _ => {}
+        }
+        rest = match first {
+            '"' | '\'' => after_string(rest).unwrap_or_default(),
+            _ => &rest[first.len_utf8()..],
+        };
+    }
 }
 
 /// The text after the value at its start.
