@@ -70,9 +70,7 @@ fn current_view(
     let [old_below, new_below] = [inherited, shared].map(|shared| merged(&shared.layers[..at]));
     let mut changes = Map::new();
     for (key, _) in shared.data.iter() {
-        if !step.reads.covers(&[String::from(&**key)])
-            || is_circular(key, step, &shared.layers[at + 1..], files)
-        {
+        if !step.reads.covers(&[String::from(&**key)]) {
             continue;
         }
         for path in differences(&layer.seen, &shared.data, key) {
@@ -85,7 +83,9 @@ fn current_view(
                 let is_new = |value: &Value| Some(value) != find(&layer.result, &path);
                 find(&shared.data, &path).filter(|value| is_new(value) || !is_listed())
             };
-            if let Some(value) = value {
+            if let Some(value) = value
+                && !is_circular(&path, step, &shared.layers[at + 1..], files)
+            {
                 insert(&mut changes, &path, value.clone());
             }
         }
@@ -93,40 +93,47 @@ fn current_view(
     merge::only_maps(layer.seen.clone(), changes)
 }
 
-/// Whether the `later` layers build `key` from a value that the file of `step` builds from `key`.
-fn is_circular(key: &str, step: &Step<'_>, later: &[Layer], files: &dyn Files) -> bool {
-    let mut later = later.iter().flat_map(|layer| &layer.file).peekable();
-    if later.peek().is_none() {
+/// Whether the `later` layers build the value at `path` from what the file of `step` builds from it.
+fn is_circular(path: &[String], step: &Step<'_>, later: &[Layer], files: &dyn Files) -> bool {
+    let sets = |layer: &Layer| find(&layer.data, path).is_some();
+    let (Some(last), [key, below @ ..]) = (later.iter().rposition(sets), path) else {
         return false;
+    };
+    let Some(source) = &later[last].file else {
+        return false;
+    };
+    let is_in =
+        |keys: &NameSet, read: &[String]| read.first().is_some_and(|first| keys.contains(first));
+    let mut built = keys_reading(step.file, &|read| read.first() == Some(key), files);
+    for file in later[..last].iter().flat_map(|layer| &layer.file) {
+        for next in keys_reading(file, &|read| is_in(&built, read), files).iter() {
+            built.insert(next.clone());
+        }
     }
-    let mut built = keys_reading(
-        step.file,
-        &|path| path.first().is_some_and(|first| first == key),
-        files,
-    );
-    // Within one map, the keys say nothing about the values that depend on each other.
-    !built.contains(key)
-        && later.any(|file| {
-            let is_built =
-                |path: &[String]| path.first().is_some_and(|first| built.contains(first));
-            for next in keys_reading(file, &is_built, files).iter() {
-                built.insert(next.clone());
-            }
-            built.contains(key)
-        })
+    let mut nodes = entries(source)
+        .filter(|entry| *entry.key == **key)
+        .filter_map(|entry| {
+            below
+                .iter()
+                .try_fold(&entry.value, |node, key| node.get(key))
+        });
+    // Within one map, the top-level keys do not tell which values depend on each other.
+    !built.contains(key) && nodes.any(|node| reads(node, &|read| is_in(&built, read), files))
 }
 
 /// The top-level keys of a file that read a `wanted` path, also through the file's hierarchy.
 fn keys_reading(file: &Document, wanted: &dyn Fn(&[String]) -> bool, files: &dyn Files) -> NameSet {
-    let reads = |node: &Node| {
-        Reads::of_data(node, files)
-            .0
-            .iter()
-            .any(|path| wanted(path))
-    };
-    let are_all = file.root().get("hierarchy").is_some_and(reads);
-    let found = entries(file).filter(|entry| are_all || reads(&entry.value));
+    let are_all = file
+        .root()
+        .get("hierarchy")
+        .is_some_and(|levels| reads(levels, wanted, files));
+    let found = entries(file).filter(|entry| are_all || reads(&entry.value, wanted, files));
     found.map(|entry| entry.key.clone()).collect()
+}
+
+fn reads(node: &Node, wanted: &dyn Fn(&[String]) -> bool, files: &dyn Files) -> bool {
+    let Reads(paths) = Reads::of_data(node, files);
+    paths.iter().any(|path| wanted(path))
 }
 
 fn merged(layers: &[Layer]) -> Map {
