@@ -1,6 +1,6 @@
 # Several types write or remove a readable file of /etc/config, also through symlinks and with typing errors.
 # Right: no diff, event or error shows a key.
-mkdir -p /etc/config /srv/store tree
+mkdir -p {/srv,}/etc/config /srv/store tree
 wireless() { printf "config wifi-iface 'home'\n\toption ssid '%s'\n\t%s key 'hush-%s'\n\toption network '%s'\n" "$@"; }
 wireless Shed option old lan | tee /etc/config/wireless >/srv/store/linked
 ln -s /srv/store/linked /etc/config/linked; ln -s /etc/config /srv/settings
@@ -12,7 +12,7 @@ hides() {
     refuses "$1" "$2" m.yaml --diff --debug --format json "${4:---noop}"
     ! grep hush out.txt || fail "$3 shows the key"
 }
-for path in /etc/config/{wireless,linked,new} /srv/store/linked /srv/settings/wireless; do
+for path in /etc/config/{wireless,linked,new} /srv/store/linked /srv/settings/wireless /srv/etc/config/wireless.bak; do
     hides 0 'key REDACTED (new)' "file: {name: $path, ensure: present, source: tree/wireless}"
 done
 hides 0 Barn 'file: {name: /etc/config, ensure: directory, source: tree, recurse: true}'

@@ -92,7 +92,7 @@ pub(crate) fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -
         let name = path
             .strip_prefix(MAIN)
             .and_then(|rest| rest.strip_prefix(".d/"));
-        name.is_some_and(|name| {
+        name.filter(|name| !name.contains('/')).is_some_and(|name| {
             let is_numbered = name.starts_with(|first: char| first.is_ascii_digit());
             (name.ends_with(".conf") || (is_numbered && !name.contains('.')))
                 && search::is_left_out(path, MAIN, host)

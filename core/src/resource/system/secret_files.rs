@@ -21,8 +21,11 @@ impl SecretFile {
     /// Recognises a file by its path alone, also in the tree of another system.
     pub(crate) fn named(file: &str) -> Option<Self> {
         let directory = path::parent(file);
-        // Other programs have an `etc/config` too, but the files of uci have no ending.
-        let is_in_tree = directory.ends_with(uci::DIRECTORY) && !path::name(file).contains('.');
+        // Other programs have an `etc/config` too, and give their files these endings.
+        let is_foreign = [".cfg", ".conf", ".ini"]
+            .iter()
+            .any(|ending| file.ends_with(ending));
+        let is_in_tree = directory.ends_with(uci::DIRECTORY) && !is_foreign;
         if directory == uci::DIRECTORY || is_in_tree {
             return Some(Self::Uci);
         }
