@@ -16,6 +16,8 @@ use crate::collect::{CollectSmall, ExtendSmall};
 const CONTEXT: usize = 3;
 /// Maximum number of lines that are returned.
 const LINES: usize = 400;
+/// Maximum number of lines that are compared at once, which bounds the recursion of `similar`.
+const WINDOW: usize = 10_000;
 
 /// A line of the diff, with its prefix: `+`, `-` or a space.
 type Marked<'a> = (char, &'a str);
@@ -81,19 +83,37 @@ fn hunks(lines: &[Marked<'_>]) -> Vec<(usize, usize)> {
 
 /// Marks all lines. Between common lines, the removed lines come before the added lines.
 fn compare<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<Marked<'a>> {
-    let mut common = CommonRuns(Vec::new());
-    let Ok(()) = myers::diff(&mut common, old, 0..old.len(), new, 0..new.len());
-    common.0.push((old.len(), new.len(), 0));
     let mut lines = Vec::new();
     let mut mark = |mark, run: &[&'a str]| lines.extend_small(run.iter().map(|line| (mark, *line)));
     let (mut old_end, mut new_end) = (0, 0);
-    for (old_start, new_start, length) in common.0 {
+    for (old_start, new_start, length) in common_runs(old, new) {
         mark('-', &old[old_end..old_start]);
         mark('+', &new[new_end..new_start]);
         (old_end, new_end) = (old_start + length, new_start + length);
         mark(' ', &old[old_start..old_end]);
     }
     lines
+}
+
+/// Finds the common lines. The last run ends both texts, and may be empty.
+fn common_runs(old: &[&str], new: &[&str]) -> Vec<(usize, usize, usize)> {
+    let backwards = old.iter().rev().zip(new.iter().rev());
+    let suffix = backwards.take_while(|(old, new)| old == new).count();
+    let (old_end, new_end) = (old.len() - suffix, new.len() - suffix);
+    let (mut runs, mut old_at, mut new_at) = (CommonRuns(Vec::new()), 0, 0);
+    while old_at < old_end && new_at < new_end {
+        let ends = (old_end.min(old_at + WINDOW), new_end.min(new_at + WINDOW));
+        let Ok(()) = myers::diff(&mut runs, old, old_at..ends.0, new, new_at..ends.1);
+        // The lines after the last run may have their partners in the next window.
+        let after_run = runs
+            .0
+            .last()
+            .map(|(old, new, length)| (old + length, new + length));
+        let is_progress = |(old, new): &(usize, usize)| old + new > old_at + new_at + WINDOW / 2;
+        (old_at, new_at) = after_run.filter(is_progress).unwrap_or(ends);
+    }
+    runs.0.push((old_end, new_end, suffix));
+    runs.0
 }
 
 /// The runs of common lines: their starts in the old and the new text, and their lengths.
@@ -142,6 +162,18 @@ mod tests {
             "@@ -0,0 +1,1 @@\n+a\n\\ No newline at end of file\n"
         );
         assert_eq!(unified("a\n", ""), "@@ -1,1 +0,0 @@\n-a\n");
+    }
+
+    #[test]
+    fn changes_in_several_windows_mark_no_other_line() {
+        let old: String = (0..3 * WINDOW).map(|line| format!("{line}\n")).collect();
+        let new = old.replace("\n5\n", "\n").replace("\n29000\n", "\nx\n");
+        let diff = unified(&old, &new);
+        let marked: Vec<&str> = diff
+            .lines()
+            .filter(|line| line.starts_with(['-', '+']))
+            .collect();
+        assert_eq!(marked, ["-5", "-29000", "+x"]);
     }
 
     #[test]
