@@ -97,10 +97,13 @@ fn compare<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<Marked<'a>> {
 
 /// Finds the common lines. The last run ends both texts, and may be empty.
 fn common_runs(old: &[&str], new: &[&str]) -> Vec<(usize, usize, usize)> {
-    let backwards = old.iter().rev().zip(new.iter().rev());
-    let suffix = backwards.take_while(|(old, new)| old == new).count();
+    let is_same = |(old, new): &(&&str, &&str)| old == new;
+    let prefix = old.iter().zip(new).take_while(is_same).count();
+    let backwards = old[prefix..].iter().rev().zip(new[prefix..].iter().rev());
+    let suffix = backwards.take_while(is_same).count();
     let (old_end, new_end) = (old.len() - suffix, new.len() - suffix);
-    let (mut runs, mut old_at, mut new_at) = (CommonRuns(Vec::new()), 0, 0);
+    let mut runs = CommonRuns([(0, 0, prefix)].into());
+    let (mut old_at, mut new_at) = (prefix, prefix);
     while old_at < old_end && new_at < new_end {
         let ends = (old_end.min(old_at + WINDOW), new_end.min(new_at + WINDOW));
         let Ok(()) = myers::diff(&mut runs, old, old_at..ends.0, new, new_at..ends.1);
