@@ -30,6 +30,8 @@ properties! {
     ///         - media: {gid: 2000, members: [ann]}
     /// ```
     ///
+    /// ## Numbers
+    ///
     /// If /home has survived a new installation, the primary group of a user of the run gets the
     /// number of that user's home, unless the homes of its users differ or another group names that
     /// `gid`. Other groups get their old numbers only if the accounts are created in the same order,
