@@ -21,4 +21,4 @@ for values in 'auth.user: 2' 'p: {b: 2}' 'list.inner: {a: 2}' 'debug.more: {a: 2
     sets "$values"; silent; ends 0 python3 -c 'import tomllib; tomllib.load(open("/srv/app.toml", "rb"))'
 done
 printf '%s\n' 'm = [' '  [1]' ']' >/srv/app.toml; sets 'new: 1'; refuses 4 'nested TOML array'
-: >/srv/app.toml; sets "pin: '1234#pass'"; silent; has_text /srv/app.toml 'pin = "1234#pass"'
+: >/srv/app.toml; sets "pin: '1234#pass'"; silent; has_text /srv/app.toml 'pin="1234#pass"'
