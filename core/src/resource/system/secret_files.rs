@@ -37,11 +37,13 @@ impl SecretFile {
         Self::named(file).or_else(|| {
             let real = real_path::of(file, host).ok()?;
             let is_this = |other: &str| real_path::of(other, host).is_ok_and(|other| other == real);
-            let directory = real_path::of(uci::DIRECTORY, host);
-            let names = directory.and_then(|directory| host.list(&directory));
-            let mut names = names.unwrap_or_default();
-            names.push(path::name(&real).into());
-            if names.iter().any(|name| is_this(&uci::path(name))) {
+            // The name of `file` may be secret, so it must not get into another path that is logged.
+            let has_this = |directory: String| {
+                let names = host.list(&directory).unwrap_or_default();
+                path::parent(&real) == directory
+                    || names.iter().any(|name| is_this(&uci::path(name)))
+            };
+            if real_path::of(uci::DIRECTORY, host).is_ok_and(has_this) {
                 return Some(Self::Uci);
             }
             (is_this(fstab::FSTAB) || is_this(fstab::SCRIPT)).then_some(Self::Mounts)
