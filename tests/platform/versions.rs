@@ -6,7 +6,6 @@ use std::process::Command;
 use ccm_core::resource::package::version;
 
 use crate::dice::Dice;
-use crate::support::is_quick;
 
 /// The fields of a version in their order, each with its choices between `|`.
 type Form = &'static [&'static str];
@@ -38,10 +37,7 @@ fn pair(form: Form, dice: &mut Dice) -> (String, String) {
     (a, b)
 }
 
-#[test]
-#[ignore = "needs dpkg"]
-fn dpkg_orders_versions_as_we_do() {
-    let pairs = if is_quick() { 500 } else { 10_000 };
+fn ask_dpkg(pairs: u64) {
     for seed in 0..pairs {
         let (a, b) = pair(DEBIAN, &mut Dice(seed));
         let relation = match version::dpkg(&a, &b) {
@@ -55,10 +51,8 @@ fn dpkg_orders_versions_as_we_do() {
     }
 }
 
-#[test]
-#[ignore = "needs apk"]
-fn apk_orders_versions_as_we_do() {
-    for seed in 0..10_000 {
+fn ask_apk(pairs: u64) {
+    for seed in 0..pairs {
         let (a, b) = pair(ALPINE, &mut Dice(seed));
         let sign = match version::apk(&a, &b) {
             Ordering::Less => "<\n",
@@ -68,4 +62,17 @@ fn apk_orders_versions_as_we_do() {
         let answer = Command::new("apk").args(["version", "-t", &a, &b]).output();
         assert_eq!(answer.unwrap().stdout, sign.as_bytes(), "{a} {b}");
     }
+}
+
+#[test]
+#[ignore = "needs dpkg"]
+fn dpkg_orders_versions_as_we_do() {
+    ask_dpkg(300);
+}
+
+#[test]
+#[ignore = "needs dpkg, apk"]
+fn both_managers_agree_on_ten_thousand_pairs() {
+    ask_dpkg(10_000);
+    ask_apk(10_000);
 }
