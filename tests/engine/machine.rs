@@ -66,7 +66,7 @@ impl Case {
         }
     }
 
-    fn load(&self, name: &str) -> Result<Loaded> {
+    pub(crate) fn load(&self, name: &str) -> Result<Loaded> {
         let text = self
             .files
             .get(name)

@@ -11,6 +11,7 @@ mod differences;
 mod dry_runs;
 mod each;
 mod events;
+mod findings;
 mod functions;
 mod given_data;
 mod late_changes;

@@ -254,9 +254,9 @@ pub(super) enum Outlook {
 }
 
 pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
-    env.world().clear_has_looked();
-    match is_managed(&resource.common, env) {
-        Ok(false) if env.world().take_has_looked() => Outlook::NotNow,
+    let control = is_managed(&resource.common, env);
+    match control.result {
+        Ok(false) if control.has_looked => Outlook::NotNow,
         Ok(false) => Outlook::Never,
         Ok(true) | Err(_) => Outlook::MayRun,
     }

@@ -36,6 +36,13 @@ pub(super) enum Refusal {
     Later(u32, Error),
 }
 
+impl Refusal {
+    pub(super) fn into_error(self) -> Error {
+        let (Self::Own(error) | Self::Later(_, error)) = self;
+        error
+    }
+}
+
 impl From<Error> for Refusal {
     fn from(error: Error) -> Self {
         Self::Own(error)
@@ -116,27 +123,28 @@ fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Resul
         let Ok(kind) = Type::named(&item.kind) else {
             continue;
         };
-        match entries(item, kind, &quiet, count) {
+        let counted = quiet.env.observe(|| entries(item, kind, &quiet, count));
+        match counted.result {
             Ok(each) => count += each.map_or(1, |(_, entries)| entries.len()),
             Err(error) if error.kind() == too_many().kind() => {
                 return Err(Refusal::Later(item.number, error));
             }
-            Err(_) => quiet.env.forget_error(),
+            Err(_) => {}
         }
     }
     Ok(())
 }
 
 fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
-    let earlier = reading.env.world().slips.len();
+    let slips = &reading.env.world().slips;
     let read = || read_properties(item, kind, reading);
     // A role that gets all data reports the suspect values that it reads itself.
-    let mut resource = if kind.name == "apply" && is_all_data(item.body.get("data")) {
-        reading.env.world().slips.without_suspects(read)?
+    let (mut resource, found) = if kind.name == "apply" && is_all_data(item.body.get("data")) {
+        slips.of_part(|| slips.without_suspects(read))?
     } else {
-        read()?
+        slips.of_part(read)?
     };
-    super::slips::excuse_if_skipped(&mut resource, earlier, &reading.env);
+    super::slips::add_unless_skipped(found, &mut resource, &reading.env);
     Ok(resource)
 }
 

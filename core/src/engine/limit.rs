@@ -70,7 +70,7 @@ fn count(apply: &Planned, env: &Env<'_>, run: &Run, stage: &Stage<'_>, total: &m
     if *total <= MOST
         && !is_remote(name)
         && !announce::is_pipe(name, env, host)
-        && is_managed(&apply.common, env).unwrap_or(false)
+        && is_managed(&apply.common, env).result.unwrap_or(false)
         && let Ok((plan, run)) = nested::read_ahead(apply, false, env, run, stage)
     {
         *total += plan.resources.len();

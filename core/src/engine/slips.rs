@@ -7,21 +7,27 @@ use alloc::vec::Vec;
 use super::{Note, Plan, Stage, control};
 use crate::error::{Error, Result};
 use crate::manifest::slips;
-use crate::render::Env;
+use crate::render::{Env, Slip};
 use crate::resource::{Common, Planned};
 
 impl Stage<'_> {
-    /// Reports the slips in what was just evaluated for a resource.
+    /// Reports the slips of an evaluation for a resource.
     ///
     /// # Errors
     /// If the resource must not act.
-    pub(super) fn report_slips(&mut self, resource: &Common, plan: &Plan) -> Result<()> {
-        if plan.world.slips.len() == 0 {
+    pub(super) fn report_slips(
+        &mut self,
+        slips: Vec<Slip>,
+        resource: &Common,
+        plan: &Plan,
+    ) -> Result<()> {
+        if slips.is_empty() {
             return Ok(());
         }
         let mut warnings = Vec::new();
         slips::warn(
-            &plan.world.slips,
+            slips,
+            &plan.world,
             &resource.site,
             &*self.host,
             &mut warnings,
@@ -46,19 +52,18 @@ impl Stage<'_> {
     }
 }
 
-/// Drops the slips that reading a resource has added to the `earlier` slips, if `control` skips the
+/// Adds the slips from reading a resource to the current evaluation, unless `control` skips the
 /// resource. If that depends on the state of the machine, they are kept for the resource's turn.
-pub(super) fn excuse_if_skipped(resource: &mut Planned, earlier: usize, env: &Env<'_>) {
-    let world = env.world();
-    if world.slips.len() == earlier {
+pub(super) fn add_unless_skipped(slips: Vec<Slip>, resource: &mut Planned, env: &Env<'_>) {
+    if slips.is_empty() {
         return;
     }
-    world.clear_has_looked();
-    if !control::is_skipped_now(&resource.common, env) {
-        return;
-    }
-    let slips = world.slips.split_off(earlier);
-    if world.take_has_looked() {
+    let control = control::is_managed_now(&resource.common, env);
+    if !control.is_false() {
+        for slip in slips {
+            env.world().slips.add(slip);
+        }
+    } else if control.has_looked {
         Arc::make_mut(&mut resource.common).postponed = Some(Arc::new(slips));
     }
 }

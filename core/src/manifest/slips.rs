@@ -39,9 +39,14 @@ pub(super) fn begin(
     Ok(slips.into())
 }
 
-/// Takes the slips that are to be reported. `site` is the start of what was evaluated.
-pub(crate) fn take(slips: &Slips, site: &Site, files: &dyn Files) -> Vec<Slip> {
-    let mut all = slips.take();
+/// Returns the slips that are to be reported. `site` is the start of what was evaluated.
+pub(crate) fn judge(
+    mut all: Vec<Slip>,
+    world: &World,
+    site: &Site,
+    files: &dyn Files,
+) -> Vec<Slip> {
+    let slips = &*world.slips;
     for slip in &mut all {
         // A template with a computed name is not among those of the site.
         let own = slip
@@ -74,21 +79,18 @@ pub(crate) fn take(slips: &Slips, site: &Site, files: &dyn Files) -> Vec<Slip> {
     all
 }
 
-/// As [`take`], but adds the slips to the warnings of a run.
+/// As [`judge`], but adds the slips to the warnings of a run.
 ///
 /// # Errors
 /// If a slip is an error.
 pub(crate) fn warn(
-    slips: &Slips,
+    slips: Vec<Slip>,
+    world: &World,
     site: &Site,
     files: &dyn Files,
     warnings: &mut Vec<Error>,
 ) -> Result<()> {
-    if slips.len() == 0 {
-        slips.clear();
-        return Ok(());
-    }
-    for slip in take(slips, site, files) {
+    for slip in judge(slips, world, site, files) {
         if slip.severity == Severity::Error {
             return Err(slip.error);
         }
@@ -129,7 +131,8 @@ pub(super) fn resolve_in(
     let document = hiera::Document::read(source)?;
     let mut resolved = document.resolve(env, &hiera::Options::default())?;
     warn(
-        &env.world().slips,
+        env.world().slips.take(),
+        env.world(),
         &source.at(Span::point(0)),
         host,
         &mut resolved.warnings,

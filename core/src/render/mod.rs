@@ -29,6 +29,7 @@ pub(crate) use ciphertext::Ciphertext;
 #[doc(hidden)]
 pub use ciphertext::has_ciphertext;
 pub(crate) use each::Entry;
+pub(crate) use evaluated::Evaluated;
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
@@ -65,6 +66,7 @@ mod absent;
 mod ciphertext;
 mod compile;
 mod each;
+mod evaluated;
 mod field;
 mod files;
 mod foreign;

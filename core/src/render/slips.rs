@@ -1,8 +1,8 @@
 //! Collects the slips of the author that show while expressions and templates are evaluated.
 //!
-//! Evaluation goes on after a slip, in runs and in `ccm check` alike. Whoever has started the
-//! evaluation takes the slips afterwards, with `manifest::slips`. `absent` has the rules for missing
-//! names, `lists` those for printed lists, and `ciphertext` those for values that are still encrypted.
+//! Evaluation goes on after a slip, in runs and in `ccm check` alike. [`Env::observe`] returns the
+//! slips, and `manifest::slips` judges them. `absent` has the rules for missing names, `lists` those
+//! for printed lists, and `ciphertext` those for values that are still encrypted.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -91,8 +91,9 @@ pub(crate) enum Reach {
 /// The slips of one invocation of a manifest, with what is needed to judge them.
 #[derive(Debug, Default)]
 pub(crate) struct Slips {
+    /// The slips of the current evaluation.
     list: RefCell<Vec<Slip>>,
-    /// The notices that were examined since the slips were last taken.
+    /// The number of notices that the current evaluation has examined.
     examined: Cell<usize>,
     /// The same for printed lists, which must not use up the time for other notices.
     lists: Cell<usize>,
@@ -116,6 +117,13 @@ pub(crate) struct Slips {
     pub(crate) watch: OnceCell<Watch>,
     /// Whether the reads of these values are ignored for now.
     ignores_suspects: Cell<bool>,
+}
+
+/// The slips and counters of an evaluation, while another evaluation runs inside of it.
+pub(super) struct Suspended {
+    list: Vec<Slip>,
+    examined: usize,
+    lists: usize,
 }
 
 // `World` must stay `UnwindSafe`. No invariant spans several cells.
@@ -147,13 +155,39 @@ impl Slips {
         }
     }
 
-    pub(crate) fn take(&self) -> Vec<Slip> {
-        self.examined.set(0);
-        self.lists.set(0);
-        self.split_off(0)
+    /// Begins an evaluation without slips, and returns the state of the enclosing one.
+    pub(super) fn begin(&self) -> Suspended {
+        self.add_suspects();
+        Suspended {
+            list: self.list.replace(Vec::new()),
+            examined: self.examined.replace(0),
+            lists: self.lists.replace(0),
+        }
     }
 
-    /// Forgets the slips of evaluations whose results were not used.
+    /// Returns the slips of the current evaluation, and resumes the `outer` one.
+    pub(super) fn end(&self, outer: Suspended) -> Vec<Slip> {
+        self.add_suspects();
+        self.examined.set(outer.examined);
+        self.lists.set(outer.lists);
+        self.list.replace(outer.list)
+    }
+
+    /// Takes the slips that resolving a manifest or a file of data has left in its new world.
+    pub(crate) fn take(&self) -> Vec<Slip> {
+        self.begin().list
+    }
+
+    /// Runs a part of the current evaluation, and takes the slips that no earlier part had.
+    pub(crate) fn of_part<T>(
+        &self,
+        evaluate: impl FnOnce() -> Result<T>,
+    ) -> Result<(T, Vec<Slip>)> {
+        let earlier = self.len();
+        Ok((evaluate()?, self.split_off(earlier)))
+    }
+
+    /// Forgets the slips of the current evaluation, whose result is not used.
     pub(crate) fn clear(&self) {
         self.examined.set(0);
         self.lists.set(0);
@@ -195,7 +229,9 @@ impl Slips {
 
     /// Takes all slips but the first `count`.
     pub(crate) fn split_off(&self, count: usize) -> Vec<Slip> {
-        let count = count.min(self.len());
+        if self.len() <= count {
+            return Vec::new();
+        }
         self.list.borrow_mut().split_off(count)
     }
 

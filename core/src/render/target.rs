@@ -1,7 +1,7 @@
 //! Evaluation for another machine, as `ccm check` does it.
 //!
 //! Only the files beside the manifest are read. A template that needs anything else fails, and
-//! [`Target::take_unknown`] then reports that the error is not a mistake.
+//! [`Env::observe`] then reports that the error is not a mistake.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -50,14 +50,18 @@ impl Target {
         }
     }
 
-    /// Whether an error since the last call was about something that only the target knows.
-    pub(crate) fn take_unknown(&self) -> bool {
-        self.is_unknown.take()
+    /// Runs an evaluation, and also returns whether it has failed for something that only the
+    /// target knows. Where a [`World`] exists already, use [`Env::observe`].
+    pub(crate) fn observe<T>(&self, evaluate: impl FnOnce() -> Result<T>) -> (Result<T>, bool) {
+        let outer = self.is_unknown.take();
+        let result = evaluate();
+        let needs_target = self.is_unknown.replace(outer) && result.is_err();
+        (result, needs_target)
     }
 
-    /// Makes [`Target::take_unknown`] ignore the earlier errors.
-    pub(crate) fn clear_unknown(&self) {
-        self.is_unknown.set(false);
+    /// Whether the latest error, which becomes a slip, is about something that only the target knows.
+    pub(super) fn take_unknown(&self) -> bool {
+        self.is_unknown.take()
     }
 
     pub(crate) fn set_unknown(&self, is_unknown: bool) {
@@ -157,7 +161,7 @@ impl Env<'_> {
     }
 
     /// Evaluates something with the machine's present state, also in the check before a strict run.
-    pub(crate) fn on_this_machine(&self, evaluate: &dyn Fn() -> bool) -> bool {
+    pub(crate) fn on_this_machine<T>(&self, evaluate: impl FnOnce() -> T) -> T {
         let target = self.world.target.as_ref().filter(|target| target.is_local);
         target.inspect(|target| target.may_look.set(true));
         let result = evaluate();
@@ -166,28 +170,30 @@ impl Env<'_> {
     }
 
     /// Clears the target's `is_unknown` flag after an error was discarded, so that the flag does
-    /// not excuse the next error.
+    /// not excuse a later error of the same evaluation.
     pub(crate) fn forget_error(&self) {
         if let Some(target) = &self.world.target {
-            target.clear_unknown();
+            target.is_unknown.set(false);
         }
     }
 
-    /// Notes that a failed expression is not a mistake if it names data that only the target may
-    /// have, such as a secret that cannot be decrypted here.
-    pub(crate) fn excuse_unknown_data(&self, expression: &str) {
-        let Some(target) = self
-            .world
-            .target
-            .as_ref()
-            .filter(|_| self.has_unknown_data())
-        else {
-            return;
+    /// Whether an expression names data that only the target may have, such as a secret that cannot
+    /// be decrypted here.
+    pub(crate) fn names_unknown_data(&self, expression: &str) -> bool {
+        let ends_path = |letter: char| !(letter.is_alphanumeric() || "._".contains(letter));
+        let is_missing = |path: &str| {
+            path.starts_with("Data.") && matches!(self.known_path(path), Known::Missing(_))
         };
-        for path in expression.split(|it: char| !(it.is_alphanumeric() || "._".contains(it))) {
-            if path.starts_with("Data.") && matches!(self.known_path(path), Known::Missing(_)) {
-                target.is_unknown.set(true);
-            }
+        self.has_unknown_data() && expression.split(ends_path).any(is_missing)
+    }
+
+    /// Notes that a failed expression is not a mistake if it [names unknown
+    /// data](Env::names_unknown_data).
+    pub(super) fn excuse_unknown_data(&self, expression: &str) {
+        if let Some(target) = &self.world.target
+            && self.names_unknown_data(expression)
+        {
+            target.is_unknown.set(true);
         }
     }
 

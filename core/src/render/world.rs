@@ -24,7 +24,7 @@ pub struct World {
     unpacked: bool,
     /// The most recent path that was resolved relative to the manifest's directory.
     located: RefCell<String>,
-    /// Whether an expression has read a file or asked the machine.
+    /// Whether the current evaluation has read a file or asked the machine.
     pub(super) has_looked: Cell<bool>,
     pub(super) missing: Missing,
     pub(super) nil: Nil,
@@ -209,16 +209,6 @@ impl World {
             is_for_paths: true,
             ..self.with_data(self.roots()[1].1.clone())
         }
-    }
-
-    /// Whether an expression has read a file or asked the machine since the last call.
-    pub(crate) fn take_has_looked(&self) -> bool {
-        self.has_looked.take()
-    }
-
-    /// Makes [`World::take_has_looked`] ignore the earlier expressions.
-    pub(crate) fn clear_has_looked(&self) {
-        self.has_looked.set(false);
     }
 
     /// Returns a copy that evaluates content too. See [`World::for_paths`].

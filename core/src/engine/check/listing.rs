@@ -7,6 +7,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
+use super::fault::{Fault, without_slips};
 use super::{Check, Load, Walk};
 use crate::engine::{Run, Session, control, each, limit};
 use crate::host::Host;
@@ -88,7 +89,6 @@ impl Listener for Lister {
                     Err(_) => self.has_gap = true,
                 }
                 self.is_incomplete |= resource.kind.name == "apply";
-                cx.forget_errors();
             }
         }
     }
@@ -148,8 +148,8 @@ impl Lister {
         }
         let (is_whole, size) = (walk.is_whole(), walk.size);
         self.outlined = self.outlined.max(size);
-        self.is_incomplete |= all.is_none() || !is_whole;
-        cx.forget_errors();
+        self.is_incomplete |= all.is_err() || !is_whole;
+        cx.env.world().clear_warnings();
     }
 
     /// Lists an item that could not be evaluated, with as few of its properties left out as
@@ -159,12 +159,16 @@ impl Lister {
         for detail in [Detail::Preview, Detail::WithoutKeys] {
             let all = self.read(item, detail, source, cx);
             let previews = all.and_then(|all| cx.previews(&all));
-            needs_target = cx.forget_errors();
-            if let Some(previews) = previews {
-                for preview in &previews {
-                    self.things.add(preview, detail, cx.host);
+            // The check reports the warnings of the item by itself.
+            cx.env.world().clear_warnings();
+            match previews {
+                Ok(previews) => {
+                    for preview in &previews {
+                        self.things.add(preview, detail, cx.host);
+                    }
+                    return;
                 }
-                return;
+                Err(fault) => needs_target = fault.is_open,
             }
             if !needs_target {
                 break;
@@ -188,35 +192,35 @@ impl Lister {
         detail: Detail,
         source: &Source,
         cx: &Context<'_>,
-    ) -> Option<Vec<Planned>> {
+    ) -> Result<Vec<Planned>, Fault> {
         let items = [outline(item, detail, &|template| cx.is_unknown(template))];
-        cx.forget_errors();
         let (reading, mut all) = (Reading::new(source, cx.env, false), Vec::new());
-        let read = each::Reader::new(&items, &reading).read(0, &mut all);
+        let mut reader = each::Reader::new(&items, &reading);
+        let read = cx
+            .env
+            .observe(|| reader.read(0, &mut all).map_err(each::Refusal::into_error));
         self.outlined += all.len();
         self.is_incomplete |= self.outlined > limit::MOST;
-        read.ok().map(|()| all)
+        without_slips(read).map(|()| all)
     }
 }
 
 impl Context<'_> {
     /// Evaluates the resources that may run, without their content.
-    fn previews(&self, all: &[Planned]) -> Option<Vec<Ready>> {
+    fn previews(&self, all: &[Planned]) -> Result<Vec<Ready>, Fault> {
         let (world, mut previews) = (self.env.world().for_paths(), Vec::new());
         for resource in all {
-            if !matches!(control::is_managed(&resource.common, &self.env), Ok(false)) {
-                self.target.clear_unknown();
-                previews.push(resource.preview(&world, self.host).ok()?);
+            if !control::is_managed(&resource.common, &self.env).is_false() {
+                let preview = self.env.observe(|| resource.preview(&world, self.host));
+                previews.push(without_slips(preview)?);
             }
         }
-        Some(previews)
+        Ok(previews)
     }
 
     /// Whether a template fails, and names data that only the target has.
     fn is_unknown(&self, template: &str) -> bool {
-        self.target.clear_unknown();
-        self.env.excuse_unknown_data(template);
-        self.target.take_unknown()
+        self.env.names_unknown_data(template)
             && match self.env.whole(template) {
                 Ok(None) => self.env.strict_text(template).is_err(),
                 whole => whole.is_err(),
@@ -226,14 +230,6 @@ impl Context<'_> {
     /// Whether the manifest is a child with `noop` or `health_check_only`.
     fn changes_nothing(&self) -> bool {
         self.run.mode.noop || self.run.mode.health_only
-    }
-
-    /// Drops what an extra evaluation has found, which the check reports by itself. Returns whether
-    /// the evaluation needed something that only the target knows.
-    fn forget_errors(&self) -> bool {
-        self.env.world().slips.clear();
-        self.env.world().clear_warnings();
-        self.target.take_unknown()
     }
 }
 

@@ -7,13 +7,14 @@
 //!
 //! A manifest with `strict` gets the same check before it runs: see the module `strict`.
 
+mod fault;
 mod listing;
 mod since;
 mod strict;
 
 use alloc::format;
 use alloc::rc::Rc;
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::parameters::{self, Broken, Caller};
@@ -21,16 +22,17 @@ use super::references::{Earlier, same_commands};
 use super::{Loaded, Run, Session, control, each, health, limit, nested, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::manifest::{Call, Document, Items, Manifest, message, slips};
-use crate::render::{Env, Known, Severity, Slip, Slips, Target, World, has_expression};
+use crate::manifest::{Call, Document, Items, Manifest, message};
+use crate::render::{Env, Evaluated, Known, Slips, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
 use crate::resource::{Planned, Ready, offer};
-use crate::span::{Site, Span};
+use crate::span::Span;
 use crate::text::address::has_scheme;
 use crate::value::{NameMap, NameSet};
 use crate::yaml::{self, Limits};
+use fault::Fault;
 use listing::{Listener, NoListener};
 #[doc(hidden)]
 pub use since::{Dropped, Revision, Since};
@@ -120,7 +122,7 @@ impl Check {
         (walk.listener, walk.earlier.is_incomplete) = (Some(listener), run.is_err());
         match run {
             Ok(run) => walk.all(loaded, &run, None),
-            Err(error) => walk.fault(error),
+            Err(error) => walk.fault(error.into()),
         }
         let is_whole = walk.is_whole();
         self.beside = walk.target.beside.take();
@@ -233,7 +235,7 @@ struct Read {
     count: usize,
     /// Whether `control` reads a field that no entry of `each` has.
     has_unknown_member: bool,
-    error: Option<(Error, bool)>,
+    fault: Option<Fault>,
     warnings: Vec<Error>,
 }
 
@@ -276,53 +278,10 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Reports the slips of an evaluation that has started at `site`, and returns its result. A slip
-    /// can turn that result into an error, and can show that an unknown value is misspelt.
-    fn with_slips<T>(&mut self, result: Result<T>, site: &Site, env: &Env<'_>) -> Result<T> {
-        let mut slips = slips::take(&env.world().slips, site, self.host);
-        let error = slips
-            .iter()
-            .position(|slip| slip.severity == Severity::Error);
-        match (error.map(|at| slips.remove(at)), result) {
-            (Some(slip), _) => Err(self.most_certain(slip.error, slip.is_open, slips)),
-            (None, Err(error)) => Err(self.most_certain(error, self.target.take_unknown(), slips)),
-            (None, Ok(value)) => {
-                self.add_slips(slips);
-                Ok(value)
-            }
-        }
-    }
-
-    fn add_slips(&mut self, slips: Vec<Slip>) {
-        for slip in slips {
-            self.check.add(slip.error, !slip.is_open, false);
-        }
-    }
-
-    /// Returns `error`, unless it depends on the target and one of the slips is surely a mistake.
-    fn most_certain(&self, mut error: Error, mut is_open: bool, slips: Vec<Slip>) -> Error {
-        let certain = slips
-            .into_iter()
-            .find(|slip| slip.severity == Severity::Mistake && !slip.is_open);
-        if let Some(slip) = certain.filter(|_| is_open) {
-            (error, is_open) = (slip.error, false);
-        }
-        self.target.set_unknown(is_open);
-        error
-    }
-
     /// Whether the run is so large that this pass only counts resources, following `apply` but
     /// checking nothing else.
     fn only_counts(&self) -> bool {
         !self.is_counted && self.size > limit::MANY
-    }
-
-    /// Adds an error as a mistake, or as not checked if the latest step needed a value that only
-    /// the target knows.
-    fn fault(&mut self, error: Error) {
-        let may_be_built = self.is_lenient() && error.missing().is_some();
-        let is_open = self.target.take_unknown() || may_be_built;
-        self.check.add(error, !is_open, false);
     }
 
     fn mistakes(&mut self, errors: Vec<Error>) {
@@ -384,7 +343,8 @@ impl<'a> Walk<'a> {
         }
         self.mistakes(faults);
         let mut broken = Vec::new();
-        let resolved = document.and_then(|(mut document, _)| {
+        let (resolved, is_open) = self.target.observe(|| {
+            let (mut document, _) = document?;
             let messages = [
                 ("pre_message", document.pre_message.take()),
                 ("post_message", document.post_message.take()),
@@ -410,7 +370,7 @@ impl<'a> Walk<'a> {
             Ok(resolved) => resolved,
             Err(error) => {
                 self.earlier.is_incomplete = true;
-                return self.fault(error);
+                return self.fault(Fault { error, is_open });
             }
         };
         for warning in manifest.warnings {
@@ -418,13 +378,16 @@ impl<'a> Walk<'a> {
         }
         let env = Env::new(&manifest.world, self.host);
         let start = loaded.source.at(Span::point(0));
+        let data = Evaluated {
+            slips: manifest.world.slips.take(),
+            ..Evaluated::plain(None)
+        };
         let messages = messages
             .iter()
-            .map(|(key, text)| message(text.as_ref(), key, &env));
-        // The first result stands for the data.
-        for result in [Ok(None)].into_iter().chain(messages) {
-            if let Err(error) = self.with_slips(result, &start, &env) {
-                self.fault(error);
+            .map(|(key, text)| env.observe(|| message(text.as_ref(), key, &env)));
+        for evaluated in [data].into_iter().chain(messages) {
+            if let Err(fault) = self.judge(evaluated, &start, &env) {
+                self.fault(fault);
             }
         }
         self.items(&manifest.items, &env, run, parent);
@@ -439,18 +402,17 @@ impl<'a> Walk<'a> {
         let mut reader = each::Reader::new(&items.list, &reading);
         for (at, item) in items.list.iter().enumerate() {
             let before = all.len();
-            let read = match reader.read(at, &mut all) {
-                Ok(()) => Ok(()),
+            let read = env.observe(|| match reader.read(at, &mut all) {
+                Ok(()) => Ok(None),
                 Err(each::Refusal::Own(error)) => Err(error),
-                Err(each::Refusal::Later(_, error)) => {
-                    self.earlier.is_incomplete = true;
-                    return self.check.add(error, true, false);
-                }
-            };
-            let error = self
-                .with_slips(read, &items.source.at(item.span), env)
-                .err();
-            let own = all.get(before..).filter(|_| error.is_none());
+                Err(each::Refusal::Later(_, too_many)) => Ok(Some(too_many)),
+            });
+            if let Ok(Some(too_many)) = read.result {
+                self.earlier.is_incomplete = true;
+                return self.check.add(too_many, true, false);
+            }
+            let fault = self.judge(read, &items.source.at(item.span), env).err();
+            let own = all.get(before..).filter(|_| fault.is_none());
             let unknown = each::unknown_members(own.unwrap_or_default(), env);
             let has_unknown_member = !unknown.is_empty();
             for unknown in unknown {
@@ -461,7 +423,7 @@ impl<'a> Walk<'a> {
             results.push(Read {
                 count: all.len() - before,
                 has_unknown_member,
-                error: error.map(|error| (error, !self.target.take_unknown())),
+                fault,
                 warnings: reading.take_warnings(),
             });
         }
@@ -496,7 +458,7 @@ impl<'a> Walk<'a> {
             let written = item.name.as_deref();
             let written = written.or_else(|| item.body.get("name")?.text());
             let is_plain = |name: &&str| matches!(has_expression(name), Ok(false));
-            match (&read.error, written.filter(is_plain)) {
+            match (&read.fault, written.filter(is_plain)) {
                 (None, _) if read.count == 0 => self.earlier.add_none(&item.kind),
                 (None, _) => {}
                 (Some(_), Some(name)) if &*item.kind != "apply" => {
@@ -505,16 +467,16 @@ impl<'a> Walk<'a> {
                 (Some(_), _) => self.earlier.has_unknown_name = true,
             }
             self.tell(env, run, |listener, cx| {
-                listener.item(item, read.error.is_none(), &items.source, cx);
+                listener.item(item, read.fault.is_none(), &items.source, cx);
             });
-            if let Some((error, is_mistake)) = read.error {
-                self.check.add(error, is_mistake, false);
+            if let Some(fault) = read.fault {
+                self.check.add(fault.error, !fault.is_open, false);
             }
         }
         if let Some(Err(error)) =
             parent.map(|parent| nested::require_allowed(items.source.name(), parent, &all))
         {
-            self.fault(error);
+            self.fault(error.into());
         }
     }
 
@@ -522,16 +484,15 @@ impl<'a> Walk<'a> {
         let common = &*resource.common;
         let provider = common.provider.as_deref();
         let provider = offer::require_known(&(resource.kind.offers)(), provider);
-        self.step(resource, provider);
+        self.step(resource, provider.map_err(Fault::from));
         // If `control` cannot be evaluated here, assume that the resource may run, and keep
         // checking.
-        env.world().slips.clear();
-        let is_managed = control::is_managed(common, env);
+        let mut control = control::is_managed(common, env);
         if has_unknown_member {
             // That mistake has been reported for all entries together.
-            env.world().slips.clear();
+            control.slips = Vec::new();
         }
-        let is_managed = self.with_slips(is_managed, &common.site, env);
+        let is_managed = self.judge(control, &common.site, env);
         match self.step(resource, is_managed) {
             Some(false) => {
                 self.earlier.has_skipped_child |= resource.kind.name == "apply";
@@ -552,10 +513,13 @@ impl<'a> Walk<'a> {
     /// Checks a resource that may run. `is_sure` says that its `control` is known to let it run.
     fn managed(&mut self, resource: &Planned, is_sure: bool, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
-        let ready = resource.resolve(env);
-        self.excuse_locked_files(env);
+        let ready = env.observe(|| {
+            let ready = resource.resolve(env);
+            self.excuse_locked_files(env);
+            ready
+        });
         self.follows_command |= resource.kind.behaviour.is_command;
-        let ready = self.with_slips(ready, &common.site, env);
+        let ready = self.judge(ready, &common.site, env);
         let ready = self.step(resource, ready);
         for text in env.world().take_warnings() {
             let text = format!("in {}: {text} ({})", resource.id(), common.site);
@@ -569,12 +533,13 @@ impl<'a> Walk<'a> {
         self.tell(env, run, |listener, cx| {
             listener.resource(resource, ready.as_ref(), cx);
         });
-        env.world().slips.clear();
-        let entries = self.with_slips(register::entries(common, env), &common.site, env);
+        let entries = env.observe(|| register::entries(common, env));
+        let entries = self.judge(entries, &common.site, env);
         self.step(resource, entries);
         for check in &common.health_checks {
-            let read = self.with_slips(health::read(check, &common.env(env)), &check.site, env);
-            self.step(resource, read.map_err(|it| it.at(check.site.clone())));
+            let read = env.observe(|| health::read(check, &common.env(env)));
+            let read = self.judge(read, &check.site, env);
+            self.step(resource, read.map_err(|fault| fault.at(&check.site)));
         }
         let Some(wanted) = ready.as_ref().and_then(|ready| ready.child()) else {
             if resource.kind.name == "apply" {
@@ -583,13 +548,14 @@ impl<'a> Walk<'a> {
             return;
         };
         let name = &*common.name;
-        let is_beside = if has_scheme(name) {
-            env.require_machine(name)
-        } else {
-            env.require_readable(&env.locate(name))
-        };
-        let child =
-            is_beside.and_then(|()| nested::open(name, wanted, env.world(), run, self.load));
+        let child = fault::without_slips(env.observe(|| {
+            if has_scheme(name) {
+                env.require_machine(name)?;
+            } else {
+                env.require_readable(&env.locate(name))?;
+            }
+            nested::open(name, wanted, env.world(), run, self.load)
+        }));
         self.note_child(common, run, child.is_ok());
         match self.step(resource, child) {
             Some((loaded, run)) => {
@@ -598,7 +564,7 @@ impl<'a> Walk<'a> {
                 if let Ok(child) = Document::read(&loaded.source, run.unknown) {
                     let unknown = nested::unknown_keys(common, wanted, &child, &loaded, self.host);
                     self.mistakes(unknown);
-                    self.step(resource, child.refuse_secrets());
+                    self.step(resource, child.refuse_secrets().map_err(Fault::from));
                 }
                 let around = core::mem::replace(&mut self.is_certain, is_certain && !wanted.noop);
                 self.callers
@@ -626,24 +592,9 @@ impl<'a> Walk<'a> {
                 preview.map_or(Vec::new(), |it| self.conflicts.add(&it, self.host, false))
             }
         };
-        self.target.clear_unknown();
         if let Some(conflict) = found.first() {
-            self.blame(resource, Error::invalid(self.conflicts.message(conflict)));
+            let error = Error::invalid(self.conflicts.message(conflict));
+            self.blame(resource, error.into());
         }
-    }
-
-    /// Returns the value of `result`, or records its error as a finding for `resource`.
-    fn step<T>(&mut self, resource: &Planned, result: Result<T>) -> Option<T> {
-        result.map_err(|error| self.blame(resource, error)).ok()
-    }
-
-    fn blame(&mut self, resource: &Planned, mut error: Error) {
-        if error.sites().iter().all(|it| it.source.name().is_empty()) {
-            let property = error.property().unwrap_or("name");
-            error = error.at(resource.common.place(property));
-        }
-        let (error, secrets) = (resource.common.with_origin(error), resource.secrets());
-        let error = error.reworded(|text| String::from(secrets.hide(text)));
-        self.fault(error.doing(["in ", &resource.id()].concat()));
     }
 }

@@ -142,10 +142,12 @@ impl<'a> Walk<'a> {
         env: &Env<'_>,
     ) -> bool {
         (self.is_lenient() && (is_open || self.follows_command))
-            || (is_open && self.target.is_local && control::is_skipped_now(&resource.common, env))
+            || (is_open
+                && self.target.is_local
+                && control::is_managed_now(&resource.common, env).is_false())
     }
 
-    /// Leaves the locked files of the latest resource to its turn, if an earlier command may unlock
+    /// Leaves the locked files of the current resource to its turn, if an earlier command may unlock
     /// them, or if the resource will write nothing.
     pub(super) fn excuse_locked_files(&self, env: &Env<'_>) {
         let is_dry =

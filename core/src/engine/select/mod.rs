@@ -12,8 +12,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use self::survey::{Child, Surveyed};
-use super::announce::{self, Outlook};
-use super::{Event, Note, Plan, Run, Stage, control, limit, nested, pending, references, step};
+use super::{Event, Note, Plan, Run, Stage};
+use super::{announce, control, limit, nested, pending, references, step};
 use crate::need;
 use crate::render::World;
 use crate::resource::{Planned, Reference};
@@ -127,12 +127,13 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
     let (common, host, known) = (&resource.common, &*stage.host, &stage.session.known);
     let env = plan.env(host);
     // What `control` skips meets a `require` and needs no refresh, selected or not.
-    let is_managed = announce::outlook(resource, &env) == Outlook::MayRun;
+    let control = control::is_managed(common, &env);
+    let is_managed = !control.is_false();
     if is_managed {
         let behaviour = &resource.kind.behaviour;
         let resolve = |resource: &Planned| control::resolve_if_managed(resource, &env);
         // Sweeps do not know the resource yet if its `control` has become true during this run.
-        if plan.world.take_has_looked()
+        if control.has_looked
             && let Ok(ready) = resource.preview(&plan.world.for_paths(), host)
         {
             known.run.managed.begin_step(&ready, known, host);
