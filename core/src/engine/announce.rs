@@ -6,17 +6,17 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
+use super::child::{file_kind, is_pipe, read_ahead};
 use super::control::is_managed;
 use super::session::Names;
-use super::{Event, Loaded, Note, Plan, Run, Stage, limit, nested};
+use super::{Event, Loaded, Note, Plan, Run, Stage, limit};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Host};
 use crate::render::Env;
 use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address, is_seed};
 use crate::resource::system::sweep::{Sweep, Verdict};
 use crate::resource::{Planned, Ready};
-use crate::text::address::{has_scheme, is_remote, local_path};
+use crate::text::address::{has_scheme, is_remote};
 use crate::value::{NameMap, Text};
 
 /// The state of reading child manifests ahead, for one run.
@@ -345,7 +345,7 @@ fn read_manifest(
         chain: parent.chain.clone(),
         ..run.clone()
     };
-    let read = nested::read_ahead(apply, is_skipped, &env, &run, stage);
+    let read = read_ahead(apply, is_skipped, &env, &run, stage);
     match read.and_then(|(plan, run)| limit::admit(&plan, &run, stage).map(|()| (plan, run))) {
         Ok((plan, child)) => {
             let share = Share {
@@ -358,29 +358,10 @@ fn read_manifest(
             Content::Read(listed(&plan, &child, place.clone(), share, stage))
         }
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),
-        Err(_) if !is_remote(name) && matches!(kind(name, &env, &*stage.host), Ok(None)) => {
+        Err(_) if !is_remote(name) && matches!(file_kind(name, &env, &*stage.host), Ok(None)) => {
             Content::Unknown(Gap::Missing)
         }
         Err(_) => Content::Unknown(Gap::Unreadable),
-    }
-}
-
-/// Whether the manifest `name` is standard input or a special file such as a FIFO, and so can be
-/// read only once.
-pub(super) fn is_pipe(name: &str, env: &Env<'_>, host: &dyn Host) -> bool {
-    name == "-" || matches!(kind(name, env, host), Ok(Some(FileKind::Special(_))))
-}
-
-/// Returns the file type of the local path that an `apply` names. For a directory, returns the type
-/// of its `manifest.yaml`.
-fn kind(name: &str, env: &Env<'_>, host: &dyn Host) -> Result<Option<FileKind>> {
-    let Some(path) = local_path(name)?.map(|path| env.locate(&path)) else {
-        return Ok(None);
-    };
-    let kind = |path: &str| Ok(host.stat_target(path)?.map(|it| it.kind));
-    match kind(&path)? {
-        Some(FileKind::Directory) => kind(&[&path, "/manifest.yaml"].concat()),
-        other => Ok(other),
     }
 }
 

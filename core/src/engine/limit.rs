@@ -7,7 +7,7 @@ use alloc::format;
 use core::cell::Cell;
 
 use super::control::is_managed;
-use super::{Plan, Run, Stage, announce, nested};
+use super::{Plan, Run, Stage, child};
 use crate::error::{Error, Result};
 use crate::render::Env;
 use crate::resource::Planned;
@@ -69,9 +69,9 @@ fn count(apply: &Planned, env: &Env<'_>, run: &Run, stage: &Stage<'_>, total: &m
     let (name, host) = (&*apply.common.name, &*stage.host);
     if *total <= MOST
         && !is_remote(name)
-        && !announce::is_pipe(name, env, host)
+        && !child::is_pipe(name, env, host)
         && is_managed(&apply.common, env).result.unwrap_or(false)
-        && let Ok((plan, run)) = nested::read_ahead(apply, false, env, run, stage)
+        && let Ok((plan, run)) = child::read_ahead(apply, false, env, run, stage)
     {
         *total += plan.resources.len();
         for (_, apply) in plan.applies() {

@@ -28,7 +28,7 @@
 //! Five modules look beyond a single resource: `pending` keeps refreshes that are due for the next
 //! run, `predicted` knows what a dry run would have created so far, `together` finds packages that
 //! can be changed in one step, `batch` writes a file once for its consecutive entries, and `nested`
-//! runs child manifests.
+//! runs the child manifests that `child` reads.
 
 mod announce;
 pub mod api;
@@ -36,6 +36,7 @@ mod apply;
 mod batch;
 mod change;
 pub mod check;
+mod child;
 mod control;
 mod each;
 mod ending;

@@ -17,9 +17,10 @@ use alloc::rc::Rc;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
+use super::child::{self, Load};
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
-use super::{Loaded, Run, Session, control, each, health, limit, nested, register};
+use super::{Loaded, Run, Session, control, each, health, limit, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message};
@@ -74,9 +75,6 @@ pub struct Finding {
     /// `Item`. Such a finding is reported only if it applies to every machine.
     is_missing_fact: bool,
 }
-
-/// Loads a manifest, given a directory and a path relative to it.
-type Load<'a> = dyn Fn(&str, &str) -> Result<Loaded> + 'a;
 
 /// The `apply` resource of a child manifest.
 type Parent<'a> = (&'a Apply, &'a Call<'a>);
@@ -349,7 +347,7 @@ impl<'a> Walk<'a> {
                 ("pre_message", document.pre_message.take()),
                 ("post_message", document.post_message.take()),
             ];
-            let inputs = nested::inputs(loaded, run, parent, self.host);
+            let inputs = child::inputs(loaded, run, parent, self.host);
             let target = Some(self.target.clone());
             // Collect validation failures instead of returning them, so that the check continues.
             let enforce = &mut |own: &_| {
@@ -474,7 +472,7 @@ impl<'a> Walk<'a> {
             }
         }
         if let Some(Err(error)) =
-            parent.map(|parent| nested::require_allowed(items.source.name(), parent, &all))
+            parent.map(|parent| child::require_allowed(items.source.name(), parent, &all))
         {
             self.fault(error.into());
         }
@@ -554,7 +552,7 @@ impl<'a> Walk<'a> {
             } else {
                 env.require_readable(&env.locate(name))?;
             }
-            nested::open(name, wanted, env.world(), run, self.load)
+            child::open(name, wanted, env.world(), run, self.load)
         }));
         self.note_child(common, run, child.is_ok());
         match self.step(resource, child) {
@@ -562,7 +560,7 @@ impl<'a> Walk<'a> {
                 // Ignore a read error here. It is reported when the child manifest is checked
                 // below.
                 if let Ok(child) = Document::read(&loaded.source, run.unknown) {
-                    let unknown = nested::unknown_keys(common, wanted, &child, &loaded, self.host);
+                    let unknown = child::unknown_keys(common, wanted, &child, &loaded, self.host);
                     self.mistakes(unknown);
                     self.step(resource, child.refuse_secrets().map_err(Fault::from));
                 }
@@ -570,7 +568,7 @@ impl<'a> Walk<'a> {
                 self.callers
                     .push(Caller::new(&resource.common, wanted, env.world()));
                 let (call, is_strict) = (
-                    nested::call(common, wanted, env.world()),
+                    child::call(common, wanted, env.world()),
                     self.check.is_strict,
                 );
                 self.manifest(&loaded, &run, Some((wanted, &call)));

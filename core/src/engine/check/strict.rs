@@ -8,8 +8,9 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Check, Finding, Load, Parent, Walk};
+use super::{Check, Finding, Load, Walk};
 use crate::collect::CollectSmall;
+use crate::engine::child::Child;
 use crate::engine::{Loaded, Plan, Run, Session, Stage, control};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -35,21 +36,18 @@ impl Check {
         check.into_mistakes()
     }
 
-    /// As [`Check::before_run`], for the child of the resource `apply`, unless an earlier check has
-    /// done that. `runs` are those of the caller and the child. Returns whether the first check of
-    /// the run could not read the child.
+    /// As [`Check::before_run`], for a child manifest of `run`, unless an earlier check has done
+    /// that. Returns whether the first check of the run could not read the child.
     ///
     /// # Errors
     /// The first mistake.
     pub(in crate::engine) fn require_clean_child(
-        loaded: &Loaded,
-        apply: &Common,
-        runs: (&Run, &Run),
-        parent: Parent<'_>,
+        child: &Child<'_>,
+        run: &Run,
         stage: &Stage<'_>,
     ) -> Result<bool> {
-        let slips = &parent.1.caller.slips;
-        let reach = slips.checked.borrow().get(&key(apply, runs.0)).copied();
+        let slips = &child.call.caller.slips;
+        let reach = slips.checked.borrow().get(&key(child.common, run)).copied();
         let reach = reach.filter(|_| slips.is_strict).unwrap_or(Reach::Unread);
         let is_unread = reach == Reach::Unread || slips.is_lenient.get();
         if reach != Reach::Checked {
@@ -61,7 +59,7 @@ impl Check {
                 Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
             // The next run may skip the child again.
             walk.is_certain = reach != Reach::Skipped && !stage.session.is_in_dry_child();
-            walk.all(loaded, runs.1, Some(parent));
+            walk.all(&child.loaded, &child.run, Some((child.wanted, &child.call)));
             check.require_no_mistake()?;
         }
         Ok(is_unread)

@@ -12,7 +12,8 @@ use alloc::vec::Vec;
 use super::{Selection, pattern};
 use crate::collect::CollectSmall;
 use crate::engine::announce::{self, Outlook};
-use crate::engine::{Plan, Run, Stage, limit, nested};
+use crate::engine::child::{is_pipe, read_ahead};
+use crate::engine::{Plan, Run, Stage, limit};
 use crate::error::{Error, Result};
 use crate::need;
 use crate::resource::Planned;
@@ -165,9 +166,9 @@ impl<'a> Survey<'a> {
         };
         if (self.reads_skipped || !is_skipped)
             && self.size <= limit::MOST
-            && !announce::is_pipe(name, &env, &*stage.host)
+            && !is_pipe(name, &env, &*stage.host)
         {
-            match nested::read_ahead(apply, is_skipped, &env, run, stage).map(Box::new) {
+            match read_ahead(apply, is_skipped, &env, run, stage).map(Box::new) {
                 Ok(read) if self.manifest(&read.0, place, is_skipped, &read.1, stage) => {
                     child = Child::Entered;
                 }
