@@ -191,7 +191,7 @@ impl<'a> Setup<'a> {
         if let (Some(loader), Ok(plan)) = (loader, &plan)
             && plan.is_strict()
         {
-            self.require_no_mistake(loaded, plan, run, loader)?;
+            self.require_no_mistake(loaded, session, run, loader)?;
         }
         for warning in run.overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
@@ -215,13 +215,13 @@ impl<'a> Setup<'a> {
     fn require_no_mistake(
         &self,
         loaded: &Loaded,
-        plan: &Plan,
+        session: &Session,
         run: &Run,
         loader: &Loader,
     ) -> Result<()> {
         let load =
             |directory: &str, name: &str| loader.load(&self.host, self.console, directory, name);
-        let mut mistakes = Check::before_run(loaded, plan, run, &self.host, &load);
+        let mut mistakes = Check::before_run(loaded, session, run, &self.host, &load);
         let last = mistakes.pop();
         for mistake in mistakes {
             problem::report(self.console, Level::Error, &mistake.doing("strict"));

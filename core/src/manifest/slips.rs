@@ -27,11 +27,9 @@ pub(super) fn begin(
     let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
     slips.is_strict = document.is_strict();
     if let Some(caller) = &slips.caller {
-        slips.checked = caller.checked.clone();
         slips.is_strict |= caller.is_strict;
         slips.ciphertext = caller.ciphertext.clone();
     } else {
-        slips.parsed = slips.is_strict.then(|| document.yaml.clone()).into();
         slips.ciphertext = Ciphertext::find(inputs.facts, inputs.environ).into();
         let is_named = |path: &str| is_read(&slips, path, inputs.host);
         slips.ciphertext.refuse_named(&is_named)?;

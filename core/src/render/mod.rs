@@ -39,7 +39,7 @@ pub use nearest::Known;
 pub(crate) use reboot::running_kernel;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use scan::{is_plain, mistake_in};
-pub(crate) use slips::{Reach, Severity, Slip, Slips};
+pub(crate) use slips::{Severity, Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
 pub use tree::literals;

@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
-use crate::value::{NameMap, NameSet, Text, Value};
+use crate::value::{NameSet, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,17 +77,6 @@ impl Slip {
     }
 }
 
-/// How far a check of `strict` has examined a child manifest. Later variants mean less.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Reach {
-    #[default]
-    Checked,
-    /// The child was read, but is judged only at its turn.
-    Skipped,
-    /// The child could not be read at that time.
-    Unread,
-}
-
 /// The slips of one invocation of a manifest, with what is needed to judge them.
 #[derive(Debug, Default)]
 pub(crate) struct Slips {
@@ -106,13 +95,7 @@ pub(crate) struct Slips {
     pub(crate) caller: Option<Rc<Self>>,
     /// Whether mistakes and warnings are errors. Plain warnings never are.
     pub(crate) is_strict: bool,
-    /// A strict top manifest, until the check before its run takes it.
-    pub(crate) parsed: RefCell<Option<crate::yaml::Document>>,
     pub(crate) ciphertext: Rc<Ciphertext>,
-    /// For the whole run: how far the checks of `strict` have reached the child of each `apply`.
-    pub(crate) checked: Rc<RefCell<NameMap<Reach>>>,
-    /// Whether the manifest only inherits `strict`, and the check before the run cannot read it.
-    pub(crate) is_lenient: Cell<bool>,
     /// The suspect values of `shared_data`, if the manifest's data has any.
     pub(crate) watch: OnceCell<Watch>,
     /// Whether the reads of these values are ignored for now.

@@ -24,7 +24,7 @@ use super::{Loaded, Run, Session, control, each, health, limit, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message};
-use crate::render::{Env, Evaluated, Known, Slips, Target, World, has_expression};
+use crate::render::{Env, Evaluated, Known, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
@@ -37,6 +37,7 @@ use fault::Fault;
 use listing::{Listener, NoListener};
 #[doc(hidden)]
 pub use since::{Dropped, Revision, Since};
+pub(super) use strict::Strict;
 
 /// The findings about a manifest, for one or more machines.
 #[derive(Debug, Default)]
@@ -211,15 +212,14 @@ struct Walk<'a> {
     is_muted: bool,
     /// Whether an earlier resource is a command that may run.
     follows_command: bool,
-    /// In the checks of `strict`, the slips of the run's manifest.
-    run_slips: Option<Rc<Slips>>,
     /// The number of resources in the manifests so far.
     size: usize,
     /// Whether an earlier walk has found the run to be within the limit of resources.
     is_counted: bool,
     /// The `apply` resources that enclose the current resource, outermost first.
     callers: Vec<Caller>,
-    /// The events before the checked manifest, which its references may name.
+    /// The events before the checked manifest, which its references may name, and the state of
+    /// `strict`.
     session: &'a Session,
     /// With `--since`, collects the things of the resources.
     listener: Option<&'a mut (dyn Listener + 'static)>,
@@ -252,7 +252,6 @@ impl<'a> Walk<'a> {
             is_certain: true,
             is_muted: false,
             follows_command: false,
-            run_slips: None,
             size: 0,
             is_counted: false,
             callers: Vec::new(),

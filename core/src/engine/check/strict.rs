@@ -7,6 +7,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::RefCell;
 
 use super::{Check, Finding, Load, Walk};
 use crate::collect::CollectSmall;
@@ -14,55 +15,107 @@ use crate::engine::child::Child;
 use crate::engine::{Loaded, Plan, Run, Session, Stage, control};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::render::{Env, Reach, Slips, Target};
+use crate::manifest::Document;
+use crate::render::{Env, Target};
 use crate::resource::{Common, Planned};
+use crate::value::NameMap;
+use crate::yaml;
+
+/// What the checks of one strict run pass on to each other. The [`Session`] holds it.
+#[derive(Debug, Default)]
+pub(in crate::engine) struct Strict {
+    /// A strict top manifest, which the check before its run need not parse again.
+    parsed: RefCell<Option<yaml::Document>>,
+    /// How far the checks have reached the child of each `apply`, by its [`key`].
+    checked: Rc<RefCell<NameMap<Reach>>>,
+}
+
+/// How far a check of `strict` has examined a child manifest. Later variants mean less.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Reach {
+    #[default]
+    Checked,
+    /// The child was read, but is judged only at its turn.
+    Skipped,
+    /// The child could not be read at that time.
+    Unread,
+}
+
+impl Strict {
+    /// Starts over for a new top manifest.
+    pub(in crate::engine) fn begin(&self, top: &Document) {
+        self.parsed
+            .replace(top.is_strict().then(|| top.yaml.clone()));
+        self.checked.take();
+    }
+
+    /// The state for another session of the same run, with a common record of checked children.
+    pub(in crate::engine) fn share(&self) -> Self {
+        Self {
+            parsed: RefCell::default(),
+            checked: self.checked.clone(),
+        }
+    }
+
+    fn reach(&self, apply: &Common, run: &Run) -> Option<Reach> {
+        self.checked.borrow().get(&key(apply, run)).copied()
+    }
+}
 
 impl Check {
-    /// The mistakes of a manifest with `strict`, on the machine that is about to run it.
+    /// The mistakes of a manifest with `strict`, on the machine that is about to run it. `session`
+    /// is the one that [`Plan::read`] has got.
     #[doc(hidden)]
     pub fn before_run(
         loaded: &Loaded,
-        plan: &Plan,
+        session: &Session,
         run: &Run,
         host: &dyn Host,
         load: &Load<'_>,
     ) -> Vec<Error> {
         let mut check = Self {
-            parsed: plan.world.slips.parsed.take(),
+            parsed: session.strict.parsed.take(),
             ..Self::default()
         };
-        let session = Session::default();
-        Walk::local(&mut check, &plan.world.slips, &session, (host, load)).all(loaded, run, None);
+        // As in `ccm check`, references cannot name the events of earlier runs.
+        let mut empty = Session::default();
+        empty.strict = session.strict.share();
+        Walk::local(&mut check, &empty, (host, load)).all(loaded, run, None);
         check.into_mistakes()
     }
 
-    /// As [`Check::before_run`], for a child manifest of `run`, unless an earlier check has done
-    /// that. Returns whether the first check of the run could not read the child.
+    /// As [`Check::before_run`], for the child of the current `apply` of `parent`, unless an earlier
+    /// check has done that. Also notes in the innermost caller whether the child is lenient.
     ///
     /// # Errors
     /// The first mistake.
     pub(in crate::engine) fn require_clean_child(
         child: &Child<'_>,
+        parent: &Plan,
         run: &Run,
-        stage: &Stage<'_>,
-    ) -> Result<bool> {
-        let slips = &child.call.caller.slips;
-        let reach = slips.checked.borrow().get(&key(child.common, run)).copied();
-        let reach = reach.filter(|_| slips.is_strict).unwrap_or(Reach::Unread);
-        let is_unread = reach == Reach::Unread || slips.is_lenient.get();
+        stage: &mut Stage<'_>,
+    ) -> Result<()> {
+        let reach = stage.session.strict.reach(child.common, run);
+        let reach = reach
+            .filter(|_| parent.is_strict())
+            .unwrap_or(Reach::Unread);
+        let mut is_unread = reach == Reach::Unread;
+        if let Some((current, outer)) = stage.session.callers.split_last_mut() {
+            is_unread |= outer.last().is_some_and(|caller| caller.is_lenient);
+            current.is_lenient = is_unread && !child.document.is_strict();
+        }
         if reach != Reach::Checked {
             let mut check = Self {
                 is_strict: !is_unread,
                 ..Self::default()
             };
-            let mut walk =
-                Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
+            let mut walk = Walk::local(&mut check, stage.session, (&*stage.host, stage.load));
             // The next run may skip the child again.
             walk.is_certain = reach != Reach::Skipped && !stage.session.is_in_dry_child();
             walk.all(&child.loaded, &child.run, Some((child.wanted, &child.call)));
             check.require_no_mistake()?;
         }
-        Ok(is_unread)
+        Ok(())
     }
 
     /// Checks a resource of a strict run at its turn, if an earlier check may have left it out.
@@ -74,17 +127,21 @@ impl Check {
         run: &Run,
         stage: &Stage<'_>,
     ) -> Result<()> {
-        let slips = &plan.world.slips;
+        if !plan.is_strict() || resource.kind.name == "apply" || run.mode.health_only {
+            return Ok(());
+        }
+        let caller = stage.session.callers.last();
+        let is_lenient = caller.is_some_and(|caller| caller.is_lenient);
         // For the other types, the run finds what the check would.
-        let is_due = has_looked || (slips.is_lenient.get() && resource.kind.behaviour.is_command);
-        if !is_due || !slips.is_strict || resource.kind.name == "apply" || run.mode.health_only {
+        let is_due = has_looked || (is_lenient && resource.kind.behaviour.is_command);
+        if !is_due {
             return Ok(());
         }
         let mut check = Self {
-            is_strict: !slips.is_lenient.get(),
+            is_strict: !is_lenient,
             ..Self::default()
         };
-        let mut walk = Walk::local(&mut check, slips, stage.session, (&*stage.host, stage.load));
+        let mut walk = Walk::local(&mut check, stage.session, (&*stage.host, stage.load));
         let world = plan.world.with_data(plan.world.data().clone());
         let world = world.for_target(Some(walk.target.clone()));
         walk.managed(resource, false, &Env::new(&world, &*stage.host), run);
@@ -110,19 +167,15 @@ impl Check {
 }
 
 impl<'a> Walk<'a> {
-    /// A walk for this machine, as a part of the run that `slips` belongs to.
+    /// A walk for this machine, as a part of the run that `session` belongs to.
     fn local(
         check: &'a mut Check,
-        slips: &Rc<Slips>,
         session: &'a Session,
         machine: (&'a dyn Host, &'a Load<'a>),
     ) -> Self {
         let mut target = Target::new(false);
         target.is_local = true;
-        Self {
-            run_slips: Some(slips.clone()),
-            ..Self::new(check, target, session, machine)
-        }
+        Self::new(check, target, session, machine)
     }
 
     /// Whether the run has begun, and the current manifest only inherits `strict`. Such a manifest
@@ -156,13 +209,13 @@ impl<'a> Walk<'a> {
 
     /// Records whether the child of an `apply` was checked. All entries of an `each` share a record.
     pub(super) fn note_child(&self, apply: &Common, run: &Run, is_read: bool) {
-        if let Some(slips) = &self.run_slips {
+        if self.target.is_local {
             let reach = match (is_read, self.is_muted) {
                 (true, false) => Reach::Checked,
                 (true, true) => Reach::Skipped,
                 (false, _) => Reach::Unread,
             };
-            let mut checked = slips.checked.borrow_mut();
+            let mut checked = self.session.strict.checked.borrow_mut();
             let worst = checked.or_default(&key(apply, run));
             *worst = reach.max(*worst);
         }

@@ -17,6 +17,7 @@ use core::cell::{OnceCell, RefCell};
 use core::time::Duration;
 
 use super::announce::ReadAhead;
+use super::check::Strict;
 use super::ending::Unfinished;
 use super::event::{Event, Properties, Record};
 use super::history::History;
@@ -87,6 +88,7 @@ pub struct Session {
     pub(super) index: usize,
     pub(super) read_ahead: ReadAhead,
     pub(super) limit: Limit,
+    pub(super) strict: Strict,
     pub(super) selection: Selection,
     pub(super) unresolved: RefCell<Unresolved>,
     /// The state for writing the journal.
@@ -157,6 +159,7 @@ impl Session {
             history: self.history.clone(),
             pending: self.pending.unread_copy(),
             selection: self.selection.unread_copy(),
+            strict: self.strict.share(),
             is_rehearsal: true,
             ..Self::default()
         };
