@@ -39,3 +39,14 @@ fn a_caught_error_does_not_excuse_the_missing_source_of_the_next_resource() {
     );
     assert_eq!(with_source("/on/the/target"), [""; 0]);
 }
+
+#[test]
+fn the_hint_for_a_reference_never_names_the_resource_that_has_it() {
+    let requiring = "\n    - file: {name: /etc/b, ensure: absent, require: ['file#/etc/a']}";
+    let found = mistakes(requiring).concat();
+    assert!(found.contains("not in this manifest"), "{found}");
+    assert!(!found.contains("did you mean"), "{found}");
+    let found =
+        mistakes(&["\n    - file: {name: /etc/aa, ensure: absent}", requiring].concat()).concat();
+    assert!(found.contains("file#/etc/aa"), "{found}");
+}

@@ -213,7 +213,8 @@ fn unmet(word: &str, reference: &Reference, of: &Planned, all: &[Planned]) -> Er
         let line = later.common.site.position().line;
         format!("which is not defined until line {line}")
     } else {
-        let ids: Vec<String> = all.iter().take(COMPARED).map(Planned::id).collect_small();
+        let others = all.iter().filter(|other| !core::ptr::eq(*other, of));
+        let ids: Vec<String> = others.take(COMPARED).map(Planned::id).collect_small();
         let near = hint(reference.as_str(), ids.iter().map(String::as_str));
         format!("which is not in this manifest{near}")
     };
