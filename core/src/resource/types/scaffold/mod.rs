@@ -63,6 +63,7 @@ properties! {
     /// ## Limits
     ///
     /// - New files have the mode 0644. Change it with `post: [{"*.sh": "chmod 755 {}"}]`.
+    /// - `post` does not look for its program beside the manifest: use an absolute path.
     /// - A file that is no longer rendered stays, unless `purge` is set.
     /// - A directory is never replaced by a file, or the reverse.
     pub struct Scaffold {
