@@ -2,7 +2,8 @@
 //! expanded, or the host name from before the run renamed the machine.
 //!
 //! Data files, hierarchies and all roles share these two maps, so the maps themselves note the
-//! reads. Only a read by name counts.
+//! reads. Only a read by name counts. The flags are never reset: they add up over all evaluations,
+//! and the warnings come after the last resource.
 
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;

@@ -1,5 +1,5 @@
 //! The end of a run: carries out the deferred actions of resources, and saves the pending
-//! refreshes.
+//! refreshes. One such action checks that a started daemon still runs.
 
 use alloc::format;
 use alloc::vec::Vec;

@@ -1,6 +1,8 @@
 //! Puts the two WireGuard files of a mesh to use, as part of their steps. They are recognized by
 //! the aliases that `ccm mesh` gives them. Also explains errors that come from the order of a
 //! composed manifest.
+//!
+//! `resource::system::tunnel` makes the running interface follow `mesh0.conf`.
 
 use alloc::string::String;
 use alloc::vec::Vec;

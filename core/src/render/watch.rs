@@ -2,6 +2,9 @@
 //!
 //! The maps that lead to a suspect are replaced by lazy maps, which record each access. So only what
 //! is really evaluated counts, in every language. `Slips` turns the records into slips.
+//!
+//! A map cannot reach the `Env` that reads it, so the records are flags. `Env::observe` collects them
+//! before and after an evaluation, which thus gets only its own reads.
 
 use alloc::rc::Rc;
 use alloc::string::String;
