@@ -33,7 +33,6 @@ pub(super) fn facts(roots: &Roots, wanted: bool) -> Value {
     Value::Map(map(vec![("info", info.into())]))
 }
 
-#[derive(Default)]
 struct Processor<'a> {
     number: i64,
     vendor: &'a str,
@@ -99,94 +98,93 @@ impl Processor<'_> {
 
 /// The processors of a `cpuinfo`. Reading stops at a line that is not valid.
 fn parse(text: &str) -> Vec<Processor<'_>> {
-    let mut done = Vec::new();
-    let mut current: Option<Processor<'_>> = None;
-    // Old ARM kernels print the model name only once, before the per-processor entries.
-    let mut inherited = "";
-    for line in text.lines() {
-        let Some((key, value)) = line.split_once(':') else {
-            continue;
+    let pairs = text.lines().filter_map(|line| line.split_once(':'));
+    let entries: Vec<Entry<'_>> = pairs
+        .map(|(key, value)| (key.trim(), value.trim()))
+        .collect_small();
+    let is_heading = |(key, _): &Entry<'_>| NUMBER.contains(key);
+    let (preface, body) =
+        entries.split_at(entries.iter().position(is_heading).unwrap_or(entries.len()));
+    let valid = body.split(is_malformed).next().unwrap_or_default();
+    // Old ARM kernels print one name for all processors.
+    let common_name = Section(preface).get(&["Processor"]);
+    let sections = valid.chunk_by(|_, next| !is_heading(next)).map(Section);
+    sections
+        .map(|section| section.processor(common_name))
+        .collect_small()
+}
+
+/// The key and the value of a line.
+type Entry<'a> = (&'a str, &'a str);
+
+fn is_malformed(&(key, value): &Entry<'_>) -> bool {
+    let is_numeric = NUMBER.contains(&key) || STEPPING.contains(&key) || key == "cache size";
+    is_numeric && value != "unknown" && number_in(&(key, value)).is_none()
+}
+
+/// The whole number of an entry, also of `cache size: 512 KB` and `revision: 2.1 (pvr 004b 0201)`.
+fn number_in(&(key, value): &Entry<'_>) -> Option<i64> {
+    let is_end = |letter| matches!((key, letter), ("cache size", ' ') | ("revision", '.'));
+    value.split(is_end).next()?.parse().ok()
+}
+
+/// The entries of one processor.
+struct Section<'s, 'a>(&'s [Entry<'a>]);
+
+impl<'a> Section<'_, 'a> {
+    /// The last entry with one of these keys. Each architecture has its own key for a fact.
+    fn entry(&self, keys: &[&str]) -> Option<&Entry<'a>> {
+        self.0.iter().rfind(|(key, _)| keys.contains(key))
+    }
+
+    fn get(&self, keys: &[&str]) -> Option<&'a str> {
+        self.entry(keys).map(|(_, value)| *value)
+    }
+
+    fn processor(&self, common_name: Option<&'a str>) -> Processor<'a> {
+        let text = |keys: &[&str]| self.get(keys).unwrap_or_default();
+        let number = |keys: &[&str]| self.entry(keys).and_then(number_in).unwrap_or(0);
+        let name = self.get(&["model name", "Model Name", "cpu", "uarch"]);
+        // For IBM's POWER, the name is the only source of vendor, family and model.
+        let power = name.filter(|name| name.contains("POWER"));
+        let vendor = power.map_or_else(|| self.vendor(), |_| "IBM");
+        let arm_part = self.get(&["CPU part"]).filter(|_| vendor == "ARM");
+        let arm_name = arm_part.map(|part| known(ARM_PARTS, part).unwrap_or("Undefined"));
+        let model = self.get(&["model", "CPU part", "mimpid"]);
+        let mhz = text(&["cpu MHz", "cpu MHz dynamic", "clock"]);
+        Processor {
+            number: number(NUMBER),
+            vendor,
+            family: power.map_or(text(&["cpu family", "marchid"]), |_| "POWER"),
+            model: model.or_else(|| power?.split(' ').next()).unwrap_or(""),
+            stepping: number(STEPPING),
+            physical: text(&["physical id", "hart"]),
+            core: text(&["core id"]),
+            name: arm_name.or(name).or(common_name).unwrap_or_default(),
+            mhz: mhz.trim_end_matches("MHz").parse().unwrap_or_default(),
+            cache: number(&["cache size"]),
+            flags: self.flags(),
+            microcode: text(&["microcode"]),
+        }
+    }
+
+    fn vendor(&self) -> &'a str {
+        let registries = [
+            ("CPU implementer", IMPLEMENTERS),
+            ("mvendorid", RISC_V_VENDORS),
+        ];
+        let by_id = |(key, names)| known(names, self.get(&[key])?);
+        let name = registries.into_iter().find_map(by_id);
+        name.or(self.get(&["vendor_id", "vendorId"])).unwrap_or("")
+    }
+
+    fn flags(&self) -> Vec<&'a str> {
+        let Some(words) = self.get(&["flags", "Features"]) else {
+            return risc_v_flags(self.get(&["isa", "hart isa"]).unwrap_or_default());
         };
-        let (key, value) = (key.trim(), value.trim());
-        match (key, &mut current) {
-            ("Processor", _) => inherited = value,
-            ("processor" | "cpu number", _) => {
-                done.extend(current.take());
-                let Some(number) = number_of(value) else {
-                    return done;
-                };
-                current = Some(Processor {
-                    number,
-                    name: inherited,
-                    ..Processor::default()
-                });
-            }
-            (_, Some(processor)) => {
-                if member(processor, key, value).is_none() {
-                    break;
-                }
-            }
-            (_, None) => {}
-        }
+        let words = words.split([' ', ',']);
+        words.filter(|word| !word.is_empty()).collect_small()
     }
-    done.extend(current);
-    done
-}
-
-fn number_of(value: &str) -> Option<i64> {
-    value
-        .parse::<i32>()
-        .ok()
-        .filter(|number| *number >= 0)
-        .map(i64::from)
-}
-
-/// Stores one `cpuinfo` field in `processor`. Returns `None` if a number is not valid.
-fn member<'a>(processor: &mut Processor<'a>, key: &str, value: &'a str) -> Option<()> {
-    match key {
-        "vendor_id" | "vendorId" => processor.vendor = value,
-        "CPU implementer" => {
-            processor.vendor = known(IMPLEMENTERS, value).unwrap_or(processor.vendor)
-        }
-        "mvendorid" => processor.vendor = known(RISC_V_VENDORS, value).unwrap_or(processor.vendor),
-        "cpu family" | "marchid" => processor.family = value,
-        "model" | "CPU part" | "mimpid" => {
-            processor.model = value;
-            if processor.vendor == "ARM" && key == "CPU part" {
-                processor.name = known(ARM_PARTS, value).unwrap_or("Undefined");
-            }
-        }
-        "model name" | "Model Name" | "cpu" | "uarch" => {
-            processor.name = value;
-            if value.contains("POWER") {
-                processor.model = value.split(' ').next().unwrap_or("");
-                (processor.family, processor.vendor) = ("POWER", "IBM");
-            }
-        }
-        "stepping" | "CPU revision" if value != "unknown" => {
-            processor.stepping = value.parse().ok()?
-        }
-        "revision" => processor.stepping = value.split('.').next()?.parse().ok()?,
-        "physical id" | "hart" => processor.physical = value,
-        "core id" => processor.core = value,
-        "cpu MHz" | "clock" | "cpu MHz dynamic" => {
-            processor.mhz = value
-                .trim_end_matches("MHz")
-                .parse()
-                .unwrap_or(processor.mhz);
-        }
-        "cache size" => processor.cache = value.split(' ').next()?.parse::<i32>().ok()?.into(),
-        "flags" | "Features" => {
-            processor.flags = value
-                .split([' ', ','])
-                .filter(|flag| !flag.is_empty())
-                .collect_small();
-        }
-        "isa" | "hart isa" => processor.flags = risc_v_flags(value),
-        "microcode" => processor.microcode = value,
-        _ => {}
-    }
-    Some(())
 }
 
 /// Splits an ISA string such as `rv64imac_zicsr` into its extensions: single letters, then words.
@@ -211,6 +209,10 @@ fn known(table: &[(u16, &'static str)], value: &str) -> Option<&'static str> {
         .find(|(known, _)| *known == number)
         .map(|(_, name)| *name)
 }
+
+/// The keys that start the entries of a processor.
+const NUMBER: &[&str] = &["processor", "cpu number"];
+const STEPPING: &[&str] = &["stepping", "CPU revision", "revision"];
 
 const IMPLEMENTERS: &[(u16, &str)] = &[
     (0x41, "ARM"),
@@ -318,6 +320,13 @@ mod tests {
         assert_eq!((found.len(), found[0].model), (1, "1"));
         assert_eq!(parse("processor: 0\nprocessor: x\nprocessor: 2\n").len(), 1);
         assert!(parse("model: 1\n\0\u{fffd}").is_empty());
+    }
+
+    #[test]
+    fn only_a_cache_size_and_a_revision_have_text_after_their_number() {
+        let found = parse("processor: 0\ncache size: 512 KB\nrevision: 2.1 (pvr 004b 0201)\n");
+        assert_eq!((found[0].cache, found[0].stepping), (512, 2));
+        assert_eq!(parse("processor: 0\nCPU revision: 5 & 3\n")[0].stepping, 0);
     }
 
     #[test]

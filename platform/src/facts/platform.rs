@@ -28,47 +28,31 @@ pub(super) fn detect(roots: &Roots) -> Distribution {
 
 /// Detects the distribution's name and version.
 fn named(roots: &Roots, release: &OsRelease) -> Option<(String, String)> {
-    let said = |file: &str| roots.etc(file).filter(|text| !text.trim().is_empty());
-    for file in ["oracle-release", "enterprise-release"] {
-        if let Some(text) = said(file) {
-            return Some(("oracle".to_owned(), version_of(&text)));
-        }
-    }
-    if let Some(text) = said("slackware-version") {
-        return Some((
-            "slackware".to_owned(),
-            first_line(&text)
-                .to_ascii_lowercase()
-                .replace("slackware ", ""),
-        ));
-    }
-    if let Some(text) = said("debian_version") {
-        return Some(debian(roots, release, &text));
-    }
-    for file in ["neokylin-release", "redhat-release", "system-release"] {
-        if let Some(text) = said(file) {
-            return Some((red_hat(&text), version_of(&text)));
-        }
-    }
-    if let Some(text) = said("gentoo-release") {
-        return Some(("gentoo".to_owned(), version_of(&text)));
-    }
-    if let Some(text) = said("SuSE-release") {
-        return Some(suse(&text));
-    }
-    if said("arch-release").is_some() {
-        return Some((
-            "arch".to_owned(),
-            OsRelease::parse(&said("lsb-release").unwrap_or_default())
-                .get("DISTRIB_RELEASE")
-                .to_owned(),
-        ));
-    }
-    if let Some(text) = said("alpine-release") {
-        return Some(("alpine".to_owned(), first_line(&text).to_owned()));
-    }
-    by_release_files(roots, release)
+    let found = OWN_FILES.iter().find_map(|(name, identify)| {
+        let text = roots.etc(name).filter(|text| !text.trim().is_empty())?;
+        Some(identify(&text, roots))
+    });
+    found.or_else(|| by_release_files(roots, release))
 }
+
+/// Finds the name and the version, given the text of a distribution's own file.
+type Identify = fn(&str, &Roots) -> (String, String);
+
+/// The files in /etc that win over `os-release`, strongest first.
+#[rustfmt::skip]
+const OWN_FILES: &[(&str, Identify)] = &[
+    ("oracle-release",     |text, _| ("oracle".into(), version_of(text))),
+    ("enterprise-release", |text, _| ("oracle".into(), version_of(text))),
+    ("slackware-version",  |text, _| ("slackware".into(), slackware_version(text))),
+    ("debian_version",     debian),
+    ("neokylin-release",   |text, _| (red_hat(text), version_of(text))),
+    ("redhat-release",     |text, _| (red_hat(text), version_of(text))),
+    ("system-release",     |text, _| (red_hat(text), version_of(text))),
+    ("gentoo-release",     |text, _| ("gentoo".into(), version_of(text))),
+    ("SuSE-release",       |text, _| suse(text)),
+    ("arch-release",       |_, roots| ("arch".into(), lsb(roots).get("DISTRIB_RELEASE").into())),
+    ("alpine-release",     |text, _| ("alpine".into(), first_line(text).into())),
+];
 
 /// Reads `os-release`, or the files of older systems.
 fn by_release_files(roots: &Roots, release: &OsRelease) -> Option<(String, String)> {
@@ -95,29 +79,32 @@ fn by_release_files(roots: &Roots, release: &OsRelease) -> Option<(String, Strin
 
 /// Identifies Debian, or a derivative that keeps `debian_version` and records its own name in
 /// another file.
-fn debian(roots: &Roots, release: &OsRelease, text: &str) -> (String, String) {
-    let lsb = OsRelease::parse(&roots.etc("lsb-release").unwrap_or_default());
-    let own = match lsb.get("DISTRIB_ID") {
-        "Ubuntu" => "ubuntu",
-        "LinuxMint" => "linuxmint",
-        "Kylin" => "Kylin",
-        id if id.contains("Cumulus") => "cumuluslinux",
-        "uos" => "uos",
-        "Deepin" => "Deepin",
-        _ => "",
-    };
-    if !own.is_empty() {
-        return (own.to_owned(), lsb.get("DISTRIB_RELEASE").to_owned());
-    }
-    // Fall back to `os-release`, because small images have no `lsb-release`.
-    if let id @ ("ubuntu" | "linuxmint") = release.get("ID") {
-        return (id.to_owned(), release.get("VERSION_ID").to_owned());
-    }
-    let raspbian = std::fs::metadata(format!("{}/usr/bin/raspi-config", roots.root)).is_ok();
-    (
-        if raspbian { "raspbian" } else { "debian" }.to_owned(),
-        first_line(text).to_owned(),
-    )
+fn debian(text: &str, roots: &Roots) -> (String, String) {
+    let (lsb, release) = (lsb(roots), os_release(roots));
+    let (vendor, vendor_version) = (lsb.get("DISTRIB_ID"), lsb.get("DISTRIB_RELEASE"));
+    let (id, version) = (release.get("ID"), release.get("VERSION_ID"));
+    let is_pi = std::fs::metadata(format!("{}/usr/bin/raspi-config", roots.root)).is_ok();
+    #[rustfmt::skip]
+    let derivatives = [
+        (vendor.contains("Cumulus"),                   ["cumuluslinux", vendor_version]),
+        (vendor == "LinuxMint",                        ["linuxmint", vendor_version]),
+        (vendor == "Ubuntu",                           ["ubuntu", vendor_version]),
+        (matches!(vendor, "Deepin" | "Kylin" | "uos"), [vendor, vendor_version]),
+        // Small images have no lsb-release.
+        (matches!(id, "linuxmint" | "ubuntu"),         [id, version]),
+        (is_pi,                                        ["raspbian", first_line(text)]),
+    ];
+    let found = derivatives.into_iter().find(|(applies, _)| *applies);
+    let [name, version] = found.map_or(["debian", first_line(text)], |(_, names)| names);
+    (name.into(), version.into())
+}
+
+fn lsb(roots: &Roots) -> OsRelease {
+    OsRelease::parse(&roots.etc("lsb-release").unwrap_or_default())
+}
+
+fn slackware_version(text: &str) -> String {
+    first_line(&text.to_ascii_lowercase()).replace("slackware ", "")
 }
 
 fn red_hat(text: &str) -> String {

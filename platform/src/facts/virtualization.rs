@@ -1,5 +1,6 @@
-//! Recognises virtual machines, containers and their hosts by files in /proc. Later findings
-//! replace earlier ones.
+//! Recognises virtual machines, containers and their hosts. To add a system, add a row of evidence.
+
+use std::path::Path;
 
 use super::Roots;
 use super::platform::os_release;
@@ -11,91 +12,50 @@ pub(super) struct Guest {
     pub(super) role: &'static str,
 }
 
-impl Guest {
-    fn is(&mut self, system: &'static str, role: &'static str) {
-        *self = Self { system, role };
-    }
-}
-
 pub(super) fn detect(roots: &Roots) -> Guest {
-    let mut found = Guest::default();
-    let exists = |path: String| std::fs::metadata(path).is_ok();
-    if exists(format!("{}/xen", roots.proc)) {
-        let host = roots
-            .proc("xen/capabilities")
-            .is_some_and(|text| text.contains("control_d"));
-        found.is("xen", if host { "host" } else { "guest" });
-    }
-    by_modules(&mut found, &roots.proc("modules").unwrap_or_default());
-    let processors = roots.cpuinfo();
-    if [
-        "QEMU Virtual CPU",
-        "Common KVM processor",
-        "Common 32-bit KVM processor",
-    ]
-    .iter()
-    .any(|name| processors.contains(name))
-    {
-        found.is("kvm", "guest");
-    }
-    if roots
-        .proc("bus/pci/devices")
-        .is_some_and(|text| text.contains("virtio-pci"))
-    {
-        found.role = "guest";
-    }
-    if exists(format!("{}/bc/0", roots.proc)) {
-        found.is("openvz", "host");
-    } else if exists(format!("{}/vz", roots.proc)) {
-        found.is("openvz", "guest");
-    }
-    if roots
-        .proc("self/status")
-        .is_some_and(|text| text.contains("s_context:") || text.contains("VxID:"))
-    {
-        found.system = "linux-vserver";
-    }
-    if roots
-        .proc("1/environ")
-        .is_some_and(|text| text.contains("container=lxc"))
-    {
-        found.is("lxc", "guest");
-    }
-    by_groups(&mut found, roots);
-    if os_release(roots).get("ID") == "coreos" {
-        found.is("rkt", "host");
-    }
-    if exists(format!("{}/.dockerenv", roots.root)) {
-        found.is("docker", "guest");
-    }
-    found
-}
-
-fn by_modules(found: &mut Guest, modules: &str) {
-    const HINTS: [(&str, &str, &str); 5] = [
-        ("kvm", "kvm", "host"),
-        ("hv_util", "hyperv", "guest"),
-        ("vboxdrv", "vbox", "host"),
-        ("vboxguest", "vbox", "guest"),
-        ("vmware", "vmware", "guest"),
-    ];
-    if let Some((_, system, role)) = HINTS.iter().find(|(hint, ..)| modules.contains(hint)) {
-        found.is(system, role);
-    }
-}
-
-/// Detects a container from this process's control groups, or an LXC host from its tools.
-fn by_groups(found: &mut Guest, roots: &Roots) {
-    let Some(groups) = roots.proc("self/cgroup") else {
-        return;
+    let found = evidence(roots);
+    let strongest = |column: fn(&Guest) -> &'static str| {
+        let mut names = found.iter().map(column);
+        names.find(|name| !name.is_empty()).unwrap_or_default()
     };
-    if groups.contains("lxc") {
-        found.is("lxc", "guest");
-    } else if groups.contains("docker") {
-        found.is("docker", "guest");
-    } else if groups.contains("machine-rkt") {
-        found.is("rkt", "guest");
-    } else if std::fs::metadata(format!("{}/usr/bin/lxc-version", roots.root)).is_ok() {
-        found.is("lxc", "host");
+    Guest {
+        system: strongest(|guest| guest.system),
+        role: strongest(|guest| guest.role),
     }
+}
+
+/// All that the machine's files suggest, strongest first. Some evidence shows only a system or only
+/// a role.
+fn evidence(roots: &Roots) -> Vec<Guest> {
+    let exists = |base: &str, name: &str| Path::new(&format!("{base}/{name}")).exists();
+    let proc = |name: &str| roots.proc(name).unwrap_or_default();
+    let [groups, status, modules] = ["self/cgroup", "self/status", "modules"].map(proc);
+    let has_lxc = exists(&roots.root, "usr/bin/lxc-version") && roots.proc("self/cgroup").is_some();
+    let cpus = roots.cpuinfo();
+    #[rustfmt::skip]
+    let rows = [
+        ("docker",        "guest", exists(&roots.root, ".dockerenv")),
+        ("rkt",           "host",  os_release(roots).get("ID") == "coreos"),
+        ("lxc",           "guest", groups.contains("lxc")),
+        ("docker",        "guest", groups.contains("docker")),
+        ("rkt",           "guest", groups.contains("machine-rkt")),
+        ("lxc",           "host",  has_lxc),
+        ("lxc",           "guest", proc("1/environ").contains("container=lxc")),
+        ("linux-vserver", "",      status.contains("s_context:") || status.contains("VxID:")),
+        ("openvz",        "host",  exists(&roots.proc, "bc/0")),
+        ("openvz",        "guest", exists(&roots.proc, "vz")),
+        ("",              "guest", proc("bus/pci/devices").contains("virtio-pci")),
+        ("kvm",           "guest", cpus.contains("QEMU Virtual CPU")),
+        ("kvm",           "guest", cpus.contains("Common KVM processor")),
+        ("kvm",           "guest", cpus.contains("Common 32-bit KVM processor")),
+        ("kvm",           "host",  modules.contains("kvm")),
+        ("hyperv",        "guest", modules.contains("hv_util")),
+        ("vbox",          "host",  modules.contains("vboxdrv")),
+        ("vbox",          "guest", modules.contains("vboxguest")),
+        ("vmware",        "guest", modules.contains("vmware")),
+        ("xen",           "host",  proc("xen/capabilities").contains("control_d")),
+        ("xen",           "guest", exists(&roots.proc, "xen")),
+    ];
+    let if_seen = |(system, role, is_seen): (_, _, bool)| is_seen.then_some(Guest { system, role });
+    rows.into_iter().filter_map(if_seen).collect()
 }
