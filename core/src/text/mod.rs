@@ -3,6 +3,7 @@
 //! For the languages:
 //!
 //! - [`cursor`] walks over text; [`literal`] reads quoted strings and numbers
+//! - `scan` finds the ends of tokens, and the actions of a template
 //! - [`float`] and [`pow`] format, parse and raise floats as Go does, since results must match the
 //!   reference
 //! - [`quote`] writes quoted text; [`escape`] escapes it for HTML, JavaScript and URLs
@@ -82,6 +83,7 @@ pub mod pow;
 pub mod printed;
 pub mod quote;
 pub mod region;
+pub(crate) mod scan;
 pub mod secret;
 pub mod shell;
 pub(crate) mod ssh_config;
