@@ -123,14 +123,17 @@ fn bounds_of_text_templates() {
         assert_eq!(text_template(text), answer, "{text}");
     }
     for (text, fault) in [
-        ("{{ index . 4294967297 }}", "index 4294967297 is outside"),
+        (
+            "{{ index . 4294967297 }}",
+            "index 4294967297 is out of range",
+        ),
         (
             "{{ slice `abc` 4294967296 }}",
-            "index 4294967296 is outside",
+            "index 4294967296 is out of range",
         ),
         (
             "{{ slice `abc` 0 4294967298 }}",
-            "index 4294967298 is outside",
+            "index 4294967298 is out of range",
         ),
     ] {
         assert!(

@@ -123,6 +123,14 @@ pub(super) enum OperandKind {
     Chain(Box<Operand>, Vec<Field>),
 }
 
+impl OperandKind {
+    /// Whether the operand ends in the name of a function or a field. No other can have arguments.
+    pub(super) fn ends_in_name(&self) -> bool {
+        matches!(self, Self::Function(_) | Self::Field(_) | Self::Chain(..))
+            || matches!(self, Self::Variable(_, fields) if !fields.is_empty())
+    }
+}
+
 /// The name of a field. The span includes the dot.
 #[derive(Debug)]
 pub(super) struct Field {

@@ -11,7 +11,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::Fuel;
 use crate::text::escape;
-use crate::value::{Shape, Value};
+use crate::value::{Int, Shape, Value};
 
 /// A function of the language. The renderer evaluates `and` and `or`, since they need not evaluate
 /// all arguments.
@@ -121,7 +121,8 @@ impl Builtin {
             Self::Html => escaped(arguments, fuel, 5, escape::html),
             Self::Js => escaped(arguments, fuel, 6, escape::js),
             Self::Urlquery => escaped(arguments, fuel, 3, escape::url),
-            Self::Index => index(first, rest),
+            Self::Index if first.is_nil() => unfit(first, "indexed"),
+            Self::Index => rest.iter().try_fold(first.clone(), member),
             Self::Len => length(first),
             Self::Not => Ok(Val::Bool(!first.is_true())),
             Self::Print => text(printf::sprint(arguments, fuel)?),
@@ -165,127 +166,99 @@ fn length<'a>(value: &Val<'a>) -> Result<Val<'a>> {
     Ok(Val::Int(i64::try_from(length).unwrap_or(i64::MAX)))
 }
 
-/// Converts `index` to a `usize`. Fails unless it is an integer in `0..=reach`.
-fn position(index: &Val<'_>, reach: usize) -> Result<usize> {
-    let wanted = match index {
-        Val::Int(int) => i128::from(*int),
-        Val::Uint(int) => i128::from(*int as i64),
-        Val::Byte(byte) => i128::from(*byte),
-        Val::Absent | Val::Nil => return wrong("nil cannot be used as an index"),
-        other => {
-            return wrong(&format!(
-                "{} cannot be used to index a list or text",
-                other.kind()
-            ));
-        }
-    };
-    match usize::try_from(wanted) {
-        Ok(at) if at <= reach => Ok(at),
-        _ => Err(fault(Fault::IndexRange(format!(
-            "index {wanted} is outside 0 to {reach}"
-        )))),
-    }
-}
-
-fn index<'a>(value: &Val<'a>, indexes: &[Val<'a>]) -> Result<Val<'a>> {
+/// The error for a value that has no parts.
+#[cold]
+fn unfit<T>(value: &Val<'_>, action: &str) -> Result<T> {
+    let text = format!("{} cannot be {action}", value.kind());
     if value.is_nil() {
-        return nil("nil cannot be indexed");
+        nil(&text)
+    } else {
+        wrong(&text)
     }
-    let mut item = value.clone();
-    for index in indexes {
-        item = match &item {
-            Val::Absent | Val::Nil => return nil("nil cannot be indexed"),
-            Val::Text(text) => {
-                let bytes = text.as_slice();
-                let at = position(index, bytes.len())?;
-                bytes
-                    .get(at)
-                    .map(|byte| Val::Byte(*byte))
-                    .ok_or_else(|| past(at, bytes.len()))?
-            }
-            Val::List(list) => {
-                let length = list.items().len();
-                let at = position(index, length)?;
-                list.get(at).ok_or_else(|| past(at, length))?
-            }
-            Val::Map(map) if !map.is_record() => match index {
-                Val::Text(key) => key_of(map, key),
-                // Look integers up as strings, since YAML's `7:` is stored as the key "7".
-                Val::Int(key) => map.field(&format!("{key}")).unwrap_or(Val::Nil),
-                Val::Uint(key) => map.field(&format!("{key}")).unwrap_or(Val::Nil),
-                Val::Absent | Val::Nil => return wrong("nil cannot be used as a map key"),
-                other => return wrong(&format!("{} cannot be used as a map key", other.kind())),
-            },
-            other => return wrong(&format!("{} cannot be indexed", other.kind())),
-        };
-    }
-    Ok(item)
 }
 
-fn key_of<'a>(map: &Dict<'a>, key: &Bytes<'_>) -> Val<'a> {
-    core::str::from_utf8(key.as_slice())
+/// One step of `index`: a byte of a text, an item of a list, or a member of a map.
+fn member<'a>(whole: Val<'a>, key: &Val<'_>) -> Result<Val<'a>> {
+    match (&whole, key) {
+        (Val::Text(text), _) => {
+            let bytes = text.as_slice();
+            pick(key, bytes.len(), |at| bytes.get(at).copied().map(Val::Byte))
+        }
+        (Val::List(list), _) => pick(key, list.items().len(), |at| list.get(at)),
+        (Val::Map(map), _) if map.is_record() => unfit(&whole, "indexed"),
+        (Val::Map(map), Val::Text(name)) => Ok(key_of(map, name.as_slice())),
+        // The keys of data are text, even where YAML has a number.
+        (Val::Map(map), Val::Int(int)) => Ok(key_of(map, Int::from(*int).digits().as_bytes())),
+        (Val::Map(map), Val::Uint(int)) => Ok(key_of(map, Int::from(*int).digits().as_bytes())),
+        (Val::Map(_), _) => wrong(&format!("{} cannot be used as a map key", key.kind())),
+        _ => unfit(&whole, "indexed"),
+    }
+}
+
+fn key_of<'a>(map: &Dict<'a>, key: &[u8]) -> Val<'a> {
+    core::str::from_utf8(key)
         .ok()
         .and_then(|key| map.field(key))
         .unwrap_or(Val::Nil)
 }
 
-#[cold]
-fn past(at: usize, length: usize) -> Error {
-    fault(Fault::IndexRange(format!(
-        "index {at} is out of range for length {length}"
-    )))
+/// What `get` finds at an index into a list or a text. `length` is for the message.
+fn pick<T>(index: &Val<'_>, length: usize, get: impl Fn(usize) -> Option<T>) -> Result<T> {
+    let Some(Basic::Whole(at)) = basic(index) else {
+        let kind = index.kind();
+        return wrong(&format!("{kind} cannot be used to index a list or text"));
+    };
+    usize::try_from(at).ok().and_then(get).ok_or_else(|| {
+        let text = format!("index {at} is out of range for length {length}");
+        fault(Fault::IndexRange(text))
+    })
 }
 
-/// Implements `slice`: `slice x i j k` is equivalent to Go's `x[i:j:k]`.
-fn slice<'a>(value: &Val<'a>, indexes: &[Val<'a>], fuel: &Fuel) -> Result<Val<'a>> {
-    let (length, reach) = match value {
-        Val::Absent | Val::Nil => return nil("nil cannot be sliced"),
-        _ if indexes.len() > 3 => {
-            let wanted = "1 to 4".into();
-            return Err(fault(Fault::ArgumentCount {
-                name: "slice".into(),
-                wanted,
-                given: indexes.len() + 1,
-            }));
+/// A part of a text or a list. Only a part of a computed value is a copy, which consumes fuel.
+fn slice<'a>(whole: &Val<'a>, indexes: &[Val<'a>], fuel: &Fuel) -> Result<Val<'a>> {
+    match (whole, indexes.len()) {
+        (Val::Text(text), 0..=2) => {
+            let length = text.as_slice().len();
+            let [start, end, _] = bounds(indexes, length, length)?;
+            Ok(Val::Text(match text {
+                Bytes::Lent(bytes) => Bytes::Lent(&bytes[start..end]),
+                Bytes::Own(bytes) => {
+                    fuel.text(end - start)?;
+                    Bytes::Own(bytes[start..end].into())
+                }
+            }))
         }
-        Val::Text(_) if indexes.len() == 3 => {
-            return wrong("slice takes at most two indices for text");
-        }
-        Val::Text(text) => (text.as_slice().len(), text.as_slice().len()),
-        Val::List(list) => (list.items().len(), list.capacity()),
-        other => return wrong(&format!("{} cannot be sliced", other.kind())),
-    };
-    let mut bounds = [0, length, reach];
-    for (bound, index) in bounds.iter_mut().zip(indexes) {
-        *bound = position(index, reach)?;
-    }
-    let [start, end, limit] = bounds;
-    if start > end || end > limit {
-        let (low, high) = if start > end {
-            (start, end)
-        } else {
-            (end, limit)
-        };
-        return Err(fault(Fault::IndexRange(format!(
-            "invalid slice from {low} to {high}"
-        ))));
-    }
-    Ok(match value {
-        Val::Text(Bytes::Lent(bytes)) => {
-            Val::Text(Bytes::Lent(bytes.get(start..end).unwrap_or(&[])))
-        }
-        Val::Text(Bytes::Own(bytes)) => {
-            fuel.text(end - start)?;
-            Val::bytes(bytes.get(start..end).unwrap_or(&[]).to_vec())
-        }
-        Val::List(list) => {
-            if let List::Own(_) = list {
-                fuel.text((end - start) * size_of::<Value>())?;
+        (Val::List(list), 0..=3) => {
+            let [start, end, limit] = bounds(indexes, list.items().len(), list.capacity())?;
+            if let List::Own(items) = list {
+                fuel.text(size_of_val(&items[start..end]))?;
             }
-            Val::List(list.slice(start, end, limit))
+            Ok(Val::List(list.slice(start, end, limit)))
         }
-        _ => Val::Absent,
-    })
+        (Val::Text(_), 3) => wrong("slice takes at most two indices for text"),
+        (_, 0..=3) => unfit(whole, "sliced"),
+        (_, count) => Err(fault(Fault::ArgumentCount {
+            name: "slice".into(),
+            wanted: Fault::wanted(1, 4),
+            given: count + 1,
+        })),
+    }
+}
+
+/// The three bounds of a slice, for which `start <= end <= limit <= capacity` holds.
+fn bounds(indexes: &[Val<'_>], length: usize, capacity: usize) -> Result<[usize; 3]> {
+    let bound = |nth: usize, default| match indexes.get(nth) {
+        Some(index) => pick(index, length, |at| (at <= capacity).then_some(at)),
+        None => Ok(default),
+    };
+    let bounds = [bound(0, 0)?, bound(1, length)?, bound(2, capacity)?];
+    match bounds {
+        [from, to, _] | [_, from, to] if from > to => {
+            let text = format!("invalid slice from {from} to {to}");
+            Err(fault(Fault::IndexRange(text)))
+        }
+        _ => Ok(bounds),
+    }
 }
 
 // Comparison. Values of different types cannot be compared, unless both are integers.
@@ -436,7 +409,13 @@ fn escaped<'a>(
     most: usize,
     escape: fn(&[u8]) -> Vec<u8>,
 ) -> Result<Val<'a>> {
-    let text = joined(arguments, fuel)?;
+    let text: Cow<'_, [u8]> = match arguments {
+        [Val::Text(text)] => text.as_slice().into(),
+        _ => {
+            let shown: Vec<_> = arguments.iter().map(or_placeholder).collect_small();
+            printf::sprint(&shown, fuel)?.into()
+        }
+    };
     // Charge twice the size, since the text briefly exists twice while it is copied out of its
     // buffer.
     let size = text.len().saturating_mul(most).saturating_mul(2);
@@ -448,20 +427,10 @@ fn escaped<'a>(
     Ok(Val::bytes(escaped))
 }
 
-/// The text of all arguments, joined as `print` does it. A single text is not copied.
-fn joined<'v>(arguments: &'v [Val<'_>], fuel: &Fuel) -> Result<Cow<'v, [u8]>> {
-    if let [Val::Text(text)] = arguments {
-        return Ok(Cow::Borrowed(text.as_slice()));
+/// Replaces nil by the text that an action prints for it.
+fn or_placeholder<'a>(value: &Val<'a>) -> Val<'a> {
+    match value {
+        Val::Absent | Val::Nil => Val::Text(Bytes::Lent(b"<no value>")),
+        other => other.clone(),
     }
-    let shown: Vec<Val<'_>> = arguments
-        .iter()
-        .map(|value| {
-            if value.is_nil() {
-                Val::Text(Bytes::Lent(b"<no value>"))
-            } else {
-                value.clone()
-            }
-        })
-        .collect_small();
-    printf::sprint(&shown, fuel).map(Cow::Owned)
 }

@@ -5,84 +5,48 @@ use alloc::vec::Vec;
 
 use super::ast::OperandKind;
 use crate::error::GotmplFault;
-use crate::text::float;
-use crate::text::literal::{self, Escapes};
+use crate::text::cursor::Cursor;
+use crate::text::literal::{self, Escapes, Numbers, Problem};
+use crate::text::{brief, float, scan};
 
 type Constant = Result<OperandKind, GotmplFault>;
 
-fn bad(text: &str) -> GotmplFault {
-    GotmplFault::BadLiteral(format!("{text} is not a number"))
+pub(super) fn bad(text: &str) -> GotmplFault {
+    GotmplFault::BadLiteral(format!("{} is not a number", brief(text)))
 }
 
-/// Parses an integer, float or purely imaginary literal.
+/// Parses a number. Its spelling decides its type:
+///
+/// | spelling | type |
+/// |---|---|
+/// | ends in `i` | complex |
+/// | has a point or an exponent | float |
+/// | hexadecimal, with a sign and the digit `e` | float, as in Go |
+/// | any other | integer |
 pub(super) fn number(text: &str) -> Constant {
-    if let Some(imaginary) = text.strip_suffix('i')
-        && let Ok(imaginary) = float(imaginary)
-    {
-        return Ok(OperandKind::Complex(0.0, imaginary));
-    }
-    let looks_float = text.contains(['.', 'e', 'E', 'p', 'P']);
-    let hexadecimal = text.len() > 2 && (text.starts_with("0x") || text.starts_with("0X"));
-    if let Ok(int) = literal::signed_integer(text, 0) {
-        // An integer with the hex digit `e` stays an integer if it starts with `0x`. As in Go, it
-        // becomes a float if a sign precedes the `0x`.
-        let float = looks_float && !hexadecimal;
-        return Ok(if float {
-            OperandKind::Float(int as f64)
-        } else {
-            OperandKind::Int(int)
+    let has = |letter| text.bytes().any(|byte| byte.to_ascii_lowercase() == letter);
+    let real = |part| float::parse(part).map_err(|_| bad(text));
+    if let Some(parts) = text.strip_suffix('i') {
+        let mut cursor = Cursor::new(parts);
+        let first = real(scan::number(&mut cursor, &Numbers::GO))?;
+        return Ok(match cursor.rest() {
+            "" => OperandKind::Complex(0.0, first),
+            second => OperandKind::Complex(first, real(second)?),
         });
     }
-    if literal::integer(text, 0).is_ok() {
-        return Ok(OperandKind::Huge);
+    if has(b'.') || has(if has(b'x') { b'p' } else { b'e' }) {
+        return real(text).map(OperandKind::Float);
     }
-    match float(text) {
-        Ok(_) if !looks_float => Err(GotmplFault::BadLiteral(format!(
-            "{text} does not fit in 64 bits"
-        ))),
-        Ok(float) => Ok(OperandKind::Float(float)),
-        Err(()) => Err(bad(text)),
+    match literal::signed_integer(text, 0) {
+        Ok(int) if text.starts_with(['+', '-']) && has(b'e') => Ok(OperandKind::Float(int as f64)),
+        Ok(int) => Ok(OperandKind::Int(int)),
+        Err(Problem::TooLarge) if literal::integer(text, 0).is_ok() => Ok(OperandKind::Huge),
+        Err(Problem::TooLarge) => {
+            let why = format!("{text} does not fit in 64 bits");
+            Err(GotmplFault::BadLiteral(why))
+        }
+        Err(_) => Err(bad(text)),
     }
-}
-
-/// Parses a complex literal such as `2+3i`.
-pub(super) fn complex(text: &str) -> Constant {
-    let signs = || {
-        text.char_indices()
-            .skip(1)
-            .filter(|(_, next)| matches!(next, '+' | '-'))
-    };
-    let exponent = |at: usize| text[..at].ends_with(['e', 'E', 'p', 'P']);
-    let split = signs()
-        .filter(|(at, _)| !exponent(*at))
-        .last()
-        .or_else(|| signs().last());
-    let (at, _) = split.ok_or_else(|| bad(text))?;
-    let (real, imaginary) = text.split_at(at);
-    let imaginary = imaginary.strip_suffix('i').ok_or_else(|| bad(text))?;
-    match (float(real), float(imaginary)) {
-        (Ok(real), Ok(imaginary)) => Ok(OperandKind::Complex(real, imaginary)),
-        _ => Err(bad(text)),
-    }
-}
-
-/// Parses a float literal. Decimal digits may be separated by `_`.
-fn float(text: &str) -> Result<f64, ()> {
-    let plain = !text.contains('_') || text.contains(['x', 'X']);
-    if plain {
-        return float::parse(text).map_err(|_| ());
-    }
-    let separates = |at: usize| {
-        let digit = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_digit);
-        digit(
-            at.checked_sub(1)
-                .and_then(|before| text.as_bytes().get(before)),
-        ) && digit(text.as_bytes().get(at + 1))
-    };
-    if !text.match_indices('_').all(|(at, _)| separates(at)) {
-        return Err(());
-    }
-    float::parse(&text.replace('_', "")).map_err(|_| ())
 }
 
 /// Parses a character literal, whose value is an integer.

@@ -57,14 +57,11 @@ impl<T> Scopes<T> {
         self.find(name).map(|at| &self.stack[at].value)
     }
 
-    pub(super) fn get_mut(&mut self, name: Variable) -> Option<&mut T> {
-        self.find(name).map(|at| &mut self.stack[at].value)
-    }
-
-    /// The value of the declaration that is `back` entries below the top of the stack.
-    pub(super) fn nth_last(&mut self, back: usize) -> Option<&mut T> {
-        let at = self.stack.len().checked_sub(back + 1)?;
-        self.stack.get_mut(at).map(|entry| &mut entry.value)
+    /// Changes a variable, if it is visible.
+    pub(super) fn set(&mut self, name: Variable, value: T) {
+        if let Some(at) = self.find(name) {
+            self.stack[at].value = value;
+        }
     }
 
     /// The current number of declarations, for [`Scopes::release`].

@@ -166,7 +166,7 @@ fn an_error_has_a_position_and_a_remedy() {
     );
     assert_eq!(
         fault("{{index `abc` 7}}"),
-        "index 7 is outside 0 to 3 (1:3)"
+        "index 7 is out of range for length 3 (1:3)"
     );
     assert_eq!(
         fault("{{$x = 1}}"),
@@ -180,6 +180,20 @@ fn an_error_has_a_position_and_a_remedy() {
         fault("{{slice `ż` 0 1}}"),
         "the result is not UTF-8: `slice` or `index` split a multi-byte character"
     );
+}
+
+#[test]
+fn the_unusual_rules_of_the_grammar_hold() {
+    let data = crate::value::json::parse(r#"{"80": "http", "null": null, "l": [7, 8]}"#).unwrap();
+    for (template, wanted) in [
+        ("{{range $item, $.l}}{{$item}}{{end}}", "78"),
+        ("{{range $x, $x := .l}}{{$x}}{{end}}", "78"),
+        ("{{printf `%T %T` 0x1e -0x1e}}", "int float64"),
+        ("{{(.null).a}}", "<no value>"),
+        ("{{index . 80}}", "http"),
+    ] {
+        assert_eq!(render(template, &data, &Fuel::new()).unwrap(), wanted);
+    }
 }
 
 #[test]

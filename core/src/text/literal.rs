@@ -222,47 +222,7 @@ pub struct Numbers {
 /// Moves past a number and returns its text. This only finds the end of the number: [`integer`] and
 /// [`super::float::parse`] check whether it is valid. The caller checks what follows.
 pub fn take_number<'a>(cursor: &mut Cursor<'a>, rule: &Numbers) -> &'a str {
-    let start = cursor.at();
-    if rule.sign {
-        cursor.eat_if(|next| matches!(next, '+' | '-'));
-    }
-    let mut base = 10;
-    if cursor.eat('0') {
-        base = match cursor.peek() {
-            Some('x' | 'X') => 16,
-            Some('o' | 'O') if rule.octal_and_binary => 8,
-            Some('b' | 'B') if rule.octal_and_binary => 2,
-            _ => 10,
-        };
-        if base != 10 {
-            cursor.bump();
-        }
-    }
-    let digit = |next: char| next.is_digit(base) || (next == '_' && rule.underscores);
-    cursor.take_while(digit);
-    let whole = *cursor;
-    if cursor.eat('.') {
-        if rule.ranges && cursor.peek() == Some('.') {
-            *cursor = whole;
-            return cursor.since(start);
-        }
-        cursor.take_while(digit);
-    }
-    let marked = |cursor: &mut Cursor<'_>, lower: char| {
-        cursor
-            .eat_if(|next| next.to_ascii_lowercase() == lower)
-            .is_some()
-    };
-    let exponent = ((base == 10 || rule.exponent_after_any) && marked(cursor, 'e'))
-        || (base == 16 && rule.hex_exponent && marked(cursor, 'p'));
-    if exponent {
-        cursor.eat_if(|next| matches!(next, '+' | '-'));
-        cursor.take_while(|next| next.is_ascii_digit() || (next == '_' && rule.underscores));
-    }
-    if rule.imaginary {
-        cursor.eat('i');
-    }
-    cursor.since(start)
+    super::scan::number(cursor, rule)
 }
 
 /// An integer without a sign, as Go's `ParseUint` reads it. With base 0 the prefix decides (`0x`,
@@ -317,26 +277,14 @@ pub fn signed_integer(text: &str, base: u32) -> Result<i64, Problem> {
 
 /// Whether each `_` is between two digits, or between the prefix of a base and a digit.
 pub(super) fn underscores_separate(text: &str) -> bool {
-    if !text.contains('_') {
-        return true;
-    }
-    let text = text.trim_start_matches(['+', '-']);
-    let (mut before, digits, hex) = match text.get(..2) {
-        Some("0x" | "0X") => ('0', text.get(2..), true),
-        Some("0o" | "0O" | "0b" | "0B") => ('0', text.get(2..), false),
-        _ => ('^', Some(text), false),
-    };
-    for next in digits.unwrap_or("").chars() {
-        let kind = match next {
-            '_' if before == '0' => '_',
-            '_' => return false,
-            next if next.is_ascii_digit() || (hex && next.is_ascii_hexdigit()) => '0',
-            _ if before == '_' => return false,
-            _ => '!',
-        };
-        before = kind;
-    }
-    before != '_'
+    let bytes = text.strip_prefix(['+', '-']).unwrap_or(text).as_bytes();
+    let is_hex = matches!(bytes, [b'0', b'x' | b'X', ..]);
+    let is_digit = |byte: &u8| char::from(*byte).is_digit(if is_hex { 16 } else { 10 });
+    (0..bytes.len()).all(|at| match bytes.split_at(at) {
+        ([b'0', base], [b'_', after, ..]) if b"xXoObB".contains(base) => is_digit(after),
+        ([.., before], [b'_', after, ..]) => is_digit(before) && is_digit(after),
+        (_, rest) => rest.first() != Some(&b'_'),
+    })
 }
 
 #[cfg(test)]

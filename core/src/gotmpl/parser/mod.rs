@@ -1,7 +1,7 @@
 //! Parses a template into a syntax tree.
 //!
-//! Only parentheses are parsed by recursion. Open actions (`if`, `range`, `define`, …) are kept in
-//! a list. Both have a maximum depth.
+//! Nothing is parsed by recursion: open actions (`if`, `range`, `define`, …) and open parentheses
+//! are kept in lists. Both have a maximum depth.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -74,8 +74,8 @@ fn too_deep<T>(what: &str, limit: usize, span: Span) -> Parsed<T> {
 struct Parser<'t> {
     text: &'t str,
     lexer: Lexer<'t>,
-    /// A stack of tokens that were read ahead, with the next token on top.
-    ahead: Vec<Lexeme>,
+    /// The next token, if it was read ahead.
+    ahead: Option<Lexeme>,
     /// The functions that the caller provides.
     provided: &'t [Signature],
     names: NameMap<Variable>,
@@ -89,7 +89,6 @@ struct Parser<'t> {
     open: Vec<Open>,
     /// The number of `range` bodies around the current position, within this definition.
     loops: usize,
-    parens: usize,
 }
 
 /// An action whose `end` has not been parsed yet.
@@ -149,7 +148,7 @@ impl<'t> Parser<'t> {
         let mut parser = Self {
             text: source.text(),
             lexer,
-            ahead: Vec::new(),
+            ahead: None,
             provided,
             names: NameMap::default(),
             variables: Vec::new(),
@@ -159,7 +158,6 @@ impl<'t> Parser<'t> {
             nodes: Vec::new(),
             open: Vec::new(),
             loops: 0,
-            parens: 0,
         };
         parser.declare("$");
         parser
@@ -184,7 +182,7 @@ impl<'t> Parser<'t> {
 
     fn body(&mut self, name: &str) -> Parsed<()> {
         loop {
-            let lexeme = self.next_solid();
+            let lexeme = self.next();
             match lexeme.token {
                 Token::Text => self.nodes.push(Node::Text(lexeme.span)),
                 Token::LeftDelimiter => self.action()?,
@@ -208,7 +206,7 @@ impl<'t> Parser<'t> {
 
     /// Parses an action after its left delimiter.
     fn action(&mut self) -> Parsed<()> {
-        let first = self.next_solid();
+        let first = self.next();
         let Token::Keyword(keyword) = first.token else {
             return self.value_action(first);
         };
@@ -229,8 +227,8 @@ impl<'t> Parser<'t> {
     }
 
     fn value_action(&mut self, first: Lexeme) -> Parsed<()> {
-        self.ahead.push(first);
-        let pipeline = self.pipeline("command", Token::RightDelimiter)?;
+        self.ahead = Some(first);
+        let pipeline = self.pipeline("command")?;
         self.nodes.push(pipeline.into_node());
         Ok(())
     }
@@ -256,12 +254,12 @@ impl<'t> Parser<'t> {
 
     fn call(&mut self, span: Span) -> Parsed<()> {
         let name = self.template_name("template clause")?;
-        let next = self.next_solid();
+        let next = self.next();
         let argument = if next.token == Token::RightDelimiter {
             None
         } else {
-            self.ahead.push(next);
-            Some(self.pipeline("template clause", Token::RightDelimiter)?)
+            self.ahead = Some(next);
+            Some(self.pipeline("template clause")?)
         };
         self.nodes.push(Node::Call(Box::new(Call {
             span,
@@ -272,7 +270,7 @@ impl<'t> Parser<'t> {
     }
 
     fn template_name(&mut self, context: &'static str) -> Parsed<Box<str>> {
-        let lexeme = self.next_solid();
+        let lexeme = self.next();
         if !matches!(lexeme.token, Token::Quoted | Token::Raw) {
             return self.unexpected(lexeme, context);
         }
@@ -313,7 +311,7 @@ impl<'t> Parser<'t> {
 
     fn open_block(&mut self, span: Span) -> Parsed<()> {
         let name = self.template_name("block clause")?;
-        let argument = self.pipeline("block clause", Token::RightDelimiter)?;
+        let argument = self.pipeline("block clause")?;
         let base = self.scopes.enter();
         self.declare("$");
         let mark = self.scopes.mark();
@@ -333,7 +331,7 @@ impl<'t> Parser<'t> {
 
     fn open_choice(&mut self, with: bool, span: Span) -> Parsed<()> {
         let mark = self.scopes.mark();
-        let condition = self.pipeline(if with { "with" } else { "if" }, Token::RightDelimiter)?;
+        let condition = self.pipeline(if with { "with" } else { "if" })?;
         self.push(
             What::Choice {
                 with,
@@ -348,14 +346,14 @@ impl<'t> Parser<'t> {
 
     fn open_range(&mut self, span: Span) -> Parsed<()> {
         let mark = self.scopes.mark();
-        let over = self.pipeline("range", Token::RightDelimiter)?;
+        let over = self.pipeline("range")?;
         self.loops += 1;
         self.push(What::Range { over, body: None }, span, mark)
     }
 
     /// Parses `else`, `else if` (in an `if`) or `else with` (in a `with`).
     fn else_action(&mut self, span: Span) -> Parsed<()> {
-        let pending = self.peek_solid().token;
+        let pending = self.peek().token;
         let chained = match pending {
             Token::Keyword(Keyword::If) => Some(false),
             Token::Keyword(Keyword::With) => Some(true),
@@ -387,8 +385,8 @@ impl<'t> Parser<'t> {
                     return self.end_branch(None);
                 }
                 let context = if *with { "with" } else { "if" };
-                self.next_solid();
-                let condition = self.pipeline(context, Token::RightDelimiter)?;
+                self.next();
+                let condition = self.pipeline(context)?;
                 self.end_branch(Some(condition))
             }
             What::Range { body, .. } => {
@@ -519,33 +517,17 @@ impl<'t> Parser<'t> {
     // Tokens
 
     fn next(&mut self) -> Lexeme {
-        self.ahead.pop().unwrap_or_else(|| self.lexer.next())
+        self.ahead.take().unwrap_or_else(|| self.lexer.next())
     }
 
     fn peek(&mut self) -> Lexeme {
         let lexeme = self.next();
-        self.ahead.push(lexeme);
-        lexeme
-    }
-
-    fn next_solid(&mut self) -> Lexeme {
-        loop {
-            let lexeme = self.next();
-            if lexeme.token != Token::Space {
-                return lexeme;
-            }
-        }
-    }
-
-    /// The next token that is not white space. White space before it is dropped.
-    fn peek_solid(&mut self) -> Lexeme {
-        let lexeme = self.next_solid();
-        self.ahead.push(lexeme);
+        self.ahead = Some(lexeme);
         lexeme
     }
 
     fn expect(&mut self, token: Token, context: &'static str) -> Parsed<()> {
-        let lexeme = self.next_solid();
+        let lexeme = self.next();
         if lexeme.token == token {
             Ok(())
         } else {
@@ -569,7 +551,7 @@ impl<'t> Parser<'t> {
         let found = match lexeme.token {
             Token::End => "the end of the text".into(),
             Token::RightDelimiter => "the end of the action".into(),
-            Token::Keyword(keyword) => format!("<{keyword}>"),
+            Token::Keyword(_) => format!("<{text}>"),
             _ => format!(
                 "{:?}",
                 text.chars()

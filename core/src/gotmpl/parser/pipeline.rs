@@ -1,7 +1,21 @@
 //! Parses the inside of an action: pipelines, commands and operands.
+//!
+//! ```text
+//! pipeline = targets? command ("|" command)* "|"?
+//! targets  = VARIABLE (":=" | "=")
+//!          | VARIABLE "," VARIABLE (":=" | "=")     only in a range
+//!          | VARIABLE ","                           only in a range, before a VARIABLE
+//! command  = operand (SPACE operand)*
+//! operand  = LITERAL | "." | (FIELD | VARIABLE | FUNCTION | "(" pipeline ")") FIELD*
+//! ```
+//!
+//! There is no space before the fields of an operand. One loop adds each token to a [`Draft`], and
+//! a stack holds the drafts around open parentheses.
 
 use alloc::boxed::Box;
+use alloc::vec;
 use alloc::vec::Vec;
+use core::mem;
 
 use super::{Fault, PARENTHESES, Parsed, Parser, refuse, too_deep};
 use crate::collect::CollectSmall;
@@ -15,210 +29,101 @@ use crate::names::Signature;
 use crate::span::Span;
 use crate::text::nearest;
 
+/// A pipeline whose end has not been read yet.
+struct Draft {
+    pipeline: Pipeline,
+    /// The construct that the pipeline belongs to, as messages name it.
+    context: &'static str,
+    state: State,
+}
+
+/// What the next operand of a draft becomes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    TargetOrHead,
+    Head,
+    Argument,
+}
+
 impl<'t> Parser<'t> {
-    pub(super) fn pipeline(&mut self, context: &'static str, end: Token) -> Parsed<Pipeline> {
-        let mut pipeline = Pipeline {
-            span: self.peek_solid().span,
-            ..Pipeline::empty()
-        };
-        self.targets(&mut pipeline, context)?;
+    /// Parses the rest of an action.
+    pub(super) fn pipeline(&mut self, context: &'static str) -> Parsed<Pipeline> {
+        let mut draft = Draft::new(context, self.peek().span);
+        let mut around: Vec<(Draft, Span)> = Vec::new();
         loop {
-            let lexeme = self.next_solid();
-            match lexeme.token {
-                token if token == end => {
-                    pipeline.span = pipeline.span.to(Span {
-                        end: lexeme.span.start,
-                        ..lexeme.span
-                    });
-                    check(&pipeline, context)?;
-                    return Ok(pipeline);
-                }
-                Token::Bool
-                | Token::Character
-                | Token::Complex
-                | Token::Dot
-                | Token::Field
-                | Token::Identifier
-                | Token::Number
-                | Token::Nil
-                | Token::Raw
-                | Token::Quoted
-                | Token::Variable
-                | Token::LeftParen => {
-                    self.ahead.push(lexeme);
-                    let command = self.command()?;
-                    pipeline.commands.push(command);
-                }
-                _ => return self.unexpected(lexeme, context),
-            }
-        }
-    }
-
-    /// Parses the variables of a pipeline: `$x :=`, `$x =`, or `$i, $x :=` in a range.
-    fn targets(&mut self, pipeline: &mut Pipeline, context: &'static str) -> Parsed<()> {
-        loop {
-            let variable = self.peek_solid();
-            if variable.token != Token::Variable {
-                return Ok(());
-            }
-            self.next();
-            let after = self.peek();
-            let next = self.peek_solid();
-            let comma = next.token == Token::Other && next.span.of(self.text) == ",";
-            if !matches!(next.token, Token::Assign | Token::Declare) && !comma {
-                if after.token == Token::Space {
-                    self.ahead.push(after);
-                }
-                self.ahead.push(variable);
-                return Ok(());
-            }
-            self.next_solid();
-            let name = variable.span.of(self.text);
-            self.declare(name);
-            pipeline.targets.push(self.intern(name));
-            if !comma {
-                pipeline.assigns = next.token == Token::Assign;
-                return Ok(());
-            }
-            let second = context == "range" && pipeline.targets.len() < 2;
-            let follows = self.peek_solid();
-            if !second
-                || !matches!(
-                    follows.token,
-                    Token::Variable | Token::RightDelimiter | Token::RightParen
-                )
-            {
-                let context = if context == "range" {
-                    "the variables of range"
-                } else {
-                    "a declaration, which takes only one variable"
-                };
-                return refuse(
-                    Fault::UnexpectedToken {
-                        found: ",".into(),
-                        context,
-                    },
-                    next.span,
-                );
-            }
-        }
-    }
-
-    fn command(&mut self) -> Parsed<Command> {
-        let mut operands = Vec::new();
-        loop {
-            self.peek_solid();
-            if let Some(operand) = self.operand()? {
-                operands.push(operand);
-            }
             let lexeme = self.next();
-            match lexeme.token {
-                Token::Space => {}
-                Token::RightDelimiter | Token::RightParen => {
-                    self.ahead.push(lexeme);
-                    break;
+            let (span, spaced) = (lexeme.span, lexeme.spaced);
+            match (draft.state, lexeme.token) {
+                (_, Token::RightDelimiter) if around.is_empty() => return draft.finish(span),
+                (_, Token::RightDelimiter) => {
+                    let end = Span::point(self.lexer.start);
+                    return misplaced("the end of the action before )", "an action", end);
                 }
-                Token::Pipe => break,
-                _ => return self.unexpected(lexeme, "operand"),
-            }
-        }
-        let mut operands = operands.into_iter();
-        match operands.next() {
-            Some(head) => Ok(Command {
-                head,
-                arguments: operands.collect_small(),
-            }),
-            None => {
-                let here = self.peek().span;
-                refuse(Fault::MissingValue("command"), here)
+                (_, Token::RightParen) => {
+                    let Some((outer, open)) = around.pop() else {
+                        return misplaced(") without (", "an action", span);
+                    };
+                    let inner = mem::replace(&mut draft, outer).finish(span)?;
+                    draft.add_operand(OperandKind::Parens(Box::new(inner)), open.to(span));
+                }
+                (State::Argument, Token::Pipe) => draft.state = State::Head,
+                (State::Argument, Token::Field) if !spaced => draft.add_field(self.field(span))?,
+                (State::Argument, _) if !spaced => return self.unexpected(lexeme, "operand"),
+                (_, Token::LeftParen) if around.len() >= PARENTHESES => {
+                    return too_deep("parentheses are", PARENTHESES, span);
+                }
+                (_, Token::LeftParen) => {
+                    let inner = Draft::new("parenthesized pipeline", self.peek().span);
+                    around.push((mem::replace(&mut draft, inner), span));
+                }
+                (State::TargetOrHead, Token::Variable) if ends_target(self.peek().token) => {
+                    self.add_target(&mut draft, span)?;
+                }
+                (State::Argument, _) => draft.add_operand(self.meaning(lexeme, "operand")?, span),
+                _ => draft.add_operand(self.meaning(lexeme, draft.context)?, span),
             }
         }
     }
 
-    /// Parses a value and the fields after it.
-    fn operand(&mut self) -> Parsed<Option<Operand>> {
-        let Some(mut term) = self.term()? else {
-            return Ok(None);
+    /// Adds the variable at `name` to the targets, and takes the symbol after it.
+    fn add_target(&mut self, draft: &mut Draft, name: Span) -> Parsed<()> {
+        let targets = &mut draft.pipeline.targets;
+        targets.push(self.declare(name.of(self.text)));
+        let symbol = self.next();
+        if symbol.token != Token::Comma {
+            draft.pipeline.assigns = symbol.token == Token::Assign;
+            draft.state = State::Head;
+            return Ok(());
+        }
+        let context = match (draft.context, targets.len(), self.peek().token) {
+            // An action that ends here is reported for its missing value.
+            ("range", 1, Token::Variable | Token::RightDelimiter) => return Ok(()),
+            ("range", ..) => "the variables of range",
+            _ => "a declaration, which takes only one variable",
         };
-        if self.peek().token != Token::Field {
-            return Ok(Some(term));
-        }
-        let mut fields = Vec::new();
-        while self.peek().token == Token::Field {
-            let span = self.next().span;
-            fields.push(self.field(span));
-        }
-        let dot = fields.first().map_or(term.span, |field| field.span);
-        let span = fields
-            .last()
-            .map_or(term.span, |last| term.span.to(last.span));
-        match &mut term.kind {
-            OperandKind::Field(known) | OperandKind::Variable(_, known) => {
-                known.append(&mut fields)
-            }
-            OperandKind::Function(_) | OperandKind::Parens(_) => {
-                return Ok(Some(Operand {
-                    span,
-                    kind: OperandKind::Chain(Box::new(term), fields),
-                }));
-            }
-            _ => {
-                return refuse(
-                    Fault::UnexpectedToken {
-                        found: ".".into(),
-                        context: "a literal",
-                    },
-                    dot,
-                );
-            }
-        }
-        term.span = span;
-        Ok(Some(term))
+        misplaced(",", context, symbol.span)
+    }
+
+    /// The operand that a single token stands for.
+    fn meaning(&mut self, lexeme: Lexeme, context: &'static str) -> Parsed<OperandKind> {
+        let (span, text) = (lexeme.span, lexeme.span.of(self.text));
+        Ok(match lexeme.token {
+            Token::Field => OperandKind::Field(vec![self.field(span)]),
+            Token::Variable => OperandKind::Variable(self.used(text, span)?, Vec::new()),
+            Token::Identifier => OperandKind::Function(self.function(text, span)?),
+            Token::Quoted | Token::Raw => OperandKind::Text(self.text_literal(lexeme)?.into()),
+            Token::Number => constant::number(text).or_else(|fault| refuse(fault, span))?,
+            Token::Character => constant::character(text).or_else(|fault| refuse(fault, span))?,
+            Token::Bool(truth) => OperandKind::Bool(truth),
+            Token::Nil => OperandKind::Nil,
+            Token::Dot => OperandKind::Dot,
+            _ => return self.unexpected(lexeme, context),
+        })
     }
 
     fn field(&self, span: Span) -> Field {
-        Field {
-            span,
-            name: span.of(self.text).get(1..).unwrap_or("").into(),
-        }
-    }
-
-    fn term(&mut self) -> Parsed<Option<Operand>> {
-        let lexeme = self.next_solid();
-        let span = lexeme.span;
-        let text = span.of(self.text);
-        let kind = match lexeme.token {
-            Token::Identifier => OperandKind::Function(self.function(text, span)?),
-            Token::Dot => OperandKind::Dot,
-            Token::Nil => OperandKind::Nil,
-            Token::Variable => OperandKind::Variable(self.used(text, span)?, Vec::new()),
-            Token::Field => OperandKind::Field([self.field(span)].into()),
-            Token::Bool => OperandKind::Bool(text == "true"),
-            Token::Number => constant::number(text).or_else(|fault| refuse(fault, span))?,
-            Token::Complex => constant::complex(text).or_else(|fault| refuse(fault, span))?,
-            Token::Character => constant::character(text).or_else(|fault| refuse(fault, span))?,
-            Token::Quoted | Token::Raw => OperandKind::Text(self.text_literal(lexeme)?.into()),
-            Token::LeftParen => return self.parenthesized(span).map(Some),
-            _ => {
-                self.ahead.push(lexeme);
-                return Ok(None);
-            }
-        };
-        Ok(Some(Operand { span, kind }))
-    }
-
-    fn parenthesized(&mut self, span: Span) -> Parsed<Operand> {
-        if self.parens >= PARENTHESES {
-            return too_deep("parentheses are", PARENTHESES, span);
-        }
-        self.parens += 1;
-        let pipeline = self.pipeline("parenthesized pipeline", Token::RightParen)?;
-        self.parens -= 1;
-        let span = Span::new(span.start as usize, pipeline.span.end as usize + 1);
-        Ok(Operand {
-            span,
-            kind: OperandKind::Parens(Box::new(pipeline)),
-        })
+        let name = span.of(self.text).get(1..).unwrap_or("").into();
+        Field { span, name }
     }
 
     pub(super) fn text_literal(&self, lexeme: Lexeme) -> Parsed<Vec<u8>> {
@@ -269,9 +174,10 @@ impl<'t> Parser<'t> {
 
     /// Declares the variable `name`. Assignments also count as declarations here, since only
     /// rendering can tell whether their variable exists.
-    pub(super) fn declare(&mut self, name: &'t str) {
+    pub(super) fn declare(&mut self, name: &'t str) -> Variable {
         let variable = self.intern(name);
         self.scopes.declare(variable, ());
+        variable
     }
 
     fn intern(&mut self, name: &str) -> Variable {
@@ -282,6 +188,58 @@ impl<'t> Parser<'t> {
         self.names.insert(name.into(), next);
         self.variables.push(name.into());
         next
+    }
+}
+
+impl Draft {
+    fn new(context: &'static str, first: Span) -> Self {
+        let mut pipeline = Pipeline::empty();
+        pipeline.span = first;
+        Self {
+            pipeline,
+            context,
+            state: State::TargetOrHead,
+        }
+    }
+
+    fn add_operand(&mut self, kind: OperandKind, span: Span) {
+        let operand = Operand { span, kind };
+        match self.pipeline.commands.last_mut() {
+            Some(command) if self.state == State::Argument => command.arguments.push(operand),
+            _ => self.pipeline.commands.push(Command {
+                head: operand,
+                arguments: Vec::new(),
+            }),
+        }
+        self.state = State::Argument;
+    }
+
+    /// Extends the last operand by a field.
+    fn add_field(&mut self, field: Field) -> Parsed<()> {
+        let Some(Command { head, arguments }) = self.pipeline.commands.last_mut() else {
+            return Ok(());
+        };
+        let last = arguments.last_mut().unwrap_or(head);
+        let span = last.span;
+        last.span.end = field.span.end;
+        match &mut last.kind {
+            OperandKind::Field(fields)
+            | OperandKind::Variable(_, fields)
+            | OperandKind::Chain(_, fields) => fields.push(field),
+            OperandKind::Function(_) | OperandKind::Parens(_) => {
+                let kind = mem::replace(&mut last.kind, OperandKind::Nil);
+                last.kind = OperandKind::Chain(Box::new(Operand { span, kind }), vec![field]);
+            }
+            _ => return misplaced(".", "a literal", field.span),
+        }
+        Ok(())
+    }
+
+    /// Ends the pipeline before the token at `closer`.
+    fn finish(mut self, closer: Span) -> Parsed<Pipeline> {
+        self.pipeline.span.end = self.pipeline.span.end.max(closer.start);
+        check(&self.pipeline, self.context)?;
+        Ok(self.pipeline)
     }
 }
 
@@ -318,6 +276,16 @@ impl Pipeline {
             commands: Vec::new(),
         }
     }
+}
+
+fn ends_target(token: Token) -> bool {
+    matches!(token, Token::Declare | Token::Assign | Token::Comma)
+}
+
+#[cold]
+fn misplaced<T>(found: &str, context: &'static str, span: Span) -> Parsed<T> {
+    let found = found.into();
+    refuse(Fault::UnexpectedToken { found, context }, span)
 }
 
 /// Checks that a pipeline has a value, and that all commands after the first one can take an

@@ -24,30 +24,30 @@ fn print(out: &mut Vec<u8>, value: &Val<'_>, fuel: &Fuel) -> Result<()> {
     printer.finish()
 }
 
-/// Implements `Sprint`: there is a space between two values if neither is text.
-pub(super) fn sprint(values: &[Val<'_>], fuel: &Fuel) -> Result<Vec<u8>> {
+/// Prints groups of values, with a space between the groups.
+fn spaced<'v>(groups: impl Iterator<Item = &'v [Val<'v>]>, fuel: &Fuel) -> Result<Vec<u8>> {
     let mut out = Vec::new();
-    let mut after_text = true;
-    for (at, value) in values.iter().enumerate() {
-        let text = matches!(value, Val::Text(_));
-        if at > 0 && !text && !after_text {
+    for (at, group) in groups.enumerate() {
+        if at > 0 {
             out.push(b' ');
         }
-        print(&mut out, value, fuel)?;
-        after_text = text;
+        for value in group {
+            print(&mut out, value, fuel)?;
+        }
     }
     Ok(out)
 }
 
+/// Implements `Sprint`: a text is joined to its neighbours, and other values are spaced.
+pub(super) fn sprint(values: &[Val<'_>], fuel: &Fuel) -> Result<Vec<u8>> {
+    let is_text = |value: &Val<'_>| matches!(value, Val::Text(_));
+    let groups = values.chunk_by(|left, right| is_text(left) || is_text(right));
+    spaced(groups, fuel)
+}
+
 /// Implements `Sprintln`: there is a space between all values, and a newline at the end.
 pub(super) fn sprintln(values: &[Val<'_>], fuel: &Fuel) -> Result<Vec<u8>> {
-    let mut out = Vec::new();
-    for (at, value) in values.iter().enumerate() {
-        if at > 0 {
-            out.push(b' ');
-        }
-        print(&mut out, value, fuel)?;
-    }
+    let mut out = spaced(values.chunks(1), fuel)?;
     out.push(b'\n');
     Ok(out)
 }

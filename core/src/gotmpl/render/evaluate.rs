@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Fault, Renderer};
+use super::{CALL_STEPS, Fault, Renderer};
 use crate::error::Result;
 use crate::gotmpl::ast::{Command, Field, Function, Operand, OperandKind, Pipeline, Variable};
 use crate::gotmpl::builtins::Builtin;
@@ -14,87 +14,83 @@ use crate::span::Span;
 use crate::text::{brief, nearest};
 use crate::value::{Shape, refused_lookup};
 
-impl<'a> Renderer<'a> {
-    pub(super) fn pipeline(&mut self, pipeline: &'a Pipeline) -> Result<Val<'a>> {
-        let mut value = None;
-        for command in &pipeline.commands {
-            let next = self.command(command, value)?;
-            value = Some(if let Val::Nil = next {
-                Val::Absent
-            } else {
-                next
-            });
+/// The arguments that a command has not used yet. Each is evaluated only when it is taken.
+#[derive(Default)]
+struct Inputs<'a> {
+    written: &'a [Operand],
+    /// The value of the previous command, which is the last argument.
+    piped: Option<Val<'a>>,
+}
+
+impl<'a> Inputs<'a> {
+    fn count(&self) -> usize {
+        self.written.len() + usize::from(self.piped.is_some())
+    }
+
+    fn take(&mut self, renderer: &mut Renderer<'a>) -> Result<Val<'a>> {
+        match self.written.split_off_first() {
+            Some(operand) => renderer.operand(operand),
+            None => Ok(self.piped.take().unwrap_or(Val::Absent)),
         }
-        let value = value.unwrap_or(Val::Absent);
-        for &target in &pipeline.targets {
-            if !pipeline.assigns {
-                self.scopes.declare(target, value.clone());
-                continue;
+    }
+
+    /// The first argument with this truth, or else the last: the result of `and` and `or`.
+    fn find(&mut self, truth: bool, renderer: &mut Renderer<'a>) -> Result<Val<'a>> {
+        loop {
+            let value = self.take(renderer)?;
+            if self.count() == 0 || value.is_true() == truth {
+                return Ok(value);
             }
-            match self.scopes.get_mut(target) {
-                Some(variable) => *variable = value.clone(),
-                None => {
-                    let name = self
-                        .set
-                        .variables
-                        .get(target as usize)
-                        .map_or("", |name| name);
-                    return self.fail(Fault::UndeclaredVariable(name.into()), pipeline.span);
-                }
+        }
+    }
+}
+
+impl<'a> Renderer<'a> {
+    /// The value of a pipeline, which its variables get too. It is never [`Val::Nil`], so
+    /// `(.null).a` has no value, while `.null.a` is an error.
+    pub(super) fn pipeline(&mut self, pipeline: &'a Pipeline) -> Result<Val<'a>> {
+        let mut inputs = Inputs::default();
+        for Command { head, arguments } in &pipeline.commands {
+            inputs.written = arguments;
+            let is_command = match inputs.count() {
+                0 => !matches!(head.kind, OperandKind::Nil),
+                _ => head.kind.ends_in_name(),
+            };
+            if !is_command {
+                return self.not_a_command(head.span, inputs.count());
+            }
+            inputs.piped = Some(self.evaluate(head, &mut inputs)?);
+        }
+        let value = match inputs.piped {
+            None | Some(Val::Nil) => Val::Absent,
+            Some(value) => value,
+        };
+        for &target in &pipeline.targets {
+            if pipeline.assigns {
+                self.variable(target, pipeline.span)?;
+                self.scopes.set(target, value.clone());
+            } else {
+                self.scopes.declare(target, value.clone());
             }
         }
         Ok(value)
     }
 
-    /// Evaluates `command`. `last` is the value piped in from the previous command, if any.
-    fn command(&mut self, command: &'a Command, last: Option<Val<'a>>) -> Result<Val<'a>> {
-        self.fuel.step(1)?;
-        let head = &command.head;
-        let applied = !command.arguments.is_empty() || last.is_some();
-        match &head.kind {
-            OperandKind::Field(fields) => {
-                let dot = self.dot.clone();
-                self.fields(dot, fields, applied)
-            }
-            OperandKind::Function(function) => {
-                self.apply(*function, head.span, &command.arguments, last)
-            }
-            OperandKind::Variable(variable, fields) if !fields.is_empty() => {
-                let value = self.variable(*variable, head.span)?;
-                self.fields(value, fields, applied)
-            }
-            OperandKind::Variable(variable, _) => {
-                let value = self.variable(*variable, head.span)?;
-                self.check_bare(head, applied)?;
-                Ok(value)
-            }
-            OperandKind::Chain(term, fields) => {
-                let value = self.operand(term)?;
-                self.fields(value, fields, applied)
-            }
-            OperandKind::Nil => {
-                self.check_bare(head, applied)?;
-                self.fail(Fault::NilValue("nil is not a command".into()), head.span)
-            }
-            _ => {
-                self.check_bare(head, applied)?;
-                self.operand(head)
-            }
-        }
-    }
-
-    fn check_bare(&self, head: &Operand, applied: bool) -> Result<()> {
-        if !applied {
-            return Ok(());
-        }
-        self.fail(
-            Fault::NotFunction(head.span.of(self.text).into()),
-            head.span,
-        )
+    #[cold]
+    fn not_a_command(&self, head: Span, arguments: usize) -> Result<Val<'a>> {
+        let fault = match arguments {
+            0 => Fault::NilValue("nil is not a command".into()),
+            _ => Fault::NotFunction(head.of(self.text).into()),
+        };
+        self.fail(fault, head)
     }
 
     /// Evaluates an operand without arguments.
     fn operand(&mut self, operand: &'a Operand) -> Result<Val<'a>> {
+        self.evaluate(operand, &mut Inputs::default())
+    }
+
+    fn evaluate(&mut self, operand: &'a Operand, inputs: &mut Inputs<'a>) -> Result<Val<'a>> {
         self.fuel.step(1)?;
         Ok(match &operand.kind {
             OperandKind::Dot => self.dot.clone(),
@@ -112,19 +108,19 @@ impl<'a> Renderer<'a> {
             OperandKind::Text(text) => Val::Text(Bytes::Lent(text)),
             OperandKind::Field(fields) => {
                 let dot = self.dot.clone();
-                return self.fields(dot, fields, false);
+                return self.fields(dot, fields, inputs.count() > 0);
             }
             OperandKind::Variable(variable, fields) => {
                 let value = self.variable(*variable, operand.span)?;
-                return self.fields(value, fields, false);
+                return self.fields(value, fields, inputs.count() > 0);
             }
             OperandKind::Function(function) => {
-                return self.apply(*function, operand.span, &[], None);
+                return self.invoke(*function, operand.span, inputs);
             }
             OperandKind::Parens(pipeline) => return self.pipeline(pipeline),
             OperandKind::Chain(term, fields) => {
                 let value = self.operand(term)?;
-                return self.fields(value, fields, false);
+                return self.fields(value, fields, inputs.count() > 0);
             }
         })
     }
@@ -234,39 +230,39 @@ impl<'a> Renderer<'a> {
         )
     }
 
-    fn apply(
+    fn invoke(
         &mut self,
         function: Function,
         span: Span,
-        arguments: &'a [Operand],
-        last: Option<Val<'a>>,
+        inputs: &mut Inputs<'a>,
     ) -> Result<Val<'a>> {
-        let given = arguments.len() + usize::from(last.is_some());
-        let (least, most) = match function {
-            Function::Builtin(builtin) => builtin.arity(),
-            Function::Provided { least, most, .. } => (least, most),
+        self.check_count(function, span, inputs.count())?;
+        let mut values = match function {
+            Function::Builtin(Builtin::And) => return inputs.find(false, self),
+            Function::Builtin(Builtin::Or) => return inputs.find(true, self),
+            _ => core::mem::take(&mut self.spare),
         };
-        if given < usize::from(least) || (most < u8::MAX && given > usize::from(most)) {
-            return self.miscounted(function, span, least, most, given);
+        if function == Function::Builtin(Builtin::Printf)
+            && let Some(format) = inputs.written.split_off_first()
+        {
+            values.push(self.format(format)?);
         }
-        if let Function::Builtin(builtin @ (Builtin::And | Builtin::Or)) = function {
-            return self.logic(builtin, arguments, last);
+        while inputs.count() > 0 {
+            values.push(inputs.take(self)?);
         }
-        self.fuel.step(3)?;
-        let mut values = Vec::with_capacity(given);
-        for (at, argument) in arguments.iter().enumerate() {
-            if at == 0 && function == Function::Builtin(Builtin::Printf) {
-                values.push(self.format(argument)?);
-            } else {
-                values.push(self.operand(argument)?);
-            }
-        }
-        values.extend(last);
-        for value in &values {
+        let result = self.result_of(function, span, &values);
+        values.clear();
+        self.spare = values;
+        result
+    }
+
+    fn result_of(&mut self, function: Function, span: Span, values: &[Val<'a>]) -> Result<Val<'a>> {
+        self.fuel.step(CALL_STEPS)?;
+        for value in values {
             self.check_usable(value, span)?;
         }
-        // As in `index`, `hasKey` and `get`.
-        if let [Val::Map(map), Val::Text(key), ..] = &values[..]
+        // Functions such as `index` and `hasKey` read a member of a map.
+        if let [Val::Map(map), Val::Text(key), ..] = values
             && let Ok(key) = str::from_utf8(key.as_slice())
             && map.map().field(key).is_none()
         {
@@ -274,9 +270,9 @@ impl<'a> Renderer<'a> {
         }
         match function {
             Function::Builtin(builtin) => builtin
-                .apply(&values, self.fuel)
+                .apply(values, self.fuel)
                 .map_err(|error| self.place(error, span)),
-            Function::Provided { at, .. } => self.provided(at, span, &values),
+            Function::Provided { at, .. } => self.provided(at, span, values),
         }
     }
 
@@ -305,15 +301,14 @@ impl<'a> Renderer<'a> {
         )
     }
 
-    #[cold]
-    fn miscounted<T>(
-        &self,
-        function: Function,
-        span: Span,
-        least: u8,
-        most: u8,
-        given: usize,
-    ) -> Result<T> {
+    fn check_count(&self, function: Function, span: Span, given: usize) -> Result<()> {
+        let (least, most) = match function {
+            Function::Builtin(builtin) => builtin.arity(),
+            Function::Provided { least, most, .. } => (least, most),
+        };
+        if (least..=most).contains(&u8::try_from(given).unwrap_or(u8::MAX)) {
+            return Ok(());
+        }
         let wanted = Fault::wanted(least, most);
         self.fail(
             Fault::ArgumentCount {
@@ -332,24 +327,6 @@ impl<'a> Renderer<'a> {
                 self.set.functions.get(at as usize).map_or("", |name| name)
             }
         }
-    }
-
-    /// Evaluates `and` and `or` with short-circuiting, and returns the argument that decided the
-    /// result.
-    fn logic(
-        &mut self,
-        which: Builtin,
-        arguments: &'a [Operand],
-        last: Option<Val<'a>>,
-    ) -> Result<Val<'a>> {
-        let mut value = Val::Absent;
-        for argument in arguments {
-            value = self.operand(argument)?;
-            if value.is_true() == (which == Builtin::Or) {
-                return Ok(value);
-            }
-        }
-        Ok(last.unwrap_or(value))
     }
 
     fn provided(&mut self, at: u32, span: Span, values: &[Val<'a>]) -> Result<Val<'a>> {

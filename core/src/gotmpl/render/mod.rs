@@ -23,6 +23,9 @@ mod evaluate;
 /// The maximum depth of nested template calls. These calls do not use the native stack.
 const CALLS: usize = 1_000;
 
+/// The fuel for calling a template or a function.
+const CALL_STEPS: u64 = 3;
+
 /// Renders the template called `name` in `set`.
 pub(super) fn render(
     source: &Source,
@@ -47,6 +50,7 @@ pub(super) fn render(
         dot: data.clone(),
         frames: Vec::new(),
         calls: 0,
+        spare: Vec::new(),
     };
     renderer.grow(source.text().len().min(AHEAD))?;
     renderer.scopes.declare(DOLLAR, data);
@@ -74,6 +78,8 @@ struct Renderer<'a> {
     dot: Val<'a>,
     frames: Vec<Frame<'a>>,
     calls: usize,
+    /// An empty buffer for arguments, which saves an allocation in most function calls.
+    spare: Vec<Val<'a>>,
 }
 
 /// A body that is being rendered, and the action to take when it ends.
@@ -96,7 +102,6 @@ enum Then<'a> {
 struct Iteration<'a> {
     body: &'a [Node],
     targets: &'a [Variable],
-    assigns: bool,
     items: Items<'a>,
     next: usize,
     /// The scope marks from before and after the range's variables were declared.
@@ -192,7 +197,11 @@ impl<'a> Renderer<'a> {
             Node::If(choice) => self.choose(choice, false),
             Node::With(choice) => self.choose(choice, true),
             Node::Range(range) => self.range(range),
-            Node::Call(call) => self.call(call),
+            Node::Call(call) => {
+                let body = self.body_of(call)?;
+                let data = call.argument.as_ref().map(|data| self.pipeline(data));
+                self.enter(body, data.unwrap_or(Ok(Val::Absent))?, call.span)
+            }
             Node::Break => {
                 self.leave_to_loop();
                 if let Some(Frame {
@@ -260,12 +269,12 @@ impl<'a> Renderer<'a> {
             self.scopes.release(iteration.inner);
             if let Some((index, item)) = iteration.step() {
                 frame.rest = iteration.body.iter();
-                if !iteration.assigns {
-                    bind(&mut self.scopes, iteration, index, &item);
-                } else if assign(&mut self.scopes, iteration, index, &item).is_none() {
-                    // This cannot happen, since the pipeline of the range has already assigned to
-                    // the variables.
-                    return;
+                // The pipeline of the range has declared the variables, or has found them.
+                if let [first, _] = *iteration.targets {
+                    self.scopes.set(first, index);
+                }
+                if let [.., last] = *iteration.targets {
+                    self.scopes.set(last, item.clone());
                 }
                 self.dot = item;
                 return;
@@ -369,7 +378,6 @@ impl<'a> Renderer<'a> {
         let iteration = Iteration {
             body: &range.body,
             targets: &range.over.targets,
-            assigns: range.over.assigns,
             items,
             next: 0,
             outer,
@@ -380,39 +388,34 @@ impl<'a> Renderer<'a> {
         Ok(())
     }
 
-    fn call(&mut self, call: &'a Call) -> Result<()> {
-        let Some(definition) = self.set.find(&call.name) else {
-            let known = self
-                .set
-                .definitions
-                .iter()
-                .map(|known| (*known.name).into())
-                .collect_small();
-            return self.fail(
-                Fault::NoTemplate {
-                    name: (*call.name).into(),
-                    known,
-                },
-                call.span,
-            );
-        };
-        if self.calls >= CALLS {
-            let error = Error::limit(format!(
-                "template calls are nested deeper than {CALLS} levels"
-            ));
-            return Err(self.place(error, call.span));
+    fn body_of(&self, call: &Call) -> Result<&'a [Node]> {
+        if let Some(definition) = self.set.find(&call.name) {
+            return Ok(&definition.body);
         }
-        let data = match &call.argument {
-            Some(argument) => self.pipeline(argument)?,
-            None => Val::Absent,
+        let definitions = self.set.definitions.iter();
+        let fault = Fault::NoTemplate {
+            name: (*call.name).into(),
+            known: definitions
+                .map(|known| (*known.name).into())
+                .collect_small(),
         };
-        self.fuel.step(3)?;
+        self.fail(fault, call.span)
+    }
+
+    /// Starts the body of a template, which sees only `data`. [`Then::Return`] undoes this.
+    fn enter(&mut self, body: &'a [Node], data: Val<'a>, span: Span) -> Result<()> {
+        let then = Then::Return {
+            base: self.scopes.enter(),
+            dot: core::mem::replace(&mut self.dot, data.clone()),
+        };
+        self.scopes.declare(DOLLAR, data);
+        self.push(body, then);
         self.calls += 1;
-        let base = self.scopes.enter();
-        self.scopes.declare(DOLLAR, data.clone());
-        let dot = core::mem::replace(&mut self.dot, data);
-        self.push(&definition.body, Then::Return { base, dot });
-        Ok(())
+        if self.calls > CALLS {
+            let text = format!("template calls are nested deeper than {CALLS} levels");
+            return Err(self.place(Error::limit(text), span));
+        }
+        self.fuel.step(CALL_STEPS)
     }
 }
 
@@ -438,39 +441,4 @@ impl<'a> Iteration<'a> {
             Items::Map(map) => map.entry(at),
         }
     }
-}
-
-fn bind<'a>(
-    scopes: &mut Scopes<Val<'a>>,
-    iteration: &Iteration<'a>,
-    index: Val<'a>,
-    item: &Val<'a>,
-) {
-    if !iteration.targets.is_empty()
-        && let Some(variable) = scopes.nth_last(0)
-    {
-        *variable = item.clone();
-    }
-    if iteration.targets.len() > 1
-        && let Some(variable) = scopes.nth_last(1)
-    {
-        *variable = index;
-    }
-}
-
-fn assign<'a>(
-    scopes: &mut Scopes<Val<'a>>,
-    iteration: &Iteration<'a>,
-    index: Val<'a>,
-    item: &Val<'a>,
-) -> Option<()> {
-    match *iteration.targets {
-        [] => {}
-        [only] => *scopes.get_mut(only)? = item.clone(),
-        [first, second, ..] => {
-            *scopes.get_mut(first)? = index;
-            *scopes.get_mut(second)? = item.clone();
-        }
-    }
-    Some(())
 }
