@@ -80,12 +80,7 @@ impl Slip {
 /// The slips of one invocation of a manifest, with what is needed to judge them.
 #[derive(Debug, Default)]
 pub(crate) struct Slips {
-    /// The slips of the current evaluation.
-    list: RefCell<Vec<Slip>>,
-    /// The number of notices that the current evaluation has examined.
-    examined: Cell<usize>,
-    /// The same for printed lists, which must not use up the time for other notices.
-    lists: Cell<usize>,
+    current: RefCell<Collected>,
     /// Whether code has read a missing value without a default or a test.
     pub(crate) lacks_default: Cell<bool>,
     /// The manifest and its directory.
@@ -102,10 +97,13 @@ pub(crate) struct Slips {
     ignores_suspects: Cell<bool>,
 }
 
-/// The slips and counters of an evaluation, while another evaluation runs inside of it.
-pub(super) struct Suspended {
+/// What one evaluation has collected so far.
+#[derive(Debug, Default)]
+pub(super) struct Collected {
     list: Vec<Slip>,
+    /// The number of notices that were examined.
     examined: usize,
+    /// The same for printed lists, which must not use up the time for other notices.
     lists: usize,
 }
 
@@ -124,7 +122,7 @@ impl Slips {
 
     /// Adds a slip. Of several at one place, the most severe is kept.
     pub(crate) fn add(&self, slip: Slip) {
-        let mut list = self.list.borrow_mut();
+        let list = &mut self.current.borrow_mut().list;
         let is_full = list.len() >= MOST;
         let rank = |slip: &Slip| (slip.severity, slip.near.is_some());
         let rival = match list.iter().position(|known| known.is_at(&slip)) {
@@ -139,21 +137,15 @@ impl Slips {
     }
 
     /// Begins an evaluation without slips, and returns the state of the enclosing one.
-    pub(super) fn begin(&self) -> Suspended {
+    pub(super) fn begin(&self) -> Collected {
         self.add_suspects();
-        Suspended {
-            list: self.list.replace(Vec::new()),
-            examined: self.examined.replace(0),
-            lists: self.lists.replace(0),
-        }
+        self.current.take()
     }
 
     /// Returns the slips of the current evaluation, and resumes the `outer` one.
-    pub(super) fn end(&self, outer: Suspended) -> Vec<Slip> {
+    pub(super) fn end(&self, outer: Collected) -> Vec<Slip> {
         self.add_suspects();
-        self.examined.set(outer.examined);
-        self.lists.set(outer.lists);
-        self.list.replace(outer.list)
+        self.current.replace(outer).list
     }
 
     /// Takes the slips that resolving a manifest or a file of data has left in its new world.
@@ -172,15 +164,13 @@ impl Slips {
 
     /// Forgets the slips of the current evaluation, whose result is not used.
     pub(crate) fn clear(&self) {
-        self.examined.set(0);
-        self.lists.set(0);
-        self.truncate(0);
+        self.begin();
     }
 
     /// The number of slips, with those of the suspects that were read so far.
     pub(crate) fn len(&self) -> usize {
         self.add_suspects();
-        self.list.borrow().len()
+        self.current.borrow().list.len()
     }
 
     fn add_suspects(&self) {
@@ -206,7 +196,7 @@ impl Slips {
     /// Forgets all slips but the first `count`.
     pub(crate) fn truncate(&self, count: usize) {
         if self.len() > count {
-            self.list.borrow_mut().truncate(count);
+            self.current.borrow_mut().list.truncate(count);
         }
     }
 
@@ -215,13 +205,14 @@ impl Slips {
         if self.len() <= count {
             return Vec::new();
         }
-        self.list.borrow_mut().split_off(count)
+        self.current.borrow_mut().list.split_off(count)
     }
 
     /// Changes all slips but the first `count`.
     pub(crate) fn amend(&self, count: usize, change: &dyn Fn(&mut Slip)) {
-        self.list
+        self.current
             .borrow_mut()
+            .list
             .iter_mut()
             .skip(count)
             .for_each(change);
@@ -229,8 +220,9 @@ impl Slips {
 
     /// Drops the slips about stand-ins among all but the first `count`, if nothing is written.
     pub(crate) fn excuse_stand_ins(&self, count: usize, is_unwritten: &dyn Fn() -> bool) {
-        let mut list = self.list.borrow_mut();
-        if list.iter().skip(count).any(|slip| slip.is_stand_in) && is_unwritten() {
+        let list = &mut self.current.borrow_mut().list;
+        if list.len() > count && list[count..].iter().any(|slip| slip.is_stand_in) && is_unwritten()
+        {
             let later = list.split_off(count);
             list.extend_small(later.into_iter().filter(|slip| !slip.is_stand_in));
         }
@@ -238,22 +230,23 @@ impl Slips {
 
     /// Counts a notice, and says whether there is still time to examine it.
     pub(super) fn may_examine(&self) -> bool {
-        self.examined.replace(self.examined.get().saturating_add(1)) < EXAMINED
+        count_notice(&mut self.current.borrow_mut().examined)
     }
 
     /// As [`Slips::may_examine`], for a printed list or map.
     pub(super) fn may_examine_list(&self) -> bool {
-        self.lists.replace(self.lists.get().saturating_add(1)) < EXAMINED
+        count_notice(&mut self.current.borrow_mut().lists)
     }
 
     /// In `ccm check`: whether a value was missing that the target may have.
     pub(super) fn has_open(&self) -> bool {
-        self.list.borrow().iter().any(|slip| slip.is_open)
+        self.current.borrow().list.iter().any(|slip| slip.is_open)
     }
 
     pub(super) fn has_error(&self) -> bool {
-        self.list
+        self.current
             .borrow()
+            .list
             .iter()
             .any(|slip| slip.severity == Severity::Error)
     }
@@ -358,6 +351,12 @@ impl Env<'_> {
         );
         self.slip(Severity::Mistake, Error::invalid(text).at(site));
     }
+}
+
+/// Counts a notice, and says whether it is within the limit.
+fn count_notice(count: &mut usize) -> bool {
+    *count = count.saturating_add(1);
+    *count <= EXAMINED
 }
 
 /// The boolean that a text looks like.
