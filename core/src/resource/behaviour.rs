@@ -5,8 +5,9 @@
 
 use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
+use super::things::{Detail, Things};
 use super::{Common, Known, Planned, Ready, Resource};
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::value::Text;
 
@@ -29,6 +30,12 @@ pub(crate) trait Behaviour: Resource {
     /// The `ensure` value used to read the state of the name `*`, if the type supports `*` as "all
     /// resources of this type".
     const ENSURE_OF_ALL: Option<&'static str> = None;
+    /// Whether a deleted resource can leave anything behind that `ccm check --since` reports.
+    const HAS_THINGS: bool = true;
+
+    /// Lists what stays on the machine if the resource is deleted, and what the resource names or
+    /// removes. `files` may only be asked for sources.
+    fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things);
 
     /// Describes the undeclared things that this resource also changes, as with `purge`. `None` if
     /// there are none.
@@ -84,7 +91,7 @@ pub(crate) trait Behaviour: Resource {
 /// Evaluates a resource ahead of time, if it is managed.
 pub(crate) type Resolve<'a> = dyn Fn(&Planned) -> Option<Ready> + 'a;
 
-/// The members of [`Behaviour`] for one type.
+/// The members of [`Behaviour`] for one type, except those of `ThingsTable`.
 #[derive(Debug)]
 pub(crate) struct BehaviourTable {
     pub(crate) is_command: bool,

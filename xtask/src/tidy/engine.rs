@@ -8,12 +8,13 @@ const ENGINE: &str = "core/src/engine/";
 /// The rules of goss have the same names as the types.
 const GOSS: &str = "core/src/engine/goss/";
 /// The generic files in `core/src/resource`.
-const GENERIC: [&str; 5] = [
+const GENERIC: [&str; 6] = [
     "identity.rs",
     "known.rs",
     "planned.rs",
     "rollback.rs",
     "system/managed.rs",
+    "things/list.rs",
 ];
 const RESOURCE: &str = "core/src/resource/";
 /// Here `Link` is a network interface.
@@ -60,8 +61,9 @@ pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
 fn types() -> impl Iterator<Item = (&'static str, &'static str)> {
     let rows = REGISTRY
         .lines()
-        .filter_map(|line| line.trim().strip_prefix("Type::of::<"));
-    rows.filter_map(|row| row.strip_suffix(">(),")?.split_once("::"))
+        .skip_while(|line| *line != "types! {")
+        .skip(1);
+    rows.map_while(|row| row.trim().strip_suffix(',')?.split_once("::"))
 }
 
 /// The number of members of the trait `Resource`.

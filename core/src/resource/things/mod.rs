@@ -4,14 +4,15 @@
 //! Its *key* is a path or a word, followed by details, such as `user`, `ann`, `keys` and one key.
 //! A thing is *below* each start of its key, and below the directories above its path.
 //!
-//! `list` records the things of each type, `outline` helps where a resource cannot be evaluated,
-//! and `compare` finds what stays. No table of types points here, so the linker drops this module
-//! from a build without `--since`.
+//! `list` asks each type for its things, `outline` helps where a resource cannot be evaluated, and
+//! `compare` finds what stays. `TYPES` does not point here, so the linker drops this module from a
+//! build without `--since`.
 
 use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::property::Ensure;
 use crate::span::Site;
 use crate::text::path;
 use crate::text::pattern::Pattern;
@@ -21,7 +22,7 @@ mod compare;
 mod list;
 mod outline;
 
-pub(crate) use list::{Detail, has_things};
+pub(crate) use list::{Detail, ThingsTable, has_things};
 pub(crate) use outline::outline;
 
 /// What the resources of one revision name, remove and cover on one machine.
@@ -141,6 +142,43 @@ impl Things {
         }
     }
 
+    /// Records that `user` is a member of `group`. Both types can say so.
+    pub(crate) fn membership(&mut self, user: &str, group: &str) {
+        let own = key(&["user", user, "groups", group]);
+        self.has_in(Noun::A("membership"), &own, &key(&["group", group]));
+    }
+
+    /// As [`Things::entry`], for a thing whose key is its noun and its name.
+    pub(crate) fn system_entry(
+        &mut self,
+        noun: &'static str,
+        name: &str,
+        file: &str,
+        ensure: Ensure,
+    ) {
+        let is_present = ensure == Ensure::Present;
+        self.entry(Noun::The(noun), &key(&[noun, name]), file, is_present);
+    }
+
+    /// Names the files and the options of OpenWrt that hold a setting which every machine has.
+    pub(crate) fn system_setting(&mut self, files: &[&str], options: &[&str]) {
+        files.iter().for_each(|file| self.names(file));
+        for option in options {
+            self.names(&key(&["uci", "system", "@system[0]", option]));
+        }
+    }
+
+    /// Records a pattern that takes one or all of the matching lines of a file.
+    pub(crate) fn matches_lines(&mut self, file: &str, pattern: &Pattern, takes_all: bool) {
+        let patterns = self.patterns.or_default(file);
+        patterns.push((pattern.clone(), takes_all));
+    }
+
+    /// Records a line whose text only the target knows.
+    pub(crate) fn has_line_template(&mut self, file: &str, template: &str) {
+        self.templates.push((file.into(), template.into()));
+    }
+
     /// Records that the current resource needs a thing, which it is not reported for.
     pub(crate) fn names(&mut self, key: &str) {
         self.mark(key, &[Mark::Named]);
@@ -199,7 +237,8 @@ impl Things {
         self.marks.get(key).copied().unwrap_or_default()
     }
 
-    fn push(&mut self, noun: Noun, key: String, second_key: String) {
+    /// Records a thing of the current resource, and names neither of its keys.
+    pub(crate) fn push(&mut self, noun: Noun, key: String, second_key: String) {
         self.list.push(Thing {
             resource: self.resources.len().saturating_sub(1),
             noun,
@@ -236,6 +275,6 @@ fn above(key: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The details in the key of a line: the word, and what comes before its text or its pattern.
-const LINE: &str = "line";
-const TEXT: &str = "text";
-const PATTERN: &str = "pattern";
+pub(crate) const LINE: &str = "line";
+pub(crate) const TEXT: &str = "text";
+pub(crate) const PATTERN: &str = "pattern";

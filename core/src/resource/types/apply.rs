@@ -6,10 +6,11 @@ use alloc::borrow::Cow;
 use core::convert::Infallible;
 
 use crate::error::Result;
-use crate::host::Host;
+use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
+use crate::resource::things::{Detail, Things};
 use crate::resource::{Common, Context, Details, Done, Offer, Resource};
 use crate::value::{Map, Text};
 
@@ -88,7 +89,11 @@ impl State {
     }
 }
 
-impl Behaviour for Apply {}
+impl Behaviour for Apply {
+    const HAS_THINGS: bool = false;
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
+}
 
 impl Resource for Apply {
     const NAME: &'static str = "apply";

@@ -14,6 +14,7 @@ use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::system::manifests::Manifests;
 use crate::resource::system::settings;
+use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Doubt, Known, Offer, REMOVAL_OF, Resource,
@@ -58,6 +59,14 @@ pub struct State {
 }
 
 impl Behaviour for Group {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        to.system_entry("group", name, "", self.ensure);
+        if self.ensure == Ensure::Present {
+            (self.members.iter()).for_each(|user| to.membership(user, name));
+        }
+    }
+
     /// The number of a new group depends on the users who return to their homes.
     fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
         self.ensure == Ensure::Present

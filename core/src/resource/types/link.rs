@@ -14,6 +14,7 @@ use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::{real_path, settings};
+use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Offer, REMOVAL_OF, Resource, Wants, Writes,
     member,
@@ -74,7 +75,22 @@ pub enum Action {
     Remove,
 }
 
-impl Behaviour for Link {}
+impl Behaviour for Link {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let path = &*path_key(&common.name);
+        if self.ensure != Ensure::Present {
+            return to.mark(path, &[Mark::Unlinks]);
+        }
+        to.has(Noun::The("link"), path);
+        to.mark(path, &[Mark::Link]);
+        if self.force || self.remove_directory {
+            to.mark(path, &[Mark::Replaces]);
+        }
+        if self.parents {
+            to.names_parents(path);
+        }
+    }
+}
 
 impl Resource for Link {
     const NAME: &'static str = "link";

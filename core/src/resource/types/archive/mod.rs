@@ -18,6 +18,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Mode, Path, Size, properties};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::sources::Copied;
+use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Wants, Writes, member,
 };
@@ -113,6 +114,27 @@ properties! {
 }
 
 impl Behaviour for Archive {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let path = &*path_key(&common.name);
+        if self.ensure != Ensure::Present {
+            return to.removes(path);
+        }
+        if self.cleanup {
+            to.removes(path);
+        } else {
+            to.has(Noun::The("archive"), path);
+        }
+        let directory = self.extract_parent.as_deref().map(path_key);
+        let creates = self.creates.as_deref().map(path_key);
+        if let Some(directory) = &directory {
+            to.mark(directory, &[Mark::Named, Mark::Closed, Mark::Unpacked]);
+        }
+        if let Some(path) = creates.or(directory) {
+            to.has(Noun::The("unpacked content"), &path);
+            to.names_parents(&path);
+        }
+    }
+
     fn unpacked_file(&self) -> Option<&str> {
         self.creates.as_deref()
     }

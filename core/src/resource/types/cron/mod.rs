@@ -22,6 +22,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
 use crate::resource::system::{crontabs, processes};
+use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Planned, Resource,
     Wants, Writes, member,
@@ -99,6 +100,16 @@ pub struct State {
 impl Behaviour for Cron {
     // Read ahead, because a later manifest may declare a job of the same name for another user.
     const READS_AHEAD: bool = true;
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        to.system_entry(
+            "job",
+            name,
+            &format!("{}/{name}", daemon::FOLDER),
+            self.ensure,
+        );
+    }
 
     fn on_read(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
         if let Some(job) = resolve(resource) {

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
-use crate::host::{Command, Host, Output};
+use crate::host::{Command, Files, Host, Output};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::{Block, Input};
@@ -19,6 +19,7 @@ use crate::resource::property::{
     self, Path, PropertyType, Purpose, Schema, Time, properties, ready,
 };
 use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
+use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Occasion, Offer, Provider, Resource, Undo,
     member,
@@ -164,6 +165,9 @@ impl Provider for &'static dyn Shell {
 
 impl Behaviour for Exec {
     const IS_COMMAND: bool = true;
+    const HAS_THINGS: bool = false;
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
 
     fn excuse_slips(&self, read: &Self::Read, common: &Common, env: &Env<'_>) {
         creates::excuse_finished(self, read, common, env);

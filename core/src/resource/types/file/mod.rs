@@ -32,6 +32,7 @@ use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
 use crate::resource::system::sweep::Sweep;
 use crate::resource::system::{real_path, submodule};
+use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Extent, Known, Offer, Resource, Wants, Writes,
@@ -58,7 +59,7 @@ mod shared;
 mod slips;
 mod source;
 mod state;
-pub(crate) mod things;
+mod things;
 mod tree;
 mod values;
 mod wants;
@@ -238,6 +239,10 @@ keywords! {
 
 impl Behaviour for File {
     const IS_FILE: bool = true;
+
+    fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
+        things::list(self, common, (detail == Detail::All).then_some(files), to);
+    }
 
     fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
         place::followed(self, common, host)

@@ -15,7 +15,7 @@ use crate::resource::Common;
 use crate::resource::things::{Mark, Noun, Things, key, path_key};
 
 /// `files` is `None` if the source must not be read.
-pub(crate) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Things) {
+pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Things) {
     let (path, is_wanted) = (&*path_key(&common.name), file.ensure != Ensure::Absent);
     if is_wanted && file.parents {
         to.names_parents(path);

@@ -19,6 +19,7 @@ use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::system::{entries, next_boot, settings};
+use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
 };
@@ -87,6 +88,12 @@ pub fn at_boot(host: &dyn Host) -> Option<String> {
 }
 
 impl Behaviour for Hostname {
+    const HAS_THINGS: bool = false;
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        to.system_setting(&[STORED], &["hostname"]);
+    }
+
     // A later role may write /etc/hosts.
     fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
         hosts::outdated_name(self, &common.name, host).is_some()

@@ -22,6 +22,7 @@ use crate::resource::system::document::Revision;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
+use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Resource, Wants, Writes,
     member, sshd,
@@ -34,6 +35,7 @@ mod backrefs;
 mod edit;
 mod index;
 mod search;
+mod things;
 
 use edit::{Edit, Insertion, Patch};
 use search::Lines;
@@ -137,6 +139,10 @@ pub enum State {
 
 impl Behaviour for Line {
     const IS_PART: bool = true;
+
+    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, common, detail, to);
+    }
 
     fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
         if let Some(ready) = resolve(resource)

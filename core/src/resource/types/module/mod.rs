@@ -15,6 +15,7 @@ use crate::resource::property::{Ensure, properties};
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{command, entries, next_boot, sysupgrade};
+use crate::resource::things::{Detail, Things};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
@@ -58,7 +59,19 @@ pub struct State {
     file: bool,
 }
 
-impl Behaviour for Module {}
+/// The file that loads a module at boot, except on OpenWrt.
+fn load_file(name: &str) -> String {
+    format!("/etc/modules-load.d/{name}.conf")
+}
+
+impl Behaviour for Module {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        let file = self.persist.then(|| load_file(name));
+        let name = name.replace('-', "_");
+        to.system_entry("module", &name, &file.unwrap_or_default(), self.ensure);
+    }
+}
 
 impl Resource for Module {
     const NAME: &'static str = "module";
@@ -100,10 +113,7 @@ impl Resource for Module {
         if !self.persist {
             return;
         }
-        for own in [
-            format!("/etc/modules-load.d/{name}.conf"),
-            format!("/etc/modules.d/{name}"),
-        ] {
+        for own in [load_file(name), format!("/etc/modules.d/{name}")] {
             to.entry(&own, Self::NAME, is_present);
         }
         if !is_present {

@@ -25,6 +25,7 @@ use crate::resource::system::document::Document;
 use crate::resource::system::fstab::{FSTAB, await_script, is_running, list, redacted};
 use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::{command, real_path};
+use crate::resource::things::{Detail, Mark, Noun, Things, key, path_key};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Undo,
     Wants, Writes, member,
@@ -128,7 +129,21 @@ enum Live {
     Unmount,
 }
 
-impl Behaviour for Mount {}
+impl Behaviour for Mount {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let path = &*path_key(&common.name);
+        let is_present = self.ensure != Ensure::Absent;
+        to.entry(
+            Noun::The("mount"),
+            &key(&["mount", path]),
+            FSTAB,
+            is_present,
+        );
+        if is_present {
+            to.mark(path, &[Mark::Named, Mark::Closed]);
+        }
+    }
+}
 
 impl Resource for Mount {
     const NAME: &'static str = "mount";

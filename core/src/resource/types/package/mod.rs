@@ -30,6 +30,7 @@ use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, Time, properties};
 use crate::resource::system::sweep::Sweep;
+use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Doubt, Offer, Planned, Provider, Ready,
     Resource, Undo, Wants,
@@ -180,6 +181,14 @@ impl Provider for Manager {
 
 impl Behaviour for Package {
     const ENSURE_OF_ALL: Option<&'static str> = Some("latest");
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        if name != ALL {
+            let own = key(&["package", name]);
+            to.entry(Noun::The("package"), &own, "", !self.ensure.removes());
+        }
+    }
 
     fn sweep(&self, name: &str) -> Option<Sweep> {
         (name == ALL || self.autoremove).then_some(Sweep::Packages)

@@ -23,6 +23,7 @@ use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::sweep::Sweep;
 use crate::resource::system::{ignored, submodule};
+use crate::resource::things::{Detail, Things, path_key};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Wants,
     Writes, member,
@@ -33,7 +34,7 @@ use crate::value::{Map, Text, Value};
 mod post;
 mod record;
 mod target;
-pub(crate) mod things;
+mod things;
 mod tree;
 
 pub use post::Post;
@@ -102,6 +103,10 @@ keywords! {
 }
 
 impl Behaviour for Scaffold {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, &path_key(&common.name), to);
+    }
+
     fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
         Record::read(&common.name, host)
             .and_then(|record| target::find(self, &common.name, &record, &known.run.managed, host))

@@ -5,7 +5,7 @@ use alloc::format;
 use super::{Ensure, Scaffold};
 use crate::resource::things::{Mark, Noun, Things, key};
 
-pub(crate) fn list(scaffold: &Scaffold, target: &str, to: &mut Things) {
+pub(super) fn list(scaffold: &Scaffold, target: &str, to: &mut Things) {
     // The machine has a record of all files that were ever rendered there, and `absent` removes them.
     let record = key(&["scaffold", target]);
     if scaffold.ensure == Ensure::Absent {

@@ -21,6 +21,7 @@ use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
+use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Resource, Wants, Writes,
@@ -176,6 +177,17 @@ impl Provider for Init {
 
 impl Behaviour for Service {
     const RESTARTS: bool = true;
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let own = key(&["service", common.name.trim_end_matches(".service")]);
+        let runs = self.ensure == Some(Ensure::Running);
+        // A service that is only stopped or disabled is like one that is absent.
+        if runs || self.enable == Some(true) || self.mask == Some(true) {
+            to.has(Noun::The("service"), &own);
+        } else {
+            to.names(&own);
+        }
+    }
 
     fn on_name(name: &Text, known: &crate::resource::Known) {
         known.add_name(Self::NAME, name);

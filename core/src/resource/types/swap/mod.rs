@@ -22,6 +22,7 @@ use crate::resource::property::{keywords, properties};
 use crate::resource::system::disk;
 use crate::resource::system::fstab::{self, FSTAB};
 use crate::resource::system::paths::require_path;
+use crate::resource::things::{Detail, Noun, Things, key, path_key};
 use crate::resource::undo::Step;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Undo, Wants, Writes,
@@ -101,7 +102,19 @@ keywords! {
 /// The resource name that selects all swap areas.
 const ALL: &str = "*";
 
-impl Behaviour for Swap {}
+impl Behaviour for Swap {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        if name == "*" {
+            return to.removes("swap");
+        }
+        let is_present = self.ensure != Ensure::Absent;
+        to.entry(Noun::The("swap"), &key(&["swap", name]), FSTAB, is_present);
+        if !disk::is_device_name(name) {
+            to.entry(Noun::The("file"), &path_key(name), "", is_present);
+        }
+    }
+}
 
 impl Resource for Swap {
     const NAME: &'static str = "swap";

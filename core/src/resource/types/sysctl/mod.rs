@@ -11,6 +11,7 @@ use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::{next_boot, settings};
+use crate::resource::things::{Detail, Noun, Things, key, path_key};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
     member,
@@ -65,7 +66,22 @@ pub struct Wrong {
     file: bool,
 }
 
-impl Behaviour for Sysctl {}
+impl Behaviour for Sysctl {
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let (file, name) = (path_key(&self.file), kernel_parameter::path(&common.name));
+        // `absent` only removes the line from its own `file`.
+        let [stored, live] = [&*file, "live"].map(|holder| key(&[holder, "parameter", &name]));
+        if self.ensure != Ensure::Present {
+            to.removes(&stored);
+            return to.removes(&live);
+        }
+        let holder = if self.persist { stored } else { live };
+        to.has_in(Noun::The("parameter"), &key(&["parameter", &name]), &holder);
+        if self.persist {
+            to.names(&file);
+        }
+    }
+}
 
 impl Resource for Sysctl {
     const NAME: &'static str = "sysctl";

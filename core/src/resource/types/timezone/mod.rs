@@ -20,6 +20,7 @@ use crate::resource::system::real_path::require_trust;
 use crate::resource::system::settings;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
+use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
 };
@@ -70,7 +71,13 @@ pub struct State {
     files: bool,
 }
 
-impl Behaviour for Timezone {}
+impl Behaviour for Timezone {
+    const HAS_THINGS: bool = false;
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        to.system_setting(&[LOCALTIME, NAME], &["timezone", "zonename"]);
+    }
+}
 
 impl Resource for Timezone {
     const NAME: &'static str = "timezone";

@@ -21,6 +21,7 @@ use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{
     self, Change, Config, Selector, Setting, UciFile, Wanted, terms,
 };
+use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Known, Offer, Planned, Resource, Wants,
     Writes,
@@ -37,7 +38,7 @@ mod path;
 mod purge;
 mod slips;
 mod status;
-pub(crate) mod things;
+mod things;
 mod warnings;
 
 pub(crate) use declared::{Declared, Progress};
@@ -133,6 +134,10 @@ pub struct State {
 impl Behaviour for Uci {
     // Read ahead, because a new section is inserted before those that later resources declare.
     const READS_AHEAD: bool = true;
+
+    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, &common.name, detail, to);
+    }
 
     fn sweep(&self, _: &str) -> Option<Sweep> {
         self.purge.then_some(Sweep::Sections)

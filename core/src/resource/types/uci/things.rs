@@ -9,7 +9,7 @@ use super::{Ensure, Uci};
 use crate::resource::system::uci::{self, Config, Selector, Setting, Wanted};
 use crate::resource::things::{Detail, Mark, Noun, Things, key};
 
-pub(crate) fn list(uci: &Uci, name: &str, detail: Detail, to: &mut Things) {
+pub(super) fn list(uci: &Uci, name: &str, detail: Detail, to: &mut Things) {
     if let Some(Purge { file, kind }) = Purge::parse(name).filter(|_| uci.purge) {
         return to.mark(&of_kind(file, kind), &[Mark::Covers]);
     }

@@ -17,6 +17,7 @@ use crate::resource::system::accounts::{
     Action, DeclaredUser, File, Tables, check_field, check_name,
 };
 use crate::resource::system::{crontabs, settings, sysupgrade};
+use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, Resource,
@@ -35,7 +36,7 @@ mod last_key;
 mod login;
 mod new_home;
 mod password;
-pub(crate) mod things;
+mod things;
 mod upgrade;
 mod wants;
 
@@ -155,6 +156,10 @@ pub struct State {
 
 impl Behaviour for User {
     const HAS_HOME: bool = true;
+
+    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, &common.name, detail, to);
+    }
 
     fn declared_user(&self, name: &Text) -> Option<DeclaredUser> {
         (self.ensure == Ensure::Present).then(|| DeclaredUser {

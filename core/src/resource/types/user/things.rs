@@ -7,7 +7,7 @@ use super::login::KEYS;
 use super::{Ensure, User};
 use crate::resource::things::{Detail, Mark, Noun, Things, key, path_key};
 
-pub(crate) fn list(user: &User, name: &str, detail: Detail, to: &mut Things) {
+pub(super) fn list(user: &User, name: &str, detail: Detail, to: &mut Things) {
     let account = key(&["user", name]);
     // A check expands `~name` to the usual home, whatever `home` says.
     let usual = match name {
