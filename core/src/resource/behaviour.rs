@@ -22,6 +22,9 @@ pub(crate) trait Behaviour: Resource {
     const IS_PART: bool = false;
     /// Whether the only files that the resource creates are a home directory and keys.
     const HAS_HOME: bool = false;
+    /// Whether the type lists paths on purpose that a boot empties, such as a mount point, or
+    /// `/tmp/TZ` on OpenWrt.
+    const LISTS_VOLATILE_PATHS: bool = false;
     /// Whether an undo refreshes a subscriber of this type even if the run has not reached it.
     const RESTARTS: bool = false;
     /// Whether the type always needs later child manifests to be read ahead, so that it can see
@@ -98,6 +101,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) is_file: bool,
     pub(crate) is_part: bool,
     pub(crate) has_home: bool,
+    pub(crate) lists_volatile_paths: bool,
     pub(crate) restarts: bool,
     pub(crate) reads_ahead: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) ensure_of_all: Option<&'static str>,
@@ -120,6 +124,7 @@ impl BehaviourTable {
             is_file: R::IS_FILE,
             is_part: R::IS_PART,
             has_home: R::HAS_HOME,
+            lists_volatile_paths: R::LISTS_VOLATILE_PATHS,
             restarts: R::RESTARTS,
             reads_ahead: |resource, known, host| {
                 let needs_later = |own: &R| own.needs_later(&resource.common, known, host);

@@ -8,12 +8,13 @@ const ENGINE: &str = "core/src/engine/";
 /// The rules of goss have the same names as the types.
 const GOSS: &str = "core/src/engine/goss/";
 /// The generic files in `core/src/resource`.
-const GENERIC: [&str; 6] = [
+const GENERIC: [&str; 7] = [
     "identity.rs",
     "known.rs",
     "planned.rs",
     "rollback.rs",
     "system/managed.rs",
+    "system/volatile.rs",
     "things/list.rs",
 ];
 const RESOURCE: &str = "core/src/resource/";

@@ -15,15 +15,12 @@ use crate::value::NameSet;
 /// The directories whose contents every system replaces at boot.
 pub(crate) const VOLATILE: [&str; 4] = ["/dev/", "/proc/", "/run/", "/sys/"];
 
-/// The types that list volatile paths on purpose, such as a mount point, or `/tmp/TZ` on OpenWrt.
-const EXEMPT: [&str; 3] = ["mount", "service", "timezone"];
-
 /// The warning for a resource that has written through a symlink into a volatile directory of an
 /// offline system. A path that names such a directory itself is meant to be temporary.
 pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Option<String> {
-    let (kind, common) = (resource.kind.name, &resource.common);
-    let is_removal = || &*common.ensure == "absent" && kind != "line";
-    if !host.is_offline() || EXEMPT.contains(&kind) || is_removal() {
+    let (behaviour, common) = (&resource.kind.behaviour, &resource.common);
+    let is_removal = || &*common.ensure == "absent" && !behaviour.is_part;
+    if !host.is_offline() || behaviour.lists_volatile_paths || is_removal() {
         return None;
     }
     let has_tmp = LazyCell::new(|| is_tmp_volatile(host));
@@ -44,7 +41,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // An unpacked archive need not stay, and a daemon's home is often in `/var/run`.
         let may_vanish = match extent {
             Extent::File => unpacks,
-            Extent::Directory => kind == "user" && path.starts_with("/var/run/"),
+            Extent::Directory => behaviour.has_home && path.starts_with("/var/run/"),
             _ => extent == Extent::Foreign,
         };
         if may_vanish || top_of(path).is_some() {
@@ -55,7 +52,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // whose target has the wanted content.
         let is_followed = extent == Extent::Unpacked
             || listed.contains(&target)
-            || (kind == "file" && extent == Extent::File && path == &*common.name);
+            || (behaviour.is_file && extent == Extent::File && path == &*common.name);
         let top = top_of(&target).filter(|_| is_followed);
         let top = top.or_else(|| top_of(&real(&path::parent(path), host)));
         // A resource also lists paths that it has not needed to write.

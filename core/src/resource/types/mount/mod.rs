@@ -130,6 +130,8 @@ enum Live {
 }
 
 impl Behaviour for Mount {
+    const LISTS_VOLATILE_PATHS: bool = true;
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         let path = &*path_key(&common.name);
         let is_present = self.ensure != Ensure::Absent;

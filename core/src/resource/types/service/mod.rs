@@ -176,6 +176,7 @@ impl Provider for Init {
 }
 
 impl Behaviour for Service {
+    const LISTS_VOLATILE_PATHS: bool = true;
     const RESTARTS: bool = true;
 
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {

@@ -72,6 +72,7 @@ pub struct State {
 }
 
 impl Behaviour for Timezone {
+    const LISTS_VOLATILE_PATHS: bool = true;
     const HAS_THINGS: bool = false;
 
     fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
