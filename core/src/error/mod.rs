@@ -54,6 +54,10 @@ struct Inner {
     is_locked: bool,
     /// Whether a source was reached, but its content cannot be used.
     is_bad_content: bool,
+    /// Whether ccm has refused a file because another user could have written it.
+    is_untrusted: bool,
+    /// The name in a refused `lookup('env', NAME)`.
+    refused_variable: Option<String>,
 }
 
 /// The maximum number of positions, and of contexts, that an error keeps. More would only clutter
@@ -152,6 +156,8 @@ impl Error {
             brief: None,
             is_locked: false,
             is_bad_content: false,
+            is_untrusted: false,
+            refused_variable: None,
         }))
     }
 
@@ -342,6 +348,32 @@ impl Error {
     #[must_use]
     pub fn is_bad_content(&self) -> bool {
         self.0.is_bad_content
+    }
+
+    /// Marks the refusal of a file that another user could have written.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn untrusted(mut self) -> Self {
+        self.0.is_untrusted = true;
+        self
+    }
+
+    /// Whether ccm has refused a file because another user could have written it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_untrusted(&self) -> bool {
+        self.0.is_untrusted
+    }
+
+    /// Marks the refusal of `lookup('env', name)`.
+    pub(crate) fn refusing_variable(mut self, name: &str) -> Self {
+        self.0.refused_variable = Some(name.into());
+        self
+    }
+
+    /// The name in a refused `lookup('env', NAME)`, if that is the error.
+    pub(crate) fn refused_variable(&self) -> Option<&str> {
+        self.0.refused_variable.as_deref()
     }
 
     /// Records the other properties that the wrong property does not go with.

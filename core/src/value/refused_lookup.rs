@@ -7,22 +7,20 @@
 use alloc::format;
 
 use super::Value;
-use crate::error::{Error, Kind, Result};
+use crate::error::{Error, Result};
 
 /// The error for a lookup of the variable `name`. Other text than a name is not shown.
 #[cold]
 pub(crate) fn error(name: &str) -> Error {
     let is_of_name = |letter: u8| letter.is_ascii_alphanumeric() || letter == b'_';
     let is_name = (1..=LONGEST).contains(&name.len()) && name.bytes().all(is_of_name);
-    Error::invalid([MESSAGE, if is_name { name } else { "NAME" }].concat())
+    let name = if is_name { name } else { "NAME" };
+    Error::invalid([MESSAGE, name].concat()).refusing_variable(name)
 }
 
 /// The marker that data gets instead of a value, if `error` comes from this module.
 pub(crate) fn marker_for(error: &Error) -> Option<Value> {
-    let Kind::Invalid(text) = error.kind() else {
-        return None;
-    };
-    Some(format!("{MARKER}{})", text.strip_prefix(MESSAGE)?).into())
+    Some(format!("{MARKER}{})", error.refused_variable()?).into())
 }
 
 /// Fails if a text is a marker. This takes constant time, so a language can ask at each step.

@@ -91,7 +91,7 @@ impl<'a> Found<'a> {
     /// Rejects a file that another user could have written or placed here.
     pub(crate) fn check_trusted(&self) -> Result<()> {
         self.distrust().map_or(Ok(()), |reason| {
-            Err(refusal("read", self.path, Cause::Denied, reason))
+            Err(refusal("read", self.path, Cause::Denied, reason).untrusted())
         })
     }
 

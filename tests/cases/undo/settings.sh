@@ -1,5 +1,5 @@
-# undo.yaml is saved on Windows, has a mistake, or is for root only.
-# Right: the first works, the second is an error with its line, and other users can still run ccm.
+# undo.yaml is saved on Windows, has a mistake, is for root only, or belongs to another user.
+# Right: the first works, the second is an error with its line, other users can still run ccm, and the last is refused.
 mkdir -p /etc/choria/ccm
 manifest <<<'- file: [{/tmp/a: {ensure: present, content: x}}]'
 printf '\357\273\277# routers\r\nalways: true\r\nmax_size: 512K\r\n' >/etc/choria/ccm/undo.yaml
@@ -11,3 +11,4 @@ for line in 'max_runs: 0' 'max_size: much' 'allways: true' 'always: 1'; do
 done
 chmod 600 /etc/choria/ccm/undo.yaml && useradd -M olaf
 HOME=/tmp setpriv --reuid olaf --regid olaf --clear-groups ccm apply m.yaml >out.txt 2>&1 || fail "as a user: $(cat out.txt)"
+chown olaf /etc/choria/ccm/undo.yaml; refuses 1 'it belongs to user' m.yaml

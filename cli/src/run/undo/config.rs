@@ -91,8 +91,10 @@ fn switch(text: &str, flag: &mut bool) -> (bool, &'static str) {
     (value.map(|it| *flag = it).is_ok(), "true or false")
 }
 
+/// Whether the system has denied the access, and not ccm.
 fn is_denied(error: &Error) -> bool {
-    matches!(error.kind(), Kind::System(system) if system.cause == Cause::Denied && system.operation == "open")
+    matches!(error.kind(), Kind::System(system) if system.cause == Cause::Denied)
+        && !error.is_untrusted()
 }
 
 /// Maximum size of the file in bytes.
