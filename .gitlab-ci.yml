@@ -9,13 +9,25 @@ variables:
 
 # What must hold before a change lands or is released. Tests that mount need a privileged runner.
 check:
+  parallel:
+    matrix:
+      - JOB: [lint, rust, cases, slips, linear]
   timeout: 90m
+  variables:
+    # GitLab caches only paths in the checkout.
+    CARGO_HOME: $CI_PROJECT_DIR/target/cargo
+  # No compiled crates: a runner reuses its checkout, so cargo could take those of another branch for current.
+  cache:
+    key:
+      prefix: $JOB
+      files: [Cargo.lock, xtask/src/support/tools.rs]
+    paths: [target/cargo/registry, target/tools]
   before_script:
     # Debian's Go is too old for nats-server.
     - curl -fsSL "https://go.dev/dl/go1.26.8.linux-$(dpkg --print-architecture).tar.gz" | tar -xz -C /usr/local
     - export PATH="/usr/local/go/bin:$PATH"
   script:
-    - .ci/without-overlay .ci/run
+    - .ci/without-overlay .ci/run "$JOB"
 
 audit:
   script:

@@ -9,6 +9,10 @@ permissions:
   contents: read
 jobs:
   check:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lint, rust, cases, slips, linear]
     runs-on: ubuntu-latest
     # The cases copy this Debian 12, and mount file systems.
     container:
@@ -19,9 +23,19 @@ jobs:
       # Debian's Go is too old for nats-server.
       - uses: actions/setup-go@v7
         with: { go-version: stable, cache: false }
+      # The dependencies, as downloaded and as compiled, and the programs that the tests build.
+      - uses: actions/cache@v5
+        with:
+          key: ${{ matrix.job }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'cross/versions', 'xtask/src/support/tools.rs') }}
+          path: |
+            /usr/local/cargo/registry
+            target/*/.fingerprint
+            target/*/build
+            target/*/deps/lib*
+            target/tools
       # git distrusts a folder of another user.
       - run: chown -R root:root . "$HOME"
-      - run: .ci/without-overlay .ci/run
+      - run: .ci/without-overlay .ci/run ${{ matrix.job }}
   audit:
     runs-on: ubuntu-latest
     container: rust:1-bookworm

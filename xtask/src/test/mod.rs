@@ -3,9 +3,11 @@
 //! Every part runs, also after another has failed. What this machine cannot run is listed at the
 //! end. A part also fails if it changes the files of this machine's own ccm. To add a part, add a
 //! row to [`USUAL`], [`SLOW`] or [`SYSTEM`]. A part with a static build must need [`ZIG`], which
-//! chooses its [`Lane`].
+//! chooses its [`Lane`]. A usual or slow part also needs a job in `.ci/run`.
 
 pub mod crates;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
