@@ -361,14 +361,6 @@ impl Binary {
         )
     }
 
-    pub(super) fn is_or(self) -> bool {
-        matches!(self, Self::Or | Self::OrOr)
-    }
-
-    pub(super) fn is_and(self) -> bool {
-        matches!(self, Self::And | Self::AndAnd)
-    }
-
     pub(super) fn to_the_right(self) -> bool {
         matches!(self, Self::Power | Self::Caret)
     }

@@ -269,6 +269,27 @@ mod tests {
         assert!(run("Data.name?.first.second").unwrap().is_nil());
     }
 
+    /// Each expression would fail if it were evaluated as it is written.
+    #[test]
+    fn each_rewrite_changes_a_result() {
+        for (text, result) in [
+            ("Data.ports[0] and true", "80"),
+            ("5 in 1..2000000", "true"),
+            ("first(filter(filter([1, 2, 'a'], # > 0), # > 1))", "2"),
+            ("map(filter(['a', 2], # > 0), # * 2)[-1]", "4"),
+            ("len(map(filter([1, 'a'], true), # * 2))", "2"),
+            ("any([1, 'a'], # > 1) or any([1, 'a'], # > 0)", "true"),
+            ("count([1, 'a'], # > 0) > 0", "true"),
+            ("count([1, 2, 'a'], # > 0) < 2", "false"),
+            ("len(1..999990) + sum(map(1..9, 1))", "999999"),
+            ("sum([Data.os.family, '!'])", "debian!"),
+            ("sum(1..2000000, 1 - #)", "-1999999000000"),
+            ("reduce(1..2000000, #acc + #, 1)", "2000001000001"),
+        ] {
+            assert_eq!(run(text).unwrap().to_string(), result, "{text}");
+        }
+    }
+
     /// Nests all constructs up to the limit and beyond. Without optimisation stack frames are
     /// several times larger: the 1 MiB here corresponds to 64 KiB in a release build.
     #[test]

@@ -62,6 +62,9 @@ enum Kind {
     Function,
 }
 
+/// The kinds that have nil as a value.
+const NULLABLE: [Kind; 4] = [Kind::Slice, Kind::Map, Kind::Pointer, Kind::Function];
+
 /// The maximum list nesting depth that a type tracks.
 const NESTED: u8 = 200;
 
@@ -215,29 +218,49 @@ impl Type {
     #[must_use]
     pub fn assignable_to(self, other: Self) -> bool {
         match (self, other) {
-            (Self::NIL, _) => {
-                matches!(
-                    other.kind(),
-                    Kind::Pointer | Kind::Interface | Kind::Function | Kind::Map | Kind::Slice
-                )
-            }
-            (Self::UNKNOWN, _) | (_, Self::UNKNOWN | Self::NIL) => false,
-            (_, Self::ANY) => true,
-            (Self { lists: 1.., .. }, Self { lists: 1.., .. }) => true,
+            (Self::UNKNOWN, _) => false,
+            (_, Self::ANY) | (Self { lists: 1.., .. }, Self { lists: 1.., .. }) => true,
+            (Self::NIL, _) => NULLABLE.contains(&other.kind()),
             _ => self == other,
         }
     }
 
-    /// Whether the type checker allows `==` between the two types.
+    /// Whether `==` accepts operands of these types.
     #[must_use]
     pub fn comparable_to(self, other: Self) -> bool {
-        self.is_unknown()
-            || other.is_unknown()
-            || self == Self::NIL
-            || other == Self::NIL
-            || (self.is_number() && other.is_number())
-            || (self.is_list() && other.is_list())
-            || self.assignable_to(other)
+        let families = self.family().zip(other.family());
+        families.is_none_or(|(own, other)| own == other)
+    }
+
+    /// One type that stands for all those that compare with this one, or `None` if all types do.
+    fn family(self) -> Option<Self> {
+        match self {
+            Self::UNKNOWN | Self::ANY | Self::NIL => None,
+            Self::INT64 | Self::BYTE | Self::FLOAT => Some(Self::INT),
+            Self::BYTES | Self::TEXTS | Self { lists: 1.., .. } => Some(Self::LIST),
+            _ => Some(self),
+        }
+    }
+
+    /// Whether a parameter of this type accepts an argument.
+    pub(super) fn accepts(self, argument: Self) -> bool {
+        match (self, argument) {
+            (Self::ANY, _) | (_, Self::UNKNOWN | Self::ANY) => true,
+            (_, Self::NIL) => self == Self::ZONE,
+            (Self::INT, _) => argument.is_integer(),
+            _ => argument.assignable_to(self),
+        }
+    }
+
+    /// The type of a conditional whose branches have this type and the other one.
+    pub(super) fn either(self, other: Self) -> Self {
+        let alike = |a: Self, b: Self| a.assignable_to(b) && b.assignable_to(a);
+        match (self, other) {
+            (Self::NIL, ty) | (ty, Self::NIL) => ty,
+            _ if !self.assignable_to(other) => Self::UNKNOWN,
+            _ if other.lists > 0 && !alike(self.element(), other.element()) => Self::LIST,
+            _ => self,
+        }
     }
 
     /// Whether both types have the same Go kind, so that a list containing both keeps a specific
@@ -302,11 +325,6 @@ impl Type {
             Base::Map | Base::TextMap | Base::Pairs | Base::Groups => Kind::Map,
             Base::Function | Base::Method(_) => Kind::Function,
         }
-    }
-
-    /// Whether the Go kind is `int`, as it also is for months and weekdays.
-    pub(super) fn is_int_kind(self) -> bool {
-        self.kind() == Kind::Int
     }
 }
 

@@ -353,14 +353,10 @@ fn parse_duration(call: &mut Call<'_>) -> Result<Val> {
 /// Checks the argument count of `date`. It takes an optional time zone, the date, and optionally a
 /// layout and the name of a time zone.
 fn date_takes(given: &[Type]) -> Result<Type, ExprFault> {
-    let rest = match given {
-        [Type::ZONE, rest @ ..] => rest,
-        all => all,
-    };
-    if given.is_empty() || rest.len() > 3 {
-        return Err(ExprFault::ArgumentCount("date".into(), given.len()));
+    match given {
+        [_] | [_, _] | [_, _, _] | [Type::ZONE, _, _, _] => Ok(TIME),
+        _ => Err(ExprFault::ArgumentCount("date".into(), given.len())),
     }
-    Ok(TIME)
 }
 
 /// The layouts that `date` tries if the call gives no layout.

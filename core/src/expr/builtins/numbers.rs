@@ -120,18 +120,12 @@ fn converted(name: &'static str, given: &[Type], gives: Type) -> Result<Type, Ex
 /// Checks that the arguments are numbers, up to the first list or value of unknown type. Later
 /// arguments are not checked.
 fn aggregated(name: &'static str, given: &[Type]) -> Result<Type, ExprFault> {
-    for ty in given {
-        if ty.is_unknown() || ty.is_list() {
-            return Ok(Type::ANY);
-        }
-        if !is_numeric(*ty) {
-            return Err(refused(name, *ty));
-        }
+    match (given.iter().find(|ty| !is_numeric(**ty)), given) {
+        (None, [first, ..]) => Ok(*first),
+        (None, []) => Err(ExprFault::ArgumentCount(name.into(), 0)),
+        (Some(ty), _) if ty.is_list() || ty.is_unknown() => Ok(Type::ANY),
+        (Some(ty), _) => Err(refused(name, *ty)),
     }
-    given
-        .first()
-        .copied()
-        .ok_or_else(|| ExprFault::ArgumentCount(name.into(), 0))
 }
 
 fn abs(call: &mut Call<'_>) -> Result<Val> {

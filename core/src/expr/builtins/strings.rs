@@ -204,47 +204,33 @@ fn limit(call: &Call<'_>, index: usize) -> Result<Option<usize>> {
     Ok(usize::try_from(call.int(index)?).ok())
 }
 
+/// Splits a text at each separator. With `keep`, a part includes the separator that ends it.
 fn split(call: &mut Call<'_>, keep: bool) -> Result<Val> {
-    let (text, mark, fuel) = (call.text(0)?, call.text(1)?, call.scope.fuel);
-    let most = limit(call, 2)?.unwrap_or(usize::MAX);
-    if most == 0 {
+    let (text, separator, fuel) = (call.text(0)?, call.text(1)?, call.scope.fuel);
+    let Some(most_cuts) = limit(call, 2)?.unwrap_or(usize::MAX).checked_sub(1) else {
         return Ok(Val::list(Vec::new()));
-    }
-    fuel.scan(text.len())?;
-    // Count the parts first, so that the fuel limit applies before they are allocated.
-    let count = if mark.is_empty() {
-        text.chars().count()
-    } else {
-        text.matches(mark).take(most).count() + 1
     };
-    let count = count.min(most);
+    let kept = if keep { separator.len() } else { 0 };
+    // An empty separator also matches at both ends of the text, where it makes no part.
+    let parts = text
+        .match_indices(separator)
+        .skip(usize::from(separator.is_empty()))
+        .take(most_cuts)
+        .map(|(at, _)| (at + kept, at + separator.len()))
+        .chain([(text.len(), text.len())])
+        .scan(0, |start, (end, next)| {
+            text.get(core::mem::replace(start, next)..end)
+        })
+        .filter(|part| !part.is_empty() || !separator.is_empty());
+    // Count first, so that the fuel limit applies before the parts are allocated.
+    fuel.scan(text.len())?;
+    let count = parts.clone().count();
     fuel.step(count as u64)?;
     fuel.list(count)?;
-    fuel.allocate(text.len().saturating_add(count.saturating_mul(Fuel::TEXT)))?;
-    let mut parts = Vec::with_capacity(count);
-    let mut rest = text;
-    while parts.len() + 1 < count {
-        let first = rest.chars().next().map_or(0, char::len_utf8);
-        let found = if mark.is_empty() {
-            Some(first)
-        } else {
-            rest.find(mark)
-        };
-        let Some((part, after)) = found.and_then(|at| rest.split_at_checked(at)) else {
-            break;
-        };
-        let marked = if keep {
-            rest.get(..part.len() + mark.len())
-        } else {
-            None
-        };
-        parts.push(Value::from(marked.unwrap_or(part)));
-        rest = after.get(mark.len()..).unwrap_or("");
-    }
-    if count > 0 {
-        parts.push(Value::from(rest));
-    }
-    Ok(Value::list(parts).into())
+    fuel.allocate(count.saturating_mul(Fuel::TEXT).saturating_add(text.len()))?;
+    let mut values = Vec::with_capacity(count);
+    values.extend(parts.map(Value::from));
+    Ok(Val::Plain(Value::list(values)))
 }
 
 fn replace(call: &mut Call<'_>) -> Result<Val> {

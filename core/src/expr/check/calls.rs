@@ -9,7 +9,7 @@ use crate::span::Span;
 
 use super::{Checked, Checker, Predicate};
 use crate::expr::ast::{Children, Id, Loop, Pointer};
-use crate::expr::builtins::{Builtin, Check, METHODS, Overload};
+use crate::expr::builtins::{self, Builtin, Check, METHODS, Overload};
 use crate::expr::lexer;
 use crate::expr::types::Type;
 
@@ -100,7 +100,7 @@ impl Checker<'_> {
     /// Checks a call of a function with fixed parameters. The outer error comes from checking an
     /// argument itself. The inner error means that the arguments do not fit, and that the next
     /// overload should be tried.
-    pub(super) fn fixed(
+    fn fixed(
         &mut self,
         id: Id,
         name: &'static str,
@@ -108,24 +108,19 @@ impl Checker<'_> {
         gives: Type,
         arguments: &[Id],
     ) -> Result<Checked> {
-        if arguments.len() != parameters.len() {
-            for &argument in arguments {
-                self.visit(argument)?;
-            }
-            return Ok(self.fault(id, ExprFault::ArgumentCount(name.into(), arguments.len())));
-        }
-        for (&argument, &wanted) in arguments.iter().zip(parameters) {
+        let has_count = arguments.len() == parameters.len();
+        let mut parameters = parameters.iter().filter(|_| has_count);
+        for &argument in arguments {
             let found = self.visit(argument)?;
-            let fits = (found.is_integer() && wanted.is_integer())
-                || found.assignable_to(wanted)
-                || found.is_unknown()
-                || (found == Type::NIL && wanted == Type::ANY);
-            let refused_nil = found == Type::NIL && !matches!(wanted, Type::ANY | Type::ZONE);
-            if refused_nil || !fits {
-                return Ok(self.fault(argument, ExprFault::ArgumentType(name.into(), found.name())));
+            if parameters.next().is_some_and(|ty| !ty.accepts(found)) {
+                return Ok(self.fault(argument, builtins::refused(name, found)));
             }
         }
-        Ok(Ok(gives))
+        Ok(if has_count {
+            Ok(gives)
+        } else {
+            self.fault(id, ExprFault::ArgumentCount(name.into(), arguments.len()))
+        })
     }
 
     pub(super) fn looped(&mut self, kind: Loop, children: Children, begins: u32) -> Checked {

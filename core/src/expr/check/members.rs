@@ -1,5 +1,6 @@
 //! Type-checks member access, indexing and slicing.
 
+use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
 use crate::text::nearest::nearest;
@@ -60,14 +61,14 @@ impl Checker<'_> {
         if base.is_unknown() {
             return Ok(Type::UNKNOWN);
         }
+        if base.is_map() {
+            return Ok(base.element());
+        }
         if let Some(index) = METHODS
             .iter()
             .position(|method| method.receiver == base && method.name == name)
         {
             return Ok(Type::method(u8::try_from(index).unwrap_or(u8::MAX)));
-        }
-        if base.is_map() {
-            return Ok(base.element());
         }
         if base.is_list() {
             return self.fault(id, ExprFault::IndexType("text".into(), base.name()));
@@ -122,48 +123,32 @@ impl Checker<'_> {
         }
     }
 
-    pub(super) fn slice(&mut self, id: Id, base: Id, from: Option<Id>, to: Option<Id>) -> Checked {
-        let ty = self.visit(base)?;
-        if ty.is_unknown() {
-            return Ok(Type::UNKNOWN);
-        }
-        if ty != Type::TEXT && !ty.is_list() {
-            return self.fault(id, ExprFault::SliceType(ty.name()));
-        }
-        for bound in from.into_iter().chain(to) {
-            let found = self.visit(bound)?;
-            if !found.is_integer() && !found.is_unknown() {
-                return self.fault(bound, ExprFault::SliceType(found.name()));
+    pub(super) fn slice(&mut self, id: Id, base: Id, bounds: [Option<Id>; 2]) -> Checked {
+        match self.visit(base)? {
+            ty if ty == Type::TEXT || ty.is_list() => {
+                let mut written = bounds.into_iter().flatten();
+                written.try_for_each(|bound| self.position(bound))?;
+                Ok(ty)
             }
+            Type::UNKNOWN | Type::ANY => Ok(Type::UNKNOWN),
+            other => self.fault(id, ExprFault::SliceType(other.name())),
         }
-        Ok(ty)
     }
 
-    /// Checks `get`, which is like an index but returns nil for a missing item.
+    fn position(&mut self, id: Id) -> Result<()> {
+        self.require(id, Type::INT, ExprFault::SliceType)
+    }
+
+    /// Checks the builtin `get`, whose result has the type of a member of its first argument.
     pub(super) fn get(&mut self, id: Id, arguments: &[Id]) -> Checked {
         let &[base, key] = arguments else {
             return self.fault(id, ExprFault::ArgumentCount("get".into(), arguments.len()));
         };
-        let (ty, found) = (self.visit(base)?, self.visit(key)?);
-        if self.is_env(base) {
-            return Ok(match self.ast.node(key) {
-                Node::Text(name) => self.variable(name).unwrap_or(Type::UNKNOWN),
-                _ => Type::UNKNOWN,
-            });
+        match (self.visit(base)?, self.visit(key)?) {
+            (ty, _) if ty.is_unknown() || self.is_env(base) => self.index(id, base, key, true),
+            (map, found) if map.is_map() => self.keyed(key, map, found),
+            (list, _) if list.is_list() => self.position(key).map(|()| list.element()),
+            (other, found) => self.fault(base, ExprFault::IndexType(found.name(), other.name())),
         }
-        if ty.is_unknown() {
-            return Ok(Type::UNKNOWN);
-        }
-        if ty.is_list() {
-            return if found.is_unknown() || found.is_integer() {
-                Ok(ty.element())
-            } else {
-                self.fault(key, ExprFault::SliceType(found.name()))
-            };
-        }
-        if ty.is_map() {
-            return self.keyed(key, ty, found);
-        }
-        self.fault(base, ExprFault::IndexType(found.name(), ty.name()))
     }
 }

@@ -1,16 +1,16 @@
 //! Checks names, the number of arguments, and static types before an expression runs.
 //!
-//! This follows the type checker of the reference closely. It reports the first error, so the order
-//! of the checks matters. It also skips some parts of an expression, such as the bounds of a slice
-//! of an unknown value and the arguments of an unknown function, and they are skipped here too.
+//! Only the first error is reported. As in the reference, some parts of an expression are not
+//! checked, such as the bounds of a slice of an unknown value and the arguments of an unknown
+//! function.
 //!
 //! This file checks names, conditions and literals. The other nodes are checked in `operators`,
-//! `members` and `calls`.
+//! `members` and `calls`. `signatures` has the tables of the binary operators.
 
 use alloc::vec::Vec;
 
 use crate::error::Result;
-use crate::error::expr::ExprFault;
+use crate::error::expr::{ExprFault, Words};
 use crate::names::{ITEM, KEY, Scope, Signature};
 use crate::span::{Source, Span};
 use crate::text::nearest::nearest;
@@ -24,6 +24,7 @@ use super::types::Type;
 mod calls;
 mod members;
 mod operators;
+mod signatures;
 
 /// The result of the type checker: the types of all nodes, and the patterns that were compiled.
 pub(super) struct Types {
@@ -115,6 +116,19 @@ impl Checker<'_> {
         Ok(ty)
     }
 
+    /// Checks several nodes, and returns the type of the last one.
+    fn visit_all(&mut self, ids: &[Id]) -> Checked {
+        ids.iter().try_fold(Type::UNKNOWN, |_, &id| self.visit(id))
+    }
+
+    /// Checks a node whose type must fit `wanted`. `refusal` gets the name of any other type.
+    fn require(&mut self, id: Id, wanted: Type, refusal: fn(Words) -> ExprFault) -> Result<()> {
+        match self.visit(id)? {
+            found if wanted.accepts(found) => Ok(()),
+            found => self.fault(id, refusal(found.name())),
+        }
+    }
+
     fn look(&mut self, id: Id) -> Checked {
         match self.ast.node(id) {
             Node::Nil => Ok(Type::NIL),
@@ -126,12 +140,7 @@ impl Checker<'_> {
             Node::Name(name) => self.name(id, *name),
             Node::Unary(operator, operand) => self.unary(id, *operator, *operand),
             Node::Binary(..) => self.operators(id),
-            Node::Compare(pairs) => {
-                for &pair in self.ast.list(*pairs) {
-                    self.visit(pair)?;
-                }
-                Ok(Type::BOOL)
-            }
+            Node::Compare(pairs) => self.visit_all(self.ast.list(*pairs)),
             Node::Chain(inside) => self.visit(*inside),
             Node::Field {
                 base,
@@ -143,7 +152,7 @@ impl Checker<'_> {
                 key,
                 optional,
             } => self.index(id, *base, *key, *optional),
-            Node::Slice { base, from, to } => self.slice(id, *base, *from, *to),
+            Node::Slice { base, from, to } => self.slice(id, *base, [*from, *to]),
             Node::Call(children) => self.call(id, *children),
             Node::Builtin(builtin, arguments) => self.builtin(id, builtin, *arguments),
             Node::Loop {
@@ -153,24 +162,13 @@ impl Checker<'_> {
             } => self.looped(*kind, *arguments, *predicate),
             Node::Pointer(pointer) => self.pointer(id, *pointer),
             Node::Let { value, body } => self.declare(id, *value, *body),
-            Node::Sequence(all) => {
-                let mut last = Type::UNKNOWN;
-                for &each in self.ast.list(*all) {
-                    last = self.visit(each)?;
-                }
-                Ok(last)
-            }
+            Node::Sequence(all) => self.visit_all(self.ast.list(*all)),
             Node::If {
                 condition, yes, no, ..
             } => self.conditional(*condition, *yes, *no),
             Node::Elvis(condition, no) => self.conditional(*condition, *condition, *no),
             Node::List(items) => self.list(*items),
-            Node::Map(pairs) => {
-                for &each in self.ast.list(*pairs) {
-                    self.visit(each)?;
-                }
-                Ok(Type::MAP)
-            }
+            Node::Map(pairs) => self.visit_all(self.ast.list(*pairs)).map(|_| Type::MAP),
             _ => Ok(Type::UNKNOWN),
         }
     }
@@ -250,79 +248,47 @@ impl Checker<'_> {
         if let Some(member) = members.next() {
             return self.fault(id, ExprFault::UnknownName(name.into(), Some(member)));
         }
-        let mut known = Vec::new();
-        self.lets
-            .iter()
-            .for_each(|(span, _)| known.push(self.text(*span)));
-        self.scope
-            .variables
-            .iter()
-            .for_each(|(name, _)| known.push(name));
-        self.scope
-            .functions
-            .signatures()
-            .iter()
-            .for_each(|signature| known.push(signature.name));
-        builtins::names()
-            .chain(Loop::NAMES.iter().copied())
-            .for_each(|name| known.push(name));
-        let near = nearest(name, known).map(Into::into);
+        let near = nearest(name, self.visible_names()).map(Into::into);
         self.fault(id, ExprFault::UnknownName(name.into(), near))
     }
 
+    fn visible_names(&self) -> impl Iterator<Item = &str> {
+        let lets = self.lets.iter().map(|(span, _)| self.text(*span));
+        let functions = self.scope.functions.signatures().iter();
+        let builtins = builtins::names().chain(Loop::NAMES.iter().copied());
+        lets.chain(self.scope.variables.iter().map(|(name, _)| *name))
+            .chain(functions.map(|signature| signature.name))
+            .chain(builtins.map(|name| -> &str { name }))
+    }
+
+    // Statements and literals
+
+    /// Checks a `let`, which cannot hide any name.
     fn declare(&mut self, id: Id, value: Id, body: Id) -> Checked {
         let span = self.ast.span(id);
         let name = self.text(span);
-        let taken = self.scope.variable(name).is_some()
-            || self.is_function(name)
-            || builtins::find(name).is_some()
-            || Loop::named(name).is_some()
-            || self.lets.iter().any(|(known, _)| self.text(*known) == name);
-        if taken {
+        if self.visible_names().any(|visible| visible == name) {
             return self.fault(id, ExprFault::Redeclared(name.into()));
         }
-        let ty = self.visit(value)?;
-        self.lets.push((span, ty));
-        let outcome = self.visit(body);
+        let variable = (span, self.visit(value)?);
+        self.lets.push(variable);
+        let result = self.visit(body);
         self.lets.pop();
-        outcome
+        result
     }
-
-    // Conditions and literals
 
     fn conditional(&mut self, condition: Id, yes: Id, no: Id) -> Checked {
-        let truth = self.visit(condition)?;
-        if truth != Type::BOOL && !truth.is_unknown() {
-            return self.fault(condition, ExprFault::ConditionType(truth.name()));
-        }
-        let (yes, no) = (self.visit(yes)?, self.visit(no)?);
-        Ok(match (yes, no) {
-            (Type::NIL, other) | (other, Type::NIL) => other,
-            _ if !yes.assignable_to(no) => Type::UNKNOWN,
-            _ if yes.is_list() && no.is_list() => {
-                let (a, b) = (yes.element(), no.element());
-                if a.assignable_to(b) && b.assignable_to(a) {
-                    yes
-                } else {
-                    Type::LIST
-                }
-            }
-            _ => yes,
-        })
+        self.require(condition, Type::BOOL, ExprFault::ConditionType)?;
+        Ok(self.visit(yes)?.either(self.visit(no)?))
     }
 
+    /// The items of a list have the type of the last one if all are of one kind, and else any type.
     fn list(&mut self, items: Children) -> Checked {
-        let mut previous = None;
-        let mut alike = true;
-        for &item in self.ast.list(items) {
-            let ty = self.visit(item)?;
-            alike &= previous.is_none_or(|known: Type| known.same_kind(ty));
-            previous = Some(ty);
-        }
-        Ok(if alike {
-            previous.unwrap_or(Type::UNKNOWN).list_of()
-        } else {
-            Type::LIST
-        })
+        let items = self.ast.list(items);
+        let last = self.visit_all(items)?;
+        let is_uniform = items
+            .iter()
+            .all(|&item| self.types.of(item).same_kind(last));
+        Ok(if is_uniform { last } else { Type::ANY }.list_of())
     }
 }

@@ -182,7 +182,7 @@ impl<'a> Evaluator<'a> {
             } => self
                 .index(id, *base, *key, *optional)
                 .and_then(|val| self.usable(id, val)),
-            Node::Slice { base, from, to } => self.slice(id, *base, *from, *to),
+            Node::Slice { base, from, to } => self.slice(id, *base, [*from, *to]),
             Node::Call(children) => self.call(id, *children),
             Node::Builtin(builtin, arguments) => self
                 .builtin(id, builtin, *arguments)
@@ -350,22 +350,17 @@ impl<'a> Evaluator<'a> {
         Ok(value)
     }
 
-    /// Evaluates a slice. The end bound defaults to the length and, as in the Go implementation, is
-    /// evaluated before the start.
-    fn slice(&mut self, id: Id, base: Id, from: Option<Id>, to: Option<Id>) -> Result<Val> {
+    /// Evaluates a slice. If both bounds fail, the error is that of the end.
+    fn slice(&mut self, id: Id, base: Id, written: [Option<Id>; 2]) -> Result<Val> {
         let base = self.eval(base)?;
-        let to = match to {
-            Some(to) => self.eval(to)?,
-            None => match access::length(&base) {
-                Some(length) => Val::int(i64::try_from(length).unwrap_or(i64::MAX)),
-                None => return self.fault(id, ExprFault::ArgumentType("len".into(), base.kind())),
-            },
-        };
-        let from = match from {
-            Some(from) => self.eval(from)?,
-            None => Val::int(0),
-        };
-        access::slice(&base, &from, &to, self.scope.fuel).map_err(|error| self.site(id, error))
+        let mut bounds = [0, i64::MAX].map(Val::int);
+        for (bound, node) in bounds.iter_mut().zip(written).rev() {
+            if let Some(node) = node {
+                *bound = self.eval(node)?;
+            }
+        }
+        let [from, to] = &bounds;
+        access::slice(&base, from, to, self.scope.fuel).map_err(|error| self.site(id, error))
     }
 
     // Calls

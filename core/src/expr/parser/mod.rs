@@ -1,22 +1,48 @@
-//! A precedence-climbing parser.
+//! Builds the syntax tree of an expression.
 //!
-//! The grammar is that of expr-lang with its oddities. Numbers, `true`, `false` and `nil` cannot be
-//! followed by a member or index (`nil.a` is an error), but the operand of a unary operator can
-//! (`-1[0]`). In a chain of comparisons each operand is evaluated once.
+//! ```text
+//! sequence    = expression (";" expression)*           the whole text may also end with ";"
+//! expression  = declaration | conditional | choice
+//! declaration = "let" NAME "=" expression ";" sequence
+//! conditional = "if" expression block "else" (conditional | block)
+//! block       = "{" sequence "}"
 //!
-//! This file handles tokens, statements and binary operators. `operands` parses operands, and
-//! `postfix` parses calls, members and indexes.
+//! choice      = pipeline ("?" expression? ":" expression)*
+//! pipeline    = term infixes ("|" call infixes)*
+//! infixes     = ((BINARY | "not" NEGATABLE) term)*     grouped by `Binary::precedence`
+//!
+//! term        = NUMBER | "true" | "false" | "nil" | base postfix*
+//! base        = NAME | TEXT | BYTES | "::"? call | list | map | "(" sequence ")"
+//!             | UNARY term infixes                     only those above `Unary::precedence`
+//!             | "#" NAME? | "." member                 only in a predicate; `.a` is `#.a`
+//! postfix     = ("." | "?.") member | "?."? "[" (expression | expression? ":" expression?) "]"
+//! member      = (NAME | KEYWORD) arguments?
+//!
+//! call        = NAME arguments | LOOP "(" expression ("," predicate ("," expression)?)? ","? ")"
+//! predicate   = block | expression
+//! arguments   = "(" items(expression) ")"
+//! list        = "[" items(expression) "]"
+//! map         = "{" items(key ":" expression) "}"
+//! key         = NAME | NUMBER | TEXT | expression      the expression must start with "("
+//! items(x)    = (x ("," x)* ","?)?
+//! ```
+//!
+//! This file has the first group of rules, `operators` the second, `operands` and `postfix` the
+//! third, and `lists` the last.
 
 use alloc::string::String;
 
 use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
+use crate::text::cursor::Cursor;
 
-use super::ast::{Ast, Binary, HEIGHT, Id, Node, Unary};
-use super::lexer::{Fault, Lexer, Operator, Tok, Token, fault_at};
+use super::ast::{Ast, HEIGHT, Id, Node};
+use super::lexer::{self, Fault, Operator, Tok, Token, fault_at};
 
+mod lists;
 mod operands;
+mod operators;
 mod postfix;
 
 /// Maximum number of nodes in an expression, as in the reference.
@@ -39,13 +65,12 @@ pub(super) fn parse_printed(text: &str) -> Result<Ast, Fault> {
 }
 
 fn parse_within(text: &str, most: usize) -> Result<Ast, Fault> {
-    let mut lexer = Lexer::new(text);
-    let current = lexer.next()?;
+    let mut cursor = Cursor::new(text);
+    let current = lexer::token(&mut cursor)?;
     let mut parser = Parser {
         text,
-        lexer,
+        cursor,
         current,
-        held: None,
         ast: Ast::for_text(text.len()),
         nodes: 0,
         depth: 0,
@@ -62,10 +87,9 @@ fn parse_within(text: &str, most: usize) -> Result<Ast, Fault> {
 
 struct Parser<'a> {
     text: &'a str,
-    lexer: Lexer<'a>,
+    /// The position after `current`.
+    cursor: Cursor<'a>,
     current: Token,
-    /// A token after `current` that has already been read.
-    held: Option<Token>,
     ast: Ast,
     /// The number of nodes that the reference's tree would have, which is a bit larger than ours.
     nodes: usize,
@@ -82,10 +106,7 @@ impl Parser<'_> {
 
     /// Moves to the next token and returns the current one.
     fn advance(&mut self) -> Parsed<Token> {
-        let next = match self.held.take() {
-            Some(token) => token,
-            None => self.lexer.next()?,
-        };
+        let next = lexer::token(&mut self.cursor)?;
         Ok(core::mem::replace(&mut self.current, next))
     }
 
@@ -186,14 +207,6 @@ impl Parser<'_> {
         self.depth -= 1;
     }
 
-    /// Parses the right operand of an operator.
-    fn operand(&mut self, least: u16) -> Parsed {
-        self.enter()?;
-        let node = self.operation(least)?;
-        self.leave();
-        Ok(node)
-    }
-
     // Grammar rules
 
     fn sequence(&mut self) -> Parsed {
@@ -221,7 +234,7 @@ impl Parser<'_> {
         let node = match self.current.tok {
             Tok::Operator(Operator::Let) => self.declaration()?,
             Tok::Operator(Operator::If) => self.conditional()?,
-            _ => self.ternary()?,
+            _ => self.choice()?,
         };
         self.leave();
         Ok(node)
@@ -262,144 +275,13 @@ impl Parser<'_> {
     }
 
     fn block(&mut self) -> Parsed {
-        self.expect_bracket(b'{')?;
+        self.enclosed(*b"{}")
+    }
+
+    fn enclosed(&mut self, [open, close]: [u8; 2]) -> Parsed {
+        self.expect_bracket(open)?;
         let body = self.sequence()?;
-        self.expect_bracket(b'}')?;
+        self.expect_bracket(close)?;
         Ok(body)
     }
-
-    fn ternary(&mut self) -> Parsed {
-        let mut node = self.operation(0)?;
-        while self.eat(Operator::Question)? {
-            let built = if self.eat(Operator::Colon)? {
-                Node::Elvis(node, self.expression()?)
-            } else {
-                let yes = self.expression()?;
-                self.expect(Operator::Colon)?;
-                Node::If {
-                    ternary: true,
-                    condition: node,
-                    yes,
-                    no: self.expression()?,
-                }
-            };
-            // As in the Go implementation, a `?:` node gets the position of the token after the
-            // whole conditional.
-            node = self.add(built, self.current.span)?;
-        }
-        Ok(node)
-    }
-
-    fn operation(&mut self, least: u16) -> Parsed {
-        let mut left = self.primary()?;
-        let mut after_coalesce = false;
-        loop {
-            let negated = self.current.is(Operator::Not);
-            if negated && !self.step_over_not(least)? {
-                return Ok(left);
-            }
-            if self.current.is(Operator::Pipe) && least == 0 {
-                self.advance()?;
-                let name = self.expect_name()?;
-                left = self.call(&name, Some(left))?;
-                after_coalesce = false;
-                continue;
-            }
-            let Some(operator) =
-                binary(&self.current).filter(|operator| operator.precedence() >= least)
-            else {
-                return Ok(left);
-            };
-            let span = self.advance()?.span;
-            if after_coalesce && operator != Binary::Coalesce {
-                return Err(fault_at(ExprFault::MixedCoalesce(operator.text()), span));
-            }
-            after_coalesce = operator == Binary::Coalesce;
-            if operator.is_comparison() {
-                left = self.comparison(left, operator, span)?;
-                continue;
-            }
-            let beyond = operator.precedence() + u16::from(!operator.to_the_right());
-            let right = self.operand(beyond)?;
-            left = self.add(Node::Binary(operator, left, right), span)?;
-            if negated {
-                left = self.add(Node::Unary(Unary::NotWord, left), span)?;
-            }
-        }
-    }
-
-    /// Parses `not` after an operand, where an operator such as `in` must follow. Returns false if
-    /// that operator binds less tightly than `least`. The `not` is then left for the caller.
-    fn step_over_not(&mut self, least: u16) -> Parsed<bool> {
-        let not = self.advance()?;
-        match binary(&self.current) {
-            Some(
-                operator @ (Binary::In
-                | Binary::Matches
-                | Binary::Contains
-                | Binary::StartsWith
-                | Binary::EndsWith),
-            ) => {
-                if operator.precedence() >= least {
-                    return Ok(true);
-                }
-                self.held = Some(core::mem::replace(&mut self.current, not));
-                Ok(false)
-            }
-            _ => Err(self.unexpected()),
-        }
-    }
-
-    /// Parses `a < b`, or a chain such as `a < b < c`, which is true if all pairs are.
-    fn comparison(&mut self, first: Id, operator: Binary, span: Span) -> Parsed {
-        let next = self.operand(operator.precedence() + 1)?;
-        let pair = self.add(Node::Binary(operator, first, next), span)?;
-        if !binary(&self.current).is_some_and(Binary::is_comparison) {
-            return Ok(pair);
-        }
-        let (mut pairs, mut last, mut span) = (alloc::vec![pair], next, span);
-        while let Some(operator) = binary(&self.current).filter(|operator| operator.is_comparison())
-        {
-            span = self.advance()?.span;
-            let next = self.operand(operator.precedence() + 1)?;
-            pairs.push(self.add(Node::Binary(operator, last, next), span)?);
-            self.count()?;
-            last = next;
-        }
-        let children = self.ast.children(&pairs);
-        self.add_uncounted(Node::Compare(children), span)
-    }
-}
-
-fn binary(token: &Token) -> Option<Binary> {
-    let Tok::Operator(operator) = token.tok else {
-        return None;
-    };
-    Some(match operator {
-        Operator::Or => Binary::Or,
-        Operator::OrOr => Binary::OrOr,
-        Operator::And => Binary::And,
-        Operator::AndAnd => Binary::AndAnd,
-        Operator::EqualEqual => Binary::Equal,
-        Operator::BangEqual => Binary::NotEqual,
-        Operator::Less => Binary::Less,
-        Operator::More => Binary::More,
-        Operator::LessEqual => Binary::LessEqual,
-        Operator::MoreEqual => Binary::MoreEqual,
-        Operator::In => Binary::In,
-        Operator::Matches => Binary::Matches,
-        Operator::Contains => Binary::Contains,
-        Operator::StartsWith => Binary::StartsWith,
-        Operator::EndsWith => Binary::EndsWith,
-        Operator::Range => Binary::Range,
-        Operator::Plus => Binary::Add,
-        Operator::Minus => Binary::Subtract,
-        Operator::Star => Binary::Multiply,
-        Operator::Slash => Binary::Divide,
-        Operator::Percent => Binary::Modulo,
-        Operator::StarStar => Binary::Power,
-        Operator::Caret => Binary::Caret,
-        Operator::Coalesce => Binary::Coalesce,
-        _ => return None,
-    })
 }

@@ -1,112 +1,14 @@
-//! Calls, and what can follow an operand: members, indexes and slices.
+//! What can follow an operand: members, indexes and slices.
 
-use alloc::vec::Vec;
-
-use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
 
+use super::lists::Owner;
 use super::{Parsed, Parser};
-use crate::expr::ast::{Children, Id, Loop, Node};
-use crate::expr::builtins;
-use crate::expr::lexer::{Operator, Tok, Token, is_name};
+use crate::expr::ast::{Id, Node};
+use crate::expr::lexer::{Operator, Tok, is_word};
 
 impl Parser<'_> {
-    /// Parses a call to the function `name`. `piped` is the left side of a pipe, which becomes the
-    /// first argument.
-    pub(super) fn call(&mut self, name: &Token, piped: Option<Id>) -> Parsed {
-        let spelling = name.span.of(self.text);
-        if let Some(kind) = Loop::named(spelling) {
-            let (arguments, predicate) = self.loop_arguments(kind, piped)?;
-            return self.add(
-                Node::Loop {
-                    kind,
-                    arguments,
-                    predicate,
-                },
-                name.span,
-            );
-        }
-        if let Some(builtin) = builtins::find(spelling) {
-            let arguments = self.arguments(piped.into_iter().collect_small())?;
-            return self.add(Node::Builtin(builtin, arguments), name.span);
-        }
-        let callee = self.add(Node::Name(name.span), name.span)?;
-        let children = self.arguments(core::iter::once(callee).chain(piped).collect_small())?;
-        self.add(Node::Call(children), name.span)
-    }
-
-    /// Parses arguments in parentheses, and appends them to `all`.
-    pub(super) fn arguments(&mut self, mut all: Vec<Id>) -> Parsed<Children> {
-        let given = all.len();
-        self.expect_bracket(b'(')?;
-        while !self.current.opens(b')') {
-            if all.len() > given {
-                self.expect(Operator::Comma)?;
-                if self.current.opens(b')') {
-                    break;
-                }
-            }
-            all.push(self.expression()?);
-        }
-        self.expect_bracket(b')')?;
-        Ok(self.ast.children(&all))
-    }
-
-    /// Parses the arguments of a loop. Also returns the position of the predicate.
-    pub(super) fn loop_arguments(
-        &mut self,
-        kind: Loop,
-        piped: Option<Id>,
-    ) -> Parsed<(Children, u32)> {
-        let (least, most) = kind.arity();
-        let mut begins = 0;
-        let mut all: Vec<Id> = piped.into_iter().collect_small();
-        let given = all.len();
-        self.expect_bracket(b'(')?;
-        while all.len() < most {
-            if self.current.opens(b')') {
-                if all.len() < least {
-                    return Err(self.here(ExprFault::MissingArgument(kind.name().into())));
-                }
-                break;
-            }
-            if all.len() > given {
-                self.expect(Operator::Comma)?;
-            }
-            if all.len() == 1 {
-                begins = self.current.span.start;
-                all.push(self.predicate()?);
-            } else {
-                all.push(self.expression()?);
-            }
-        }
-        self.eat(Operator::Comma)?;
-        self.expect_bracket(b')')?;
-        Ok((self.ast.children(&all), begins))
-    }
-
-    pub(super) fn predicate(&mut self) -> Parsed {
-        let braced = self.current.opens(b'{');
-        if braced {
-            self.advance()?;
-        }
-        self.predicates += 1;
-        let node = if braced {
-            self.sequence()?
-        } else {
-            self.expression()?
-        };
-        self.predicates -= 1;
-        if braced {
-            self.expect_bracket(b'}')?;
-        } else if self.current.is(Operator::Semicolon) {
-            return Err(self.here(ExprFault::PredicateBraces));
-        }
-        self.count()?;
-        Ok(node)
-    }
-
     pub(super) fn postfix(&mut self, mut node: Id) -> Parsed {
         loop {
             let span = self.current.span;
@@ -131,42 +33,42 @@ impl Parser<'_> {
         }
     }
 
-    /// Parses a member after its dot, with a call if parentheses follow.
-    pub(super) fn member(&mut self, node: Id, optional: bool) -> Parsed {
-        if self.current.tok == Tok::End {
-            return Err(self.unexpected());
-        }
-        let name = self.advance()?;
-        let is_word = match name.tok {
-            Tok::Name => true,
-            Tok::Operator(_) => is_name(name.span.of(self.text)),
-            _ => false,
+    /// Parses a member after its dot. `?.` starts a [`Node::Chain`], and further members extend it.
+    fn member(&mut self, base: Id, optional: bool) -> Parsed {
+        let inside = match *self.ast.node(base) {
+            Node::Chain(inside) => self.field_or_method(inside, optional)?,
+            _ if optional => self.field_or_method(base, true)?,
+            _ => return self.field_or_method(base, false),
         };
-        if !is_word {
-            return Err(self.here(ExprFault::ExpectedName));
-        }
-        self.count()?;
-        let chained = match self.ast.node(node) {
-            Node::Chain(inside) => Some(*inside),
-            _ => None,
-        };
-        let base = chained.unwrap_or(node);
-        let mut node = self.add(
+        self.add(Node::Chain(inside), self.ast.span(inside))
+    }
+
+    fn field_or_method(&mut self, base: Id, optional: bool) -> Parsed {
+        let name = self.member_name()?;
+        let field = self.add(
             Node::Field {
                 base,
-                name: name.span,
+                name,
                 optional,
             },
-            name.span,
+            name,
         )?;
-        if self.current.opens(b'(') {
-            let children = self.arguments(alloc::vec![node])?;
-            node = self.add(Node::Call(children), name.span)?;
+        if !self.current.opens(b'(') {
+            return Ok(field);
         }
-        if chained.is_some() || optional {
-            node = self.add(Node::Chain(node), name.span)?;
+        self.items(Owner::Call, alloc::vec![field], name)
+    }
+
+    /// Takes a name or a keyword.
+    fn member_name(&mut self) -> Parsed<Span> {
+        self.count()?;
+        let token = self.advance()?;
+        match token.tok {
+            Tok::Name => Ok(token.span),
+            Tok::Operator(_) if token.span.of(self.text).starts_with(is_word) => Ok(token.span),
+            Tok::End => Err(self.unexpected()),
+            _ => Err(self.here(ExprFault::ExpectedName)),
         }
-        Ok(node)
     }
 
     /// Parses an index or a slice after its `[`.
