@@ -61,7 +61,7 @@ impl<'a> Markup<'a> {
             left,
             right,
             comments_end: last_initial.map_or(0, |at| at + 1),
-            next_left: template.find(left).unwrap_or(template.len()),
+            next_left: find(template, left).unwrap_or(template.len()),
         }
     }
 
@@ -69,11 +69,15 @@ impl<'a> Markup<'a> {
     pub(crate) fn text(&mut self, cursor: &mut Cursor<'_>) -> (Span, Boundary) {
         let (start, rest) = (cursor.at(), cursor.rest());
         if self.next_left < start {
-            self.next_left = start + rest.find(self.left).unwrap_or(rest.len());
+            self.next_left = start + find(rest, self.left).unwrap_or(rest.len());
         }
-        let bytes = cursor.text().as_bytes();
-        let comment = (start..self.next_left.min(self.comments_end))
-            .find(|&at| matches!(bytes.get(at..), Some([b'{', b'*', ..])));
+        // The `*` of a comment may be the first character of the left delimiter.
+        let before_left = rest.get(..self.next_left - start).unwrap_or_default();
+        let comment = before_left
+            .match_indices('{')
+            .map(|(at, _)| start + at)
+            .take_while(|at| *at < self.comments_end)
+            .find(|at| cursor.text().as_bytes().get(at + 1) == Some(&b'*'));
         cursor.seek(comment.unwrap_or(self.next_left));
         let mut text = cursor.since(start);
         let boundary = if comment.is_some() {
@@ -143,6 +147,15 @@ impl<'a> Markup<'a> {
             Dialect::Go if self.close(cursor).is_none() => Boundary::CommentInAction(opener),
             Dialect::Go | Dialect::Jet => Boundary::Comment,
         }
+    }
+}
+
+/// As `str::find`, but faster in the usual case that only a delimiter has its first character.
+fn find(text: &str, delimiter: &str) -> Option<usize> {
+    let at = text.find(delimiter.chars().next()?)?;
+    match text.get(at..)? {
+        rest if rest.starts_with(delimiter) => Some(at),
+        rest => Some(at + rest.find(delimiter)?),
     }
 }
 
