@@ -7,7 +7,12 @@ use crate::span::Span;
 use crate::value::Text;
 
 /// A sequence of template nodes.
-pub(super) type List = Vec<Node>;
+#[derive(Debug, Default)]
+pub(super) struct List {
+    pub(super) nodes: Vec<Node>,
+    /// Whether one of its actions declares a variable, so that the list needs a frame.
+    pub(super) declares: bool,
+}
 
 /// The index of a name. All occurrences of a name in a template have the same index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,40 +38,22 @@ pub(super) enum Node {
     /// Text and plain variables, `text[[ x ]]text`. Most of a template consists of this.
     Text(Vec<Piece>),
     /// `[[ x := 1; x | upper ]]`
-    Action {
-        set: Option<Set>,
-        pipe: Option<Pipe>,
-    },
-    /// `[[ if ]]`
-    If {
-        set: Option<Set>,
-        condition: Expr,
-        then: List,
-        otherwise: Option<List>,
-    },
-    /// `[[ range ]]`. It iterates over the right side of `set`, or over `over` if the loop has no
-    /// variables.
-    Range {
-        set: Option<Set>,
-        over: Option<Expr>,
-        body: List,
-        otherwise: Option<List>,
-        span: Span,
-    },
-    /// `[[ try ]]`
-    Try { body: List, catch: Option<Catch> },
-    /// `[[ yield b() ]]`
-    Yield(Yield),
-    /// `[[ yield content ]]`
-    YieldContent { context: Option<Expr> },
+    Action(Option<Set>, Option<Pipe>),
+    If(If),
+    Range(Range),
+    Try(List, Option<Catch>),
+    /// `[[ yield b() ]]`, with its content.
+    Yield(Call, Option<List>),
+    /// `[[ yield content ]]`, with its context.
+    YieldContent(Option<Expr>),
     /// `[[ block b() ]]`. The block is looked up by its name when it is rendered, since the last
     /// definition of a name wins.
-    Block { name: Text },
+    Block(Text),
     /// `[[ include "x" ]]`
-    Include { name: Expr },
+    Include(Expr),
     /// `[[ return x ]]`
     Return(Expr),
-    /// An unmatched `end`, `else` or similar action. It is ignored.
+    /// An unmatched `else`, `content` or `catch`. It is ignored.
     Stray,
 }
 
@@ -83,13 +70,22 @@ pub(super) struct Variable {
     pub(super) span: Span,
 }
 
-/// An action that ends a list of nodes.
 #[derive(Debug)]
-pub(super) enum Closer {
-    End,
-    Else,
-    Content,
-    Catch(Catch),
+pub(super) struct If {
+    pub(super) set: Option<Set>,
+    pub(super) condition: Expr,
+    pub(super) body: List,
+    pub(super) otherwise: Option<List>,
+}
+
+#[derive(Debug)]
+pub(super) struct Range {
+    /// The variables. The right side of their assignment has moved to `over`.
+    pub(super) set: Option<Set>,
+    pub(super) over: Expr,
+    pub(super) body: List,
+    pub(super) otherwise: Option<List>,
+    pub(super) span: Span,
 }
 
 #[derive(Debug)]
@@ -101,52 +97,58 @@ pub(super) struct Catch {
 /// The definition of a block.
 #[derive(Debug)]
 pub(super) struct Block {
-    pub(super) parameters: Vec<Parameter>,
-    pub(super) context: Option<Expr>,
+    pub(super) head: Call,
     pub(super) body: List,
     pub(super) content: Option<List>,
-    pub(super) span: Span,
 }
 
+/// `name(parameters) context`, after `block` or `yield`.
 #[derive(Debug)]
-pub(super) struct Yield {
+pub(super) struct Call {
     pub(super) name: Text,
     pub(super) parameters: Vec<Parameter>,
     pub(super) context: Option<Expr>,
-    pub(super) content: Option<List>,
     pub(super) span: Span,
 }
 
 /// A parameter of a block, or an argument for one: `name`, `name=value` or `value`.
 #[derive(Debug)]
-pub(super) struct Parameter {
-    pub(super) name: Option<Name>,
-    pub(super) value: Option<Expr>,
+pub(super) enum Parameter {
+    Bare(Name),
+    Named(Name, Expr),
+    Unnamed(Expr),
 }
 
-/// `a, b := x, y` or `a = x`.
+/// `a, b := x, y`, `a = x` or `value, exists := map[key]`.
 #[derive(Debug)]
 pub(super) struct Set {
     pub(super) declares: bool,
-    /// `value, exists := map[key]`
-    pub(super) is_lookup: bool,
     /// Whether this is the only variable of a loop, and is used as if it were the entry.
     pub(super) is_used_as_entry: bool,
     pub(super) left: Vec<Expr>,
     pub(super) right: Vec<Expr>,
 }
 
-/// `first | second: 1`
-#[derive(Debug)]
+/// `input | function: 1`
+#[derive(Debug, Default)]
 pub(super) struct Pipe {
-    pub(super) commands: Vec<Command>,
+    /// `None` if the pipeline starts with a call.
+    pub(super) input: Option<Expr>,
+    pub(super) stages: Vec<Stage>,
 }
 
-/// A stage of a pipeline: a value, or a function with its arguments.
+impl Pipe {
+    pub(super) fn first(&self) -> Option<&Expr> {
+        let function = self.stages.first().map(|stage| &stage.function);
+        self.input.as_ref().or(function)
+    }
+}
+
+/// A call in a pipeline.
 #[derive(Debug)]
-pub(super) struct Command {
-    pub(super) base: Expr,
-    pub(super) arguments: Option<Arguments>,
+pub(super) struct Stage {
+    pub(super) function: Expr,
+    pub(super) arguments: Arguments,
 }
 
 #[derive(Debug, Default)]

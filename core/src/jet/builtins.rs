@@ -236,12 +236,11 @@ impl<'t> Runtime<'t> {
     pub(super) fn call(
         &mut self,
         function: Function,
-        arguments: Option<&'t Arguments>,
+        arguments: &'t Arguments,
         piped: Option<Val>,
         span: Span,
     ) -> Result<Val> {
-        let written = arguments.map_or(&[][..], |arguments| &arguments.list);
-        let slot = arguments.is_some_and(|arguments| arguments.has_slot);
+        let (written, slot) = (&*arguments.list, arguments.has_slot);
         let counted = written.len() + usize::from(piped.is_some() && !slot);
         let template = self.template;
         let site = |error: Error| error.at(template.source.at(span));

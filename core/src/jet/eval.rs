@@ -14,7 +14,7 @@ use crate::error::{JetFault, Result};
 use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::nearest;
-use crate::value::{Int, Value, refused_lookup};
+use crate::value::{Int, Text, Value, refused_lookup};
 
 impl<'t> Runtime<'t> {
     /// Evaluates an expression.
@@ -31,22 +31,15 @@ impl<'t> Runtime<'t> {
                 return Err(self.fault(expr.span, JetFault::Other(what)));
             }
             ExprKind::Field(names) => {
-                let mut value = self.dot().clone();
-                for name in names {
-                    value = match self.member(&value, name, expr.span, Usage::Optional)? {
-                        Val::Missing => return Err(self.no_field(name, &value, expr.span)),
-                        member => member,
-                    };
-                }
-                value
+                self.follow(self.dot().clone(), names, names.len(), expr.span)?
             }
-            ExprKind::Chain(base, names) => self.chain(base, names, expr.span)?,
+            ExprKind::Chain(base, names) => {
+                let base = self.eval(base)?;
+                self.follow(base, names, names.len() - 1, expr.span)?
+            }
             ExprKind::Call(base, arguments) => match self.callee(base)? {
-                Val::Function(function) => self.call(function, Some(arguments), None, expr.span)?,
-                other => {
-                    let what = format!("{} is not a function", other.kind());
-                    return Err(self.fault(base.span, JetFault::NotFunction(what)));
-                }
+                Val::Function(function) => self.call(function, arguments, None, expr.span)?,
+                other => return Err(self.not_function(&other, base.span)),
             },
             ExprKind::Index(base, index) => {
                 let (base, at) = (self.eval(base)?, self.eval(index)?);
@@ -91,6 +84,11 @@ impl<'t> Runtime<'t> {
                 .map_err(|error| error.at(self.template.source.at(span)))?;
         }
         Ok(value)
+    }
+
+    pub(super) fn not_function(&self, value: &Val, span: Span) -> crate::Error {
+        let what = format!("{} is not a function", value.kind());
+        self.fault(span, JetFault::NotFunction(what))
     }
 
     fn type_fault(&self, span: Span, operator: &str, value: &Val) -> crate::Error {
@@ -168,31 +166,16 @@ impl<'t> Runtime<'t> {
         )
     }
 
-    /// Evaluates `base.a.b`, where `names` lists the fields. A missing field is an error, unless it
-    /// is the last one and is looked up in a map.
-    fn chain(
-        &mut self,
-        base: &'t Expr,
-        names: &'t [crate::value::Text],
-        span: Span,
-    ) -> Result<Val> {
-        let mut value = self.eval(base)?;
-        for (at, name) in names.iter().enumerate() {
-            value = match self.member(&value, name, span, Usage::Optional)? {
-                Val::Missing
-                    if at + 1 == names.len()
-                        && matches!(
-                            value,
-                            Val::Plain(Value::Map(_)) | Val::Inside(Value::Map(_))
-                        ) =>
-                {
-                    Val::Missing
-                }
-                Val::Missing => return Err(self.no_field(name, &value, span)),
-                member => member,
-            };
-        }
-        Ok(value)
+    /// Follows a path of fields. The first `required` of them must exist, and so must any field of
+    /// a variable that the scope does not provide.
+    fn follow(&self, start: Val, path: &[Text], required: usize, span: Span) -> Result<Val> {
+        path.iter().enumerate().try_fold(start, |of, (at, name)| {
+            let is_required = at < required || matches!(of, Val::NoMap);
+            match self.member(&of, name, span, Usage::Optional)? {
+                Val::Missing if is_required => Err(self.no_field(name, &of, span)),
+                found => Ok(found),
+            }
+        })
     }
 
     /// Looks up the field or method `name` on the value `of`. Returns `Missing` if `of` is a map
@@ -349,7 +332,7 @@ impl<'t> Runtime<'t> {
         let cut = |text: &str| {
             let what = "the slice starts or ends inside a multi-byte character".to_owned();
             text.get(from..to)
-                .map(crate::value::Text::from)
+                .map(Text::from)
                 .ok_or_else(|| self.fault(span, JetFault::Index(what)))
         };
         Ok(match base {

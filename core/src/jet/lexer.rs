@@ -1,26 +1,44 @@
-//! Splits a jet template into tokens.
+//! Splits a jet template into tokens. [`Markup`] finds the text, the comments and the delimiters.
+//! An action has these tokens, with optional white space between them:
+//!
+//! ```text
+//! NAME    = word | "."          unless the word is in `WORDS`
+//! FIELD   = "." word
+//! NUMBER  = sign? number        see `scan::number`
+//! QUOTED  = '"' … '"'      RAW = "`" … "`"      CHARACTER = "'" … "'"
+//! symbol  = a row of `SYMBOLS`
+//! ```
+//!
+//! Three rules concern tokens that touch:
+//!
+//! - A sign before a digit belongs to the number, unless it touches a name, a field, another sign,
+//!   or a literal other than `nil` on its left. So `n-1` subtracts, but `n -1` and `(n)-1` do not.
+//! - No word may follow a number, and no number a single `&`.
+//! - Only a symbol, a `.` or the right delimiter may follow a name, a keyword or a field.
 
+use alloc::format;
 use alloc::vec::Vec;
 
 use super::Delimiters;
-use crate::error::JetFault;
-use crate::span::Span;
-use crate::text::brief;
+use crate::error::{Error, Result};
+use crate::span::{Source, Span};
 use crate::text::cursor::Cursor;
+use crate::text::literal::Numbers;
+use crate::text::scan::markup::{Boundary, Dialect, Markup};
+use crate::text::scan::{self, is_space};
 
 /// A token and its position.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Copy)]
 pub(super) struct Token {
     pub(super) kind: TokenKind,
     pub(super) span: Span,
 }
 
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum TokenKind {
     Text,
     LeftDelimiter,
     RightDelimiter,
-    Space,
     Bool(bool),
     Character,
     Number,
@@ -33,460 +51,150 @@ pub(super) enum TokenKind {
     /// A name, or a lone `.`.
     Identifier,
     Underscore,
-    Keyword(Keyword),
-    /// `=` or `:=`
-    Assign {
-        declares: bool,
-    },
+    Keyword(&'static str),
     Operator(&'static str),
+    /// An ASCII character that the grammar does not use.
+    Punctuation,
     End,
-    /// An error, which is always the last token.
-    Fault(JetFault),
+    /// Text that is not a token. It is reported if the parser finds no earlier error.
+    Invalid(Flaw),
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Keyword {
-    Extends,
-    Import,
-    Include,
-    Block,
-    End,
-    Yield,
-    Content,
-    If,
-    Else,
-    Range,
-    Try,
-    Catch,
-    Return,
-    And,
-    Or,
-    Not,
-    Nil,
-    Msg,
-    Trans,
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Flaw {
+    UnclosedAction,
+    UnclosedComment,
+    UnclosedQuote,
+    BadNumber,
+    BadCharacter,
 }
 
-impl Keyword {
-    fn of(word: &str) -> Option<Self> {
-        Some(match word {
-            "extends" => Self::Extends,
-            "import" => Self::Import,
-            "include" => Self::Include,
-            "block" => Self::Block,
-            "end" => Self::End,
-            "yield" => Self::Yield,
-            "content" => Self::Content,
-            "if" => Self::If,
-            "else" => Self::Else,
-            "range" => Self::Range,
-            "try" => Self::Try,
-            "catch" => Self::Catch,
-            "return" => Self::Return,
-            "and" => Self::And,
-            "or" => Self::Or,
-            "not" => Self::Not,
-            "nil" => Self::Nil,
-            "msg" => Self::Msg,
-            "trans" => Self::Trans,
-            _ => return None,
-        })
-    }
+#[rustfmt::skip]
+const WORDS: &[(&str, TokenKind)] = &[
+    ("_", TokenKind::Underscore),
+    ("true", TokenKind::Bool(true)), ("false", TokenKind::Bool(false)),
+    keyword("and"), keyword("block"), keyword("catch"), keyword("content"), keyword("else"),
+    keyword("end"), keyword("extends"), keyword("if"), keyword("import"), keyword("include"),
+    keyword("msg"), keyword("nil"), keyword("not"), keyword("or"), keyword("range"),
+    keyword("return"), keyword("trans"), keyword("try"), keyword("yield"),
+];
+
+#[rustfmt::skip]
+const SYMBOLS: &[(&str, TokenKind)] = &[
+    symbol("("), symbol(")"), symbol("["), symbol("]"), symbol(","), symbol(";"), symbol("|"),
+    symbol("="), symbol(":="), symbol("?"), symbol(":"), symbol("??"),
+    symbol("+"), symbol("-"), symbol("*"), symbol("/"), symbol("%"),
+    symbol("=="), symbol("!="), symbol("<"), symbol("<="), symbol(">"), symbol(">="),
+    symbol("!"), symbol("&&"), symbol("||"),
+];
+
+const fn keyword(text: &'static str) -> (&'static str, TokenKind) {
+    (text, TokenKind::Keyword(text))
 }
 
-/// Maximum number of tokens in a template: enough for about 16,000 actions.
-pub(super) const TOKENS: usize = 80_000;
-
-/// All tokens of a template. The last one is `End` or `Fault`, unless there are more than
-/// [`TOKENS`].
-pub(super) fn lex(text: &str, delimiters: &Delimiters) -> Vec<Token> {
-    let mut lexer = Lexer {
-        cursor: Cursor::new(text),
-        delimiters,
-        tokens: Vec::new(),
-        start: 0,
-        parens: 0,
-    };
-    if let Err(fault) = lexer.text() {
-        let span = Span::new(lexer.start, lexer.cursor.at());
-        lexer.tokens.push(Token {
-            kind: TokenKind::Fault(fault),
-            span,
-        });
-    }
-    lexer.tokens
+const fn symbol(text: &'static str) -> (&'static str, TokenKind) {
+    (text, TokenKind::Operator(text))
 }
 
-struct Lexer<'a> {
-    cursor: Cursor<'a>,
-    delimiters: &'a Delimiters,
-    tokens: Vec<Token>,
-    /// The start of the current token.
-    start: usize,
-    parens: usize,
-}
+/// Maximum number of tokens and gaps between them: enough for about 16,000 actions.
+const TOKENS: usize = 80_000;
 
-impl Lexer<'_> {
-    fn emit(&mut self, kind: TokenKind) {
-        self.tokens.push(Token {
-            kind,
-            span: self.cursor.span(self.start),
-        });
-        self.start = self.cursor.at();
-    }
-
-    /// Skips bytes without making a token.
-    fn pass(&mut self, bytes: usize) {
-        self.cursor.seek(self.cursor.at() + bytes);
-        self.start = self.cursor.at();
-    }
-
-    /// Tokenizes the whole template: text, comments and actions. As in the original implementation,
-    /// `{*` starts a comment only if the first character of the left delimiter occurs in the
-    /// remaining input.
-    fn text(&mut self) -> Result<(), JetFault> {
-        let first = self.delimiters.left.chars().next().unwrap_or('[');
-        // Cache the next position of `first`, and search again only after passing it. This keeps
-        // lexing linear.
-        let mut action = 0;
-        while self.tokens.len() <= TOKENS {
-            let at = self.cursor.at();
-            if action < at || action == 0 {
-                let Some(found) = self.cursor.rest().find(first) else {
-                    self.cursor.seek(self.cursor.text().len());
-                    break;
-                };
-                action = at + found;
-            }
-            let before = self.cursor.text().get(at..action).unwrap_or("");
-            self.cursor
-                .seek(before.find('{').map_or(action, |comment| at + comment));
-            if self.cursor.looking_at(&self.delimiters.left) {
-                self.open();
-                self.action()?;
-            } else if self.cursor.looking_at("{*") {
-                self.emit_text(self.cursor.at());
-                self.cursor.eat_str("{*");
-                self.cursor
-                    .take_until("*}")
-                    .ok_or(JetFault::UnclosedComment)?;
-                self.pass(2);
-            } else {
-                self.cursor.bump();
-            }
-        }
-        self.emit_text(self.cursor.at());
-        self.emit(TokenKind::End);
-        Ok(())
-    }
-
-    fn emit_text(&mut self, end: usize) {
-        if end > self.start {
-            self.tokens.push(Token {
-                kind: TokenKind::Text,
-                span: Span::new(self.start, end),
-            });
-        }
-        self.start = self.cursor.at();
-    }
-
-    /// Emits the pending text, then reads a left delimiter and its optional trim marker.
-    fn open(&mut self) {
-        let at = self.cursor.at();
-        let trims = self
-            .cursor
-            .rest()
-            .get(self.delimiters.left.len()..)
-            .is_some_and(|rest| rest.starts_with("- "));
-        let end = match self.cursor.text().get(self.start..at) {
-            Some(text) if trims => self.start + text.trim_end_matches(is_space).len(),
-            _ => at,
-        };
-        self.emit_text(end);
-        self.cursor.eat_str(&self.delimiters.left);
-        self.emit(TokenKind::LeftDelimiter);
-        if trims {
-            self.pass(2);
-        }
-        self.parens = 0;
-    }
-
-    /// Returns `Some` if the action ends at the cursor, and `Some(true)` if it ends with a trim
-    /// marker (` -]]`).
-    fn closes(&self) -> Option<bool> {
-        let trimmed = self
-            .cursor
-            .rest()
-            .strip_prefix(" -")
-            .is_some_and(|rest| rest.starts_with(&*self.delimiters.right));
-        (trimmed || self.cursor.looking_at(&self.delimiters.right)).then_some(trimmed)
-    }
-
-    /// Reads an action and its right delimiter.
-    fn action(&mut self) -> Result<(), JetFault> {
-        while self.tokens.len() <= TOKENS {
-            if let Some(trims) = self.closes() {
-                if self.parens > 0 {
-                    return Err(unexpected("the end of the action", "a closing parenthesis"));
+/// All tokens of a template. The last one is `End` or `Invalid`.
+pub(super) fn lex(source: &Source, delimiters: &Delimiters) -> Result<Vec<Token>> {
+    let (left, right) = delimiters.pair();
+    let mut markup = Markup::new(source.text(), left, right, Dialect::Jet);
+    let mut cursor = Cursor::new(source.text());
+    let (mut tokens, mut gaps) = (Vec::<Token>::new(), 0);
+    while tokens.len() + gaps <= TOKENS {
+        let (last, start) = (tokens.last().copied(), cursor.at());
+        let mut push = |kind, span| tokens.push(Token { kind, span });
+        match last.map(|token| token.kind) {
+            Some(TokenKind::End | TokenKind::Invalid(_)) => return Ok(tokens),
+            None | Some(TokenKind::Text | TokenKind::RightDelimiter) => {
+                let (text, boundary) = markup.text(&mut cursor);
+                if text.start < text.end {
+                    push(TokenKind::Text, text);
                 }
-                if trims {
-                    self.pass(2);
-                }
-                self.cursor.eat_str(&self.delimiters.right);
-                self.emit(TokenKind::RightDelimiter);
-                if trims {
-                    self.cursor.take_while(is_space);
-                    self.start = self.cursor.at();
-                }
-                return Ok(());
-            }
-            self.token()?;
-        }
-        Ok(())
-    }
-
-    fn token(&mut self) -> Result<(), JetFault> {
-        let next = self.cursor.peek().ok_or(JetFault::UnclosedAction)?;
-        match next {
-            _ if is_space(next) => {
-                self.cursor.take_while(is_space);
-                // Put the last space back if it belongs to the trim marker ` -]]`.
-                if self.cursor.peek() == Some('-')
-                    && self
-                        .cursor
-                        .text()
-                        .get(..self.cursor.at())
-                        .is_some_and(|t| t.ends_with(' '))
-                {
-                    self.cursor.seek(self.cursor.at() - 1);
-                    if self.closes() != Some(true) {
-                        self.cursor.bump();
+                match boundary {
+                    Boundary::Comment => {}
+                    Boundary::Action(span) => push(TokenKind::LeftDelimiter, span),
+                    Boundary::End => push(TokenKind::End, Span::point(cursor.at())),
+                    Boundary::UnclosedComment(span) | Boundary::CommentInAction(span) => {
+                        push(TokenKind::Invalid(Flaw::UnclosedComment), span);
                     }
                 }
-                if self.cursor.at() > self.start {
-                    self.emit(TokenKind::Space);
+            }
+            Some(_) => match markup.close(&mut cursor) {
+                Some(span) => push(TokenKind::RightDelimiter, span),
+                None if markup.spaces(&mut cursor) => gaps += 1,
+                None => {
+                    let touching = last.filter(|token| token.span.end as usize == start);
+                    let kind = classify(&mut cursor, touching);
+                    let span = cursor.span(start);
+                    tokens.push(separated(Token { kind, span }, cursor, right));
                 }
-            }
-            '"' => self.quoted()?,
-            '`' => {
-                self.cursor.bump();
-                self.cursor
-                    .take_until("`")
-                    .ok_or(JetFault::BadString("closing ` is missing"))?;
-                self.cursor.bump();
-                self.emit(TokenKind::Raw);
-            }
-            '\'' => self.character()?,
-            '+' | '-' if self.sign_of_number() => self.number()?,
-            '.' if !self
-                .cursor
-                .peek_second()
-                .is_some_and(|c| c.is_ascii_digit()) =>
-            {
-                self.field()?
-            }
-            '.' | '0'..='9' => self.number()?,
-            '_' if !self.cursor.peek_second().is_some_and(is_word) => {
-                self.cursor.bump();
-                self.emit(TokenKind::Underscore);
-            }
-            _ if is_word(next) => self.word()?,
-            _ => self.operator(next)?,
+            },
         }
-        Ok(())
     }
+    let text = format!("the actions of the template have more than {TOKENS} words and operators");
+    Err(Error::limit(text).at(source.at(Span::point(cursor.at()))))
+}
 
-    /// Whether a `+` or `-` is the sign of a number. It is an operator if it directly follows a
-    /// value.
-    fn sign_of_number(&self) -> bool {
-        let digit = self
-            .cursor
-            .peek_second()
-            .is_some_and(|next| next.is_ascii_digit());
-        let after_value = self.tokens.last().is_some_and(|token| {
-            matches!(
-                token.kind,
-                TokenKind::Number
-                    | TokenKind::Identifier
-                    | TokenKind::Quoted
-                    | TokenKind::Raw
-                    | TokenKind::Character
-                    | TokenKind::Bool(_)
-                    | TokenKind::Field
-                    | TokenKind::Operator("+" | "-" | "other")
-                    | TokenKind::Keyword(Keyword::Trans)
-            )
-        });
-        digit && !after_value
-    }
-
-    fn quoted(&mut self) -> Result<(), JetFault> {
-        let missing = JetFault::BadString("closing quote is missing");
-        crate::text::literal::quoted(&mut self.cursor).map_err(|_| missing)?;
-        self.emit(TokenKind::Quoted);
-        Ok(())
-    }
-
-    fn character(&mut self) -> Result<(), JetFault> {
-        let missing = JetFault::BadString("closing ' is missing");
-        crate::text::literal::quoted(&mut self.cursor).map_err(|_| missing)?;
-        self.emit(TokenKind::Character);
-        Ok(())
-    }
-
-    fn number(&mut self) -> Result<(), JetFault> {
-        self.cursor.eat_if(|next| matches!(next, '+' | '-'));
-        let hex = self.cursor.eat('0')
-            && self
-                .cursor
-                .eat_if(|next| matches!(next, 'x' | 'X'))
-                .is_some();
-        let digit = |next: char| {
-            if hex {
-                next.is_ascii_hexdigit()
-            } else {
-                next.is_ascii_digit()
-            }
-        };
-        self.cursor.take_while(digit);
-        if self.cursor.eat('.') {
-            self.cursor.take_while(digit);
+/// Takes a token of an action. `touching` is the token before it, if there is no gap.
+fn classify(cursor: &mut Cursor<'_>, touching: Option<Token>) -> TokenKind {
+    let number = |cursor: &mut Cursor<'_>| {
+        scan::number(cursor, &Numbers::JET);
+        match scan::word(cursor) {
+            "" => TokenKind::Number,
+            _ => TokenKind::Invalid(Flaw::BadNumber),
         }
-        if self
-            .cursor
-            .eat_if(|next| matches!(next, 'e' | 'E'))
-            .is_some()
-        {
-            self.cursor.eat_if(|next| matches!(next, '+' | '-'));
-            self.cursor.take_while(|next| next.is_ascii_digit());
-        }
-        self.cursor.eat('i');
-        if self.cursor.eat_if(is_word).is_some() {
-            return Err(JetFault::BadNumber(brief(self.cursor.since(self.start))));
-        }
-        self.emit(TokenKind::Number);
-        Ok(())
-    }
-
-    fn field(&mut self) -> Result<(), JetFault> {
-        self.cursor.bump();
-        if self.terminates() {
-            self.emit(TokenKind::Identifier);
-            return Ok(());
-        }
-        self.cursor.take_while(is_word);
-        self.end_of_word()?;
-        self.emit(TokenKind::Field);
-        Ok(())
-    }
-
-    fn word(&mut self) -> Result<(), JetFault> {
-        let word = self.cursor.take_while(is_word);
-        self.end_of_word()?;
-        self.emit(match (Keyword::of(word), word) {
-            (Some(keyword), _) => TokenKind::Keyword(keyword),
-            (None, "true") => TokenKind::Bool(true),
-            (None, "false") => TokenKind::Bool(false),
-            (None, _) => TokenKind::Identifier,
-        });
-        Ok(())
-    }
-
-    fn end_of_word(&mut self) -> Result<(), JetFault> {
-        if self.terminates() {
-            return Ok(());
-        }
-        self.start = self.cursor.at();
-        let found = self.cursor.bump();
-        Err(unexpected_character(found))
-    }
-
-    /// Whether a name can end here.
-    fn terminates(&self) -> bool {
-        self.cursor.peek().is_none_or(|next| {
-            is_space(next)
-                || ".,|:)=(;?[]+-/%*&!<>".contains(next)
-                || self.delimiters.right.starts_with(next)
-        })
-    }
-
-    fn operator(&mut self, next: char) -> Result<(), JetFault> {
-        const DOUBLE: &[(&str, &str)] = &[
-            ("&&", "&&"),
-            ("||", "||"),
-            ("??", "??"),
-            ("==", "=="),
-            ("!=", "!="),
-            ("<=", "<="),
-            (">=", ">="),
-        ];
-        const SINGLE: &[&str] = &[
-            "|", "!", "<", ">", "*", "/", "%", "+", "-", "?", ":", ",", ";", "[", "]", "(", ")",
-        ];
-        if let Some((_, name)) = DOUBLE.iter().find(|(text, _)| self.cursor.looking_at(text)) {
-            self.cursor.eat_str(name);
-            self.emit(TokenKind::Operator(name));
-            return Ok(());
-        }
-        if self.cursor.eat_str(":=") {
-            self.emit(TokenKind::Assign { declares: true });
-            return Ok(());
-        }
-        if self.cursor.eat('=') {
-            self.emit(TokenKind::Assign { declares: false });
-            return Ok(());
-        }
-        if next == '&' {
-            // A single `&` is not an operator. Consume it and let `swallowed` handle the mistake.
-            self.cursor.bump();
-            return self.swallowed();
-        }
-        let single = SINGLE.iter().find(|text| text.starts_with(next));
-        self.cursor.bump();
-        match (single, next) {
-            (Some(&")"), _) if self.parens == 0 => return Err(unexpected_character(Some(')'))),
-            (Some(name), _) => {
-                match *name {
-                    "(" => self.parens += 1,
-                    ")" => self.parens -= 1,
-                    _ => {}
-                }
-                self.emit(TokenKind::Operator(name));
-            }
-            (None, ' '..='~') => self.emit(TokenKind::Operator("other")),
-            (None, _) => return Err(unexpected_character(Some(next))),
-        }
-        Ok(())
-    }
-
-    /// Handles a single `&` that was just consumed: fails if a digit follows, and otherwise emits
-    /// an operator token that the parser rejects.
-    fn swallowed(&mut self) -> Result<(), JetFault> {
-        if self.cursor.peek().is_some_and(|next| next.is_ascii_digit()) {
-            return Err(JetFault::BadNumber(brief(self.cursor.since(self.start))));
-        }
-        self.emit(TokenKind::Operator("other"));
-        Ok(())
+    };
+    let quoted = |cursor: &mut Cursor<'_>, kind| {
+        scan::quoted(cursor).map_or(TokenKind::Invalid(Flaw::UnclosedQuote), |_| kind)
+    };
+    match cursor.rest().as_bytes() {
+        [] => TokenKind::Invalid(Flaw::UnclosedAction),
+        [b'"', ..] => quoted(cursor, TokenKind::Quoted),
+        [b'`', ..] => quoted(cursor, TokenKind::Raw),
+        [b'\'', ..] => quoted(cursor, TokenKind::Character),
+        [b'+' | b'-', b'0'..=b'9', ..] if !touching.is_some_and(detaches_sign) => number(cursor),
+        [b'&', b'0'..=b'9', ..] if cursor.eat('&') => TokenKind::Invalid(Flaw::BadNumber),
+        _ if scan::starts_number(cursor.rest()) => number(cursor),
+        _ => match (cursor.eat('.'), scan::word(cursor)) {
+            (true, "") => TokenKind::Identifier,
+            (true, _) => TokenKind::Field,
+            (false, "") => scan::symbol(cursor, SYMBOLS).unwrap_or_else(|| match cursor.bump() {
+                Some('!'..='~') => TokenKind::Punctuation,
+                _ => TokenKind::Invalid(Flaw::BadCharacter),
+            }),
+            (false, word) => scan::keyword(word, WORDS).unwrap_or(TokenKind::Identifier),
+        },
     }
 }
 
-fn unexpected(found: &str, wanted: &'static str) -> JetFault {
-    JetFault::UnexpectedToken(found.into(), wanted)
-}
-
-fn unexpected_character(found: Option<char>) -> JetFault {
-    JetFault::UnexpectedToken(
-        alloc::format!("{:?}", found.unwrap_or(' ')),
-        "an operator or the end of the action",
+/// Whether a sign directly after `token` is an operator.
+fn detaches_sign(token: Token) -> bool {
+    use TokenKind::{Bool, Character, Field, Identifier, Number, Operator, Quoted, Raw};
+    matches!(
+        token.kind,
+        Identifier | Field | Operator("+" | "-") | Bool(_) | Character | Number | Quoted | Raw
     )
 }
 
-/// Whether `next` is white space, which separates tokens in an action and is removed by trim
-/// markers.
-pub(super) fn is_space(next: char) -> bool {
-    matches!(next, ' ' | '\t' | '\r' | '\n')
-}
-
-pub(super) fn is_word(next: char) -> bool {
-    next == '_' || next.is_alphanumeric()
+/// Returns `token`, or the character at `after` as a flaw if it must not touch the token.
+fn separated(token: Token, mut after: Cursor<'_>, right: &str) -> Token {
+    use TokenKind::{Bool, Field, Identifier, Keyword};
+    let may_follow = |next| {
+        let mut symbols = SYMBOLS.iter().map(|(symbol, _)| *symbol).chain([right]);
+        is_space(next) || next == '.' || symbols.any(|symbol| symbol.starts_with(next))
+    };
+    match token.kind {
+        Identifier | Field | Keyword(_) | Bool(_) if !after.bump().is_none_or(may_follow) => {
+            Token {
+                kind: TokenKind::Invalid(Flaw::BadCharacter),
+                span: after.span(token.span.end as usize),
+            }
+        }
+        _ => token,
+    }
 }

@@ -33,9 +33,9 @@
 
 mod absent;
 mod ast;
+mod blocks;
 mod builtins;
 mod eval;
-mod expressions;
 mod hints;
 mod lexer;
 mod output;
@@ -107,17 +107,10 @@ impl Template {
                 SIZE >> 20
             )));
         }
-        let tokens = lexer::lex(source.text(), delimiters);
-        if let Some(last) = tokens.get(lexer::TOKENS) {
-            let text = alloc::format!(
-                "the actions of the template have more than {} words and operators",
-                lexer::TOKENS
-            );
-            return Err(Error::limit(text).at(source.at(last.span)));
-        }
+        let tokens = lexer::lex(source, delimiters)?;
         Ok(Self {
             source: source.clone(),
-            parsed: parser::parse(source, tokens, delimiters)
+            parsed: parser::parse(source, &tokens, delimiters)
                 .map_err(|error| hints::with_hint(error, delimiters))?,
             delimiters: delimiters.clone(),
         })

@@ -3,25 +3,23 @@
 use alloc::boxed::Box;
 use alloc::format;
 
-use super::ast::{Expr, ExprKind, List, Node, Set};
+use super::ast::{Expr, ExprKind, List, Node, Range, Set};
 use super::render::{LIST, Returned, Runtime};
 use super::value::Val;
 use crate::error::{JetFault, Result};
-use crate::span::Span;
 use crate::value::{self as data, Shape, Value};
 
 impl<'t> Runtime<'t> {
-    /// Renders `body` for each member of `over`, or `otherwise` if `over` is empty. `before` says
+    /// Renders the body for each member of `over`, or the `else` if there is none. `before` says
     /// whether a `return` ran before the loop.
+    #[inline(never)]
     pub(super) fn range(
         &mut self,
-        set: Option<&'t Set>,
+        node: &'t Range,
         over: Val,
-        body: &'t List,
-        otherwise: Option<&'t List>,
         before: Returned,
-        span: Span,
     ) -> Result<Returned> {
+        let (set, body, span) = (node.set.as_ref(), &node.body, node.span);
         self.notice_index(set, &over, span)?;
         let (frames, context) = (self.variables.depth(), self.context.clone());
         let [index, value] = self.loop_targets(set);
@@ -54,7 +52,7 @@ impl<'t> Runtime<'t> {
             }
         }
         let mut returned = range.returned;
-        if let (false, Some(otherwise)) = (range.has_begun, otherwise) {
+        if let (false, Some(otherwise)) = (range.has_begun, &node.otherwise) {
             self.variables.close(frames);
             returned = self.list(otherwise)?;
         }
@@ -153,7 +151,7 @@ impl<'t> Loop<'t> {
     }
 
     fn render(&mut self, runtime: &mut Runtime<'t>) -> Result<bool> {
-        if let [Node::Text(pieces)] = self.body.as_slice() {
+        if let [Node::Text(pieces)] = self.body.nodes.as_slice() {
             // Fast path: most loop bodies only print text and variables, so they cannot declare
             // variables or execute a `return`.
             runtime.text(pieces, LIST)?;

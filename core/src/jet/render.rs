@@ -1,16 +1,14 @@
 //! Renders the syntax tree of a template.
 
 use alloc::format;
-use alloc::rc::Rc;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::cell::OnceCell;
 
 use super::Template;
 use super::absent::Absent;
-use super::ast::{
-    Block, Catch, Command, Expr, ExprKind, Id, List, Node, Parameter, Piece, Pipe, Set, Variable,
-    Yield,
-};
+use super::ast::{Catch, Expr, ExprKind, Id, If, List, Node, Piece, Pipe, Set, Stage, Variable};
+use super::blocks::Content;
 use super::builtins::{Escape, FAULT, Function, no_template};
 use super::output::Output;
 use super::value::Val;
@@ -31,26 +29,19 @@ pub(super) struct Runtime<'t> {
     /// A map of all variables of the scope. It is built lazily, because building it gathers all
     /// facts.
     root: OnceCell<Val>,
-    /// What `yield content` renders.
-    content: Option<Rc<Content<'t>>>,
+    /// The contents of the active calls of blocks. `yield content` renders the last one.
+    pub(super) contents: Vec<Content<'t>>,
     pub(super) absent: Absent,
     /// The code whose value is being piped.
     pub(super) piped: Span,
-}
-
-/// Content that was passed to a block. `frames` and `outer` record which variables it sees, and
-/// what a `yield content` inside it renders.
-struct Content<'t> {
-    list: &'t List,
-    frames: usize,
-    outer: Option<Rc<Content<'t>>>,
 }
 
 /// Fuel for a list of nodes, besides the fuel for each node.
 pub(super) const LIST: u64 = 2;
 
 /// Whether a `return` was executed. It ends the loops around it, but the rest of its own list is
-/// still rendered.
+/// still rendered. In a list, the latest of these nodes decides: a `return`, which does not count
+/// if its value is missing, and an `if`, `range` or `try` that has rendered a list of its own.
 pub(super) type Returned = bool;
 
 impl<'t> Runtime<'t> {
@@ -62,7 +53,7 @@ impl<'t> Runtime<'t> {
             variables: Variables::new(scope, &template.parsed.names),
             context: None,
             root: OnceCell::new(),
-            content: None,
+            contents: Vec::new(),
             absent: Absent::default(),
             piped: Span::point(0),
         }
@@ -94,18 +85,56 @@ impl<'t> Runtime<'t> {
     }
 
     pub(super) fn list(&mut self, list: &'t List) -> Result<Returned> {
-        let frames = self.variables.depth();
-        let mut returned = false;
         self.scope.fuel.step(LIST)?;
-        for node in list {
-            match node {
-                Node::Text(pieces) => self.text(pieces, 0)?,
-                Node::Action { set, pipe } => self.action(set.as_ref(), pipe.as_ref(), frames)?,
-                other => returned = self.statement(other, returned)?,
+        self.framed(list.declares, |runtime| {
+            let mut returned = false;
+            for node in &list.nodes {
+                returned = runtime.node(node, returned)?;
             }
+            Ok(returned)
+        })
+    }
+
+    /// Runs `render`, in a new frame of variables if it `declares` any.
+    fn framed(
+        &mut self,
+        declares: bool,
+        render: impl FnOnce(&mut Self) -> Result<Returned>,
+    ) -> Result<Returned> {
+        let frames = self.variables.depth();
+        if declares {
+            self.variables.open();
         }
+        let outcome = render(self);
         self.variables.close(frames);
-        Ok(returned)
+        outcome
+    }
+
+    /// Renders a node. `before` is the result of the previous node of its list.
+    fn node(&mut self, node: &'t Node, before: Returned) -> Result<Returned> {
+        if !matches!(node, Node::Text(_)) {
+            self.scope.fuel.step(1)?;
+        }
+        let rendered = match node {
+            Node::If(choice) => return self.choose(choice, before),
+            Node::Range(range) => {
+                let over = self.eval(&range.over)?;
+                return self.range(range, over, before);
+            }
+            Node::Try(body, catch) => return self.attempt(body, catch.as_ref()),
+            Node::Return(value) => return Ok(!matches!(self.eval(value)?, Val::Missing)),
+            Node::Text(pieces) => self.text(pieces, 0),
+            Node::Action(set, pipe) => {
+                set.iter().try_for_each(|set| self.assign_all(set))?;
+                pipe.iter().try_for_each(|pipe| self.print_pipe(pipe))
+            }
+            Node::Block(name) => self.definition(name),
+            Node::Yield(call, content) => self.call_block(call, content.as_ref()),
+            Node::YieldContent(context) => self.top_content(context.as_ref()),
+            Node::Include(name) => Err(self.include(name)),
+            Node::Stray => Ok(()),
+        };
+        rendered.map(|()| before)
     }
 
     /// Renders literal text and the variables in it. `more` is a number of extra fuel steps to
@@ -147,117 +176,24 @@ impl<'t> Runtime<'t> {
         self.out.value(&value)
     }
 
-    /// Renders an action. `frames` is the number of variable frames at the start of the enclosing
-    /// node list. The first declaration in that list opens a frame, which later declarations share.
-    #[inline(never)]
-    fn action(
-        &mut self,
-        set: Option<&'t Set>,
-        pipe: Option<&'t Pipe>,
-        frames: usize,
-    ) -> Result<()> {
-        self.scope.fuel.step(1)?;
-        if let Some(set) = set {
-            if set.declares && self.variables.depth() == frames {
-                self.variables.open();
+    /// Renders an `if`.
+    fn choose(&mut self, choice: &'t If, before: Returned) -> Result<Returned> {
+        self.framed(choice.set.is_some(), |runtime| {
+            if let Some(set) = &choice.set {
+                runtime.assign_all(set)?;
             }
-            self.set(set)?;
-        }
-        pipe.map_or(Ok(()), |pipe| self.pipe(pipe))
-    }
-
-    /// Renders any node except text and actions.
-    ///
-    /// The result says whether a `return` was executed so far in this list, and `before` whether
-    /// one was executed before this node. As in the original implementation, a node with a list of
-    /// its own returns the state of that list, and an earlier `return` is forgotten.
-    #[inline(never)]
-    fn statement(&mut self, node: &'t Node, before: Returned) -> Result<Returned> {
-        self.scope.fuel.step(1)?;
-        match node {
-            Node::If {
-                set,
-                condition,
-                then,
-                otherwise,
-            } => {
-                let frames = self.variables.depth();
-                if let Some(set) = set {
-                    if set.declares {
-                        self.variables.open();
-                    }
-                    self.set(set)?;
-                }
-                let returned = if self.holds(condition)? {
-                    self.list(then)?
-                } else if let Some(otherwise) = otherwise {
-                    self.list(otherwise)?
-                } else {
-                    before
-                };
-                self.variables.close(frames);
-                Ok(returned)
-            }
-            Node::Range {
-                set,
-                over,
-                body,
-                otherwise,
-                span,
-            } => {
-                let over = match set {
-                    Some(set) => set.right.first(),
-                    None => over.as_ref(),
-                };
-                let over = over.map_or(Ok(Val::Missing), |over| self.eval(over))?;
-                self.range(set.as_ref(), over, body, otherwise.as_ref(), before, *span)
-            }
-            Node::Try { body, catch } => self.attempt(body, catch.as_ref()),
-            Node::Yield(yielded) => {
-                let Some(block) = self.template.parsed.blocks.get(&yielded.name) else {
-                    return Err(self.fault(
-                        yielded.span,
-                        JetFault::UnresolvedBlock((*yielded.name).into()),
-                    ));
-                };
-                let Yield {
-                    parameters,
-                    context,
-                    content,
-                    ..
-                } = yielded;
-                self.block(block, parameters, context.as_ref(), content.as_ref())?;
-                Ok(before)
-            }
-            Node::Block { name } => {
-                if let Some(block) = self.template.parsed.blocks.get(name) {
-                    self.block(
-                        block,
-                        &block.parameters,
-                        block.context.as_ref(),
-                        block.content.as_ref(),
-                    )?;
-                }
-                Ok(before)
-            }
-            Node::YieldContent { context } => {
-                self.yield_content(context.as_ref())?;
-                Ok(before)
-            }
-            Node::Include { name } => Err(self.include(name)),
-            Node::Return(value) => {
-                let value = self.eval(value)?;
-                Ok(!matches!(value, Val::Missing))
-            }
-            Node::Stray | Node::Text(_) | Node::Action { .. } => Ok(before),
-        }
+            let body = runtime.holds(&choice.condition)?.then_some(&choice.body);
+            let chosen = body.or(choice.otherwise.as_ref());
+            chosen.map_or(Ok(before), |list| runtime.list(list))
+        })
     }
 
     /// Renders a `try`. If `body` fails, its output and the variables it declared are discarded,
     /// and `catch` is rendered. An exceeded limit is not caught, since spent fuel is not refunded.
+    #[inline(never)]
     fn attempt(&mut self, body: &'t List, catch: Option<&'t Catch>) -> Result<Returned> {
         let (written, frames) = (self.out.len(), self.variables.depth());
-        let (context, content) = (self.context.clone(), self.content.clone());
+        let context = self.context.clone();
         let error = match self.list(body) {
             Err(error) if !matches!(error.kind(), Kind::Limit(_)) => error,
             outcome => return outcome,
@@ -265,7 +201,7 @@ impl<'t> Runtime<'t> {
         self.out.truncate(written)?;
         self.scope.fuel.step(FAULT)?;
         self.variables.close(frames);
-        (self.context, self.content) = (context, content);
+        self.context = context;
         let Some(catch) = catch else {
             return Ok(false);
         };
@@ -281,6 +217,7 @@ impl<'t> Runtime<'t> {
 
     /// Returns the error for an `include`, which always fails because templates cannot refer to
     /// each other.
+    #[cold]
     fn include(&mut self, name: &'t Expr) -> Error {
         match self.eval(name) {
             Ok(text @ Val::Plain(Value::Text(_))) => {
@@ -294,103 +231,20 @@ impl<'t> Runtime<'t> {
         }
     }
 
-    /// Renders a block.
-    fn block(
-        &mut self,
-        block: &'t Block,
-        given: &'t [Parameter],
-        context: Option<&'t Expr>,
-        content: Option<&'t List>,
-    ) -> Result<()> {
-        let site = |error: Error| error.at(self.template.source.at(block.span));
-        let _level = self.scope.fuel.enter().map_err(site)?;
-        let (frames, outer, before) = (
-            self.variables.depth(),
-            self.content.clone(),
-            self.context.clone(),
-        );
-        if !block.parameters.is_empty() || !given.is_empty() {
-            self.variables.open();
-            for parameter in given {
-                let Some(from) = &parameter.value else {
-                    let name = parameter.name.as_ref().map_or("?", |name| &*name.text);
-                    return Err(self.fault(block.span, JetFault::MissingParameter(name.into())));
-                };
-                let value = self.eval(from)?;
-                if let Some(name) = &parameter.name {
-                    self.absent.assign(name, from, &value);
-                    self.variables.declare(name, value);
-                }
-            }
-            for parameter in &block.parameters {
-                let Some(name) = &parameter.name else {
-                    continue;
-                };
-                if !self.variables.declares(name) {
-                    let value = match &parameter.value {
-                        Some(value) => self.eval(value)?,
-                        None => Val::bool(false),
-                    };
-                    self.variables.declare(name, value);
-                }
-            }
-        }
-        if let Some(list) = content {
-            self.content = Some(Rc::new(Content {
-                list,
-                frames: self.variables.depth(),
-                outer: outer.clone(),
-            }));
-        }
-        if let Some(context) = context {
-            self.context = Some(self.eval(context)?);
-        }
-        self.list(&block.body)?;
-        self.context = before;
-        self.content = outer;
-        self.variables.close(frames);
-        Ok(())
-    }
-
-    /// Renders the content that was passed to the current block. Only the variables of the place
-    /// where it was written are visible to it.
-    fn yield_content(&mut self, context: Option<&'t Expr>) -> Result<()> {
-        let Some(content) = self.content.clone() else {
-            return Ok(());
-        };
-        let _level = self.scope.fuel.enter()?;
-        let before = self.context.clone();
-        self.scope
-            .fuel
-            .step(self.variables.width(content.frames).saturating_mul(8))?;
-        let hidden = self.variables.hide(content.frames);
-        let outer = core::mem::replace(&mut self.content, content.outer.clone());
-        let outcome = self.content(content.list, context);
-        // Restore the state even after an error, since a `try` in the block may catch the error.
-        self.context = before;
-        self.content = outer;
-        self.variables.restore(content.frames, hidden);
-        outcome
-    }
-
-    fn content(&mut self, list: &'t List, context: Option<&'t Expr>) -> Result<()> {
-        if let Some(context) = context {
-            self.context = Some(self.eval(context)?);
-        }
-        self.list(list).map(|_| ())
-    }
-
-    fn set(&mut self, set: &'t Set) -> Result<()> {
-        if let (true, [value, exists], [index]) = (set.is_lookup, &*set.left, &*set.right) {
-            let found = self.eval(index)?;
-            let is_there = !matches!(found, Val::Missing);
-            self.assign(set.declares, value, found)?;
-            return self.assign(set.declares, exists, Val::bool(is_there));
-        }
-        for (target, from) in set.left.iter().zip(&set.right) {
-            let value = self.eval(from)?;
-            if let ExprKind::Identifier(name) = &target.kind {
-                self.absent.assign(name, from, &value);
+    /// Assigns from left to right, so a value sees the targets before it. A target without a value
+    /// of its own learns whether the other one exists.
+    #[inline(never)]
+    fn assign_all(&mut self, set: &'t Set) -> Result<()> {
+        let mut exists = false;
+        for (at, target) in set.left.iter().enumerate() {
+            let source = set.right.get(at);
+            let value = source.map_or(Ok(Val::bool(exists)), |source| self.eval(source))?;
+            exists = !matches!(value, Val::Missing);
+            // A template that asks whether a key exists needs no warning about it.
+            if let (ExprKind::Identifier(name), Some(source)) = (&target.kind, source)
+                && set.left.len() == set.right.len()
+            {
+                self.absent.assign(name, source, &value);
             }
             self.assign(set.declares, target, value)?;
         }
@@ -448,23 +302,37 @@ impl<'t> Runtime<'t> {
             .map_err(|fault| fault.at(source.at(span)))
     }
 
-    fn pipe(&mut self, pipe: &'t Pipe) -> Result<()> {
-        let Some((first, rest)) = pipe.commands.split_first() else {
+    /// Passes a value through the stages of a pipeline, and prints the result.
+    #[inline(never)]
+    fn print_pipe(&mut self, pipe: &'t Pipe) -> Result<()> {
+        let Some(first) = pipe.first() else {
             return Ok(());
         };
-        let mut value = self.command(first, None)?;
-        self.piped = first.base.span;
-        for command in rest {
-            let Some(piped) = value else {
-                return Err(self.fault(command.base.span, JetFault::WriterNotLast));
-            };
-            value = self.command(command, Some(piped))?;
-            self.piped = self.piped.to(command.base.span);
+        let input = pipe.input.as_ref().map(|input| self.eval(input));
+        let (mut value, mut code) = (input.transpose()?, first.span);
+        for (at, stage) in pipe.stages.iter().enumerate() {
+            let span = stage.function.span;
+            (self.piped, code) = (code, code.to(span));
+            value = Some(match (self.callee(&stage.function)?, value) {
+                (Val::Function(Function::Writer(escape)), piped) => {
+                    return self.write(escape, piped, stage, pipe.stages.get(at + 1));
+                }
+                (Val::Function(function), piped) => {
+                    self.call(function, &stage.arguments, piped, span)?
+                }
+                (Val::Missing, None) => Val::Missing,
+                (Val::Missing, Some(_)) => {
+                    let fault = JetFault::InvalidValue("the function of a pipeline");
+                    return Err(self.fault(span, fault));
+                }
+                (other, _) => return Err(self.not_function(&other, span)),
+            });
         }
-        if matches!(value, Some(Val::Missing)) && rest.is_empty() {
-            self.print_missing(&first.base)?;
+        match value.unwrap_or(Val::Missing) {
+            // What a later stage returns says nothing about the first one.
+            Val::Missing if code == first.span => self.print_missing(first),
+            value => self.print(&value, first.span),
         }
-        value.map_or(Ok(()), |value| self.print(&value, first.base.span))
     }
 
     fn print(&mut self, value: &Val, span: Span) -> Result<()> {
@@ -483,55 +351,24 @@ impl<'t> Runtime<'t> {
         Ok(value.is_true())
     }
 
-    /// Evaluates a stage of a pipeline. Returns `None` if it has written its output itself.
-    fn command(&mut self, command: &'t Command, piped: Option<Val>) -> Result<Option<Val>> {
-        let is_call = command.arguments.is_some() || piped.is_some();
-        let base = if is_call {
-            self.callee(&command.base)
-        } else {
-            self.eval(&command.base)
-        }?;
-        let span = command.base.span;
-        let not_function = |this: &Self, kind| {
-            this.fault(
-                span,
-                JetFault::NotFunction(format!("{kind} is not a function")),
-            )
-        };
-        let function = match (base, &command.arguments, &piped) {
-            (Val::Missing, _, Some(_)) => {
-                return Err(self.fault(span, JetFault::InvalidValue("the function of a pipeline")));
-            }
-            (base @ Val::Missing, _, None) | (base, None, None) => return Ok(Some(base)),
-            (Val::Function(function), ..) => function,
-            (other, ..) => return Err(not_function(self, other.kind())),
-        };
-        if let Function::Writer(escape) = function {
-            return self.print_escaped(escape, command, piped).map(|()| None);
-        }
-        self.call(function, command.arguments.as_ref(), piped, span)
-            .map(Some)
-    }
-
-    /// Prints the piped value and the arguments of a writer such as `raw`.
-    fn print_escaped(
+    /// Ends a pipeline with a writer such as `raw`, which prints each value that it is given.
+    fn write(
         &mut self,
         escape: Escape,
-        command: &'t Command,
         piped: Option<Val>,
+        stage: &'t Stage,
+        next: Option<&Stage>,
     ) -> Result<()> {
-        if let Some(piped) = piped {
-            self.escape(escape, &piped, command.base.span)?;
-        }
-        for argument in command
-            .arguments
-            .as_ref()
-            .map_or(&[][..], |arguments| &arguments.list)
-        {
+        piped.map_or(Ok(()), |value| {
+            self.escape(escape, &value, stage.function.span)
+        })?;
+        for argument in &stage.arguments.list {
             let value = self.eval(argument)?;
             self.escape(escape, &value, argument.span)?;
         }
-        Ok(())
+        next.map_or(Ok(()), |next| {
+            Err(self.fault(next.function.span, JetFault::WriterNotLast))
+        })
     }
 
     fn escape(&mut self, escape: Escape, value: &Val, span: Span) -> Result<()> {

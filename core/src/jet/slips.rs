@@ -5,13 +5,13 @@ use alloc::vec::Vec;
 
 use super::Delimiters;
 use super::ast::{Expr, ExprKind, Set};
-use super::lexer::{Keyword, Token, TokenKind, is_word};
+use super::lexer::{Token, TokenKind};
 use super::render::Runtime;
 use super::value::Val;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::names::{ITEM, KEY, Notice};
 use crate::span::Span;
+use crate::text::scan::is_word;
 use crate::value::Value;
 
 /// The search for a variable of the template that is written as `{{ name }}` or `[ name ]]`.
@@ -131,12 +131,8 @@ fn split_at_open_bracket(text: &str, opening: char, closing: char) -> Option<(&s
 pub(super) fn is_used_as_entry(source: &str, variable: Span, body: &[Token]) -> bool {
     use TokenKind::{Field, Identifier, LeftDelimiter, Operator, Quoted, RightDelimiter};
     let name = variable.of(source);
-    let tokens: Vec<&Token> = body
-        .iter()
-        .filter(|token| token.kind != TokenKind::Space)
-        .collect_small();
     let mut is_used = false;
-    for window in tokens.windows(4) {
+    for window in body.windows(4) {
         let [before, token, next, after] = window else {
             break;
         };
@@ -144,7 +140,7 @@ pub(super) fn is_used_as_entry(source: &str, variable: Span, body: &[Token]) -> 
         match (&before.kind, &token.kind) {
             (Identifier | Field | Operator(")" | "]"), Field) => {}
             // A block can read `.` too.
-            (_, Field | TokenKind::Keyword(Keyword::Yield)) => return false,
+            (_, Field | TokenKind::Keyword("yield")) => return false,
             (_, Identifier) if written == "." => return false,
             (before, Identifier) if written == name => match (before, &next.kind, &after.kind) {
                 (LeftDelimiter | Operator("("), RightDelimiter | Operator("|" | ")"), _)

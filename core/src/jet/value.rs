@@ -10,7 +10,7 @@ use alloc::string::String;
 use super::builtins::Function;
 use crate::error::{JetFault, Kind, Result};
 use crate::text::float;
-use crate::value::{List, Map, Text, Value, show};
+use crate::value::{Int, List, Map, Text, Value, show};
 
 /// A value of the language.
 #[derive(Clone, Debug)]
@@ -147,26 +147,35 @@ impl Val {
         }
     }
 
-    /// The value as an operand of integer arithmetic. In jet `true` counts as 0 and `false` as 1.
+    /// The value as an operand of integer arithmetic.
     pub(super) fn to_integer(&self) -> Result<i64> {
-        match self {
-            Self::Plain(Value::Int(int)) => Ok(int.wrapping_i64()),
-            Self::Plain(Value::Float(float)) => Ok(*float as i64),
-            Self::Plain(Value::Text(text)) => text.parse().map_err(|_| self.no_number()),
-            Self::Plain(Value::Bool(value)) => Ok(i64::from(!value)),
-            _ => Err(self.no_number()),
-        }
+        self.to_number(
+            Int::wrapping_i64,
+            |float| float as i64,
+            |text| text.parse().ok(),
+        )
     }
 
     /// The value as an operand of float arithmetic.
     pub(super) fn to_float(&self) -> Result<f64> {
-        match self {
-            Self::Plain(Value::Float(float)) => Ok(*float),
-            Self::Plain(Value::Int(int)) => Ok(int.as_f64()),
-            Self::Plain(Value::Text(text)) => float::parse(text).map_err(|_| self.no_number()),
-            Self::Plain(Value::Bool(value)) => Ok(f64::from(u8::from(!value))),
-            _ => Err(self.no_number()),
-        }
+        self.to_number(Int::as_f64, |float| float, |text| float::parse(text).ok())
+    }
+
+    /// Applies the conversion for the value's type. In jet `true` counts as 0 and `false` as 1.
+    fn to_number<Number: From<bool>>(
+        &self,
+        of_int: fn(Int) -> Number,
+        of_float: fn(f64) -> Number,
+        of_text: fn(&str) -> Option<Number>,
+    ) -> Result<Number> {
+        let number = match self {
+            Self::Plain(Value::Bool(value)) => Some(Number::from(!value)),
+            Self::Plain(Value::Int(int)) => Some(of_int(*int)),
+            Self::Plain(Value::Float(float)) => Some(of_float(*float)),
+            Self::Plain(Value::Text(text)) => of_text(text),
+            _ => None,
+        };
+        number.ok_or_else(|| self.no_number())
     }
 
     fn no_number(&self) -> crate::Error {
