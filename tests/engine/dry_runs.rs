@@ -276,3 +276,17 @@ fn a_user_is_only_called_the_cause_of_a_home_directory() {
         assert!(said[1].ends_with(condition), "{said:?}");
     }
 }
+
+#[test]
+fn an_existing_user_is_not_said_to_be_created() {
+    let user = "    - user: {name: pi, groups: [gpio]}\n";
+    let host = machine()
+        .with_account("pi", 1000)
+        .with_file("/etc/passwd", "pi:x:1000:1000::/home/pi:\n")
+        .with_file("/etc/group", "pi:x:1000:\ngpio:x:9:\n");
+    let said = dry_run(
+        &[user, &file("/home/pi/a/b", "ensure: present")].concat(),
+        host,
+    );
+    assert!(said[1].ends_with("once user#pi has changed"), "{said:?}");
+}

@@ -21,6 +21,7 @@ mod new_files;
 mod noise;
 mod offline;
 mod parts;
+mod predictions;
 mod purge;
 mod refreshes;
 mod registrations;

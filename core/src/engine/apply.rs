@@ -121,6 +121,8 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     }
     let saved = stage.session.record(event, &mut *stage.host);
     stage.warn_if_unsaved(saved);
+    let known = &stage.session.known;
+    stage.session.predicted.add(event, known, &*stage.host);
     stage.session.note_late_change(resource, event);
     if !event.outcome.skipped || !event.unmet.is_empty() {
         stage.session.watch_wildcards(resource, event.noop);

@@ -6,6 +6,7 @@
 use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::fmt;
 
 pub use gotmpl::GotmplFault;
@@ -38,6 +39,8 @@ struct Inner {
     doing: heapless::Vec<Cow<'static, str>, TRAIL>,
     /// The name of the missing path, program, user or service that caused the error.
     missing: Option<String>,
+    /// See [`Error::or_missing`].
+    alternatives: Vec<String>,
     /// The property that is wrong, if the error has no position yet.
     property: Option<&'static str>,
     /// The output of the command that failed, or a hint. It is printed at the end of the message.
@@ -148,6 +151,7 @@ impl Error {
             sites: heapless::Vec::new(),
             doing: heapless::Vec::new(),
             missing: None,
+            alternatives: Vec::new(),
             property: None,
             output: String::new(),
             is_warning: false,
@@ -263,6 +267,18 @@ impl Error {
             (None, Kind::System(system)) if system.cause == Cause::NotFound => Some(&system.object),
             _ => None,
         }
+    }
+
+    /// Adds something else that would supply what is [missing](Error::missing), such as a path at
+    /// which a program was sought.
+    pub(crate) fn or_missing(mut self, name: &str) -> Self {
+        self.0.alternatives.push(name.into());
+        self
+    }
+
+    /// The names that [`Error::or_missing`] has added.
+    pub(crate) fn alternatives(&self) -> &[String] {
+        &self.0.alternatives
     }
 
     /// Lowers a slip from a mistake to a warning: right manifests do this too, so `ccm check` only

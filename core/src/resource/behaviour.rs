@@ -3,6 +3,7 @@
 //! Every member of [`Resource`] is public API, so new hooks go here: add each with a default to
 //! [`Behaviour`], and as a field to [`BehaviourTable`].
 
+use super::effects::{Effects, Foreseen};
 use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
@@ -69,6 +70,14 @@ pub(crate) trait Behaviour: Resource {
         None
     }
 
+    /// Adds what a change brings about besides the paths of [`Resource::writes`].
+    fn effects(&self, _change: &Foreseen<'_>, _to: &mut Effects) {}
+
+    /// The directory whose files the resource copies or renders.
+    fn copied_directory(&self) -> Option<&str> {
+        None
+    }
+
     /// Called for each managed resource of a manifest that was read, perhaps long before it runs.
     fn on_read(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
 
@@ -109,6 +118,8 @@ pub(crate) struct BehaviourTable {
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
     pub(crate) sweeps_nothing: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
+    pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
+    pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
     pub(crate) on_read: fn(&Planned, &Resolve<'_>, &Known),
     pub(crate) on_name: fn(&Text, &Known),
     pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &Known),
@@ -138,6 +149,12 @@ impl BehaviourTable {
                 own.is_some_and(|own| own.sweeps_nothing(&resource.common, known, host))
             },
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
+            effects: |resource, change, to| {
+                if let Some(own) = resource.own::<R>() {
+                    own.effects(change, to);
+                }
+            },
+            copied_directory: |resource| resource.own::<R>()?.copied_directory(),
             on_read: R::on_read,
             on_name: R::on_name,
             on_begin: R::on_begin,
@@ -155,6 +172,8 @@ impl BehaviourTable {
             declared_user: |_| None,
             sweeps_nothing: |_, _, _| false,
             unpacked_file: |_| None,
+            effects: |_, _, _| {},
+            copied_directory: |_| None,
             on_read: |_, _, _| {},
             on_name: |_, _| {},
             on_begin: |_, _, _| {},

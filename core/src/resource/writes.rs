@@ -1,7 +1,7 @@
 //! The paths that a resource writes: see [`Resource::writes`](super::Resource::writes).
 //!
-//! These paths have three uses: `purge` does not remove them, a trial checks whether they are new,
-//! and a changed unit file among them makes the init system reload.
+//! These paths have four uses: `purge` does not remove them, a trial checks whether they are new,
+//! a changed unit file among them makes the init system reload, and a dry run expects them.
 
 use alloc::string::String;
 use alloc::vec::Vec;

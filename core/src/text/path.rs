@@ -153,6 +153,16 @@ pub fn highest(directory: &str, path: &str) -> Option<String> {
     (levels > 0).then(|| join(&[directory, &"../".repeat(levels)]) + "/")
 }
 
+/// Whether `name` occurs as a word in `text`. A name longer than three bytes may also be the start
+/// of a word, as `chrony` is in `chronyd`.
+pub(crate) fn has_word(text: &str, name: &str) -> bool {
+    text.match_indices(name).any(|(at, _)| {
+        let (before, after) = (&text[..at], &text[at + name.len()..]);
+        let is_whole = name.len() > 3 || !after.starts_with(char::is_alphabetic);
+        is_whole && !before.ends_with(char::is_alphanumeric)
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

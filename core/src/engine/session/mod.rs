@@ -160,6 +160,7 @@ impl Session {
             pending: self.pending.unread_copy(),
             selection: self.selection.unread_copy(),
             strict: self.strict.share(),
+            predicted: PredictedState::for_rehearsal(),
             is_rehearsal: true,
             ..Self::default()
         };
@@ -261,7 +262,6 @@ impl Session {
         if let Some(differ) = contents_differ(event) {
             self.remember_contents(&record, differ, event.noop);
         }
-        self.predicted.add(event);
         self.write(event, files)
     }
 

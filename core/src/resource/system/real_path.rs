@@ -69,11 +69,36 @@ fn resolve(
     check: &dyn Fn(&str, u32) -> Result<()>,
     host: &dyn Files,
 ) -> Result<String> {
+    walk(path, &|next| {
+        let Some(link) = host
+            .stat(next)?
+            .filter(|stat| stat.kind == FileKind::Symlink)
+        else {
+            return Ok(None);
+        };
+        check(next, link.uid)?;
+        host.read_link(next).map(Some)
+    })
+}
+
+/// Like [`of`], but as if the symlinks existed for which `target_of` gives a target. What cannot be
+/// read is not taken for a symlink.
+pub(crate) fn assuming(
+    path: &str,
+    target_of: &dyn Fn(&str) -> Option<String>,
+    host: &dyn Files,
+) -> Result<String> {
+    walk(path, &|next| {
+        Ok(target_of(next).or_else(|| host.read_link(next).ok()))
+    })
+}
+
+/// Resolves an absolute path. `target_of` gives the target of each path that is a symlink.
+fn walk(path: &str, target_of: &dyn Fn(&str) -> Result<Option<String>>) -> Result<String> {
     let mut walk = Walk::new(path.as_bytes());
     let mut links = 0;
     while walk.advance() {
-        let next = String::from_utf8_lossy(walk.here());
-        let Some(link) = host.stat(&next)?.filter(|it| it.kind == FileKind::Symlink) else {
+        let Some(target) = target_of(&String::from_utf8_lossy(walk.here()))? else {
             continue;
         };
         links += 1;
@@ -81,8 +106,7 @@ fn resolve(
             let text = format!("{path} leads through more than {MAX_LINKS} symlinks");
             return Err(Error::invalid(text));
         }
-        check(&next, link.uid)?;
-        walk.follow(host.read_link(&next)?.as_bytes());
+        walk.follow(target.as_bytes());
     }
     Ok(String::from_utf8_lossy(walk.here()).into_owned())
 }

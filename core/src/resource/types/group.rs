@@ -9,6 +9,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
+use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
@@ -73,6 +74,10 @@ impl Behaviour for Group {
             && self.gid.is_none()
             && matches!(host.group(&common.name), Ok(None))
             && known.run.orphans.has_homes(host).unwrap_or_default()
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.names.push(format!("group {}", change.common.name));
     }
 }
 

@@ -9,6 +9,7 @@ use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::behaviour::Behaviour;
+use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::managed::with_parents;
@@ -88,6 +89,13 @@ impl Behaviour for Link {
         }
         if self.parents {
             to.names_parents(path);
+        }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.freedom = Freedom::Files;
+        if let Some(target) = self.target.as_deref() {
+            to.links.insert(change.common.name.clone(), target.into());
         }
     }
 }

@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::conditions::terms;
 use super::config::{Config, Section, Selector};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
@@ -99,9 +100,36 @@ impl Change<'_> {
                     }
                 };
                 let text = format!("{missing} does not exist{hint}");
-                Err(Error::invalid(text).with_missing(&missing))
+                let mut error = Error::invalid(text).with_missing(&missing);
+                if let Selector::Numbered(kind, _) = name {
+                    error = error.or_missing(&of_kind(kind));
+                }
+                for (option, value) in name.conditions() {
+                    error = error.or_missing(&with_option(option, value));
+                }
+                Err(error)
             }
         }
+    }
+
+    /// The ways to select the section after the change, as the error of a missing section names them.
+    pub(crate) fn selectable(&self) -> Vec<String> {
+        let Wanted::Present { kind, options } = &self.wanted else {
+            return Vec::new();
+        };
+        let mut names = Vec::new();
+        if let Some(kind) = kind {
+            names.extend([format!("section {}", self.section), of_kind(kind)]);
+            for (option, value) in self.section.conditions() {
+                names.push(with_option(option, value));
+            }
+        }
+        for (option, setting) in options {
+            for (_, value) in setting.statements() {
+                names.extend(terms(option, value).map(|term| with_option(option, term)));
+            }
+        }
+        names
     }
 
     /// Applies the change to the file content `old`, and returns the new content. A new section is
@@ -256,6 +284,15 @@ fn end_line_before(config: &mut Config, at: usize) {
         Some(text) => config.texts.replace(before, &[text, b"\n"].concat()),
         None => config.texts.end_line_before(at, b"\n"),
     }
+}
+
+fn of_kind(kind: &str) -> String {
+    format!("section of the type {kind}")
+}
+
+/// The name of a missing section that has this option, for [`Error::or_missing`].
+pub(crate) fn with_option(option: &str, value: &str) -> String {
+    format!("section with {option}={value}")
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@ use super::document::{Document, Revision};
 use super::text_file::{Edits, TextFile};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::effects::entry_of;
 use crate::resource::{Known, Writes};
 use crate::value::Text;
 
@@ -29,7 +30,7 @@ mod first_boot;
 mod redact;
 mod statement;
 
-pub(crate) use change::{Change, Setting, Wanted};
+pub(crate) use change::{Change, Setting, Wanted, with_option};
 pub(crate) use conditions::terms;
 pub(crate) use config::{Config, Section, Selector, generated_index};
 pub(crate) use redact::{file as redact_file, shown};
@@ -105,9 +106,12 @@ impl UciFile {
         next: Option<Text>,
         edits: &mut Edits<'a>,
     ) -> Result<()> {
-        let explain = |error: Error| match self.first_boot_warning() {
-            Some(hint) => error.with_hint(&hint),
-            None => error,
+        let explain = |error: Error| {
+            let error = error.or_missing(&entry_of(&self.file.path));
+            match self.first_boot_warning() {
+                Some(hint) => error.with_hint(&hint),
+                None => error,
+            }
         };
         if change.is_needed(&self.config).map_err(explain)? {
             let make = move |config: &mut Config| change.make(config, next.as_deref());

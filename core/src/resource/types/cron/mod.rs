@@ -394,7 +394,8 @@ impl Cron {
         host: &dyn Host,
     ) -> Result<()> {
         if !daemon.reads_folder && daemon.tables.is_none() {
-            return Err(Daemon::missing());
+            let folders = cx.known.layout(host)?.cron_tables.iter().copied();
+            return Err(folders.fold(Daemon::missing(), Error::or_missing));
         }
         if daemon.dialect == Dialect::BusyBox && self.user.contains('.') {
             let text = "the crond of BusyBox ignores the crontab of a user with a dot in the name";

@@ -540,21 +540,25 @@ fn foresee(
         return Err(Error::invalid(fault).with_missing(directory).about("cwd"));
     }
     let program = &*command.program;
-    let is_in = |folder: &str| {
-        let path = path::join(&[folder, program]);
-        host.stat_target(&path).is_ok_and(|found| found.is_some())
-    };
-    let exists = match &command.search {
-        Some(search) if !program.contains('/') => search.split(':').any(is_in),
+    let within = |folder: &str| path::join(&[folder, program]);
+    let paths: Vec<String> = match &command.search {
+        Some(search) if !program.contains('/') => search.split(':').map(within).collect_small(),
         _ if program.contains('/') && !path::is_absolute(program) => {
-            is_in(command.directory.as_deref().unwrap_or("/"))
+            [within(command.directory.as_deref().unwrap_or("/"))].into()
         }
-        _ => host.find(program).is_some(),
+        _ if host.find(program).is_some() => return Ok(()),
+        _ => Vec::new(),
     };
-    if exists {
+    if paths
+        .iter()
+        .any(|path| matches!(host.stat_target(path), Ok(Some(_))))
+    {
         return Ok(());
     }
     let fault = Error::invalid(format!("program {program} not found"));
+    let fault = paths
+        .iter()
+        .fold(fault, |fault, path| fault.or_missing(path));
     Err(fault.with_missing(program).about("command"))
 }
 

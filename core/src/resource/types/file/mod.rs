@@ -25,6 +25,7 @@ use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::render::{Env, Field};
 use crate::resource::behaviour::Behaviour;
+use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{RawText, Size, keywords, properties};
@@ -256,6 +257,28 @@ impl Behaviour for File {
         } else {
             self.owns_tree().then_some(Sweep::Owners)
         }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.freedom = Freedom::Files;
+        let Some(source) = self.copied_directory() else {
+            return;
+        };
+        let followed = place::followed(self, change.common, change.host);
+        let top = &followed.as_deref().unwrap_or(change.common).name;
+        // Ignore the error: `writes` has met it too, and has marked the directory as unknown.
+        let _ = tree::list(self, change.host, &mut |below, found| {
+            if found.kind == FileKind::Symlink
+                && let Ok(target) = change.host.read_link(&path::join(&[source, below]))
+            {
+                to.links.insert(path::join(&[top, below]).into(), target);
+            }
+        });
+    }
+
+    fn copied_directory(&self) -> Option<&str> {
+        let Source(source) = self.source.as_ref().filter(|_| self.is_tree())?;
+        Some(source)
     }
 }
 

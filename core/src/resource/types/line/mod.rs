@@ -14,6 +14,7 @@ use crate::error::{Error, Result};
 use crate::host::{Check, Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
+use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
@@ -155,6 +156,15 @@ impl Behaviour for Line {
     // A later role may remove the line that sshd prefers.
     fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
         !self.preferred_lines(common, known, host).is_empty()
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        let is_new = |path: &str| matches!(change.host.stat_target(path), Ok(None));
+        to.freedom = if self.creates(change.common).is_some_and(is_new) {
+            Freedom::Files
+        } else {
+            Freedom::Entries
+        };
     }
 }
 

@@ -10,10 +10,12 @@ use super::{Ensure, Mount, live, openwrt, options};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::effects::entry_of;
 use crate::resource::system::document::Revision;
 use crate::resource::system::fstab::{FSTAB, redacted};
 use crate::resource::system::layout::Settings;
 use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::uci;
 use crate::resource::{Common, Context};
 use crate::text::mount_table::Entry;
 
@@ -115,7 +117,11 @@ impl Mount {
         let section = section.transpose()?.flatten();
         let Some(old) = line.clone().or_else(|| section.clone()) else {
             let text = format!("{FSTAB} has no entry for {path}: give `device` to add one");
-            return Err(Error::invalid(text).with_missing(path));
+            let error = Error::invalid(text).with_missing(path);
+            return Err(error
+                .or_missing(&entry_of(FSTAB))
+                .or_missing(&entry_of(&uci::path("fstab")))
+                .or_missing(&uci::with_option("target", path)));
         };
         let (wanted, mut edits) = (self.amended(&old, cx.common), Edits::default());
         if section.is_none() && is_uci {

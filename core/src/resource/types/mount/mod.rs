@@ -19,6 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
+use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Path, keywords, properties};
 use crate::resource::system::document::Document;
@@ -144,6 +145,10 @@ impl Behaviour for Mount {
         if is_present {
             to.mark(path, &[Mark::Named, Mark::Closed]);
         }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.trees.push((*change.common.name).into());
     }
 }
 

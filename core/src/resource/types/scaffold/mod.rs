@@ -17,6 +17,7 @@ use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
 use crate::resource::conflicts;
+use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
@@ -115,6 +116,17 @@ impl Behaviour for Scaffold {
 
     fn sweep(&self, _: &str) -> Option<Sweep> {
         (self.purge && self.ensure == Ensure::Present).then_some(Sweep::Files)
+    }
+
+    fn effects(&self, _: &Foreseen<'_>, to: &mut Effects) {
+        to.freedom = Freedom::Files;
+        if self.post.is_empty() {
+            to.guess = None;
+        }
+    }
+
+    fn copied_directory(&self) -> Option<&str> {
+        Some(self.source.directory())
     }
 }
 

@@ -18,6 +18,7 @@ use alloc::vec::Vec;
 use crate::error::Result;
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
+use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
@@ -34,6 +35,7 @@ mod all;
 pub mod boot;
 mod check;
 mod delta;
+mod effects;
 mod fstab;
 mod hook;
 mod init;
@@ -192,6 +194,12 @@ impl Behaviour for Service {
 
     fn on_name(name: &Text, known: &crate::resource::Known) {
         known.add_name(Self::NAME, name);
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        if change.may(&["start", "restart", "reload"]) {
+            effects::add(to);
+        }
     }
 }
 

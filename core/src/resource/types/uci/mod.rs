@@ -13,6 +13,7 @@ use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::{Behaviour, Resolve};
+use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::settings;
@@ -149,6 +150,12 @@ impl Behaviour for Uci {
 
     fn on_end(resource: &Planned, is_skipped: bool, known: &Known) {
         known.run.sections.finish(resource, is_skipped);
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        if let Some(path) = Path::parse(&change.common.name) {
+            to.names = self.change(&path, &Config::default()).selectable();
+        }
     }
 }
 

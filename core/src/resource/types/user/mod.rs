@@ -11,6 +11,7 @@ use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
+use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{
@@ -20,8 +21,8 @@ use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, Resource,
-    Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, REMOVAL_OF,
+    Resource, Wants, Writes, member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::text::path;
@@ -172,6 +173,14 @@ impl Behaviour for User {
 
     fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
         self.closes_login(common, host) || self.moves_without_keys(common, host)
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        for kind in ["user ", "group "] {
+            to.names.push([kind, &change.common.name].concat());
+        }
+        let exists = matches!(change.host.user(&change.common.name), Ok(Some(_)));
+        to.done = exists.then_some("has changed");
     }
 }
 
@@ -370,7 +379,9 @@ impl Resource for User {
             return Ok(());
         };
         // Record the home directory as missing, since an earlier resource may create or correct it.
-        Err(Error::invalid(text).with_missing(home_of(name, &state.wanted)))
+        let home = home_of(name, &state.wanted);
+        let error = Error::invalid(text).with_missing(home);
+        Err(error.or_missing(&format!("{REMOVAL_OF}file#{home}")))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
