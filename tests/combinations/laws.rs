@@ -39,8 +39,15 @@ pub(crate) fn converges(machine: &mut impl Machine, site: &Site) -> Verdict {
     Ok(first.changed_types())
 }
 
-/// A dry run names the same resources as the run, and writes nothing.
+/// A dry run names the same resources as the run, and writes nothing. It fails for mistakes, with or
+/// without roles, and not for what an earlier resource brings.
 pub(crate) fn foresees(machine: &mut impl Machine, site: &Site) -> Verdict {
+    let types = names_changes(machine, site)?;
+    super::planted::fail_as_in_the_run(machine, site)?;
+    Ok(types)
+}
+
+fn names_changes(machine: &mut impl Machine, site: &Site) -> Verdict {
     let (site, run) = without_failures(machine, &without_disputes(site), Mode::Plain);
     machine.reset(&site);
     let everything = |machine: &dyn Machine| state(machine.files(), "", &["/var"]);

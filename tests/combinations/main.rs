@@ -15,6 +15,7 @@ mod laws;
 mod machine;
 mod memory;
 mod output;
+mod planted;
 mod real;
 mod retire;
 mod retire_table;
@@ -51,7 +52,7 @@ macro_rules! in_memory {
 
 in_memory! {
     a_second_run_changes_nothing_unless_check_has_objected: laws::converges, 600;
-    a_dry_run_names_what_the_run_changes: laws::foresees, 600;
+    a_dry_run_names_what_the_run_changes: laws::foresees, 200;
     a_subscriber_is_refreshed_once_if_anything_it_names_has_changed: laws::refreshes, 600;
     purge_spares_what_other_resources_write: laws::owns, 600;
     a_comparison_of_revisions_tells_what_stays: since::tells_what_stays, 100;
