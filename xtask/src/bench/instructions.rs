@@ -16,7 +16,7 @@ pub const COUNTER: [&str; 4] = [
     "--cachegrind-out-file=/dev/null",
 ];
 
-/// Counts a run of the 1,000 files, which have converged before.
+/// Counts a run of the 1,000 files, which have converged before, and dry runs of new files.
 pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     if !shell::have("valgrind") {
         println!("instructions: left out, needs valgrind");
@@ -33,19 +33,39 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     )?;
     let millions = converged(ccm, &strict)?;
     println!("  with strict: {millions:.1} M instructions (promised: 128)");
+    let (few, many) = (dry_run(ccm, folder, 1_000)?, dry_run(ccm, folder, 10_000)?);
+    println!(
+        "  dry run of 1,000 new files: {few:.1} M instructions; of 10,000: {:.2} times that (promised: 12)",
+        many / few
+    );
     Ok(())
+}
+
+/// The millions of instructions of a dry run of `count` files. Each ten wait for a new directory.
+fn dry_run(ccm: &Path, folder: &Path, count: usize) -> Result<f64> {
+    let mut text = String::from("ccm:\n  resources:\n");
+    for index in 0..count {
+        let directory = format!("{}/never-made/{:04}", folder.display(), index / 10);
+        if index % 10 == 0 {
+            text += &format!("  - file: {{name: {directory}, ensure: directory}}\n");
+        }
+        text += &format!("  - file: {{name: {directory}/{index:05}, ensure: present}}\n");
+    }
+    let manifest = folder.join("new.yaml");
+    std::fs::write(&manifest, text)?;
+    apply(ccm, "--noop", &manifest)
 }
 
 /// The millions of instructions of a run, which must change nothing.
 pub fn converged(ccm: &Path, manifest: &Path) -> Result<f64> {
+    apply(ccm, "--detailed-exitcodes", manifest)
+}
+
+fn apply(ccm: &Path, flag: &str, manifest: &Path) -> Result<f64> {
     let [counter, flags @ ..] = COUNTER;
     let mut command = Command::new(counter);
     command.args(flags).arg(ccm);
-    millions(
-        command
-            .args(["apply", "--detailed-exitcodes"])
-            .arg(manifest),
-    )
+    millions(command.args(["apply", flag]).arg(manifest))
 }
 
 /// Runs a command that has the [`COUNTER`] in it and must succeed. Returns millions of instructions.
