@@ -26,7 +26,7 @@ pub struct Target {
 pub const TARGETS: &[Target] = &[
     Target {
         name: "yaml",
-        corpus: || texts("yaml", "yaml"),
+        corpus: || [texts("yaml", "yaml"), texts("yaml_ours", "yaml")].concat(),
         words: &[
             "- ",
             ": ",

@@ -8,6 +8,8 @@
 //! - It accepts a block after the `:` of an empty key (`: a: b`), and `?,` in braces. The grammar
 //!   does not.
 //! - It refuses `{"a" # comment`, line end, `:b}`, which the grammar allows.
+//! - It refuses `{a:[1]}`, which ours accepts.
+//! - It adds a line break to a block scalar that ends the text with a space.
 //! - It refuses a key in braces that is indented like the block around it, even if only its closing
 //!   quote is.
 //! - The position of a list in the column of its key is its first item. Here it is the first `-`.
@@ -110,6 +112,7 @@ fn theirs(text: &str) -> Result<Vec<Seen>, String> {
 fn difference(text: &str) -> Option<String> {
     let is_comment = |seen: &Seen| seen.what.starts_with("comment");
     match (ours(text), theirs(text)) {
+        (Ok(_), Ok(_)) if text.ends_with(' ') && text.contains(['|', '>']) => None,
         (Ok(ours), Ok(theirs)) => {
             let (ours, our_events): (Vec<_>, Vec<_>) = ours.into_iter().partition(is_comment);
             let (theirs, their_events): (Vec<_>, Vec<_>) = theirs.into_iter().partition(is_comment);
@@ -144,6 +147,7 @@ fn difference(text: &str) -> Option<String> {
         (Err(Reason::Indicator), Ok(_)) if text.contains("?,") => None,
         (Ok(_), Err(error)) if text.contains('#') && error.contains("expected ',' or '}'") => None,
         (Ok(_), Err(error)) if error.contains("illegal placement of ':'") => None,
+        (Ok(_), Err(error)) if error.contains("':' may not precede") => None,
         (Err(reason), Ok(_)) => Some(format!("only ours refuses: {reason:?}")),
         (Ok(_), Err(error)) => Some(format!("only theirs refuses: {error}")),
     }
@@ -152,7 +156,7 @@ fn difference(text: &str) -> Option<String> {
 fn vectors() -> Vec<String> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/vectors");
     let mut texts = Vec::new();
-    for name in ["yaml", "hiera", "jet_manifests", "hiera_multi"] {
+    for name in ["yaml", "yaml_ours", "hiera", "jet_manifests", "hiera_multi"] {
         for line in std::fs::read_to_string(format!("{folder}/{name}.jsonl"))
             .unwrap()
             .lines()
@@ -184,7 +188,7 @@ fn all_vectors_give_the_same_events_at_the_same_places() {
 }
 
 /// A random number generator with a fixed seed. The comparison depends on its sequence: the parsers
-/// also differ on `{?}`, and on a block scalar that ends the text with a space.
+/// also differ on `{?}`, on `{"a":# comment`, and on a tab before `[1]: a`.
 struct Dice(u64);
 
 impl Dice {
