@@ -128,17 +128,14 @@ fn term(cursor: &mut Cursor<'_>, unit_of: fn(&str) -> Option<Unit>) -> Result<u6
     Ok(nanos - nanos % unit.whole)
 }
 
-/// Multiplies `nanos` by `0.DIGITS`, with as many digits as fit into 63 bits. The product is a
-/// float, so that `0.3333333333333333333h` is 20 minutes, as in Go.
+/// `0.digits` of `nanos`, as a product of floats: `0.3333333333333333h` is 20 minutes. The precision
+/// is 19 significant digits, or 18 where those exceed 2^63.
 fn share(nanos: u64, digits: &str) -> u64 {
-    // Later digits are worth far less than a nanosecond in any unit.
-    const PLACES: usize = 38;
-    let product = (1..=digits.len().min(PLACES)).rev().find_map(|places| {
-        let numerator: i64 = digits[..places].parse().ok()?;
-        let denominator: f64 = core::iter::repeat_n(10.0, places).product();
-        Some(numerator as f64 * (nanos as f64 / denominator))
-    });
-    product.unwrap_or(0.0) as u64
+    let significant = digits.trim_start_matches('0');
+    let precision = 18 + usize::from(significant < "9223372036854775809");
+    let kept = &digits[..digits.len() - significant.len().saturating_sub(precision)];
+    let last_place = nanos as f64 / core::iter::repeat_n(10.0, kept.len()).product::<f64>();
+    (kept.parse().unwrap_or(0.0) * last_place) as u64
 }
 
 /// A duration as Go prints it: `1h30m0s`, `1.5s`, `15µs`, `0s`.

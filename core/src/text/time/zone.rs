@@ -121,18 +121,15 @@ impl Zone {
         with_offset_at(with_offset_at(local))
     }
 
-    /// The offset that an abbreviation stands for in this zone. Of several, the first is preferred
-    /// that puts the time `local` into a period with this abbreviation.
-    pub(super) fn offset_of_name(&self, name: &str, local: i64) -> Option<i32> {
-        let kinds = match &self.0.offsets {
-            Offsets::Fixed(offset) => return (name == self.name()).then_some(*offset),
-            Offsets::File(file) => file.table.as_ref().local_time_types(),
+    /// Every offset that an abbreviation has had in this zone.
+    pub(super) fn offsets_named(&self, name: &str) -> impl Iterator<Item = i32> {
+        let (fixed, kinds) = match &self.0.offsets {
+            Offsets::Fixed(offset) => ((self.name() == name).then_some(*offset), &[][..]),
+            Offsets::File(file) => (None, file.table.as_ref().local_time_types()),
         };
-        kinds
-            .iter()
-            .filter(|kind| kind.time_zone_designation() == name)
-            .map(LocalTimeType::ut_offset)
-            .min_by_key(|offset| self.at(local - i64::from(*offset)).abbreviation != name)
+        let is_named = move |kind: &&LocalTimeType| kind.time_zone_designation() == name;
+        let named = kinds.iter().filter(is_named);
+        named.map(LocalTimeType::ut_offset).chain(fixed)
     }
 }
 

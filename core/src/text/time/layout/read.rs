@@ -267,32 +267,23 @@ impl<'a> Found<'a> {
         Ok(days_before(self.year, month, day) * DAY + hour * 3600 + self.minute * 60 + self.second)
     }
 
-    /// The Unix time of `local`, and its zone: `default`, unless the text contradicts that.
-    fn locate(&self, local: i64, default: &Zone) -> (i64, Zone) {
-        let utc = |offset: i32| local - i64::from(offset);
-        let agrees = |offset| {
-            let actual = default.at(utc(offset));
-            actual.offset == offset
-                && self
-                    .abbreviation
-                    .is_none_or(|name| name == actual.abbreviation)
-        };
-        match (self.offset, self.abbreviation) {
+    /// The Unix time and its zone. Of the readings of `local` that the text permits in `home`, one
+    /// with the right abbreviation is best. Without any reading, the text defines a fixed zone.
+    fn locate(&self, local: i64, home: &Zone) -> (i64, Zone) {
+        let (stated, name) = (self.offset, self.abbreviation.unwrap_or(""));
+        let instant = |offset| local - i64::from(offset);
+        let shown = |offset| home.at(instant(offset));
+        let misnamed = |&offset: &i32| !name.is_empty() && shown(offset).abbreviation != name;
+        let by_name = home.offsets_named(name).filter(|_| stated.is_none());
+        let by_offset = stated.filter(|east| shown(*east).offset == *east && !misnamed(east));
+        // The hours of `GMT+2` change how the time is shown, but not the instant.
+        let hours = name.strip_prefix("GMT").and_then(signed_hours);
+        let fixed = stated.unwrap_or(hours.unwrap_or_default().0 * 3600);
+        match by_name.chain(by_offset).min_by_key(misnamed) {
             _ if self.zulu => (local, Zone::utc()),
-            (None, None) => (default.utc_of_local(local), default.clone()),
-            (None, Some(name)) => match default.offset_of_name(name, local) {
-                Some(offset) => (utc(offset), default.clone()),
-                // An unknown name is read as UTC. `GMT+2` only changes how the time is shown.
-                None => {
-                    let hours = name.strip_prefix("GMT").and_then(signed_hours);
-                    (
-                        local,
-                        Zone::fixed(name, hours.map_or(0, |(hours, _)| hours * 3600)),
-                    )
-                }
-            },
-            (Some(offset), _) if agrees(offset) => (utc(offset), default.clone()),
-            (Some(offset), name) => (utc(offset), Zone::fixed(name.unwrap_or(""), offset)),
+            _ if stated.is_none() && name.is_empty() => (home.utc_of_local(local), home.clone()),
+            Some(offset) => (instant(offset), home.clone()),
+            None => (stated.map_or(local, instant), Zone::fixed(name, fixed)),
         }
     }
 
@@ -336,22 +327,19 @@ fn count_digits(text: &[u8], most: usize) -> usize {
     start.take_while(|byte| byte.is_ascii_digit()).count()
 }
 
-/// The abbreviation of a time zone at the start of a text.
+/// The zone abbreviation that starts a text of three bytes or more. The first shape that fits wins:
+/// `?` is a capital, `$` the end of the capitals, and `±` signed hours.
 fn abbreviation(text: &str) -> Option<&str> {
-    let capitals = text
-        .bytes()
-        .take(6)
-        .take_while(u8::is_ascii_uppercase)
-        .count();
-    let length = match &text.as_bytes()[..capitals] {
-        [b'U', b'T', b'C', ..] => 3,
-        [b'G', b'M', b'T', ..] => 3 + signed_hours(&text[3..]).map_or(0, |(_, length)| length),
-        [_, _, _] | [_, _, _, b'T'] | [_, _, _, _, b'T'] | b"WITA" => capitals,
-        [_] if matches!(text.get(..4), Some("ChST" | "MeST")) => 4,
-        [] if text.len() > 2 => signed_hours(text)?.1,
-        _ => return None,
+    const SHAPES: &str = "UTC GMT± GMT ???$ ???T$ ????T$ WITA$ ChST MeST ±";
+    let is_capital = |next: char| next.is_ascii_uppercase();
+    let step = |at: usize, symbol| match (symbol, text.get(at..)?) {
+        ('?', rest) => rest.starts_with(is_capital).then_some(at + 1),
+        ('$', rest) => (!rest.starts_with(is_capital)).then_some(at),
+        ('±', rest) => Some(at + signed_hours(rest)?.1),
+        (letter, rest) => rest.starts_with(letter).then_some(at + 1),
     };
-    text.get(..length)
+    let mut shapes = SHAPES.split(' ').filter(|_| text.len() >= 3);
+    text.get(..shapes.find_map(|shape| shape.chars().try_fold(0, step))?)
 }
 
 /// The value and length of the hours from `-23` to `+23` at the start of a text.
