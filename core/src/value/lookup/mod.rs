@@ -31,6 +31,7 @@ mod node;
 mod path;
 mod pretty;
 mod query;
+mod rule;
 mod text;
 mod walk;
 

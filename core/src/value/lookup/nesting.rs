@@ -14,8 +14,6 @@ pub(super) enum Nesting {
     Query,
     Round,
     Square,
-    /// No brackets.
-    Flat,
 }
 
 impl Nesting {
@@ -59,7 +57,6 @@ impl Nesting {
             Self::Query => !matches!(bracket, b'{' | b'}'),
             Self::Round => matches!(bracket, b'(' | b')'),
             Self::Square => matches!(bracket, b'[' | b']'),
-            Self::Flat => false,
         }
     }
 }

@@ -20,7 +20,8 @@ use alloc::string::String;
 use super::modifiers::Modifier;
 use super::nesting::{Nesting, cut};
 use super::query::Query;
-use super::text::{self, Json};
+use super::rule::Rule::{self, Any, Close, In, Many, Not, Quoted, Seq, Word};
+use super::text::unescape;
 use crate::value::json;
 
 /// A component that computes a node, instead of selecting one.
@@ -98,69 +99,35 @@ impl<'p> Rest<'p> {
     fn after_name(text: &'p str) -> Self {
         match text.as_bytes() {
             [b'.', b'[' | b'{', ..] => Self::Pipe(tail(text)),
-            [b'.', b'@', ..] if modifier(tail(text)).is_some() => Self::Pipe(tail(text)),
+            [b'.', b'@', ..] if modifier(&text[2..]).is_some() => Self::Pipe(tail(text)),
             _ => Self::parse(text),
         }
     }
 }
 
-/// Splits off the producer at the start of a path, if there is one. A multipath that is followed by
-/// anything but a separator is dropped.
+/// Splits off a leading producer. A multipath that is not a whole component is skipped.
 pub(super) fn producer(path: &str) -> (Option<Producer<'_>>, &str) {
-    let parsed = match path.as_bytes() {
-        [_] => None,
-        [b'@', ..] => modifier(path).map(|(modifier, rest)| {
-            let (argument, rest) = rest.strip_prefix(':').map_or(("", rest), argument);
-            (Producer::Modifier(modifier, argument), rest)
-        }),
-        [b'!', ..] => literal(tail(path)).map(|(json, rest)| (Producer::Literal(json), rest)),
-        [bracket @ (b'[' | b'{'), ..] => match Nesting::Multipath.enclosed(path) {
-            None => return (None, ""),
-            Some((_, rest)) if !word(rest).0.is_empty() => return (None, rest),
-            Some((list, rest)) if *bracket == b'[' => {
-                Some((Producer::List(Selectors(Some(list))), rest))
-            }
-            Some((list, rest)) => Some((Producer::Map(Selectors(Some(list))), rest)),
-        },
+    // A single character is always a key, even a bracket.
+    if path.len() < 2 || path.starts_with(|first: char| first.is_ascii_alphanumeric()) {
+        return (None, path);
+    }
+    let (token, rest) = PRODUCER.split(path).unwrap_or(("", path));
+    let (sigil, body) = cut(token, Some(1));
+    let selectors = || Some(Selectors(Some(Nesting::Multipath.enclosed(token)?.0)));
+    let argument = || body.split_once(':').unwrap_or_default().1;
+    let meaning = match sigil {
+        "[" if word(rest).0.is_empty() => selectors().map(Producer::List),
+        "{" if word(rest).0.is_empty() => selectors().map(Producer::Map),
+        "!" => Some(Producer::Literal(body)),
+        "@" => modifier(body).map(|name| Producer::Modifier(name, argument())),
         _ => None,
     };
-    parsed.map_or((None, path), |(producer, rest)| (Some(producer), rest))
+    (meaning, rest)
 }
 
-/// Splits off `@` and the name of a modifier.
-fn modifier(path: &str) -> Option<(Modifier, &str)> {
-    let text = tail(path);
-    let (name, rest) = cut(
-        text,
-        text.bytes()
-            .position(|byte| matches!(byte, b'.' | b'|' | b':')),
-    );
-    Some((Modifier::from_name(name)?, rest))
-}
-
-/// Splits off the argument of a modifier: a JSON string, list or map, or else the text up to `|`.
-fn argument(text: &str) -> (&str, &str) {
-    if text.starts_with(['"', '[', '{']) {
-        cut(text, text::closed_end(text.as_bytes(), 0))
-    } else {
-        Nesting::Json.split(text, |byte| byte == b'|')
-    }
-}
-
-/// Splits off the JSON text of a literal. The first character of a string or number counts as an
-/// opening bracket, so these usually take the whole rest of the path.
-fn literal(text: &str) -> Option<(&str, &str)> {
-    let is_constant = |name: &str| {
-        CONSTANTS
-            .iter()
-            .any(|known| known.eq_ignore_ascii_case(name))
-    };
-    match text.bytes().next()? {
-        b'[' | b'{' | b'"' | b'+' | b'-' | b'0'..=b'9' => {
-            Some(cut(text, Nesting::Json.end(text.as_bytes(), 0)))
-        }
-        _ => Some(word(text)).filter(|(name, _)| is_constant(name)),
-    }
+/// The modifier whose name starts a text.
+fn modifier(text: &str) -> Option<Modifier> {
+    Modifier::from_name(text.split(['.', '|', ':']).next()?)
 }
 
 impl<'p> Iterator for Selectors<'p> {
@@ -172,7 +139,7 @@ impl<'p> Iterator for Selectors<'p> {
         let (first, rest) = Nesting::Multipath.split(text, |byte| matches!(byte, b',' | b':'));
         let (label, (path, rest)) = match rest.strip_prefix(':') {
             None => ("", (first, rest)),
-            Some(_) if has_later_modifier(first) => ("", up_to_comma(text)),
+            Some(_) if LATER_MODIFIER.split(first).is_some() => ("", up_to_comma(text)),
             Some(path) => (first, up_to_comma(path)),
         };
         self.0 = rest.strip_prefix(',');
@@ -180,38 +147,16 @@ impl<'p> Iterator for Selectors<'p> {
     }
 }
 
-/// Whether `@` follows a separator outside of strings. A colon after that starts an argument, and
-/// does not end a label.
-fn has_later_modifier(mut text: &str) -> bool {
-    loop {
-        let (before, rest) = Nesting::Flat.split(text, |byte| byte == b'@');
-        match rest.strip_prefix('@') {
-            Some(_) if before.ends_with(SEPARATORS) => return true,
-            Some(after) => text = after,
-            None => return false,
-        }
-    }
-}
-
 impl Selector<'_> {
-    /// The key in a new map: the label, or else the last component if it is a name, or else `_`.
+    /// The key in the new map: the label, or else the last name of the path, or else `_`.
     pub(super) fn key(&self) -> String {
-        if self.label.starts_with('"') && json::is_valid(self.label) {
-            return Json::parse(self.label).map_or_else(String::new, |label| label.string().into());
+        let (_, last) = PARENTS.split(self.path).unwrap_or_default();
+        let is_syntax = |next| next < ' ' || "!#()[]{|}".contains(next);
+        match Quoted.split(self.label) {
+            Some((text, _)) if json::is_valid(self.label) => unescape(&text[1..text.len() - 1]),
+            _ if !self.label.is_empty() => self.label.into(),
+            _ => if last.contains(is_syntax) { "_" } else { last }.into(),
         }
-        if !self.label.is_empty() {
-            return self.label.into();
-        }
-        let mut cuts = self
-            .path
-            .rmatch_indices(SEPARATORS)
-            .map(|(at, _)| cut(self.path, Some(at)));
-        let last = cuts.find(|(before, _)| !before.ends_with('\\'));
-        let name = last.map_or(self.path, |(_, rest)| tail(rest));
-        let is_name = name
-            .bytes()
-            .all(|byte| byte >= b' ' && !b"!#|()[]{}".contains(&byte));
-        if is_name { name } else { "_" }.into()
     }
 }
 
@@ -280,26 +225,12 @@ pub(super) fn index(name: &str) -> Option<usize> {
 /// Splits the path after `#.` or a query at `|`: into the path for each item, and the path for the
 /// whole result.
 pub(super) fn split_pipe(path: &str) -> (&str, Option<&str>) {
-    let (each, rest) = cut(path, end_for_items(path.as_bytes()));
+    if !path.contains('|') {
+        return (path, None);
+    }
+    let (each, rest) = FOR_ITEMS.split(path).unwrap_or_default();
     rest.strip_prefix('|')
         .map_or((path, None), |pipe| (each, Some(pipe)))
-}
-
-/// The only offset at which a `|` can end the path for each item. The rules are irregular, but the
-/// results of existing paths depend on them; the tests have an example of each.
-fn end_for_items(path: &[u8]) -> Option<usize> {
-    let mut at = 0;
-    loop {
-        at = match path.get(at..)? {
-            [] | [b'|', ..] => return Some(at),
-            [b'{', ..] if at == 0 => return text::closed_end(path, 1),
-            [b'.', b'#', b'(', ..] => Nesting::Round.end(path, at + 2)?,
-            [b'.', b'#', b'[', ..] => Nesting::Square.end(path, at + 2)?,
-            [b'.', b'#', ..] => at + 3,
-            [b'\\', ..] => at + 2,
-            _ => at + 1,
-        };
-    }
 }
 
 /// The text after a leading ASCII character.
@@ -309,12 +240,45 @@ fn tail(text: &str) -> &str {
 
 /// Splits a text before its first separator.
 fn word(text: &str) -> (&str, &str) {
-    cut(
-        text,
-        text.bytes().position(|byte| matches!(byte, b'.' | b'|')),
-    )
+    let is_separator = |byte| matches!(byte, b'.' | b'|');
+    cut(text, text.bytes().position(is_separator))
+}
+
+/// Whether a word is a literal. After `!`, any other word is part of a key.
+fn is_constant(word: &str) -> bool {
+    ["false", "inf", "nan", "null", "true"].contains(&word.to_ascii_lowercase().as_str())
 }
 
 pub(super) const SEPARATORS: [char; 2] = ['.', '|'];
-/// The words that are literals. After `!`, any other word is part of a key.
-const CONSTANTS: [&str; 5] = ["false", "inf", "nan", "null", "true"];
+const BYTE: Rule = Not(&In(b""));
+const SEPARATOR: Rule = In(b".|");
+const CLOSE: Rule = Close(Nesting::Json);
+/// Only a bracket ends a literal string or number, so these usually take the rest of the path.
+const PRODUCER: Rule = Any(&[
+    Seq(&[In(b"[{"), Close(Nesting::Multipath)]),
+    Seq(&[In(b"!"), In(b"\"[{+-0123456789"), CLOSE]),
+    Seq(&[In(b"!"), Word(b".|", is_constant)]),
+    Seq(&[MODIFIER, In(b":"), ARGUMENT]),
+    MODIFIER,
+]);
+const MODIFIER: Rule = Seq(&[In(b"@"), Word(b".|:", |name| modifier(name).is_some())]);
+const ARGUMENT: Rule = Any(&[Quoted, Seq(&[In(b"[{"), CLOSE]), BARE_ARGUMENT]);
+const BARE_ARGUMENT: Rule = Many(&[Quoted, Seq(&[In(b"([{"), CLOSE]), Not(&In(b"|"))]);
+/// The path for each item. After a leading `{`, the next byte counts as the opening bracket.
+const FOR_ITEMS: Rule = Any(&[
+    Seq(&[In(b"{"), Any(&[Quoted, Seq(&[BYTE, CLOSE])])]),
+    Many(&[
+        Seq(&[In(b"."), In(b"#"), In(b"("), Close(Nesting::Round)]),
+        Seq(&[In(b"."), In(b"#"), In(b"["), Close(Nesting::Square)]),
+        Seq(&[In(b"."), In(b"#"), BYTE]),
+        Seq(&[In(b"\\"), BYTE]),
+        Not(&In(b"|")),
+    ]),
+]);
+/// All names but the last. A separator after any `\` is part of a name.
+const PARENTS: Rule = Many(&[Seq(&[NAME, SEPARATOR])]);
+const NAME: Rule = Many(&[Seq(&[In(b"\\"), SEPARATOR]), Not(&SEPARATOR)]);
+/// Text up to `@` after a separator. A colon after that starts an argument, and ends no label.
+const LATER_MODIFIER: Rule = Seq(&[LABEL, CHAINED]);
+const LABEL: Rule = Many(&[Quoted, Seq(&[In(b"\\"), Not(&SEPARATOR)]), Not(&CHAINED)]);
+const CHAINED: Rule = Seq(&[SEPARATOR, In(b"@")]);

@@ -230,7 +230,7 @@ impl Token {
 }
 
 /// The offset after the quote or bracket that closes the one at `start`.
-pub(super) fn closed_end(bytes: &[u8], start: usize) -> Option<usize> {
+fn closed_end(bytes: &[u8], start: usize) -> Option<usize> {
     match bytes.get(start)? {
         b'"' => string_end(bytes, start),
         _ => Nesting::Json.end(bytes, start),
