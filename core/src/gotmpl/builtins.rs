@@ -1,6 +1,5 @@
 //! The functions of the language.
 
-use alloc::borrow::Cow;
 use alloc::format;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
@@ -11,7 +10,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::Fuel;
 use crate::text::escape;
-use crate::value::{Int, Shape, Value};
+use crate::value::{Int, Map, Shape, Value};
 
 /// A function of the language. The renderer evaluates `and` and `or`, since they need not evaluate
 /// all arguments.
@@ -109,18 +108,26 @@ impl Builtin {
             fuel.allocate(bytes.len())?;
             Ok(Val::bytes(bytes))
         };
+        let ordered = |holds: fn(Ordering) -> bool| match relate(first, second, fuel)? {
+            Relation::Order(order) => Ok(Val::Bool(holds(order))),
+            Relation::Same | Relation::Different | Relation::Undefined => {
+                Err(no_order(first, second))
+            }
+        };
         match self {
             Self::And | Self::Or => Ok(arguments.last().cloned().unwrap_or(Val::Absent)),
             Self::Call => Err(fault(Fault::NotFunction(first.kind().into()))),
-            Self::Eq => equals_any(first, rest, fuel).map(Val::Bool),
-            Self::Ne => equals_any(first, rest, fuel).map(|equal| Val::Bool(!equal)),
-            Self::Lt => less(first, second, fuel).map(Val::Bool),
-            Self::Ge => less(first, second, fuel).map(|less| Val::Bool(!less)),
-            Self::Le => less_or_equal(first, second, rest, fuel).map(Val::Bool),
-            Self::Gt => less_or_equal(first, second, rest, fuel).map(|less| Val::Bool(!less)),
-            Self::Html => escaped(arguments, fuel, 5, escape::html),
-            Self::Js => escaped(arguments, fuel, 6, escape::js),
-            Self::Urlquery => escaped(arguments, fuel, 3, escape::url),
+            Self::Eq if rest.is_empty() => Err(fault(Fault::MissingArgument("eq"))),
+            Self::Eq | Self::Ne => {
+                is_among(first, rest, fuel).map(|found| Val::Bool(found == (self == Self::Eq)))
+            }
+            Self::Lt => ordered(Ordering::is_lt),
+            Self::Le => ordered(Ordering::is_le),
+            Self::Gt => ordered(Ordering::is_gt),
+            Self::Ge => ordered(Ordering::is_ge),
+            Self::Html => text(escape::html(to_escape(arguments, 5, fuel)?.as_slice())),
+            Self::Js => text(escape::js(to_escape(arguments, 6, fuel)?.as_slice())),
+            Self::Urlquery => text(escape::url(to_escape(arguments, 3, fuel)?.as_slice())),
             Self::Index if first.is_nil() => unfit(first, "indexed"),
             Self::Index => rest.iter().try_fold(first.clone(), member),
             Self::Len => length(first),
@@ -204,7 +211,7 @@ fn key_of<'a>(map: &Dict<'a>, key: &[u8]) -> Val<'a> {
 
 /// What `get` finds at an index into a list or a text. `length` is for the message.
 fn pick<T>(index: &Val<'_>, length: usize, get: impl Fn(usize) -> Option<T>) -> Result<T> {
-    let Some(Basic::Whole(at)) = basic(index) else {
+    let Some(at) = integer(index) else {
         let kind = index.kind();
         return wrong(&format!("{kind} cannot be used to index a list or text"));
     };
@@ -261,100 +268,107 @@ fn bounds(indexes: &[Val<'_>], length: usize, capacity: usize) -> Result<[usize;
     }
 }
 
-// Comparison. Values of different types cannot be compared, unless both are integers.
-
-enum Basic<'v> {
-    Bool(bool),
-    Whole(i128),
-    Float(f64),
-    Complex(f64, f64),
-    Text(&'v [u8]),
+fn integer(value: &Val<'_>) -> Option<i128> {
+    match *value {
+        Val::Int(int) => Some(int.into()),
+        Val::Uint(int) => Some(int.into()),
+        Val::Byte(byte) => Some(byte.into()),
+        _ => None,
+    }
 }
 
-fn basic<'v>(value: &'v Val<'_>) -> Option<Basic<'v>> {
-    Some(match value {
-        Val::Bool(value) => Basic::Bool(*value),
-        Val::Int(int) => Basic::Whole(i128::from(*int)),
-        Val::Uint(int) => Basic::Whole(i128::from(*int)),
-        Val::Byte(byte) => Basic::Whole(i128::from(*byte)),
-        Val::Float(float) => Basic::Float(*float),
-        Val::Complex(real, imaginary) => Basic::Complex(*real, *imaginary),
-        Val::Text(text) => Basic::Text(text.as_slice()),
-        Val::Absent | Val::Nil | Val::List(_) | Val::Map(_) => return None,
+/// How one value relates to another. All six comparisons take their answer from this.
+#[derive(Clone, Copy)]
+enum Relation {
+    Order(Ordering),
+    /// Equal values that have no order.
+    Same,
+    /// Unequal values that have no order.
+    Different,
+    /// The values cannot be compared.
+    Undefined,
+}
+
+impl Relation {
+    fn is_equal(self) -> bool {
+        matches!(self, Self::Same | Self::Order(Ordering::Equal))
+    }
+}
+
+/// The table of the pairs that can be compared.
+fn relate(left: &Val<'_>, right: &Val<'_>, fuel: &Fuel) -> Result<Relation> {
+    use Relation::{Different, Order, Same, Undefined};
+    let same_if = |equal| if equal { Same } else { Different };
+    Ok(match (left, right) {
+        (Val::Text(a), Val::Text(b)) => {
+            fuel.scan(a.as_slice().len().min(b.as_slice().len()))?;
+            Order(a.as_slice().cmp(b.as_slice()))
+        }
+        // With NaN on either side, `ne`, `gt` and `ge` hold.
+        (Val::Float(a), Val::Float(b)) => Order(a.partial_cmp(b).unwrap_or(Ordering::Greater)),
+        (Val::Bool(a), Val::Bool(b)) => same_if(a == b),
+        (Val::Complex(a, i), Val::Complex(b, j)) => same_if((a, i) == (b, j)),
+        (Val::Map(a), Val::Map(b)) if a.is_record() && b.is_record() && is_comparable(b.map()) => {
+            same_if(left.kind() == right.kind() && same_fields(a.map(), b.map(), fuel)?)
+        }
+        (Val::Absent | Val::Nil, other) | (other, Val::Absent | Val::Nil) => {
+            same_if(other.is_nil())
+        }
+        _ => match (integer(left), integer(right)) {
+            (Some(a), Some(b)) => Order(a.cmp(&b)),
+            _ => Undefined,
+        },
     })
 }
 
-fn equals_any(left: &Val<'_>, rights: &[Val<'_>], fuel: &Fuel) -> Result<bool> {
-    if rights.is_empty() {
-        return Err(fault(Fault::MissingArgument("eq")));
-    }
-    for right in rights {
-        if equal(left, right, fuel)? {
-            return Ok(true);
+/// Compares two records of one type. [`is_comparable`] limits the depth.
+fn same_fields(left: &Map, right: &Map, fuel: &Fuel) -> Result<bool> {
+    let mut pairs = left.iter().zip(right.iter());
+    pairs.try_fold(true, |same, ((_, a), (_, b))| {
+        fuel.step(2)?;
+        Ok(same && relate(&a.into(), &b.into(), fuel)?.is_equal())
+    })
+}
+
+/// Whether `value` equals one of `choices`. Choices after the first match may be of any type.
+fn is_among(value: &Val<'_>, choices: &[Val<'_>], fuel: &Fuel) -> Result<bool> {
+    for choice in choices {
+        match relate(value, choice, fuel)? {
+            Relation::Undefined => return Err(no_equality(value, choice)),
+            relation if relation.is_equal() => return Ok(true),
+            _ => {}
         }
     }
     Ok(false)
 }
 
-fn equal(left: &Val<'_>, right: &Val<'_>, fuel: &Fuel) -> Result<bool> {
-    let incompatible = || {
-        Err(fault(Fault::IncompatibleTypes(
-            left.kind().into(),
-            right.kind().into(),
-        )))
-    };
-    match (basic(left), basic(right)) {
-        (Some(a), Some(b)) => match (a, b) {
-            (Basic::Bool(a), Basic::Bool(b)) => Ok(a == b),
-            (Basic::Whole(a), Basic::Whole(b)) => Ok(a == b),
-            (Basic::Float(a), Basic::Float(b)) => Ok(a == b),
-            (Basic::Complex(a, b), Basic::Complex(c, d)) => Ok(a == c && b == d),
-            (Basic::Text(a), Basic::Text(b)) => {
-                fuel.scan(a.len().min(b.len()))?;
-                Ok(a == b)
-            }
-            _ => incompatible(),
-        },
-        (None, None) => equal_composite(left, right, fuel),
-        _ if left.is_nil() || right.is_nil() => Ok(false),
-        _ => incompatible(),
-    }
-}
-
-fn equal_composite(left: &Val<'_>, right: &Val<'_>, fuel: &Fuel) -> Result<bool> {
-    if left.is_nil() || right.is_nil() {
-        return Ok(left.is_nil() && right.is_nil());
-    }
-    match (left, right) {
-        (Val::Map(left), Val::Map(right)) if left.is_record() && right.is_record() => {
-            fuel.step((left.map().len() + right.map().len()) as u64)?;
-            if !is_comparable(right.map()) {
-                return Err(fault(Fault::NotComparable(
-                    "records that hold lists or maps cannot be compared".into(),
-                )));
-            }
-            let (left, right) = (left.map(), right.map());
-            if left.shape() != right.shape() || left.len() != right.len() {
-                return Ok(false);
-            }
-            for ((_, left), (_, right)) in left.iter().zip(right.iter()) {
-                fuel.step(1)?;
-                let same_kind = left.kind() == right.kind();
-                if !same_kind || !equal(&left.into(), &right.into(), fuel)? {
-                    return Ok(false);
-                }
-            }
-            Ok(true)
+#[cold]
+fn no_equality(left: &Val<'_>, right: &Val<'_>) -> Error {
+    let (one, other) = (left.kind(), right.kind());
+    fault(match (left, right) {
+        (Val::Map(a), Val::Map(b)) if a.is_record() && b.is_record() => {
+            Fault::NotComparable("records that hold lists or maps cannot be compared".into())
         }
-        _ => Err(fault(Fault::NotComparable(format!(
-            "{} and {} cannot be compared",
-            left.kind(),
-            right.kind()
-        )))),
-    }
+        (Val::List(_) | Val::Map(_), Val::List(_) | Val::Map(_)) => {
+            Fault::NotComparable(format!("{one} and {other} cannot be compared"))
+        }
+        _ => Fault::IncompatibleTypes(one.into(), other.into()),
+    })
 }
 
-fn is_comparable(record: &crate::value::Map) -> bool {
+#[cold]
+fn no_order(left: &Val<'_>, right: &Val<'_>) -> Error {
+    let kind = match (left, right) {
+        (Val::Absent | Val::Nil | Val::List(_) | Val::Map(_), _) => left.kind(),
+        (_, Val::Absent | Val::Nil | Val::List(_) | Val::Map(_)) => right.kind(),
+        _ if left.kind() == right.kind() => left.kind(),
+        _ => return no_equality(left, right),
+    };
+    let text = format!("{kind} cannot be compared with lt, le, gt or ge");
+    fault(Fault::NotComparable(text))
+}
+
+fn is_comparable(record: &Map) -> bool {
     record.iter().all(|(_, value)| match value {
         Value::List(_) => false,
         Value::Map(inner) => {
@@ -368,63 +382,17 @@ fn plain(value: &Value) -> bool {
     !matches!(value, Value::List(_) | Value::Map(_))
 }
 
-fn less(left: &Val<'_>, right: &Val<'_>, fuel: &Fuel) -> Result<bool> {
-    let unordered = |value: &Val<'_>| {
-        Err(fault(Fault::NotComparable(format!(
-            "{} cannot be compared with lt, le, gt or ge",
-            value.kind()
-        ))))
+/// The arguments of an escape function as one text. The fuel must cover the worst case: each byte
+/// becomes `growth` bytes, and the result is copied once.
+fn to_escape<'a>(arguments: &[Val<'a>], growth: usize, fuel: &Fuel) -> Result<Bytes<'a>> {
+    let [Val::Text(text)] = arguments else {
+        let shown: Vec<_> = arguments.iter().map(or_placeholder).collect_small();
+        return to_escape(&[Val::bytes(printf::sprint(&shown, fuel)?)], growth, fuel);
     };
-    let (Some(a), Some(b)) = (basic(left), basic(right)) else {
-        return unordered(if basic(left).is_none() { left } else { right });
-    };
-    match (a, b) {
-        (Basic::Whole(a), Basic::Whole(b)) => Ok(a < b),
-        (Basic::Float(a), Basic::Float(b)) => Ok(a < b),
-        (Basic::Text(a), Basic::Text(b)) => {
-            fuel.scan(a.len().min(b.len()))?;
-            Ok(a.cmp(b) == Ordering::Less)
-        }
-        (Basic::Bool(_), Basic::Bool(_)) | (Basic::Complex(..), Basic::Complex(..)) => {
-            unordered(left)
-        }
-        _ => Err(fault(Fault::IncompatibleTypes(
-            left.kind().into(),
-            right.kind().into(),
-        ))),
-    }
-}
-
-fn less_or_equal(left: &Val<'_>, right: &Val<'_>, rest: &[Val<'_>], fuel: &Fuel) -> Result<bool> {
-    Ok(less(left, right, fuel)? || equals_any(left, rest, fuel)?)
-}
-
-// Escapes.
-
-/// Joins the arguments and applies `escape`, which can expand each byte to at most `most` bytes.
-/// Charges memory for that worst case, and refunds the unused part.
-fn escaped<'a>(
-    arguments: &[Val<'_>],
-    fuel: &Fuel,
-    most: usize,
-    escape: fn(&[u8]) -> Vec<u8>,
-) -> Result<Val<'a>> {
-    let text: Cow<'_, [u8]> = match arguments {
-        [Val::Text(text)] => text.as_slice().into(),
-        _ => {
-            let shown: Vec<_> = arguments.iter().map(or_placeholder).collect_small();
-            printf::sprint(&shown, fuel)?.into()
-        }
-    };
-    // Charge twice the size, since the text briefly exists twice while it is copied out of its
-    // buffer.
-    let size = text.len().saturating_mul(most).saturating_mul(2);
-    fuel.scan(size)?;
-    let mark = fuel.mark();
-    fuel.allocate(size)?;
-    let escaped = escape(&text);
-    fuel.forget(mark, escaped.len() as u64);
-    Ok(Val::bytes(escaped))
+    let room = text.as_slice().len().saturating_mul(2 * growth);
+    fuel.scan(room)?;
+    fuel.check_memory(room)?;
+    Ok(text.clone())
 }
 
 /// Replaces nil by the text that an action prints for it.

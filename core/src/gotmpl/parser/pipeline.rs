@@ -1,7 +1,7 @@
 //! Parses the inside of an action: pipelines, commands and operands.
 //!
 //! ```text
-//! pipeline = targets? command ("|" command)* "|"?
+//! pipeline = targets? command ("|" command)* "|"?    no LITERAL or "." after a "|"
 //! targets  = VARIABLE (":=" | "=")
 //!          | VARIABLE "," VARIABLE (":=" | "=")     only in a range
 //!          | VARIABLE ","                           only in a range, before a VARIABLE
@@ -35,6 +35,8 @@ struct Draft {
     /// The construct that the pipeline belongs to, as messages name it.
     context: &'static str,
     state: State,
+    /// The number and place of the first stage that cannot take the value piped into it.
+    dead_end: Option<(usize, Span)>,
 }
 
 /// What the next operand of a draft becomes.
@@ -199,10 +201,15 @@ impl Draft {
             pipeline,
             context,
             state: State::TargetOrHead,
+            dead_end: None,
         }
     }
 
     fn add_operand(&mut self, kind: OperandKind, span: Span) {
+        let stage = self.pipeline.commands.len() + 1;
+        if self.state == State::Head && stage > 1 && !may_follow_pipe(&kind) {
+            self.dead_end.get_or_insert((stage, span));
+        }
         let operand = Operand { span, kind };
         match self.pipeline.commands.last_mut() {
             Some(command) if self.state == State::Argument => command.arguments.push(operand),
@@ -238,8 +245,11 @@ impl Draft {
     /// Ends the pipeline before the token at `closer`.
     fn finish(mut self, closer: Span) -> Parsed<Pipeline> {
         self.pipeline.span.end = self.pipeline.span.end.max(closer.start);
-        check(&self.pipeline, self.context)?;
-        Ok(self.pipeline)
+        match (self.pipeline.commands.len(), self.dead_end) {
+            (0, _) => refuse(Fault::MissingValue(self.context), self.pipeline.span),
+            (_, Some((stage, span))) => refuse(Fault::NotACommand { stage }, span),
+            (_, None) => Ok(self.pipeline),
+        }
     }
 }
 
@@ -278,6 +288,10 @@ impl Pipeline {
     }
 }
 
+fn may_follow_pipe(kind: &OperandKind) -> bool {
+    kind.ends_in_name() || matches!(kind, OperandKind::Variable(..) | OperandKind::Parens(_))
+}
+
 fn ends_target(token: Token) -> bool {
     matches!(token, Token::Declare | Token::Assign | Token::Comma)
 }
@@ -286,26 +300,4 @@ fn ends_target(token: Token) -> bool {
 fn misplaced<T>(found: &str, context: &'static str, span: Span) -> Parsed<T> {
     let found = found.into();
     refuse(Fault::UnexpectedToken { found, context }, span)
-}
-
-/// Checks that a pipeline has a value, and that all commands after the first one can take an
-/// argument.
-fn check(pipeline: &Pipeline, context: &'static str) -> Parsed<()> {
-    if pipeline.commands.is_empty() {
-        return refuse(Fault::MissingValue(context), pipeline.span);
-    }
-    for (at, command) in pipeline.commands.iter().enumerate().skip(1) {
-        let callable = matches!(
-            command.head.kind,
-            OperandKind::Field(_)
-                | OperandKind::Variable(..)
-                | OperandKind::Function(_)
-                | OperandKind::Parens(_)
-                | OperandKind::Chain(..)
-        );
-        if !callable {
-            return refuse(Fault::NotACommand { stage: at + 1 }, command.head.span);
-        }
-    }
-    Ok(())
 }
