@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 use core::fmt;
+use core::num::IntErrorKind;
 
 use super::cursor::Cursor;
 
@@ -225,40 +226,34 @@ pub fn take_number<'a>(cursor: &mut Cursor<'a>, rule: &Numbers) -> &'a str {
     super::scan::number(cursor, rule)
 }
 
-/// An integer without a sign, as Go's `ParseUint` reads it. With base 0 the prefix decides (`0x`,
-/// `0o`, `0b`, `0`), and there may be `_` between digits.
+/// An integer without a sign, in a base from 2 to 36. Base 0 stands for the syntax of a literal:
+/// the prefix `0x`, `0o`, `0b` or `0` selects the base, and `_` may separate digits.
 ///
 /// # Errors
-/// [`Problem::BadNumber`], or [`Problem::TooLarge`] past 2^64-1.
+/// [`Problem::TooLarge`] if the leading digits exceed 64 bits, or else [`Problem::BadNumber`].
 pub fn integer(text: &str, base: u32) -> Result<u64, Problem> {
-    let (digits, radix) = match base {
-        0 => match text.get(..2) {
-            Some("0x" | "0X") => (text.get(2..).unwrap_or(""), 16),
-            Some("0o" | "0O") => (text.get(2..).unwrap_or(""), 8),
-            Some("0b" | "0B") => (text.get(2..).unwrap_or(""), 2),
-            Some(other) if other.starts_with('0') => (text.get(1..).unwrap_or(""), 8),
-            _ => (text, 10),
-        },
-        base => (text, base),
+    const PREFIXES: [(&str, u32); 4] = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)];
+    let after = |&(prefix, radix): &(&str, u32)| {
+        let (start, digits) = text.split_at_checked(prefix.len())?;
+        (start.eq_ignore_ascii_case(prefix) && !digits.is_empty()).then_some((digits, radix))
     };
-    let mut sum = 0_u64;
-    let mut any = false;
-    for next in digits.chars() {
-        if next == '_' && base == 0 {
-            continue;
+    let (digits, radix) = match base {
+        0 if text.contains('_') => {
+            let value = integer(&text.replace('_', ""), 0)?;
+            return underscores_separate(text)
+                .then_some(value)
+                .ok_or(Problem::BadNumber);
         }
-        let digit = next.to_digit(radix).ok_or(Problem::BadNumber)?;
-        any = true;
-        // Report overflow at once, as Go does, even if an invalid character follows.
-        let next = sum
-            .checked_mul(u64::from(radix))
-            .and_then(|sum| sum.checked_add(u64::from(digit)));
-        sum = next.ok_or(Problem::TooLarge)?;
+        0 => PREFIXES.iter().find_map(after).unwrap_or((text, 10)),
+        2..=36 => (text, base),
+        _ => return Err(Problem::BadNumber),
+    };
+    match u64::from_str_radix(digits, radix) {
+        _ if digits.starts_with('+') => Err(Problem::BadNumber),
+        Ok(value) => Ok(value),
+        Err(error) if *error.kind() == IntErrorKind::PosOverflow => Err(Problem::TooLarge),
+        Err(_) => Err(Problem::BadNumber),
     }
-    if !any || (base == 0 && !underscores_separate(text)) {
-        return Err(Problem::BadNumber);
-    }
-    Ok(sum)
 }
 
 /// An integer with an optional sign, as Go's `ParseInt` reads it with 64 bits.
