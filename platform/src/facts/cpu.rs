@@ -52,19 +52,18 @@ impl Processor<'_> {
     /// Converts the processor to its facts. Prefers the clock rate in /sys, and also reads a
     /// missing core ID from there.
     fn finish(self, roots: &Roots) -> Value {
-        let sys = |name: &str| roots.sys(&format!("devices/system/cpu/cpu{}/{name}", self.number));
-        let core = match self.core {
-            "" => sys("topology/core_id")
-                .map(|text| text.trim().to_owned())
-                .unwrap_or_default(),
-            core => core.to_owned(),
+        let attribute = |name: &str| {
+            let text = roots.sys(&format!("devices/system/cpu/cpu{}/{name}", self.number));
+            text.as_deref().unwrap_or("").trim().to_owned()
         };
-        let fastest =
-            sys("cpufreq/cpuinfo_max_freq").and_then(|text| text.trim().parse::<f64>().ok());
-        let mhz = match fastest.map(|khz| khz / 1000.0) {
-            Some(odd) if odd > 9999.0 => odd / 1000.0,
-            Some(mhz) => mhz,
-            None => self.mhz,
+        let core = match self.core {
+            "" => attribute("topology/core_id"),
+            listed => listed.to_owned(),
+        };
+        let mhz = match attribute("cpufreq/cpuinfo_max_freq").parse::<f64>() {
+            Ok(hertz) if hertz > 9_999_000.0 => hertz / 1e6,
+            Ok(kilohertz) => kilohertz / 1e3,
+            Err(_) => self.mhz,
         };
         let flags = if self.flags.is_empty() {
             Value::Null
