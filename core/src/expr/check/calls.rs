@@ -7,47 +7,35 @@ use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
 
-use super::{Checked, Checker, Predicate};
+use super::{Checked, Checker, signatures};
 use crate::expr::ast::{Children, Id, Loop, Pointer};
 use crate::expr::builtins::{self, Builtin, Check, METHODS, Overload};
 use crate::expr::lexer;
 use crate::expr::types::Type;
 
 impl Checker<'_> {
+    /// Checks a call of anything but a builtin.
     pub(super) fn call(&mut self, id: Id, children: Children) -> Checked {
-        let Some((&callee, arguments)) = self.ast.list(children).split_first() else {
+        let &[callee, ref arguments @ ..] = self.ast.list(children) else {
             return Ok(Type::UNKNOWN);
         };
-        if self.is_env(callee) {
-            return self.fault(id, ExprFault::NotCallable("the environment".into()));
-        }
         let ty = self.visit(callee)?;
-        if ty.is_unknown() {
-            return Ok(Type::UNKNOWN);
-        }
-        if let Some(method) = ty
-            .as_method()
-            .and_then(|index| METHODS.get(usize::from(index)))
-        {
-            if method.values > 2 {
-                return self.fault(id, ExprFault::Signature(method.name.into()));
+        let method = ty.as_method().and_then(|row| METHODS.get(usize::from(row)));
+        let refusal = match (ty, method, self.provided(callee)) {
+            _ if self.is_env(callee) => ExprFault::NotCallable("the environment".into()),
+            (Type::FUNCTION, _, Some(test)) if test.of_text => {
+                let texts = TEXTS.get(..usize::from(test.least)).unwrap_or(TEXTS);
+                return self.fixed(id, test.name, texts, Type::BOOL, arguments)?;
             }
-            return self.fixed(id, method.name, method.parameters, method.gives, arguments)?;
-        }
-        if ty != Type::FUNCTION {
-            return self.fault(id, ExprFault::NotCallable(ty.name()));
-        }
-        if let Some(signature) = self.provided(callee).filter(|signature| signature.of_text) {
-            let parameters = [Type::TEXT; 4];
-            let parameters = parameters
-                .get(..usize::from(signature.least))
-                .unwrap_or(&parameters);
-            return self.fixed(id, signature.name, parameters, Type::BOOL, arguments)?;
-        }
-        for &argument in arguments {
-            self.visit(argument)?;
-        }
-        Ok(Type::ANY)
+            (Type::FUNCTION, ..) => return self.visit_all(arguments).map(|_| Type::ANY),
+            (Type::UNKNOWN | Type::ANY, ..) => return Ok(Type::UNKNOWN),
+            (_, Some(method), _) if method.values <= 2 => {
+                return self.fixed(id, method.name, method.parameters, method.gives, arguments)?;
+            }
+            (_, Some(method), _) => ExprFault::Signature(method.name.into()),
+            (_, None, _) => ExprFault::NotCallable(ty.name()),
+        };
+        self.fault(id, refusal)
     }
 
     pub(super) fn builtin(
@@ -80,21 +68,21 @@ impl Checker<'_> {
         }
     }
 
-    pub(super) fn overloaded(
+    /// The result of the first form that takes the arguments, or the refusal of the last form.
+    fn overloaded(
         &mut self,
         id: Id,
         name: &'static str,
-        overloads: &[Overload],
+        forms: &[Overload],
         arguments: &[Id],
     ) -> Checked {
-        let mut last = None;
-        for Overload(parameters, gives) in overloads {
-            match self.fixed(id, name, parameters, *gives, arguments)? {
-                Ok(ty) => return Ok(ty),
-                refused => last = Some(refused),
-            }
+        let [Overload(parameters, gives), others @ ..] = forms else {
+            return Ok(Type::UNKNOWN);
+        };
+        match self.fixed(id, name, parameters, *gives, arguments)? {
+            Err(_) if !others.is_empty() => self.overloaded(id, name, others, arguments),
+            outcome => outcome,
         }
-        last.unwrap_or(Ok(Type::UNKNOWN))
     }
 
     /// Checks a call of a function with fixed parameters. The outer error comes from checking an
@@ -123,105 +111,48 @@ impl Checker<'_> {
         })
     }
 
+    /// Checks a loop against [`signatures::of_loop`]. Its predicate starts at the offset `begins`.
     pub(super) fn looped(&mut self, kind: Loop, children: Children, begins: u32) -> Checked {
-        let arguments = self.ast.list(children);
-        let Some(&list) = arguments.first() else {
-            return Ok(Type::UNKNOWN);
-        };
-        let collection = self.visit(list)?;
-        if !collection.is_list() && !collection.is_unknown() {
-            return self.fault(
-                list,
-                ExprFault::ArgumentType(kind.name().into(), collection.name()),
-            );
-        }
-        let Some(&body) = arguments.get(1) else {
-            return Ok(match kind {
-                Loop::Sum if collection.is_unknown() => Type::UNKNOWN,
-                Loop::Sum => collection.element(),
-                _ => Type::INT,
-            });
-        };
-        let index = matches!(kind, Loop::Map | Loop::Reduce);
-        self.predicates.push(Predicate {
-            collection,
-            index,
-            accumulator: kind == Loop::Reduce,
-        });
-        let gives = self.visit(body);
-        self.predicates.pop();
-        let gives = gives?;
-        if let Some(&extra) = arguments.get(2) {
-            let extra_type = self.visit(extra)?;
-            if kind == Loop::SortBy && extra_type != Type::TEXT && !extra_type.is_unknown() {
-                return self.fault(
-                    extra,
-                    ExprFault::ArgumentType("sortBy".into(), extra_type.name()),
-                );
+        let (mut list, mut body) = (Type::UNKNOWN, None);
+        for (position, &argument) in self.ast.list(children).iter().enumerate() {
+            let outer = self.innermost;
+            if position == 1 {
+                self.innermost = Some((kind, list.element()));
             }
-        }
-        // Reject a `nil` predicate, which has no type in the Go implementation.
-        if gives == Type::NIL && kind == Loop::Sum {
-            return self.fault(body, ExprFault::ArgumentType("sum".into(), gives.name()));
-        }
-        let decides = !matches!(
-            kind,
-            Loop::Map | Loop::Sum | Loop::GroupBy | Loop::SortBy | Loop::Reduce
-        );
-        if gives == Type::NIL || (decides && gives != Type::BOOL && !gives.is_unknown()) {
-            let span = Span {
-                start: begins,
-                end: self.ast.span(body).end,
-            };
-            return Err(
-                crate::Error::from(ExprFault::PredicateType(gives.name())).at(self.source.at(span))
-            );
-        }
-        Ok(match kind {
-            Loop::All | Loop::None | Loop::Any | Loop::One => Type::BOOL,
-            Loop::Filter if collection.is_unknown() => Type::LIST,
-            Loop::Filter => collection.element().list_of(),
-            Loop::Map => gives.list_of(),
-            Loop::Count | Loop::FindIndex | Loop::FindLastIndex => Type::INT,
-            Loop::Sum => gives.forgetful(),
-            Loop::Find | Loop::FindLast | Loop::MustFind | Loop::MustFindLast => {
-                if collection.is_unknown() {
-                    Type::UNKNOWN
-                } else {
-                    collection.element()
-                }
+            match (position, self.visit(argument)?) {
+                (0, ty) if ty.is_list() || ty.is_unknown() => list = ty,
+                (1, ty) if (kind, ty) != (Loop::Sum, Type::NIL) => body = Some(argument),
+                (2, ty) if kind == Loop::Reduce || Type::TEXT.accepts(ty) => {}
+                (_, ty) => return self.fault(argument, builtins::refused(kind.name(), ty)),
             }
-            Loop::GroupBy => Type::GROUPS,
-            Loop::SortBy => collection,
-            Loop::Reduce => gives,
-        })
+            self.innermost = outer;
+        }
+        let found = body.map(|body| self.types.of(body));
+        let (wanted, result) = signatures::of_loop(kind, list, found);
+        match body.zip(found) {
+            Some((body, ty)) if ty == Type::NIL || !wanted.accepts(ty) => {
+                let span = Span::point(begins as usize).to(self.ast.span(body));
+                let error = crate::Error::from(ExprFault::PredicateType(ty.name()));
+                Err(error.at(self.source.at(span)))
+            }
+            _ => Ok(result),
+        }
     }
 
+    /// The type of `#`, `#index` or `#acc`, in the loops that have it.
     pub(super) fn pointer(&self, id: Id, pointer: Pointer) -> Checked {
-        let name = || {
-            let text = self
-                .source
-                .text()
-                .get(self.ast.span(id).start as usize..)
-                .unwrap_or("");
-            text.trim_start_matches('#')
-                .chars()
-                .take_while(|&next| lexer::is_word(next))
-                .collect_small()
-        };
-        match (pointer, self.predicates.last()) {
-            (Pointer::Item, Some(predicate)) if predicate.collection.is_unknown() => {
-                Ok(Type::UNKNOWN)
+        match (pointer, self.innermost) {
+            (Pointer::Item, Some((_, item))) => Ok(item),
+            (Pointer::Index, Some((Loop::Map | Loop::Reduce, _))) => Ok(Type::INT),
+            (Pointer::Accumulator, Some((Loop::Reduce, _))) => Ok(Type::UNKNOWN),
+            _ => {
+                let after = self.source.text().get(self.ast.span(id).end as usize..);
+                let name = after.and_then(|text| text.split(|next| !lexer::is_word(next)).next());
+                self.fault(id, ExprFault::BadPointer(name.unwrap_or("").into()))
             }
-            (Pointer::Item, Some(predicate)) => Ok(predicate.collection.element()),
-            (Pointer::Index, Some(Predicate { index: true, .. })) => Ok(Type::INT),
-            (
-                Pointer::Accumulator,
-                Some(Predicate {
-                    accumulator: true, ..
-                }),
-            ) => Ok(Type::UNKNOWN),
-            _ => self.fault(id, ExprFault::BadPointer(name())),
         }
     }
 }
+
+/// Enough parameters for any function that only takes text.
+const TEXTS: &[Type] = &[Type::TEXT; u8::MAX as usize];

@@ -81,29 +81,22 @@ impl Checker<'_> {
         self.fault(id, ExprFault::NoField(base.name(), name.into(), near))
     }
 
+    /// The type of `base[key]`. Outside of lists, a literal text is the name of a member.
     pub(super) fn index(&mut self, id: Id, base: Id, key: Id, optional: bool) -> Checked {
-        if self.is_env(base) {
-            return match self.ast.node(key) {
-                Node::Text(name) => self.env_member(id, name, optional),
-                _ => Ok(Type::UNKNOWN),
-            };
-        }
-        let (ty, found) = (self.visit(base)?, self.visit(key)?);
-        if ty.is_unknown() {
-            return Ok(Type::UNKNOWN);
-        }
-        if ty.is_map() {
-            return self.keyed(key, ty, found);
-        }
-        if ty.is_list() {
-            return self.indexed(key, ty, found);
-        }
-        match self.ast.node(key) {
-            Node::Text(name) => self.member(id, ty, name),
-            _ => self.fault(
-                id,
-                ExprFault::NoField(ty.name(), found.name().into_owned(), None),
-            ),
+        let types = if self.is_env(base) {
+            None
+        } else {
+            Some((self.visit(base)?, self.visit(key)?))
+        };
+        match (types, self.ast.node(key)) {
+            (Some((list, found)), _) if list.is_list() => self.indexed(key, list, found),
+            (Some((map, found)), _) if map.is_map() => self.keyed(key, map, found),
+            (Some((ty, _)), Node::Text(name)) => self.member(id, ty, name),
+            (None, Node::Text(name)) => self.env_member(id, name, optional),
+            (None | Some((Type::UNKNOWN | Type::ANY, _)), _) => Ok(Type::UNKNOWN),
+            (Some((ty, found)), _) => {
+                self.fault(id, ExprFault::NoField(ty.name(), found.name().into(), None))
+            }
         }
     }
 

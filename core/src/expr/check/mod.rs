@@ -5,7 +5,7 @@
 //! function.
 //!
 //! This file checks names, conditions and literals. The other nodes are checked in `operators`,
-//! `members` and `calls`. `signatures` has the tables of the binary operators.
+//! `members` and `calls`. `signatures` has the tables of the binary operators and the loops.
 
 use alloc::vec::Vec;
 
@@ -69,7 +69,7 @@ pub(super) fn check(ast: &Ast, source: &Source, scope: &Scope<'_>) -> Result<Typ
         scope,
         types,
         lets: Vec::new(),
-        predicates: Vec::new(),
+        innermost: None,
         spine: Vec::new(),
     };
     if let Some(root) = ast.root {
@@ -85,17 +85,10 @@ struct Checker<'a> {
     types: Types,
     /// The variables of `let` and their types, innermost last.
     lets: Vec<(Span, Type)>,
-    /// The predicates around the current node, innermost last.
-    predicates: Vec<Predicate>,
+    /// The nearest loop whose predicate contains the current node, and the type of its items.
+    innermost: Option<(Loop, Type)>,
     /// Nodes whose left side is being checked.
     spine: Vec<Id>,
-}
-
-/// The scope of a predicate: the collection's type, and whether `#index` and `#acc` are available.
-struct Predicate {
-    collection: Type,
-    index: bool,
-    accumulator: bool,
 }
 
 type Checked = Result<Type>;
@@ -179,26 +172,15 @@ impl Checker<'_> {
         span.of(self.source.text())
     }
 
+    /// The type of a name. No `let` hides another name, but a variable may hide a function.
     fn name(&self, id: Id, span: Span) -> Checked {
         let name = self.text(span);
-        if let Some((_, ty)) = self
-            .lets
-            .iter()
-            .rev()
-            .find(|(known, _)| self.text(*known) == name)
-        {
-            return Ok(*ty);
-        }
-        if name == "$env" {
-            return Ok(Type::UNKNOWN);
-        }
-        if let Some(ty) = self.variable(name) {
-            return Ok(ty);
-        }
-        if self.is_function(name) || builtins::find(name).is_some() || Loop::named(name).is_some() {
-            return Ok(Type::FUNCTION);
-        }
-        self.unknown(id, name)
+        let mut lets = self.lets.iter();
+        self.variable(name)
+            .or_else(|| lets.find_map(|&(span, ty)| (self.text(span) == name).then_some(ty)))
+            .or_else(|| self.is_function(name).then_some(Type::FUNCTION))
+            .or_else(|| (name == "$env").then_some(Type::UNKNOWN))
+            .map_or_else(|| self.unknown(id, name), Ok)
     }
 
     fn variable(&self, name: &str) -> Option<Type> {
@@ -232,11 +214,10 @@ impl Checker<'_> {
     }
 
     fn is_function(&self, name: &str) -> bool {
-        self.scope
-            .functions
-            .signatures()
-            .iter()
-            .any(|signature| signature.name == name)
+        let mut provided = self.scope.functions.signatures().iter();
+        provided.any(|signature| signature.name == name)
+            || builtins::find(name).is_some()
+            || Loop::named(name).is_some()
     }
 
     #[cold]

@@ -1,6 +1,6 @@
-//! The types that the binary operators take and return.
+//! The types that the binary operators and the loops take and return.
 
-use crate::expr::ast::Binary;
+use crate::expr::ast::{Binary, Loop};
 use crate::expr::types::Type;
 
 /// A set of types, with a bit for each class that the operators tell apart.
@@ -39,6 +39,24 @@ pub(super) fn result(operator: Binary, left: Type, right: Type) -> Option<Type> 
         .iter()
         .find(|(lefts, rights, _)| lefts & left != 0 && rights & right != 0)
         .map(|(.., result)| *result)
+}
+
+/// The type that a loop needs from its predicate, and the type of its result. `body` is the type
+/// that the predicate has.
+pub(super) fn of_loop(kind: Loop, list: Type, body: Option<Type>) -> (Type, Type) {
+    let item = list.element();
+    match kind {
+        Loop::All | Loop::Any | Loop::None | Loop::One => (Type::BOOL, Type::BOOL),
+        Loop::Count | Loop::FindIndex | Loop::FindLastIndex => (Type::BOOL, Type::INT),
+        Loop::Find | Loop::FindLast | Loop::MustFind | Loop::MustFindLast => (Type::BOOL, item),
+        Loop::Filter if list.is_unknown() => (Type::BOOL, Type::LIST),
+        Loop::Filter => (Type::BOOL, item.list_of()),
+        Loop::GroupBy => (Type::ANY, Type::GROUPS),
+        Loop::Map => (Type::ANY, body.unwrap_or(item).list_of()),
+        Loop::Reduce => (Type::ANY, body.unwrap_or(item)),
+        Loop::SortBy => (Type::ANY, list),
+        Loop::Sum => (Type::ANY, body.map_or(item, Type::forgetful)),
+    }
 }
 
 fn with_default(value: Type, default: Type) -> Type {

@@ -54,17 +54,13 @@ enum Literal {
 }
 
 impl Folder<'_> {
-    /// Replaces the node `id` with the literal `node`, and updates its type.
-    fn put(&mut self, id: Id, node: Node) {
-        let ty = match &node {
-            Node::Bool(_) => Type::BOOL,
-            Node::Int(_) => Type::INT,
-            Node::Float(_) => Type::FLOAT,
-            Node::Text(_) => Type::TEXT,
-            _ => Type::LIST,
-        };
-        self.types.set(id, ty);
-        self.ast.replace(id, node);
+    /// Replaces a node with its value. A computed integer is typed even where the checker left
+    /// the type open, because [`Self::between`] and [`STRICT`] depend on that.
+    fn put(&mut self, id: Id, value: Node) {
+        if matches!(value, Node::Int(_)) {
+            self.types.set(id, Type::INT);
+        }
+        self.ast.replace(id, value);
     }
 
     // Constants
@@ -121,7 +117,11 @@ impl Folder<'_> {
 
     fn constant(&mut self, id: Id) -> Result<()> {
         match *self.ast.node(id) {
-            Node::Unary(operator, operand) => self.unary(id, operator, operand),
+            Node::Unary(..) | Node::Binary(Binary::Equal, ..) => {
+                if let Some(value) = self.computed(id) {
+                    self.put(id, value);
+                }
+            }
             Node::Binary(Binary::Modulo, left, right) => return self.modulo(id, left, right),
             Node::Binary(operator, left, right) => self.binary(id, operator, left, right),
             Node::List(items) => self.list(id, items),
@@ -130,23 +130,33 @@ impl Folder<'_> {
         Ok(())
     }
 
-    fn unary(&mut self, id: Id, operator: Unary, operand: Id) {
-        let folded = match (operator, self.ast.node(operand)) {
-            (Unary::Minus, Node::Int(value)) => Node::Int(value.wrapping_neg()),
-            (Unary::Minus, Node::Float(value)) => Node::Float(-value),
-            (Unary::Plus, Node::Int(value)) => Node::Int(*value),
-            (Unary::Plus, Node::Float(value)) => Node::Float(*value),
-            (Unary::Not | Unary::NotWord, Node::Bool(truth)) => Node::Bool(!truth),
-            _ => return,
-        };
-        self.put(id, folded);
+    /// The value of a unary operator or `==` on literals. Floats are only compared at run time.
+    fn computed(&self, id: Id) -> Option<Node> {
+        use Node::{Bool, Float, Int, Text};
+
+        let node = |id| self.ast.node(id);
+        Some(match *node(id) {
+            Node::Binary(Binary::Equal, left, right) => Bool(match [left, right].map(node) {
+                [Bool(left), Bool(right)] => left == right,
+                [Int(left), Int(right)] => left == right,
+                [Text(left), Text(right)] => left == right,
+                _ => return None,
+            }),
+            Node::Unary(operator, operand) => match (node(operand), operator) {
+                (Bool(truth), Unary::Not | Unary::NotWord) => Bool(!truth),
+                (number @ (Int(_) | Float(_)), Unary::Plus) => number.clone(),
+                (Int(value), Unary::Minus) => Int(value.wrapping_neg()),
+                (Float(value), Unary::Minus) => Float(-value),
+                _ => return None,
+            },
+            _ => return None,
+        })
     }
 
     fn binary(&mut self, id: Id, operator: Binary, left: Id, right: Id) {
         match operator {
             Binary::And | Binary::AndAnd => self.junction(id, true, left, right),
             Binary::Or | Binary::OrOr => self.junction(id, false, left, right),
-            Binary::Equal => self.equal(id, left, right),
             Binary::In => self.between(id, left, right),
             Binary::Add if matches!(self.ast.node(left), Node::Text(_)) => {
                 self.join(id, left, right)
@@ -161,33 +171,19 @@ impl Folder<'_> {
         }
     }
 
-    /// Folds `and` or `or` with a boolean literal operand. `neutral` is true for `and` and false
-    /// for `or`. A neutral literal folds to the other operand, whatever its type; otherwise the
-    /// literal is the result.
+    /// Reduces `and` or `or` to one operand if either is a literal. The `neutral` literal is
+    /// dropped, and the other literal is the result.
     fn junction(&mut self, id: Id, neutral: bool, left: Id, right: Id) {
-        let (l, r) = (self.truth(left), self.truth(right));
-        if l == Some(neutral) {
-            self.become_child(id, right);
-        } else if r == Some(neutral) {
-            self.become_child(id, left);
-        } else if l.or(r).is_some() {
-            self.put(id, Node::Bool(!neutral));
-        }
-    }
-
-    fn become_child(&mut self, id: Id, child: Id) {
-        let node = self.ast.node(child).clone();
-        self.ast.replace(id, node);
-    }
-
-    fn equal(&mut self, id: Id, left: Id, right: Id) {
-        let equal = match (self.ast.node(left), self.ast.node(right)) {
-            (Node::Int(a), Node::Int(b)) => a == b,
-            (Node::Text(a), Node::Text(b)) => a == b,
-            (Node::Bool(a), Node::Bool(b)) => a == b,
-            _ => return,
+        let kept = |side, other| {
+            Some(if self.truth(side)? == neutral {
+                other
+            } else {
+                side
+            })
         };
-        self.put(id, Node::Bool(equal));
+        if let Some(operand) = kept(left, right).or_else(|| kept(right, left)) {
+            self.ast.replace(id, self.ast.node(operand).clone());
+        }
     }
 
     fn join(&mut self, id: Id, left: Id, right: Id) {
@@ -231,22 +227,18 @@ impl Folder<'_> {
 
     // Specialization by operand types
 
-    /// Specializes `==` and `!=` if both operands are known to be integers or both strings, and
-    /// `matches` if its pattern is constant.
+    /// Replaces an operator with its form in [`STRICT`], or with a compiled pattern.
     fn specialize(&mut self, id: Id) -> Result<()> {
-        let Node::Binary(operator, left, right) = *self.ast.node(id) else {
-            return Ok(());
-        };
-        let both = |ty| self.types.of(left) == ty && self.types.of(right) == ty;
-        let special = match operator {
-            Binary::Equal if both(Type::INT) => Binary::EqualInts,
-            Binary::NotEqual if both(Type::INT) => Binary::NotEqualInts,
-            Binary::Equal if both(Type::TEXT) => Binary::EqualTexts,
-            Binary::NotEqual if both(Type::TEXT) => Binary::NotEqualTexts,
-            Binary::Matches => return self.compile_pattern(id, left, right),
-            _ => return Ok(()),
-        };
-        self.ast.replace(id, Node::Binary(special, left, right));
+        match *self.ast.node(id) {
+            Node::Binary(Binary::Matches, left, right) => self.compile_pattern(id, left, right)?,
+            Node::Binary(written @ (Binary::Equal | Binary::NotEqual), left, right) => {
+                let both = |ty| self.types.of(left) == ty && self.types.of(right) == ty;
+                if let Some(row) = STRICT.iter().find(|row| row.0 == written && both(row.1)) {
+                    self.ast.replace(id, Node::Binary(row.2, left, right));
+                }
+            }
+            _ => {}
+        }
         Ok(())
     }
 
@@ -292,3 +284,11 @@ fn arithmetic(operator: Binary, left: &Literal, right: &Literal) -> Option<Node>
         _ => return None,
     }))
 }
+
+/// An operator, the type of both operands, and the form that refuses values of any other type.
+const STRICT: [(Binary, Type, Binary); 4] = [
+    (Binary::Equal, Type::INT, Binary::EqualInts),
+    (Binary::Equal, Type::TEXT, Binary::EqualTexts),
+    (Binary::NotEqual, Type::INT, Binary::NotEqualInts),
+    (Binary::NotEqual, Type::TEXT, Binary::NotEqualTexts),
+];

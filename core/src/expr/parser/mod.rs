@@ -4,7 +4,8 @@
 //! sequence    = expression (";" expression)*           the whole text may also end with ";"
 //! expression  = declaration | conditional | choice
 //! declaration = "let" NAME "=" expression ";" sequence
-//! conditional = "if" expression block "else" (conditional | block)
+//! conditional = "if" expression block alternative
+//! alternative = "else" (conditional | block)
 //! block       = "{" sequence "}"
 //!
 //! choice      = pipeline ("?" expression? ":" expression)*
@@ -31,6 +32,7 @@
 //! third, and `lists` the last.
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
@@ -210,22 +212,16 @@ impl Parser<'_> {
     // Grammar rules
 
     fn sequence(&mut self) -> Parsed {
-        let first = self.expression()?;
-        if !self.current.is(Operator::Semicolon) {
-            return Ok(first);
+        let (mut earlier, mut last) = (Vec::new(), self.expression()?);
+        while self.eat(Operator::Semicolon)? && self.current.tok != Tok::End {
+            earlier.push(core::mem::replace(&mut last, self.expression()?));
         }
-        let mut all = alloc::vec![first];
-        while self.eat(Operator::Semicolon)? {
-            if self.current.tok == Tok::End {
-                break;
-            }
-            all.push(self.expression()?);
-        }
-        if all.len() == 1 {
-            return Ok(first);
-        }
-        let children = self.ast.children(&all);
-        self.add(Node::Sequence(children), self.ast.span(first))
+        let Some(&first) = earlier.first() else {
+            return Ok(last);
+        };
+        earlier.push(last);
+        let all = self.ast.children(&earlier);
+        self.add(Node::Sequence(all), self.ast.span(first))
     }
 
     /// Parses an expression of the lowest precedence, including `let`, `if` and `?:`.
@@ -251,27 +247,22 @@ impl Parser<'_> {
     }
 
     fn conditional(&mut self) -> Parsed {
-        let span = self.advance()?.span;
-        let condition = self.expression()?;
-        let yes = self.block()?;
-        self.expect(Operator::Else)?;
-        let no = if self.current.is(Operator::If) {
-            self.enter()?;
-            let no = self.conditional()?;
-            self.leave();
-            no
-        } else {
-            self.block()?
+        let keyword = self.advance()?.span;
+        let node = Node::If {
+            ternary: false,
+            condition: self.expression()?,
+            yes: self.block()?,
+            no: self.alternative()?,
         };
-        self.add_uncounted(
-            Node::If {
-                ternary: false,
-                condition,
-                yes,
-                no,
-            },
-            span,
-        )
+        self.add_uncounted(node, keyword)
+    }
+
+    fn alternative(&mut self) -> Parsed {
+        self.expect(Operator::Else)?;
+        match self.current.tok {
+            Tok::Operator(Operator::If) => self.expression(),
+            _ => self.block(),
+        }
     }
 
     fn block(&mut self) -> Parsed {

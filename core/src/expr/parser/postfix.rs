@@ -71,38 +71,31 @@ impl Parser<'_> {
         }
     }
 
-    /// Parses an index or a slice after its `[`.
-    pub(super) fn bracketed(&mut self, base: Id, span: Span, optional: bool) -> Parsed {
-        let from = if self.current.is(Operator::Colon) {
-            None
-        } else {
-            Some(self.expression()?)
-        };
-        if self.eat(Operator::Colon)? {
-            let to = if self.current.opens(b']') {
-                None
-            } else {
-                Some(self.expression()?)
-            };
-            let node = self.add(Node::Slice { base, from, to }, span)?;
-            self.expect_bracket(b']')?;
-            return Ok(node);
-        }
-        let Some(key) = from else {
-            return Err(self.unexpected());
-        };
-        let mut node = self.add(
-            Node::Index {
-                base,
-                key,
+    /// Parses an index or a slice after its `[`. Only an index can be optional.
+    fn bracketed(&mut self, base: Id, span: Span, optional: bool) -> Parsed {
+        let from = self.bound(self.current.is(Operator::Colon))?;
+        let (node, is_chain) = match (from, self.eat(Operator::Colon)?) {
+            (Some(key), false) => (
+                Node::Index {
+                    base,
+                    key,
+                    optional,
+                },
                 optional,
-            },
-            span,
-        )?;
-        if optional {
-            node = self.add(Node::Chain(node), span)?;
+            ),
+            _ => {
+                let to = self.bound(self.current.opens(b']'))?;
+                (Node::Slice { base, from, to }, false)
+            }
+        };
+        let mut id = self.add(node, span)?;
+        if is_chain {
+            id = self.add(Node::Chain(id), span)?;
         }
-        self.expect_bracket(b']')?;
-        Ok(node)
+        self.expect_bracket(b']').map(|_| id)
+    }
+
+    fn bound(&mut self, is_omitted: bool) -> Parsed<Option<Id>> {
+        (!is_omitted).then(|| self.expression()).transpose()
     }
 }
