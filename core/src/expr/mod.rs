@@ -263,6 +263,26 @@ mod tests {
     }
 
     #[test]
+    fn a_count_in_a_chain_is_compared_with_both_neighbours() {
+        for (text, expected) in [
+            ("3 >= count(1..3, false) >= 1", false),
+            ("3 > count(1..3, true) > 1", false),
+            ("4 > count(1..3, true) > 1", true),
+            ("2.5 < count(1..3, true) >= 2", true),
+            ("len(Data.ports) >= len(filter(1..3, true)) >= 2", false),
+            ("count(1..3, false) >= 1 > 0", false),
+            ("4 > count(1..3, true) > 0 < 1", true),
+            // These are decided before the item that cannot be compared.
+            ("count([1, 2, 'a'], # > 0) > 1 > 0", true),
+            ("2 <= count([1, 2, 'a'], # > 0) > 1", true),
+            ("len(Data.os) <= count([1, 2, 'a'], # > 0) < 2", false),
+        ] {
+            let found = run(text).unwrap().expect_bool().unwrap();
+            assert_eq!(found, expected, "{text}");
+        }
+    }
+
+    #[test]
     fn missing_members_are_nil() {
         assert_eq!(run("Data.os.family").unwrap().as_text(), Some("debian"));
         assert!(run("Data.os.nothing").unwrap().is_nil());

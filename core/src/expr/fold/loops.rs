@@ -14,8 +14,8 @@
 
 use core::num::Wrapping;
 
-use super::Folder;
-use crate::expr::ast::{Binary, Id, Loop, Node, Pointer};
+use super::{Folder, Literal};
+use crate::expr::ast::{Binary, Children, Id, Loop, Node, Pointer};
 use crate::expr::print::print;
 
 /// The parts of a [`Node::Loop`].
@@ -26,6 +26,14 @@ struct Parts {
     body: Option<Id>,
     /// The mapping of a filter, or the initial value of `reduce`.
     extra: Option<Id>,
+}
+
+/// The place of a pair in a chain of comparisons.
+#[derive(Clone, Copy)]
+pub(super) enum Link {
+    First,
+    /// The pair shares its left operand with this earlier pair.
+    After(Id),
 }
 
 impl Folder<'_> {
@@ -47,6 +55,18 @@ impl Folder<'_> {
             } else if let Some(node) = self.direct_sum(parts) {
                 self.ast.replace(id, node);
             }
+        }
+    }
+
+    /// Records the pairs of a chain for [`Self::stop_early`], which sees one pair at a time.
+    pub(super) fn link(&mut self, pairs: Children) {
+        self.links.resize(self.ast.len(), None);
+        let mut link = Link::First;
+        for &pair in self.ast.list(pairs) {
+            if let Some(place) = self.links.get_mut(pair.index()) {
+                *place = Some(link);
+            }
+            link = Link::After(pair);
         }
     }
 
@@ -151,16 +171,40 @@ impl Folder<'_> {
             Binary::LessEqual | Binary::More => bound.checked_add(1)?,
             _ => return None,
         };
-        let (replaced, node) = match (enough, operator) {
-            (2.., _) => {
-                let arguments = self.ast.children(&[any.list, body]);
-                (count, Node::CountUpTo { arguments, enough })
+        let is_minimum = matches!(operator, Binary::More | Binary::MoreEqual);
+        let link = self.links.get(id.index()).copied().flatten();
+        let enough = match (enough, is_minimum, link) {
+            (0, ..) | (1, false, _) => return None,
+            (1, true, None) => {
+                let node = self.node_of(any);
+                self.ast.replace(id, node);
+                return Some(());
             }
-            (1, Binary::More | Binary::MoreEqual) => (id, self.node_of(any)),
-            _ => return None,
+            // Exceeding a maximum makes the whole chain false, but reaching a minimum leaves the
+            // earlier pair to be decided.
+            (_, true, Some(Link::After(pair))) => enough.max(self.enough_for_right(pair)?),
+            _ => enough,
         };
-        self.ast.replace(replaced, node);
+        let arguments = self.ast.children(&[any.list, body]);
+        self.ast
+            .replace(count, Node::CountUpTo { arguments, enough });
         Some(())
+    }
+
+    /// The number of matches that decides `pair`, if it has a literal before the count.
+    fn enough_for_right(&self, pair: Id) -> Option<u32> {
+        let Node::Binary(operator, bound, _) = *self.ast.node(pair) else {
+            return None;
+        };
+        let bound = match self.literal(bound)? {
+            Literal::Int(value) => value as f64,
+            Literal::Float(value) => value,
+        };
+        // The cast saturates, and no list is that long.
+        Some(match operator {
+            Binary::More | Binary::LessEqual => libm::ceil(bound) as u32,
+            _ => (bound + 1.0) as u32,
+        })
     }
 
     /// A `sum` without the list that its argument would make.

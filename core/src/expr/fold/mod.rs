@@ -23,7 +23,12 @@ mod loops;
 /// Applies all rewrites to a tree, children before their parents.
 pub(super) fn fold(ast: &mut Ast, types: &mut Types, source: &Source) -> Result<()> {
     let (ids, has_loops) = (ast.ids(), ast.has_loops());
-    let mut folder = Folder { ast, types, source };
+    let mut folder = Folder {
+        ast,
+        types,
+        source,
+        links: Vec::new(),
+    };
     // The passes are separate because `["a" + "b"]` is not a set, and `sum(1..3)` not a constant.
     ids.for_each(|id| folder.set(id));
     for id in folder.ast.ids() {
@@ -45,6 +50,8 @@ struct Folder<'a> {
     ast: &'a mut Ast,
     types: &'a mut Types,
     source: &'a Source,
+    /// For each node, its place in a chain of comparisons. Empty until a chain is found.
+    links: Vec<Option<loops::Link>>,
 }
 
 /// The value of a number literal.
@@ -125,6 +132,7 @@ impl Folder<'_> {
             Node::Binary(Binary::Modulo, left, right) => return self.modulo(id, left, right),
             Node::Binary(operator, left, right) => self.binary(id, operator, left, right),
             Node::List(items) => self.list(id, items),
+            Node::Compare(pairs) if self.ast.has_loops() => self.link(pairs),
             _ => {}
         }
         Ok(())
