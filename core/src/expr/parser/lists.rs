@@ -69,9 +69,11 @@ impl Parser<'_> {
             predicate: 0,
         };
         self.expect_bracket(open)?;
+        let in_outer_predicate = self.in_predicate;
         let mut is_done = self.current.opens(close);
         while !is_done {
             let id = self.item(&mut items)?;
+            self.in_predicate = in_outer_predicate;
             items.ids.push(id);
             is_done = !self.eat(Operator::Comma)?
                 || (self.current.opens(close) && owner.allows_last_comma(items.ids.len()));
@@ -85,7 +87,12 @@ impl Parser<'_> {
         match (items.owner, items.ids.len()) {
             (Owner::Loop(_), 1) => {
                 items.predicate = self.current.span.start;
-                self.predicate()
+                self.in_predicate = true;
+                self.count()?;
+                match self.current.tok {
+                    Tok::Bracket(b'{') => self.block(),
+                    _ => self.expression(),
+                }
             }
             (Owner::Loop(kind), count) if count == kind.arity().1 => Err(self.unexpected()),
             (Owner::Map, _) => {
@@ -110,28 +117,15 @@ impl Parser<'_> {
             Owner::Loop(kind) if children.len() < kind.arity().0 && self.current.opens(b')') => {
                 return Err(self.here(ExprFault::MissingArgument(kind.name().into())));
             }
+            Owner::Loop(_) if children.len() == 2 && self.current.is(Operator::Semicolon) => {
+                return Err(self.here(ExprFault::PredicateBraces));
+            }
             Owner::Loop(kind) => Node::Loop {
                 kind,
                 arguments: children,
                 predicate: items.predicate,
             },
         })
-    }
-
-    fn predicate(&mut self) -> Parsed {
-        self.count()?;
-        self.predicates += 1;
-        let has_braces = self.current.opens(b'{');
-        let body = if has_braces {
-            self.block()
-        } else {
-            self.expression()
-        }?;
-        self.predicates -= 1;
-        if !has_braces && self.current.is(Operator::Semicolon) {
-            return Err(self.here(ExprFault::PredicateBraces));
-        }
-        Ok(body)
     }
 
     fn key(&mut self) -> Parsed {

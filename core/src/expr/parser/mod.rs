@@ -77,7 +77,7 @@ fn parse_within(text: &str, most: usize) -> Result<Ast, Fault> {
         nodes: 0,
         depth: 0,
         most,
-        predicates: 0,
+        in_predicate: false,
     };
     let root = parser.sequence()?;
     if parser.current.tok != Tok::End {
@@ -98,9 +98,8 @@ struct Parser<'a> {
     depth: usize,
     /// The maximum allowed value of `depth`.
     most: usize,
-    /// The number of predicates around the current position. `#` and `.name` are only allowed
-    /// inside of one.
-    predicates: usize,
+    /// Whether this is inside a predicate, where `#` and `.name` are allowed.
+    in_predicate: bool,
 }
 
 impl Parser<'_> {

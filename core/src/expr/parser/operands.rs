@@ -40,7 +40,7 @@ impl Parser<'_> {
             Tok::Operator(Operator::Bang) => self.unary(Unary::Not),
             Tok::Operator(Operator::Binary(Binary::Subtract)) => self.unary(Unary::Minus),
             Tok::Operator(Operator::Binary(Binary::Add)) => self.unary(Unary::Plus),
-            Tok::Operator(Operator::Pointer | Operator::Dot) if self.predicates > 0 => {
+            Tok::Operator(Operator::Pointer | Operator::Dot) if self.in_predicate => {
                 self.pointer(span)
             }
             _ => Err(self.unexpected()),

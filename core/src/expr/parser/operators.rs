@@ -16,22 +16,23 @@ struct Infix {
 }
 
 impl Parser<'_> {
+    /// Messages about a choice point at the token after it.
     pub(super) fn choice(&mut self) -> Parsed {
-        let mut condition = self.pipeline()?;
+        let mut value = self.pipeline()?;
         while self.eat(Operator::Question)? {
-            let has_middle = !self.current.is(Operator::Colon);
-            let yes = has_middle.then(|| self.expression()).transpose()?;
-            self.expect(Operator::Colon)?;
-            let no = self.expression()?;
-            let node = yes.map_or(Node::Elvis(condition, no), |yes| Node::If {
-                ternary: true,
-                condition,
-                yes,
-                no,
-            });
-            condition = self.add(node, self.current.span)?;
+            let node = match self.up_to_colon()? {
+                (_, false) => return Err(self.unexpected()),
+                (None, true) => Node::Elvis(value, self.expression()?),
+                (Some(yes), true) => Node::If {
+                    ternary: true,
+                    condition: value,
+                    yes,
+                    no: self.expression()?,
+                },
+            };
+            value = self.add(node, self.current.span)?;
         }
-        Ok(condition)
+        Ok(value)
     }
 
     fn pipeline(&mut self) -> Parsed {

@@ -6,7 +6,7 @@ use crate::span::Span;
 use super::lists::Owner;
 use super::{Parsed, Parser};
 use crate::expr::ast::{Id, Node};
-use crate::expr::lexer::{Operator, Tok, is_word};
+use crate::expr::lexer::{Operator, Tok, Token, is_word};
 
 impl Parser<'_> {
     pub(super) fn postfix(&mut self, mut node: Id) -> Parsed {
@@ -44,7 +44,14 @@ impl Parser<'_> {
     }
 
     fn field_or_method(&mut self, base: Id, optional: bool) -> Parsed {
-        let name = self.member_name()?;
+        let Token { tok, span: name } = self.advance()?;
+        // The name counts as a node. Messages point at the token after it.
+        match tok {
+            Tok::Name => self.count(),
+            Tok::Operator(_) if name.of(self.text).starts_with(is_word) => self.count(),
+            Tok::End => Err(self.unexpected()),
+            _ => Err(self.here(ExprFault::ExpectedName)),
+        }?;
         let field = self.add(
             Node::Field {
                 base,
@@ -59,22 +66,9 @@ impl Parser<'_> {
         self.items(Owner::Call, alloc::vec![field], name)
     }
 
-    /// Takes a name or a keyword.
-    fn member_name(&mut self) -> Parsed<Span> {
-        self.count()?;
-        let token = self.advance()?;
-        match token.tok {
-            Tok::Name => Ok(token.span),
-            Tok::Operator(_) if token.span.of(self.text).starts_with(is_word) => Ok(token.span),
-            Tok::End => Err(self.unexpected()),
-            _ => Err(self.here(ExprFault::ExpectedName)),
-        }
-    }
-
     /// Parses an index or a slice after its `[`. Only an index can be optional.
     fn bracketed(&mut self, base: Id, span: Span, optional: bool) -> Parsed {
-        let from = self.bound(self.current.is(Operator::Colon))?;
-        let (node, is_chain) = match (from, self.eat(Operator::Colon)?) {
+        let (node, is_chain) = match self.up_to_colon()? {
             (Some(key), false) => (
                 Node::Index {
                     base,
@@ -83,7 +77,7 @@ impl Parser<'_> {
                 },
                 optional,
             ),
-            _ => {
+            (from, _) => {
                 let to = self.bound(self.current.opens(b']'))?;
                 (Node::Slice { base, from, to }, false)
             }
@@ -93,6 +87,12 @@ impl Parser<'_> {
             id = self.add(Node::Chain(id), span)?;
         }
         self.expect_bracket(b']').map(|_| id)
+    }
+
+    /// Parses `expression? ":"?`, the start of an index, a slice or the branches of a choice.
+    pub(super) fn up_to_colon(&mut self) -> Parsed<(Option<Id>, bool)> {
+        let before = self.bound(self.current.is(Operator::Colon))?;
+        Ok((before, self.eat(Operator::Colon)?))
     }
 
     fn bound(&mut self, is_omitted: bool) -> Parsed<Option<Id>> {
