@@ -16,6 +16,7 @@ use crate::console::problem;
 use crate::exit;
 use crate::flag::whole_number;
 use crate::run::load::top_of;
+use crate::run::sample::{MachineInputs, Sample};
 use crate::run::site::{Collection, DATA_FILES};
 use crate::run::unknown_keys;
 
@@ -133,11 +134,7 @@ fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Cont
     Document::read(&manifest, unknown_keys())?;
     let top = top_of(&manifest, &folder, host, console)?;
     let unsent = collection.add_files(&manifest, &new.left_out(), host)?;
-    unsent.require_usable(&|file| {
-        collection
-            .name_of(file)
-            .is_ok_and(|name| name == "." || collection.site.has(&name))
-    })?;
+    unsent.require_usable(&|file| collection.has(file))?;
     let mut warnings = collection.add_secrets(&top, host)?;
     // ccm 0.4.0 has packed the clear secrets of a self-contained folder, which must keep working.
     let is_plain = !collection.origin.is_alone && collection.site.levels_above() == 0;
@@ -152,6 +149,14 @@ fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Cont
             )));
         }
     }
+    // The secrets stay encrypted: creating a bundle must not ask for a passphrase.
+    let given = new
+        .machine
+        .as_deref()
+        .map(MachineInputs::node)
+        .unwrap_or_default();
+    let check = Sample::new(host, console)?.check(&manifest, &folder, given);
+    warnings.extend(collection.lacking(&check, &unsent, host)?);
     for warning in unsent.warnings.iter().chain(&warnings) {
         problem::warn(console, warning);
     }

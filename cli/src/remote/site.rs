@@ -2,6 +2,7 @@
 //! text of its secrets.
 
 use ccm_core::Result;
+use ccm_core::collect::CollectSmall;
 use ccm_core::remote::Request;
 use ccm_core::span::Source;
 use ccm_core::text::{address, path};
@@ -13,6 +14,7 @@ use super::Call;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
 use crate::run::load::top_of;
+use crate::run::sample::{MachineInputs, Sample};
 use crate::run::secrets;
 use crate::run::site::{Collection, private_files};
 
@@ -45,7 +47,11 @@ pub(super) fn gather(
             .files
             .iter()
             .for_each(|file| left_out.add(&file.name));
-        for warning in &collection.add_files(&manifest, &left_out, host)?.warnings {
+        let unsent = collection.add_files(&manifest, &left_out, host)?;
+        let given = inputs_of(request, &secrets);
+        let check = Sample::new(host, console)?.check(&manifest, &folder, given);
+        let lacking = collection.lacking(&check, &unsent, host)?;
+        for warning in unsent.warnings.iter().chain(&lacking) {
             problem::warn(console, warning);
         }
     }
@@ -56,6 +62,27 @@ pub(super) fn gather(
     }
     request.origin = Some(origin);
     Ok((Some(site), secrets))
+}
+
+/// The secrets, the values of `--fact`, and the local files of `--hiera`.
+fn inputs_of(request: &Request, secrets: &[Source]) -> MachineInputs {
+    let values = |flag: &'static str| {
+        let words = request.words.iter();
+        words.filter_map(move |word| word.strip_prefix(flag))
+    };
+    let source = |name: &str| {
+        let file = request.files.iter().find(|file| file.name == name)?;
+        Some(if file.is_private {
+            Source::private(name, &*file.text)
+        } else {
+            Source::new(name, &*file.text)
+        })
+    };
+    MachineInputs {
+        facts: values("--fact=").map(String::from).collect_small(),
+        secrets: secrets.to_vec(),
+        hiera: values("--hiera=").filter_map(source).collect_small(),
+    }
 }
 
 /// Whether a line of output reports a missing file that could have been sent with the site in

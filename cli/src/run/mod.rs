@@ -15,6 +15,7 @@ pub(crate) mod register;
 pub(crate) mod remount;
 pub(crate) mod report;
 pub(crate) mod root;
+pub(crate) mod sample;
 pub(crate) mod secrets;
 pub(crate) mod site;
 mod table;

@@ -1,10 +1,15 @@
 //! Collects the files that travel with a manifest: over `--host`, in a bundle, or through a mesh.
 
+use std::iter::successors;
+
 use ccm_core::engine::Loaded;
+use ccm_core::engine::check::Check;
+use ccm_core::host::{FileKind, Files};
 use ccm_core::manifest::{SecretFile, Unsent, add_named_files};
 use ccm_core::remote::Origin;
 use ccm_core::span::Source;
 use ccm_core::text::path;
+use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{Contents, LeftOut};
@@ -108,6 +113,44 @@ impl Collection {
         Ok(clear)
     }
 
+    /// Returns an error for each file or folder that `check` has reached by a computed path, and
+    /// that the site lacks. Nothing is said of the content of such a folder.
+    pub(crate) fn lacking(
+        &self,
+        check: &Check,
+        unsent: &Unsent,
+        host: &Linux,
+    ) -> Result<Vec<Error>> {
+        let (mut errors, mut lacking) = (Vec::new(), NameSet::default());
+        // The paths are sorted, so a folder comes before its content.
+        for file in check.files() {
+            let is_needed = match host.stat_target(file) {
+                Ok(Some(found)) if found.kind == FileKind::Directory => check.is_source(file),
+                Ok(Some(found)) => found.kind == FileKind::Regular,
+                Ok(None) | Err(_) => false,
+            };
+            let full = path::clean(&absolute(file)?);
+            if !is_needed || self.has(&full) {
+                continue;
+            }
+            let mut folders = successors(Some(&*full), |path| Some(path.rsplit_once('/')?.0));
+            if !unsent.is_literal(&full) && !folders.any(|folder| lacking.contains(folder)) {
+                errors.push(Error::invalid(format!(
+                    "{file} would not be sent: start a computed path with a folder, as in \
+                     files/{{{{ Data.name }}}}, and do not list the file in .ccmignore"
+                )));
+            }
+            lacking.insert(full.into());
+        }
+        Ok(errors)
+    }
+
+    /// Whether the site has a local file or folder. A part of a folder does not count.
+    pub(crate) fn has(&self, file: &str) -> bool {
+        self.name_of(file)
+            .is_ok_and(|name| self.site.has(&name) || (name == "." && !self.origin.is_alone))
+    }
+
     /// The name that a local file has in the site.
     pub(crate) fn name_of(&self, file: &str) -> Result<String> {
         Ok(path::relative(&self.folder, &path::clean(&absolute(file)?)))
@@ -122,7 +165,6 @@ impl Collection {
 
 /// The files that never reach another machine's disk: the decryption key, and the data files here
 /// and in `folder`.
-#[cfg(any(feature = "nats", feature = "ssh"))]
 pub(crate) fn private_files(folder: &str) -> LeftOut {
     let identity = ccm_platform::source::encrypted::own_identity().unwrap_or_default();
     let mut files = LeftOut::of(&[&identity]);

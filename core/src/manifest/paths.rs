@@ -316,6 +316,8 @@ impl<'a, 'b> Walk<'a, 'b> {
             return Ok(());
         }
         if literal_start(written).is_none() {
+            let full = path::join(&[at.directory, written]);
+            self.unsent.literal.insert(full.into());
             let file = self.manifest_at(at.directory, written);
             if self.path(&file, true, at)? {
                 if is_role(&file) {
@@ -375,6 +377,9 @@ impl<'a, 'b> Walk<'a, 'b> {
         }
         let folder = literal_start(written).map(folder_of);
         let full = path::join(&[at.directory, folder.unwrap_or(written)]);
+        if folder.is_none() {
+            self.unsent.literal.insert(full.as_str().into());
+        }
         if self.is_in_top_folder(&full) {
             if is_required && at.always_runs && !at.follows_command {
                 let (site, may_be_built) = (at.site.clone(), at.is_source);

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::span::Site;
+use crate::value::NameSet;
 
 /// The files that are not sent, although a run may need them.
 #[derive(Debug, Default)]
@@ -15,6 +16,8 @@ pub struct Unsent {
     pub warnings: Vec<Error>,
     /// The number of computed paths for which no folder to send could be determined.
     pub computed: usize,
+    /// See [`Unsent::is_literal`].
+    pub(super) literal: NameSet,
     /// The first fault in a manifest that every run applies.
     pub(super) fault: Option<Error>,
     /// The paths that every run needs in the folder that is sent whole.
@@ -32,6 +35,14 @@ pub(super) struct Needed {
 }
 
 impl Unsent {
+    /// Whether a manifest names this absolute path without a template. The search has then decided
+    /// whether the site may lack the path.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_literal(&self, path: &str) -> bool {
+        self.literal.contains(path)
+    }
+
     /// Checks a site that is packed to be run later. `has` checks whether a path is in the site.
     ///
     /// # Errors

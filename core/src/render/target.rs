@@ -34,6 +34,10 @@ pub(crate) struct Target {
     unset: RefCell<NameSet>,
     /// The full paths of files that were named relative to a manifest.
     pub(crate) beside: RefCell<NameSet>,
+    /// Those of `beside` that a resource copies, renders or applies.
+    pub(crate) sources: RefCell<NameSet>,
+    /// Whether the sources of copies are only noted, and not read.
+    pub(crate) skips_copies: bool,
     /// Whether the latest error was caused by information that only the target has.
     is_unknown: Cell<bool>,
 }
@@ -208,6 +212,24 @@ impl Env<'_> {
         target.is_unknown.set(true);
         let what = hide_credentials(what);
         Err(Error::invalid(format!("{what} is read on the target")))
+    }
+
+    /// As [`Env::require_readable`], for a file or folder that is needed with all its content.
+    pub(crate) fn require_source(&self, located: &str) -> Result<()> {
+        self.require_readable(located)?;
+        if let Some(target) = &self.world.target {
+            target.sources.borrow_mut().insert(located.into());
+        }
+        Ok(())
+    }
+
+    /// As [`Env::require_source`], for content that is copied without being evaluated.
+    pub(crate) fn require_copied(&self, located: &str) -> Result<()> {
+        self.require_source(located)?;
+        match &self.world.target {
+            Some(target) if target.skips_copies => self.require_machine(located),
+            _ => Ok(()),
+        }
     }
 
     /// As [`Env::require_machine`], unless this is a path that [`Env::locate`] has found beside the

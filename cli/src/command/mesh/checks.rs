@@ -1,27 +1,25 @@
 //! Checks the manifest of each mesh machine like `ccm check`, as far as is possible without that
 //! machine's facts and external data.
 
-use std::sync::Arc;
-
 use ccm_core::collect::{CollectSmall, ExtendSmall};
+use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
-use ccm_core::engine::{Loaded, Run};
 use ccm_core::manifest::{Document, Unknown};
 use ccm_core::roster::Mesh;
 use ccm_core::roster::wireguard::Network;
 use ccm_core::span::Source;
 use ccm_core::text::path;
-use ccm_core::value::{Map, NameMap, NameSet};
+use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
+use ccm_platform::Linux;
 use ccm_platform::source::encrypted::load_overlay;
-use ccm_platform::{Linux, facts};
 
 use crate::console::logger::Console;
 use crate::console::problem;
 use crate::run::guard::Guard;
 use crate::run::load::Loader;
-use crate::run::options::Options;
-use crate::run::{inputs, secrets};
+use crate::run::sample::{MachineInputs, Sample};
+use crate::run::secrets;
 
 /// A mistake that one or more machines have.
 struct Mistake<'a> {
@@ -79,8 +77,7 @@ pub(super) struct Checker<'a> {
     /// The external data of the machines; `None` if it is not known here.
     hiera: Option<Vec<Source>>,
     pub(super) secrets: secrets::Cache,
-    facts: Map,
-    environ: Map,
+    sample: Sample<'a>,
     host: &'a Linux,
     console: &'a Console,
 }
@@ -102,8 +99,7 @@ impl<'a> Checker<'a> {
             manifests,
             hiera: hiera.map(load).transpose()?,
             secrets: secrets::Cache::default(),
-            facts: facts::gather(&facts::Options::default()),
-            environ: inputs::environ(false, console)?,
+            sample: Sample::new(host, console)?,
             host,
             console,
         })
@@ -163,7 +159,7 @@ impl<'a> Checker<'a> {
         {
             *check = Check::default();
         }
-        let mut data = self.secrets.load(&top, Some(check), host, console)?;
+        let secrets = self.secrets.load(&top, Some(check), host, console)?;
         // A missing file of secrets may be ignored by git, or misspelt.
         let missing = check
             .findings()
@@ -171,23 +167,12 @@ impl<'a> Checker<'a> {
         let mut warnings: Vec<Error> = missing
             .map(|finding| finding.error.copy().doing("not checked"))
             .collect_small();
-        let secrets = data.len();
-        data.extend_small(self.hiera.iter().flatten().cloned());
-        let options = Options {
-            gathered: Some(self.facts.clone()),
-            fact: vec![format!("host.info.hostname={node}")],
-            ..Options::default()
+        let given = MachineInputs {
+            secrets,
+            hiera: self.hiera.clone().unwrap_or_default(),
+            ..MachineInputs::node(node)
         };
-        let facts = inputs::facts(&options, host, console)?;
-        let overlay =
-            inputs::resolve_overlay(&data, secrets, &facts, &self.environ, host, console)?;
-        let run = Run {
-            overlay: inputs::with_misspelt_keys(overlay, &data, &top, host).map(Arc::new),
-            environ: self.environ.clone(),
-            ..Run::new(&top.identity, facts)
-        };
-        let load = |directory: &str, name: &str| loader.load(host, console, directory, name);
-        check.add_machine(&top, Ok(run), true, (host, &load));
+        self.sample.add_machine(&top, loader, given, check)?;
         if !check.findings().any(|finding| finding.is_mistake) {
             warnings.extend(further(node, check)?);
         }

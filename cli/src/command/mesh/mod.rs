@@ -12,7 +12,6 @@ mod plan;
 mod publish;
 #[cfg(feature = "ssh")]
 pub(crate) mod push;
-#[cfg(any(feature = "nats", feature = "ssh"))]
 mod sites;
 #[cfg(feature = "nats")]
 mod stages;
@@ -37,6 +36,7 @@ use crate::run::guard::Guard;
 use crate::run::register::destination;
 use checks::{Checker, Manifests};
 use files::MeshFiles;
+use sites::Sites;
 
 /// Composes manifests for the machines of a mesh.
 #[derive(FromArgs, ArgsInfo)]
@@ -181,11 +181,13 @@ impl Check {
         let nodes: Vec<&str> = mesh.record().names().collect_small();
         let manifests = Manifests::of(&mesh, &files.record);
         let checker = Checker::new(&manifests, Some(&self.hiera), &host, console)?;
-        Ok(if checker.passes(&nodes, &|_, _| Ok(Vec::new())) {
-            exit::SUCCESS
-        } else {
-            exit::FAILURE
-        })
+        // A site that cannot be collected is not a mistake, since `mesh apply` sends nothing.
+        let sites = Sites::of(&manifests, &host).ok();
+        let passes = checker.passes(&nodes, &|node, check| {
+            let lacking = |sites: &Sites<'_>| sites.lacking(node, check, &host).ok();
+            Ok(sites.as_ref().and_then(lacking).unwrap_or_default())
+        });
+        Ok(if passes { exit::SUCCESS } else { exit::FAILURE })
     }
 }
 

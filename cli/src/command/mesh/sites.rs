@@ -1,7 +1,7 @@
 //! Collects the files that `push` and `publish` carry to each machine.
 
 use ccm_core::engine::check::Check;
-use ccm_core::host::{FileKind, Files};
+use ccm_core::host::Files;
 use ccm_core::manifest::{SecretFile, Unsent};
 use ccm_core::span::Source;
 use ccm_core::text::path;
@@ -71,23 +71,30 @@ impl<'a> Sites<'a> {
 
     /// Requires that a machine gets the files that its check has used. Returns the warnings of the
     /// collection.
+    #[cfg(any(feature = "nats", feature = "ssh"))]
     pub(super) fn require_files(
         &self,
         node: &str,
         check: &Check,
         host: &Linux,
     ) -> Result<Vec<Error>> {
-        let (collection, unsent) = self.collect(node, host)?;
-        for file in check.files().filter(|_| unsent.computed > 0) {
-            let is_file = matches!(host.stat_target(file), Ok(Some(found)) if found.kind == FileKind::Regular);
-            if is_file && !collection.site.has(&collection.name_of(file)?) {
-                return Err(Error::invalid(format!(
-                    "{file} would not be sent: start a computed path with a folder, as in \
-                     files/{{{{ Data.name }}}}, and do not list the file in .ccmignore"
-                )));
-            }
+        let (collection, mut unsent) = self.collect(node, host)?;
+        let lacking = collection.lacking(check, &unsent, host)?;
+        match lacking.first() {
+            Some(error) if unsent.computed > 0 => return Err(error.copy()),
+            // Each computed path has its folder, from which a machine's own facts may choose.
+            _ => unsent.warnings.extend(lacking),
         }
         Ok(unsent.warnings)
+    }
+
+    /// Returns an error for each file that a machine's check has used, and that its site lacks.
+    pub(super) fn lacking(&self, node: &str, check: &Check, host: &Linux) -> Result<Vec<Error>> {
+        if check.files().next().is_none() {
+            return Ok(Vec::new());
+        }
+        let (collection, unsent) = self.collect(node, host)?;
+        collection.lacking(check, &unsent, host)
     }
 }
 

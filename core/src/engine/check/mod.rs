@@ -59,6 +59,10 @@ pub struct Check {
     parsed: Option<yaml::Document>,
     /// The full paths of the files that the latest machine has named by relative paths.
     beside: NameSet,
+    /// See [`Check::is_source`].
+    sources: NameSet,
+    /// See [`Check::for_files`].
+    skips_copies: bool,
 }
 
 /// A mistake, or something that could not be checked.
@@ -90,6 +94,17 @@ impl Check {
         }
     }
 
+    /// As [`Check::with_unknown_data`], where only [`Check::files`] matters. The files and folders
+    /// that resources copy are not read, since they may be large.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_files() -> Self {
+        Self {
+            skips_copies: true,
+            ..Self::with_unknown_data()
+        }
+    }
+
     /// Checks a manifest for one more machine. `has_sample_facts` says that the facts of the run
     /// are those of some other machine. The host is only asked for the time, and for files beside
     /// the manifest.
@@ -113,7 +128,8 @@ impl Check {
         listener: &mut (dyn Listener + 'static),
     ) -> bool {
         self.is_strict = false;
-        let target = Target::new(has_sample_facts);
+        let mut target = Target::new(has_sample_facts);
+        target.skips_copies = self.skips_copies;
         target.has_unknown_data.set(self.has_unknown_data);
         let session = Session::default();
         let mut walk = Walk::new(self, target, &session, (host, load));
@@ -124,7 +140,7 @@ impl Check {
             Err(error) => walk.fault(error.into()),
         }
         let is_whole = walk.is_whole();
-        self.beside = walk.target.beside.take();
+        (self.beside, self.sources) = (walk.target.beside.take(), walk.target.sources.take());
         self.machines += 1;
         is_whole
     }
@@ -133,6 +149,13 @@ impl Check {
     #[doc(hidden)]
     pub fn files(&self) -> impl Iterator<Item = &str> {
         self.beside.iter().map(|path| &**path)
+    }
+
+    /// Whether a resource copies, renders or applies this path of [`Check::files`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_source(&self, path: &str) -> bool {
+        self.sources.contains(path)
     }
 
     /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
@@ -549,7 +572,7 @@ impl<'a> Walk<'a> {
             if has_scheme(name) {
                 env.require_machine(name)?;
             } else {
-                env.require_readable(&env.locate(name))?;
+                env.require_source(&env.locate(name))?;
             }
             child::open(name, wanted, env.world(), run, self.load)
         }));

@@ -27,7 +27,7 @@ impl Copied<'_> {
         };
         let (property, source) = (self.property, self.source);
         let fault = |text: &str| Error::invalid(format!("{property} {source} {text}"));
-        env.require_readable(source)
+        env.require_copied(source)
             .map_err(|error| error.about(property))?;
         let wrong = match files.stat_target(source)?.map(|found| found.kind) {
             None => return Err(fault("does not exist").about(property).with_missing(source)),

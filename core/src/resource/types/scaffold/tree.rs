@@ -113,7 +113,7 @@ fn render_source(
     env: &Env<'_>,
 ) -> Result<()> {
     let directory = scaffold.source.directory.clone();
-    env.require_readable(&directory)?;
+    env.require_source(&directory)?;
     match files.stat_target(&directory)? {
         Some(found) if found.kind == FileKind::Directory => {}
         Some(_) => {

@@ -1,0 +1,15 @@
+# A machine's manifest applies a list of roles by their paths, so its bundle would lack them.
+# Right: `mesh publish` refuses and names the role, as it does for a file. `mesh check` warns. With a leading folder, both are silent.
+. "$LIB/nats-server.sh"
+server
+mkdir -p roles/web; manifest roles/web/manifest.yaml <<<'- file: [/srv/web: {ensure: present, content: web}]'
+manifest nas.yaml <<<'- apply: ["{{ Item }}": {each: [roles/web]}]'
+echo 'machines: {nas: {manifest: nas.yaml}}' >mesh.yaml
+quietly ccm bundle keygen -s key -p key.pub
+names_role() { grep -qF 'roles/web would not be sent' out.txt; }
+ends 1 ccm mesh publish FLEET --key key; names_role || fail "publish: $(cat out.txt)"
+ends 0 ccm mesh check; names_role || fail "check: $(cat out.txt)"
+manifest nas.yaml <<<'- apply: ["roles/{{ Item }}": {each: [web]}]'
+for call in check 'publish FLEET --key key'; do ends 0 ccm mesh $call; exits 1 names_role || fail "$call: $(cat out.txt)"; done
+applies obj://FLEET/nas.ccm --node nas --key key.pub
+has_text /srv/web web
