@@ -5,14 +5,20 @@
 pub(crate) const SUCCESS: u8 = 0;
 /// The command failed before any resource could run, a check failed, or output was lost.
 pub(crate) const FAILURE: u8 = 1;
+/// The run has stopped for a reboot.
+pub(crate) const REBOOT: u8 = 8;
 /// ccm panicked, which is a bug.
 pub(crate) const FAULT: u8 = 101;
 
-/// The exit codes that are not the result of a run, and their meanings, for the documentation.
+/// The exit codes that do not come from a summary, and their meanings, for the documentation.
 pub(crate) const CODES: &[(u8, &str)] = &[
     (
         FAILURE,
         "nothing could be run: wrong flags, manifest, data or connection, or `--select` matches nothing; or the output could not be written",
+    ),
+    (
+        REBOOT,
+        "the run has stopped at a command with `reboots: true`: apply again after the boot",
     ),
     (
         FAULT,

@@ -73,6 +73,9 @@ fn main() -> ExitCode {
 
 /// Parses and runs the command line, and returns the exit code.
 fn run_command_line(console: &mut Console) -> u8 {
+    if let Some(old) = received::request().and_then(|request| request.old_boot.as_ref()) {
+        return run::reboot::answer(old);
+    }
     let words: Vec<OsString> = match received::request() {
         Some(request) => match request.question {
             Some(question) => {

@@ -2,6 +2,7 @@
 //! so that their size does not matter.
 
 use std::fs::{File, Metadata};
+use std::hash::{DefaultHasher, Hasher};
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
 
@@ -39,6 +40,7 @@ pub struct Site {
     _spool: Option<PrivateFolder>,
 }
 
+#[derive(Clone)]
 pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) mode: u32,
@@ -46,6 +48,7 @@ pub(crate) struct Entry {
     pub(crate) content: Content,
 }
 
+#[derive(Clone)]
 pub(crate) enum Content {
     Folder,
     File(String),
@@ -55,6 +58,8 @@ pub(crate) enum Content {
 /// Piped input up to this size stays in memory, so that a decrypted manifest is not written to
 /// disk.
 const IN_MEMORY: u64 = 1 << 20;
+/// The memory for [`Site::copy_to_memory`].
+const COPIED: u64 = 16 << 20;
 /// A file system in RAM rounds the size of a file up to this.
 const PAGE: u64 = 4096;
 /// A secret key has 212 bytes of base64, and a line of comment.
@@ -318,6 +323,32 @@ impl Site {
         });
     }
 
+    /// A copy for sending, whose small files no longer change with the disk.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn copy_to_memory(&self) -> Self {
+        let (mut entries, mut room) = (self.entries.clone(), COPIED);
+        for entry in &mut entries {
+            let mut bytes = Vec::new();
+            // A file that cannot be read is reported when it is sent.
+            if let Content::File(path) = &entry.content
+                && entry.size <= room.min(IN_MEMORY)
+                && let Ok(file) = crate::open::open_named(path)
+                && file.take(entry.size + 1).read_to_end(&mut bytes).is_ok()
+            {
+                entry.content = Content::Bytes(bytes);
+                room -= entry.size;
+            }
+        }
+        Self {
+            entries,
+            size: self.size,
+            lacks_computed: self.lacks_computed,
+            shown: self.shown.clone(),
+            ..Self::default()
+        }
+    }
+
     /// Returns the stream of messages that sends the site over one connection.
     #[must_use]
     pub fn stream(&self) -> SiteStream<'_> {
@@ -325,6 +356,7 @@ impl Site {
             entries: self.entries.iter(),
             open: None,
             sent: 0,
+            hasher: DefaultHasher::new(),
         }
     }
 }
@@ -336,9 +368,17 @@ pub struct SiteStream<'a> {
     open: Option<(&'a str, Box<dyn Read + 'a>)>,
     /// How many bytes of files were sent.
     pub sent: u64,
+    hasher: DefaultHasher,
 }
 
 impl SiteStream<'_> {
+    /// A checksum of the content that was sent.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn checksum(&self) -> u64 {
+        self.hasher.finish()
+    }
+
     /// Appends at most one message. Returns `false` at the end.
     ///
     /// # Errors
@@ -350,6 +390,7 @@ impl SiteStream<'_> {
                 0 => self.open = None,
                 count => {
                     Message::Content(&bytes[..count]).write(out);
+                    self.hasher.write(&bytes[..count]);
                     self.sent += count as u64;
                 }
             }

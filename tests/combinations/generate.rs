@@ -170,6 +170,9 @@ fn exec(dice: &mut Dice) -> Value {
     let undo = format!("untick {name}");
     match dice.below(4) {
         0 => json!({"name": name, "command": command, "undo": undo, "creates": mark}),
+        1 => {
+            json!({"name": name, "command": command, "undo": undo, "refreshonly": true, "tries": 2})
+        }
         _ => json!({"name": name, "command": command, "undo": undo, "refreshonly": true}),
     }
 }

@@ -17,6 +17,7 @@ mod memory;
 mod output;
 mod planted;
 mod real;
+mod reboots;
 mod retire;
 mod retire_table;
 mod roles;
@@ -58,6 +59,7 @@ in_memory! {
     a_comparison_of_revisions_tells_what_stays: since::tells_what_stays, 100;
     loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
     an_undo_restores_the_machine_in_memory: laws::undoes, 600;
+    a_run_goes_on_after_a_reboot: reboots::goes_on, 100;
     a_selected_run_changes_only_what_is_selected: select::selects, 300;
     a_whole_run_catches_up_with_selected_runs: select::catches_up, 300;
 }

@@ -26,6 +26,7 @@ impl Machine for InMemory {
     fn reset(&mut self, site: &Site) {
         let mut host = with_sources()
             .with_account("olaf", 1000)
+            .with_file(BOOT_ID, "first")
             .with_file("/proc/sys/kernel/hostname", "box\n")
             .with_file("/proc/sys/net/ipv4/ip_default_ttl", "64\n")
             .with_file("/proc/sys/net/ipv4/tcp_fin_timeout", "64\n")
@@ -48,6 +49,7 @@ impl Machine for InMemory {
         let mut run = Run::new(&loaded.identity, Value::Map(Map::new()));
         run.mode.noop = mode == Mode::Dry;
         let mut session = Session::memory(host).with_pending_refreshes("/var/lib/ccm/pending");
+        session.allow_reboots(engine::reboot::Options::default());
         let plan = Plan::read(&loaded, &run, host, &session);
         let plan = plan.unwrap_or_else(|error| panic!("{error}\n{site}"));
         if mode == Mode::Undoable {
@@ -79,6 +81,12 @@ impl Machine for InMemory {
 }
 
 impl InMemory {
+    /// Gives the machine another boot id, and the file `/var/booted`.
+    pub(crate) fn boot(&mut self) {
+        self.host.place_file(BOOT_ID, "second");
+        self.host.place_file("/var/booted", "");
+    }
+
     /// From now on, the program `flaky` works as `tick` does.
     pub(crate) fn repair(&mut self) {
         self.host.now_answers("flaky *", Reply::exits(0).doing(act));
@@ -212,6 +220,7 @@ fn answer(host: &mut Memory) {
     }
 }
 
+const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 /// How apk is asked for the steps of an upgrade, its answer, and the file that it writes.
 const SIMULATION: &str = "apk upgrade --simulate";
 const UPGRADE: &str = "(1/1) Upgrading base (1 -> 2)\n";

@@ -23,6 +23,7 @@ mod offline;
 mod parts;
 mod predictions;
 mod purge;
+mod reboots;
 mod refreshes;
 mod registrations;
 mod resources;

@@ -14,6 +14,7 @@ mod fetch;
 mod metrics;
 mod observer;
 mod order;
+mod reboot;
 mod report;
 mod service;
 mod trial;

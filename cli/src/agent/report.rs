@@ -32,6 +32,8 @@ pub(super) struct Report {
     /// Whether the newest revision is waiting for its server to respond before it is applied on
     /// trial.
     pub(super) awaits_server: bool,
+    /// The reason for the status, if the run has stopped for a reboot.
+    pub(super) awaits_reboot: Option<String>,
     /// Whether the run has asked for a restart of the agent.
     pub(super) restart: Restart,
     pub(super) counts: Counts,
@@ -81,6 +83,7 @@ impl Report {
             ("applied", self.applied.map(Value::from)),
             ("refused", self.refused.map(Value::from)),
             ("undone", self.undone.map(Value::from)),
+            ("awaits_reboot", self.awaits_reboot.map(Value::from)),
             ("checks", self.has_checks.map(Value::from)),
             ("samples", self.samples.map(Value::Map)),
         ] {
@@ -118,6 +121,7 @@ impl Report {
             has_undone: flag("has_undone").unwrap_or(false),
             has_renamed: flag("has_renamed").unwrap_or(false),
             awaits_server: flag("awaits_server").unwrap_or(false),
+            awaits_reboot: text("awaits_reboot").map(str::to_owned),
             restart: restart.map(|(restart, _)| *restart).unwrap_or_default(),
             counts: Counts::read(&map),
             failures: list("failures").to_vec(),
@@ -219,6 +223,7 @@ mod tests {
             has_undone: true,
             has_renamed: true,
             awaits_server: true,
+            awaits_reboot: Some("j".into()),
             restart: Restart::Ordered,
             error: Some("a".into()),
             fetched: Some(Fetched::Gone),

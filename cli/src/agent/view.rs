@@ -117,6 +117,8 @@ pub(super) struct View {
     /// Whether the newest version is waiting for its server to respond before it is applied on
     /// trial.
     pub(super) awaits_server: bool,
+    /// Names the resource at which the last run has stopped for a reboot.
+    pub(super) awaits_reboot: Option<String>,
     /// The work that has held this manifest up for three intervals, and since when.
     pub(super) overdue: Option<String>,
     /// The resources that failed in the last run.
@@ -218,11 +220,13 @@ impl View {
         self.not_stored().or(self.refused.as_deref())
     }
 
-    /// Why the manifest does not run, or its newest version has not had its trial.
+    /// Why the manifest does not run to its end, or its newest version has not had its trial.
     fn waiting(&self) -> Option<&str> {
         let reason = "the new revision will be tried when its server answers";
         let overdue = self.overdue.as_deref();
-        overdue.or(self.awaits_server.then_some(reason))
+        overdue
+            .or(self.awaits_server.then_some(reason))
+            .or(self.awaits_reboot.as_deref())
     }
 
     /// The digest of the newest version that this machine has seen.

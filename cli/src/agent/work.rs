@@ -110,6 +110,8 @@ pub(super) struct Worker<'a> {
     pub(super) console: &'a Console,
     pub(super) setup: Setup<'a>,
     metrics: Metrics,
+    /// Keeps the unpacked files of a run for the command of its reboot.
+    loader: Option<Loader>,
     /// Whether the run has removed the agent's configuration on purpose.
     pub(super) has_retired: bool,
     /// Whether this worker has confirmed a trial that changed the host name.
@@ -172,6 +174,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         console,
         setup: Setup::new(options, console)?.unattended(QUESTION_LIMIT, LAST_STEP),
         metrics,
+        loader: None,
         has_retired: false,
         has_renamed: Cell::new(false),
     };
@@ -205,6 +208,7 @@ impl Worker<'_> {
             report.failures.push(fault.into());
         }
         report.restart = state;
+        self.reboot(&mut report);
         Ok(report)
     }
 
@@ -340,6 +344,8 @@ impl Worker<'_> {
         };
         let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
         self.has_retired = recorder.has_retired;
+        let awaits_reboot = setup.awaited_reboot();
+        self.loader = awaits_reboot.is_some().then_some(loader);
         let labels = [("source", &*order.source)];
         let name = "manifest_apply_duration_seconds";
         recorder.metrics.time(name, &labels, began.elapsed());
@@ -348,6 +354,7 @@ impl Worker<'_> {
         Ok(Report {
             counts: Counts::of(&summary),
             applied: Some(fleet::revision(&loaded)),
+            awaits_reboot,
             has_undone: setup.undone.is_some(),
             failures: failures.map(Value::from).collect_small(),
             unready: recorder.unready,

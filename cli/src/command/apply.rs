@@ -1,6 +1,6 @@
 //! `ccm apply`: brings this machine to the state of a manifest.
 
-use ccm_core::agent::fleet::State;
+use ccm_core::agent::fleet::{State, Status};
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::{Loaded, Plan, Rendered};
 use ccm_core::{Error, Result, need, yaml};
@@ -192,21 +192,37 @@ impl Request {
                 setup.apply(&loaded, &loader, self.report)
             }
         });
-        if cfg!(feature = "nats")
-            && let Some(recipient) = &self.report_to
-        {
-            let outcome = result.as_ref().map(|_| &setup.outcome);
-            let mut status = fleet::status(revision, outcome, noop, console);
-            status.trial = setup.trial.is_some();
-            if setup.undone.is_some() {
-                status.state = State::Undone;
-                status.applied = None;
+        let report = |setup: &Setup<'_>, error: Option<&Error>| {
+            if cfg!(feature = "nats")
+                && let Some(recipient) = &self.report_to
+            {
+                let outcome = error.map_or(Ok(&setup.outcome), Err);
+                let status = fleet::status(revision.clone(), outcome, noop, console);
+                send_status(status, recipient, setup, console);
             }
-            if let Err(error) = recipient.send(setup.host(), &status.encode()) {
-                problem::warn(console, &error.doing("cannot report the status"));
-            }
+        };
+        report(&setup, result.as_ref().err());
+        let (Ok(code), Some(_)) = (&result, setup.awaited_reboot()) else {
+            return setup.end(result);
+        };
+        let rebooted = setup.announce_and_reboot();
+        if let Err(error) = &rebooted {
+            report(&setup, Some(error));
         }
-        setup.end(result)
+        Ok(setup.exit_after_reboot(&rebooted, *code))
+    }
+}
+
+/// Adds to a status what has followed the run's last resource, and sends it.
+fn send_status(mut status: Status, recipient: &Recipient, setup: &Setup<'_>, console: &Console) {
+    status.trial = setup.trial.is_some();
+    if setup.undone.is_some() {
+        (status.state, status.applied) = (State::Undone, None);
+    } else if let (State::Good, Some(reason)) = (status.state, setup.awaited_reboot()) {
+        (status.state, status.reason) = (State::Waiting, reason);
+    }
+    if let Err(error) = recipient.send(setup.host(), &status.encode()) {
+        problem::warn(console, &error.doing("cannot report the status"));
     }
 }
 

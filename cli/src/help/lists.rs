@@ -83,7 +83,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/pending",
-        "refreshes that a run did not get to; the next one does them",
+        "refreshes that a run did not get to; the next one does them. Also the reboots that a manifest waits for, and their count",
     ),
     (
         "/var/lib/ccm/source/",

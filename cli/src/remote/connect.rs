@@ -54,6 +54,16 @@ impl<'a> Connector<'a> {
         !self.pace.is_exhausted()
     }
 
+    /// Delays the next login to a machine that reboots, by at most `left`.
+    pub(super) fn back_off_for_boot(&mut self, left: Duration) {
+        self.next = self.began.elapsed() + self.pace.pause_for_boot().min(left);
+    }
+
+    /// See [`Pace::forget_failures`].
+    pub(super) fn forget_failures(&mut self) {
+        self.pace.forget_failures();
+    }
+
     /// Logs in, and returns once the target is ready for protocol messages.
     pub(super) fn open(
         &mut self,

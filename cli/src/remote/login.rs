@@ -29,6 +29,8 @@ pub(super) enum Fault {
     Asks,
 }
 
+pub(super) const WRONG_PASSWORD: &str = "sudo has refused the password";
+
 impl Fault {
     pub(super) fn refused(reason: impl ToString) -> Self {
         Self::Refused(reason.to_string())
@@ -192,7 +194,7 @@ impl<'a> Login<'a> {
         }
         match prompt {
             Prompt::Root => Ok(()),
-            Prompt::Password => Err(Fault::Refused("sudo has refused the password".into())),
+            Prompt::Password => Err(Fault::Refused(WRONG_PASSWORD.into())),
             other => Err(unexpected(other)),
         }
     }

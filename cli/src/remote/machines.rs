@@ -73,7 +73,7 @@ pub(crate) struct Settings {
     pub(super) knows_changes: bool,
     pub(super) is_json: bool,
     pub(super) is_dry: bool,
-    is_detailed: bool,
+    pub(super) is_detailed: bool,
 }
 
 impl Settings {

@@ -49,6 +49,8 @@ pub(super) struct Pace {
     starts: Vec<Duration>,
     /// How many failures the server may have logged.
     failures: u32,
+    /// How many of those failures were denials.
+    denials: u32,
     /// Why the latest login has failed.
     pub(super) last: Option<Failure>,
     /// Whether ssh has needed the terminal.
@@ -73,13 +75,31 @@ impl Pace {
         match failure {
             Failure::Unreached => self.asks = false,
             Failure::Dropped => self.failures += 1,
-            Failure::Denied(count) => self.failures += count,
+            Failure::Denied(count) => {
+                self.failures += count;
+                self.denials += count;
+            }
         }
     }
 
     /// Stops counting `count` failed connections, because their login has succeeded in the end.
     pub(super) fn forgive(&mut self, count: u32) {
         self.failures = self.failures.saturating_sub(count);
+    }
+
+    /// Stops counting all failures, before and after a boot.
+    pub(super) fn forget_failures(&mut self) {
+        (self.failures, self.denials) = (0, 0);
+    }
+
+    /// The pause before the next login to a machine that reboots. A shutdown and a boot drop
+    /// connections for a while, so only denials are kept below five in ten minutes.
+    pub(super) fn pause_for_boot(&self) -> Duration {
+        match self.last {
+            None | Some(Failure::Unreached) => 5 * SECOND,
+            Some(Failure::Dropped) => SLOW * self.failures.min(3),
+            Some(Failure::Denied(_)) => 6 * SECOND * 3_u32.saturating_pow(self.denials),
+        }
     }
 
     /// Whether another failure could cause a ban.

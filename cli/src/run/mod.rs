@@ -11,6 +11,7 @@ pub(crate) mod lock;
 pub(crate) mod misleading;
 pub(crate) mod options;
 pub(crate) mod parts;
+pub(crate) mod reboot;
 pub(crate) mod register;
 pub(crate) mod remount;
 pub(crate) mod report;
@@ -28,6 +29,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ccm_core::engine::check::Check;
+use ccm_core::engine::reboot::Reboot;
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
 use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
@@ -75,6 +77,8 @@ pub(crate) struct Setup<'a> {
     pub(crate) trial: Option<u64>,
     /// The number of the run, if it was undone at its end.
     pub(crate) undone: Option<u64>,
+    /// Set if the run has stopped for a reboot.
+    reboot: Option<reboot::Due>,
 }
 
 impl<'a> Setup<'a> {
@@ -109,6 +113,7 @@ impl<'a> Setup<'a> {
             open_journal: None,
             trial: None,
             undone: None,
+            reboot: None,
         };
         setup.check_undo().map(|()| setup)
     }
@@ -246,16 +251,18 @@ impl<'a> Setup<'a> {
     ) -> Result<u8> {
         self.leave_ram();
         let mut session = self.session();
-        let (run, plan, _lock) = self.prepare(loaded, loader, &mut session)?;
+        session.allow_reboots(reboot::options(None));
+        let (run, plan, lock) = self.prepare(loaded, loader, &mut session)?;
         let mut reporter = Reporter::new(self.console);
         reporter.open(loaded.source.name(), &plan, run.mode);
-        let summary = self.perform(&plan, &run, loader, session, &mut reporter);
-        if let Some(message) = plan.post_message.as_ref().filter(|_| summary.errors == 0) {
+        let (summary, reboot) = self.perform(&plan, &run, loader, session, &mut reporter);
+        let is_finished = summary.errors == 0 && reboot.is_none();
+        if let Some(message) = plan.post_message.as_ref().filter(|_| is_finished) {
             self.console.remark(&format!("{message}\n"));
         }
         let stop = self.host.stop_requested();
         if has_summary {
-            reporter.summarise(&summary, stop.is_some());
+            reporter.summarise(&summary, stop.is_some(), reboot.is_some());
         }
         let is_uncertain = reporter.is_uncertain();
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
@@ -263,7 +270,9 @@ impl<'a> Setup<'a> {
         std::mem::forget(plan);
         let has_remote_terminal =
             received::request().is_some_and(|request| request.terminal.columns.is_some());
-        Ok(match self.end_run(&summary, stop) {
+        let code = self.end_run(&summary, stop);
+        self.keep_reboot(reboot.filter(|_| stop.is_none()), &summary, lock);
+        Ok(match code {
             2 if is_uncertain && has_remote_terminal => MAY_CHANGE,
             code => code,
         })
@@ -340,7 +349,7 @@ impl<'a> Setup<'a> {
         };
         let loader = Loader::default();
         let (run, plan, _lock) = self.prepare(&loaded, &loader, &mut session)?;
-        let summary = self.perform(&plan, &run, &loader, session, observer);
+        let (summary, _) = self.perform(&plan, &run, &loader, session, observer);
         Ok(self.end_run(&summary, self.host.stop_requested()))
     }
 
@@ -353,12 +362,14 @@ impl<'a> Setup<'a> {
         observer: &mut dyn Observer,
     ) -> Result<(Summary, bool)> {
         let mut session = self.session();
-        let (run, plan, _lock) = self.prepare(loaded, loader, &mut session)?;
+        session.allow_reboots(reboot::options(Some(fleet::revision(loaded))));
+        let (run, plan, lock) = self.prepare(loaded, loader, &mut session)?;
         let has_checks = plan.resources.iter().any(|resource| {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
-        let summary = self.perform(&plan, &run, loader, session, observer);
+        let (summary, reboot) = self.perform(&plan, &run, loader, session, observer);
         self.end_run(&summary, None);
+        self.keep_reboot(reboot, &summary, lock);
         Ok((summary, has_checks))
     }
 
@@ -413,7 +424,7 @@ impl<'a> Setup<'a> {
         stage.select(&self.options.select, plan, run)
     }
 
-    /// Runs all resources of a plan.
+    /// Runs all resources of a plan, or those up to a reboot.
     fn perform(
         &mut self,
         plan: &Plan,
@@ -421,11 +432,12 @@ impl<'a> Setup<'a> {
         loader: &Loader,
         mut session: Session,
         observer: &mut dyn Observer,
-    ) -> Summary {
+    ) -> (Summary, Option<Reboot>) {
         self.run_steps(plan, run, loader, &mut session, observer);
         misleading::warn_of_references(&run.environ, self.console);
         misleading::warn_of_old_name(&run.facts, &session, self.console);
         self.find_unread(&session);
+        let reboot = session.take_reboot();
         let summary = session.finish(&self.host);
         if run.mode.changes() {
             if self.host.is_offline() && summary.changed + summary.failed > 0 {
@@ -440,7 +452,7 @@ impl<'a> Setup<'a> {
                 problem::warn(self.console, &error);
             }
         }
-        summary
+        (summary, reboot)
     }
 
     /// Sets up the engine's callbacks, and applies the resources in order.

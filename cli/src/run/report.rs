@@ -48,9 +48,9 @@ impl<'a> Reporter<'a> {
     }
 
     /// Shows the summary of a run.
-    pub(crate) fn summarise(&self, summary: &Summary, is_interrupted: bool) {
+    pub(crate) fn summarise(&self, summary: &Summary, is_interrupted: bool, reboots: bool) {
         match self.console.format() {
-            Format::Report => self.table.summarise(summary, is_interrupted),
+            Format::Report => self.table.summarise(summary, is_interrupted, reboots),
             Format::Log => self
                 .console
                 .out

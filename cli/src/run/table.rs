@@ -167,7 +167,7 @@ impl<'a> Table<'a> {
     }
 
     /// Prints the summary line, with the non-zero counts and the run's duration.
-    pub(super) fn summarise(&self, summary: &Summary, is_interrupted: bool) {
+    pub(super) fn summarise(&self, summary: &Summary, is_interrupted: bool, reboots: bool) {
         let Mode {
             noop, health_only, ..
         } = self.mode;
@@ -210,6 +210,7 @@ impl<'a> Table<'a> {
             }
             (false, true) => "Dry run:",
             (false, false) if summary.exit_code(false, None) != 0 => "Failed:",
+            (false, false) if reboots => "Stopped for a reboot:",
             (false, false) => "Done:",
         };
         let colour = if summary.exit_code(false, None) != 0 || is_interrupted {

@@ -7,7 +7,7 @@ use core::time::Duration;
 use super::batch::Batch;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
-use super::{announce, control, ending, pending, references, select, step, undo};
+use super::{announce, control, ending, pending, reboot, references, select, step, undo};
 use crate::resource::Planned;
 
 /// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
@@ -61,12 +61,15 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         stage.session.end_step(resource, at, &event);
         references::warn_of_wildcards(resource, &event, stage);
         report_step(resource, &event, run, stage);
+        if reboot::stops_after(at, &event, plan, run, stage) {
+            break;
+        }
         if (event.outcome.failed || is_refused) && ends_after_failure(plan, run, stage) {
             break;
         }
     }
     let selected = (count - left_out) as u64;
-    let is_complete = tally.resources == selected;
+    let is_complete = tally.resources == selected && !stage.session.reboots.has_stopped;
     while let Some((resource, event)) = batch.next_left(stage) {
         tally.count(&event);
         report_step(resource, &event, run, stage);
@@ -81,6 +84,9 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
             stage.session.warn_of_late_changes(stage.observer);
         }
         if run.mode.changes() {
+            if is_complete {
+                reboot::end(run, stage);
+            }
             ending::end(is_complete, &mut tally, stage);
         }
     }
@@ -110,6 +116,7 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
             .pending
             .load(plan, run, &private, &*stage.host);
         pending::warn(loaded, stage.observer);
+        reboot::begin(run, stage);
     }
     stage.session.pending.enter(plan, run, &private);
 }

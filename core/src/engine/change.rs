@@ -1,5 +1,6 @@
 //! Changes one resource, and updates the journal and the pending refreshes accordingly.
 
+use super::reboot::Turn;
 use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
 use crate::error::Result;
@@ -20,7 +21,8 @@ pub(super) fn make(
     deltas: &mut Deltas,
 ) -> Result<Taken> {
     announce::prepare(resource, event, run, stage)?;
-    let refresh = before(resource, run, stage)?;
+    let mut refresh = before(resource, run, stage)?;
+    let reboot = Turn::begin(resource, &mut refresh, plan, run, stage.session);
     let details = stage.session.keeps_events() || stage.observer.wants_status();
     let known = stage.session.known.clone();
     let mut change = Change {
@@ -61,6 +63,9 @@ pub(super) fn make(
             change.warn(&text);
         }
         change.cancel(&*stage.host);
+    }
+    if let Some(reboot) = reboot {
+        reboot.end(&mut taken, &mut refresh, stage)?;
     }
     if !run.mode.noop && refresh != Refresh::Later {
         after(resource, stage);
@@ -163,7 +168,8 @@ impl Listener for Change<'_> {
     }
 
     fn keeps_journal(&self) -> bool {
-        self.session.recorder.policy.is_some()
+        // An undo neither reverts nor repeats a reboot.
+        self.session.recorder.policy.is_some() && !self.resource.reboots()
     }
 
     fn record(&mut self, undo: Undo, host: &dyn Host) -> Result<()> {

@@ -21,7 +21,7 @@
 //!
 //! `undo` keeps the journal of a run, and rolls the run back.
 //!
-//! `select` limits a run to some of its resources.
+//! `select` limits a run to some of its resources. `reboot` stops it until the machine has booted.
 //!
 //! `check` validates a manifest for another machine, with the steps that need no access to it.
 //!
@@ -54,6 +54,8 @@ mod parameters;
 mod pending;
 pub mod plan;
 mod predicted;
+#[doc(hidden)]
+pub mod reboot;
 mod references;
 mod register;
 mod rendered;

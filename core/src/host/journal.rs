@@ -36,6 +36,12 @@ pub trait Journal {
         false
     }
 
+    /// The number of the run, once it has begun to change the machine.
+    #[doc(hidden)]
+    fn number(&self) -> Option<u64> {
+        None
+    }
+
     /// The time limit of a trial that has begun to change the machine.
     fn trial_time(&self) -> Option<Duration> {
         None

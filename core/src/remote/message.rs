@@ -66,6 +66,10 @@ pub enum Message<'a> {
     Kept,
     /// From the target: the trial was undone, for this reason.
     Undone(&'a [u8]),
+    /// From the target: the run has stopped for a reboot. The text is the boot id, a space, and
+    /// the id of the resource.
+    #[doc(hidden)]
+    Reboot(&'a [u8]),
     /// From the target: the call has ended with this exit code.
     End(u64),
 }
@@ -115,6 +119,7 @@ impl<'a> Message<'a> {
             Self::Open(number) => (b'W', number, &[]),
             Self::Kept => (b'K', 0, &[]),
             Self::Undone(reason) => (b'U', 0, reason),
+            Self::Reboot(text) => (b'R', 0, text),
             Self::End(code) => (b'Z', code, &[]),
         }
     }
@@ -145,6 +150,7 @@ impl<'a> Message<'a> {
             b'W' => Self::Open(number),
             b'K' => Self::Kept,
             b'U' => Self::Undone(bytes),
+            b'R' => Self::Reboot(bytes),
             b'Z' => Self::End(number),
             _ => return None,
         })

@@ -24,6 +24,12 @@ pub struct Request {
     pub terminal: Terminal,
     /// A question about an earlier trial, which is sent instead of a command line.
     pub question: Option<Question>,
+    /// The ids of the resources that have rebooted the machine in this call.
+    #[doc(hidden)]
+    pub reboots: Vec<String>,
+    /// Instead of a command line: wait for the boot after the one with this id.
+    #[doc(hidden)]
+    pub old_boot: Option<String>,
 }
 
 /// A file that the sender has read.
@@ -162,6 +168,10 @@ impl Request {
             out.number(question.trial);
             out.number(question.confirms);
         }
+        out.number(self.reboots.len() as u64);
+        self.reboots.iter().for_each(|id| out.text(id));
+        out.number(self.old_boot.is_some());
+        self.old_boot.iter().for_each(|id| out.text(id));
         out.0
     }
 
@@ -203,6 +213,12 @@ impl Request {
                 trial: from.number()?,
                 confirms: from.flag()?,
             });
+        }
+        for _ in 0..from.number()? {
+            request.reboots.push(from.text()?);
+        }
+        if from.flag()? {
+            request.old_boot = Some(from.text()?);
         }
         from.0.is_empty().then_some(request)
     }

@@ -67,7 +67,7 @@ impl Debug for Ready {
 }
 
 /// The properties of any type, as they were read.
-pub(super) trait DynPlanned {
+pub(super) trait DynPlanned: Any {
     fn is_literal(&self) -> bool;
     /// A preview ignores errors from rendering template files.
     fn resolve(&self, of: &Common, env: &Env<'_>, is_preview: bool) -> Result<Arc<dyn DynReady>>;

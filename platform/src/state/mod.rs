@@ -83,6 +83,19 @@ pub(crate) fn remove(name: &str, host: &mut Linux) -> Result<()> {
     path_of(name).map_or(Ok(()), |path| host.remove(&path))
 }
 
+/// Whether a boot is known to empty the state directory.
+#[must_use]
+#[doc(hidden)]
+pub fn is_lost_at_boot() -> bool {
+    trusted::state().is_some_and(|directory| place::is_lost_at_boot(&directory) == Some(true))
+}
+
+/// Flushes all file systems, also after `--no-sync`.
+#[doc(hidden)]
+pub fn sync_disks() {
+    nix::unistd::sync();
+}
+
 fn path_of(name: &str) -> Option<String> {
     trusted::state().map(|directory| path::join(&[&directory, name]))
 }

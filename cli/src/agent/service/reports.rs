@@ -199,6 +199,7 @@ impl Service<'_> {
         view.refused = report.refused;
         view.undone = report.undone;
         view.awaits_server = report.awaits_server;
+        view.awaits_reboot = report.awaits_reboot;
         if report.has_undone {
             self.metrics.count("agent_manifest_undone_total", &labels);
         }
@@ -245,6 +246,7 @@ impl Service<'_> {
         } else if view.undone.is_none()
             && view.refusal().is_none()
             && !view.awaits_server
+            && view.awaits_reboot.is_none()
             && !self.config.noop
         {
             view.succeeded = Some(now());

@@ -119,6 +119,10 @@ impl Trial<'_> {
             Verdict::Refuse(reason) => Outcome::Undone(reason),
             _ => Outcome::Kept,
         };
+        if outcome == Outcome::Kept && self.open.is_partial {
+            // Leave the cache to the next worker, since the reboot may run a script from it.
+            return Ok(report);
+        }
         self.end(outcome, report)
     }
 
@@ -193,11 +197,13 @@ impl Trial<'_> {
     fn end(&self, outcome: Outcome, mut report: Report) -> Result<Report> {
         match outcome {
             Outcome::Open => report.awaits_server = true,
+            Outcome::Kept if self.open.is_partial => self.abandon()?,
             Outcome::Kept => self.keep()?,
             Outcome::Undone(reason) => {
                 report.awaits_server = self.refuse(&reason)?;
                 report.applied = self.cache.current(&self.open.source).map(|it| it.digest);
                 report.has_checks = None;
+                report.awaits_reboot = None;
                 report.has_undone = true;
                 report.undone = Some(reason.to_string());
             }
@@ -266,13 +272,12 @@ impl Trial<'_> {
         false
     }
 
-    /// Closes a trial whose run changed nothing and was inconclusive. The revision may be tried
-    /// again.
+    /// Closes a trial whose run changed nothing and was inconclusive, or has stopped for a reboot.
+    /// The revision may be tried again.
     pub(super) fn abandon(&self) -> Result<()> {
-        let undone = Undone {
-            may_repeat: true,
-            ..self.undone()?
-        };
+        let mut undone = self.undone()?;
+        undone.may_repeat = true;
+        undone.is_partial |= self.open.is_partial;
         self.go_back(&undone)
     }
 

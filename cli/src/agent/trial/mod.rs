@@ -99,10 +99,13 @@ impl<'a> Revisions<'a> {
             steps: Vec::new(),
             time: self.config.confirm_within.unwrap_or_default(),
             after: Run::all()?.last().map_or(0, |run| run.number),
+            is_partial: false,
         };
         match self.obstacle(&mut open, newest.filter(|_| is_new), worker) {
+            // The confirmed revision would revert the part before the reboot, and reboot again.
+            Some(obstacle) if obstacle.awaits_server && self.is_half_applied() => Ok(obstacle),
             Some(obstacle) => Ok(self.go_on(obstacle, worker)),
-            None => self.try_new(&open, data.as_deref(), worker),
+            None => self.try_new(&mut open, data.as_deref(), worker),
         }
     }
 
@@ -164,7 +167,12 @@ impl<'a> Revisions<'a> {
     }
 
     /// Applies a new revision on trial, and waits for the decision.
-    fn try_new(&self, open: &Open, data: Option<&str>, worker: &mut Worker<'_>) -> Result<Report> {
+    fn try_new(
+        &self,
+        open: &mut Open,
+        data: Option<&str>,
+        worker: &mut Worker<'_>,
+    ) -> Result<Report> {
         let (cache, source) = (&self.cache, self.source);
         cache.set_note(TRIED_DATA, data)?;
         open.store(cache)?;
@@ -188,6 +196,10 @@ impl<'a> Revisions<'a> {
             worker.run(version).map(Some)
         };
         let ran: Result<Option<Report>> = run();
+        if worker.setup.awaited_reboot().is_some() {
+            open.is_partial = true;
+            open.store(cache)?;
+        }
         let trial = Trial {
             cache,
             open,
@@ -214,6 +226,11 @@ impl<'a> Revisions<'a> {
             version.data = Data::Required(self.cache.note_path(&name));
         }
         Ok(version)
+    }
+
+    fn is_half_applied(&self) -> bool {
+        let undone = self.undone.as_ref();
+        undone.is_some_and(|undone| undone.is_partial && undone.may_repeat)
     }
 
     fn has_confirmed_data(&self) -> bool {

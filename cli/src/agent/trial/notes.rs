@@ -27,6 +27,8 @@ pub(super) struct Open {
     pub(super) time: Duration,
     /// The number of the latest journal before the run.
     pub(super) after: u64,
+    /// Whether the run has stopped for a reboot, so that the revision stays new.
+    pub(super) is_partial: bool,
 }
 
 /// A manifest's most recently undone revision. The record is kept until another revision is
@@ -41,6 +43,8 @@ pub(super) struct Undone {
     pub(super) trials: u64,
     /// Whether the revision gets another trial.
     pub(super) may_repeat: bool,
+    /// Whether the part of the revision before a reboot was kept.
+    pub(super) is_partial: bool,
     /// The highest bundle version that was tried after the one now in use.
     pub(super) bundle_version: u64,
 }
@@ -59,6 +63,7 @@ impl Open {
             steps: lines(&map, "steps"),
             time: Duration::from_millis(number(&map, "milliseconds")),
             after: number(&map, "after"),
+            is_partial: flag(&map, "partial"),
         }))
     }
 
@@ -73,6 +78,7 @@ impl Open {
         let time = u64::try_from(self.time.as_millis()).unwrap_or(u64::MAX);
         map.insert("milliseconds", time);
         map.insert("after", self.after);
+        map.insert("partial", self.is_partial);
         store(cache, OPEN, map)
     }
 }
@@ -87,7 +93,8 @@ impl Undone {
             revision: text(&map, "revision"),
             reason: text(&map, "reason"),
             trials: number(&map, "trials"),
-            may_repeat: matches!(map.get("may_repeat"), Some(Value::Bool(true))),
+            may_repeat: flag(&map, "may_repeat"),
+            is_partial: flag(&map, "partial"),
             bundle_version: number(&map, "bundle_version"),
         }))
     }
@@ -99,6 +106,7 @@ impl Undone {
         map.insert("trials", self.trials);
         map.insert("may_repeat", self.may_repeat);
         map.insert("bundle_version", self.bundle_version);
+        map.insert("partial", self.is_partial);
         store(cache, &Self::name(cache, source), map)
     }
 }
@@ -122,6 +130,10 @@ fn store(cache: &Cache, name: &str, map: Map) -> Result<()> {
 fn text(map: &Map, key: &str) -> String {
     let text = map.get(key).and_then(Value::as_text);
     text.unwrap_or_default().to_owned()
+}
+
+fn flag(map: &Map, key: &str) -> bool {
+    matches!(map.get(key), Some(Value::Bool(true)))
 }
 
 fn lines(map: &Map, key: &str) -> Vec<String> {

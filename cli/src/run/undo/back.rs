@@ -244,6 +244,7 @@ fn carry_out(
     }
     // Make the journals writable again: a command of the undo may have made the disk read-only.
     let _writable = disks::for_journals();
+    crate::run::reboot::cancel(record, console);
     undone.warnings.append(&mut warnings);
     for warning in &mut undone.warnings {
         *warning = console.private.hide(warning);

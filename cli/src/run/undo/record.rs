@@ -5,7 +5,6 @@ use std::time::Duration;
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Changes, Policy, Reason, Stored, texts};
-use ccm_core::host::Files;
 use ccm_core::text::secret::{Secrets, hide_credentials};
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::{Map, Value};
@@ -126,10 +125,7 @@ pub(super) fn warning(text: String) -> Value {
 }
 
 pub(super) fn boot_id() -> String {
-    let id = Linux::new().read("/proc/sys/kernel/random/boot_id", 64);
-    String::from_utf8_lossy(&id.unwrap_or_default())
-        .trim()
-        .into()
+    ccm_core::engine::reboot::boot_id(&Linux::new())
 }
 
 impl Record {

@@ -180,6 +180,16 @@ impl Pending {
         self.store.spare = Some(path.into());
     }
 
+    /// The main directory and the fallback directory.
+    pub(super) fn directories(&self) -> (Option<&str>, Option<&str>) {
+        (self.store.directory.as_deref(), self.store.spare.as_deref())
+    }
+
+    /// Whether [`Pending::load`] has seen a record of reboots, of any manifest.
+    pub(super) fn has_reboots(&self) -> bool {
+        self.store.has_reboots
+    }
+
     /// Creates an empty instance that uses the same directories, for another session.
     pub(super) fn unread_copy(&self) -> Self {
         Self {

@@ -16,10 +16,11 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::Pending;
 use super::due::{Changes, Due};
 use crate::collect::CollectSmall;
 use crate::engine::{Plan, wildcard};
-use crate::resource::Planned;
+use crate::resource::{Planned, short_digest};
 use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::{NameMap, NameSet, Text};
 
@@ -94,6 +95,23 @@ impl Application {
     fn with_callers(&self) -> impl Iterator<Item = &Self> {
         let all = core::iter::successors(Some(self), |it| it.caller.as_deref());
         all.filter(|it| it.caller.is_some())
+    }
+}
+
+impl Pending {
+    /// Identifies the running manifest, or its child at the index `child`. Unlike a route, the
+    /// result does not depend on data: applications of one role are numbered.
+    pub(in crate::engine) fn role_position(&self, child: Option<usize>) -> String {
+        let child = child.and_then(|index| self.child(index));
+        let called = self.open.iter().skip(1).map(|open| &open.application);
+        let mut position = String::new();
+        for (caller, own) in self.open.iter().zip(called.chain(&child)) {
+            let siblings = caller.children.iter().map(|(_, sibling)| sibling);
+            let earlier = siblings.take_while(|sibling| !Rc::ptr_eq(sibling, own));
+            let number = earlier.filter(|sibling| sibling.name == own.name).count();
+            position += &format!("{} {number}/", short_digest(&[(&*own.name).into()]));
+        }
+        position
     }
 }
 

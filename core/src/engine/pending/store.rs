@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 
 use super::due::{Changes, Due};
 use crate::collect::CollectSmall;
+use crate::engine::reboot;
 use crate::error::{Cause, Error, Kind, Result};
 use crate::host::Files;
 use crate::span::Source;
@@ -30,6 +31,8 @@ pub(super) struct Store {
     members: NameMap<Members>,
     /// The manifests whose latest file is in the spare directory.
     in_spare: BTreeSet<Text>,
+    /// Whether the directory has a record of reboots.
+    pub(super) has_reboots: bool,
 }
 
 /// The member `"name":{…}` of each record of a file, or an empty text if the record is closed.
@@ -81,6 +84,10 @@ impl Store {
                 .iter()
                 .filter(|it| !it.starts_with('.'))
             {
+                if name.starts_with(reboot::PREFIX) {
+                    self.has_reboots |= !is_spare;
+                    continue;
+                }
                 match read(&format!("{directory}/{name}"), files) {
                     Ok(Some((manifest, changes))) => {
                         self.in_spare.extend(is_spare.then(|| manifest.clone()));

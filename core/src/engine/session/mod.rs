@@ -26,6 +26,7 @@ use super::limit::Limit;
 use super::parameters::Caller;
 use super::pending::Pending;
 use super::predicted::PredictedState;
+use super::reboot::{self, Reboots};
 use super::references::Unresolved;
 use super::select::Selection;
 use super::summary::Summary;
@@ -69,6 +70,9 @@ pub struct Session {
     began: Duration,
     /// The refreshes that are due.
     pub(super) pending: Pending,
+    pub(super) reboots: Reboots,
+    /// `None` if the caller cannot reboot.
+    pub(super) reboot_options: Option<reboot::Options>,
     late: late::LateChanges,
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
@@ -350,6 +354,7 @@ impl Session {
     pub(super) fn begin_run(&mut self) {
         self.history.begin_run(self.last);
         self.pending = self.pending.unread_copy();
+        self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned, self.late) = Default::default();
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {

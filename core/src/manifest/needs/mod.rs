@@ -25,7 +25,7 @@ use crate::parts;
 use crate::span::{Site, Source, Span};
 use crate::text::address::scheme;
 use crate::text::path;
-use crate::value::NameSet;
+use crate::value::{NameSet, Value};
 use crate::yaml::{self, Limits, Node};
 
 /// The parts of ccm that a site's manifests and templates need.
@@ -238,6 +238,7 @@ impl<'a> Finder<'a> {
         }
         match kind {
             "apply" => self.child(name),
+            "exec" if property(item, "reboots").is_some_and(may_be_true) => self.need("reboots"),
             "file" => self.format(text(item, "into")),
             "scaffold" => self.scaffold(item),
             _ => {}
@@ -376,6 +377,10 @@ impl<'a> Finder<'a> {
         self.kind(path).filter(|it| *it == FileKind::Regular)?;
         Some(String::from_utf8_lossy(&self.files.read(path, LARGEST).ok()?).into_owned())
     }
+}
+
+fn may_be_true(flag: &Node) -> bool {
+    flag.to_value() != Value::Bool(false)
 }
 
 fn may_start_address(start: &str) -> bool {

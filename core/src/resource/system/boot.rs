@@ -254,9 +254,7 @@ struct Status {
 
 impl Status {
     fn of(process: u32, host: &dyn Host) -> Result<Option<Self>> {
-        let uptime = unless_refused(host.read("/proc/uptime", 256))?.unwrap_or_default();
-        let uptime = String::from_utf8_lossy(&uptime);
-        let uptime = uptime.split('.').next().and_then(|it| it.parse().ok());
+        let uptime = uptime(host)?;
         // In LXC, the uptime is the container's but start times count from the host's boot. So use
         // this process's start time plus its age as a lower bound for the current time.
         let own = started(&processes::text(&"self", "stat", host)?).unwrap_or(0);
@@ -273,6 +271,16 @@ impl Status {
             age: Duration::from_secs(now.saturating_sub(started(stat)?)),
         })
     }
+}
+
+/// The seconds since the boot.
+pub(crate) fn uptime(host: &dyn Host) -> Result<Option<u64>> {
+    let text = unless_refused(host.read("/proc/uptime", 256))?.unwrap_or_default();
+    let text = String::from_utf8_lossy(&text);
+    Ok(text
+        .split('.')
+        .next()
+        .and_then(|seconds| seconds.parse().ok()))
 }
 
 /// Extracts a process's start time, in seconds since boot, from the contents of `/proc/PID/stat`.

@@ -336,6 +336,10 @@ impl Journal for Writer {
         self.step.borrow_mut().passed_over.push(path.to_owned());
     }
 
+    fn number(&self) -> Option<u64> {
+        self.run().map(|run| run.number)
+    }
+
     fn trial_time(&self) -> Option<Duration> {
         let open = self.open.borrow();
         open.as_ref()?.as_ref().ok()?.progress.as_ref()?.time()

@@ -31,13 +31,16 @@ use crate::value::{Text, Value};
 mod creates;
 mod empty_directory;
 mod read;
+mod reboot;
 mod shell;
+mod tries;
 mod undo;
 
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
 pub use crate::resource::system::command::environment;
 pub use crate::resource::system::words;
+pub(crate) use reboot::RebootCommand;
 pub use shell::{SHELLS, Shell};
 pub(crate) use undo::Stored;
 
@@ -55,7 +58,7 @@ properties! {
     ///
     /// The command runs without a shell. Pipes, redirections, `*` and `$NAME` need
     /// `provider: shell`. A command is a template, so write a literal `${HOME}` as
-    /// `{{ "${HOME}" }}`. ccm does not retry a command: loop in the shell.
+    /// `{{ "${HOME}" }}`.
     ///
     /// It does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a standard
     /// `PATH` and the locale `C`. Without a shell or `path`, the program itself is searched in
@@ -76,6 +79,18 @@ properties! {
     /// - in a tarball without `--manifest`;
     /// - if the manifest is inside a folder that you apply with `--host` or `--manifest`, or
     ///   pack as a bundle.
+    ///
+    /// ## Retries
+    ///
+    /// With `tries`, the command is repeated after a timeout, or an exit code that is not in
+    /// `returns`. Each attempt has the whole `timeout`, and the error is that of the last one.
+    /// Guards and the commands of an undo run once. In a trial, all attempts together must fit
+    /// into its time limit.
+    ///
+    /// ## Reboots
+    ///
+    /// With `reboots: true`, a due command stops the run, and runs last. ccm exits 8 until the
+    /// machine has booted. `--host` and the agent then [go on by themselves](../reboots.md).
     ///
     /// ## Undo
     ///
@@ -130,6 +145,13 @@ properties! {
         logoutput: bool = false,
         /// the command that takes the change back; it must be safe to run twice
         undo: Option<T>,
+        /// the maximum number of attempts; by default 1
+        tries: Option<i32>,
+        /// the pause between attempts; by default 1s
+        #[flag("try-sleep")]
+        try_sleep: Option<Time>,
+        /// the command reboots the machine, so the run stops here; only in a manifest
+        reboots: bool = false,
     }
 }
 
@@ -183,8 +205,10 @@ impl Resource for Exec {
     type State = State;
     type Action = Action;
 
-    fn check(read: &mut Self::Read, common: &Common, _: &Block<'_>) -> Result<()> {
-        read::check(read, common)
+    fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
+        read::check(read, common)?;
+        reboot::check(read, common, block)?;
+        tries::check(read, block)
     }
 
     /// For `ccm check`, rejects unclosed quotes and shell operators used without a shell. A real
@@ -237,6 +261,13 @@ impl Resource for Exec {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        // An image or a chroot boots before it is used.
+        if self.reboots && host.is_in_chroot() {
+            return Ok(State {
+                skips_reboot: true,
+                ..State::default()
+            });
+        }
         observe(self, &cx.common.name, *cx.provider, cx.occasion, host)
     }
 
@@ -250,6 +281,10 @@ impl Resource for Exec {
         action: &Action,
         host: &mut dyn Host,
     ) -> Result<Done> {
+        if self.reboots {
+            // The command runs after the end of the run.
+            return self.foresee(cx, action, host).map(|()| Done::default());
+        }
         carry_out(self, &cx.common.name, *action, *cx.provider, host)
     }
 
@@ -363,6 +398,10 @@ impl Exec {
         }
     }
 
+    fn accepts(&self, code: i32) -> bool {
+        self.allowed().contains(&code) || self.unchanged_code() == Some(code)
+    }
+
     /// The exit code by which the command says that it has changed nothing.
     fn unchanged_code(&self) -> Option<i32> {
         match self.unchanged_if {
@@ -383,6 +422,9 @@ pub struct State {
     pub onlyif: Option<bool>,
     /// Whether `unless` succeeded; `None` if it was not run.
     pub unless: Option<bool>,
+    /// Whether the command would reboot a system that is not running.
+    #[doc(hidden)]
+    pub skips_reboot: bool,
 }
 
 /// What to run.
@@ -457,6 +499,9 @@ fn ask(wanted: &Exec, name: &str, line: &str, shell: &dyn Shell, host: &dyn Host
 
 /// Decides whether the command must run.
 fn decide(wanted: &Exec, seen: &State, occasion: Occasion) -> Option<Action> {
+    if seen.skips_reboot {
+        return None;
+    }
     if occasion.refresh {
         return Some(Action::Run { refresh: true });
     }
@@ -494,17 +539,14 @@ fn carry_out(
     if let Some(Unchanged::Output(_)) = wanted.unchanged_if {
         command.keep = SEARCHED;
     }
-    let output = host.run(&command)?;
-    let allowed = wanted.allowed();
+    let output = tries::run(wanted, &command, host)?;
     let had_no_effect = wanted
         .unchanged_if
         .as_ref()
         .is_some_and(|unchanged| unchanged.fits(&output));
-    let is_accepted =
-        allowed.contains(&output.code) || wanted.unchanged_code() == Some(output.code);
     let for_shell = operators::warning(line).filter(|_| shell.name() != "shell");
-    if !is_accepted {
-        let fault = bad_exit(&output, allowed);
+    if !wanted.accepts(output.code) {
+        let fault = bad_exit(&output, wanted.allowed());
         return Err(match for_shell {
             Some(hint) => fault.with_hint(&hint),
             None => fault,

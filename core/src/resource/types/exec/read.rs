@@ -61,6 +61,12 @@ pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common) -> Result<()> {
 #[derive(Clone, Debug)]
 pub struct CommandLine<T>(T);
 
+impl CommandLine<Field<Text>> {
+    pub(super) fn written(&self) -> &str {
+        self.0.as_ref()
+    }
+}
+
 impl CommandLine<Text> {
     pub(crate) fn or<'a>(&'a self, name: &'a str) -> &'a str {
         if self.0.is_empty() { name } else { &self.0 }

@@ -1,6 +1,9 @@
 //! A visit, which is all the work on one machine: the call, reconnecting after a break, and the
-//! confirmation of a trial.
+//! confirmation of a trial. `reboot` repeats these after each boot.
 
+mod reboot;
+
+use std::cell::OnceCell;
 use std::time::{Duration, Instant};
 
 use ccm_core::remote::{Lines, Message, Question, Request, VERSION};
@@ -8,7 +11,7 @@ use ccm_platform::Progress;
 use ccm_platform::remote::Site;
 
 use super::connect::Connector;
-use super::login::{Attempt, Fault, Notices};
+use super::login::{Attempt, Fault, Login, Notices};
 use super::machines::{Machine, Payload, Sender};
 use super::ssh::Destination;
 use crate::console::logger::shown;
@@ -69,6 +72,15 @@ enum Errand {
     /// Asks for the remaining output of the call, after a reconnect.
     Resume,
     Ask(Question),
+    /// Waits for the boot that the call has announced.
+    AwaitBoot,
+}
+
+impl Errand {
+    /// Whether the connection has its own request, apart from the call.
+    fn is_question(self) -> bool {
+        matches!(self, Self::Ask(_) | Self::AwaitBoot)
+    }
 }
 
 /// The state of a trial, as the target has reported it.
@@ -82,7 +94,13 @@ struct Trial {
 
 struct Visit<'a> {
     machine: &'a Machine<'a>,
+    /// Where the machine is reached. A kept trial may have moved it.
+    destination: &'a Destination,
     site: Option<&'a Site>,
+    /// Holds the site from the first reboot on.
+    copy: &'a OnceCell<Site>,
+    /// The checksum of the site, as it was sent last.
+    checksum: Option<u64>,
     sender: &'a Sender,
     notices: Notices<'a>,
     connector: Connector<'a>,
@@ -100,6 +118,11 @@ struct Visit<'a> {
     /// Whether the output has reported a missing file, which may mean that the file was not sent.
     lacks_files: bool,
     trial: Trial,
+    reboot: Option<reboot::Announced>,
+    /// The resources that have rebooted the machine.
+    reboots: Vec<String>,
+    /// The login of a call that waits for its confirmation. A logout could end its processes.
+    parked: Option<Login<'a>>,
 }
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -133,9 +156,13 @@ pub(super) fn run(machine: &Machine<'_>, sender: &Sender, tell: &dyn Fn(Event)) 
             }
         },
     };
+    let copy = OnceCell::new();
     let mut visit = Visit {
         machine,
+        destination: &machine.destination,
         site,
+        copy: &copy,
+        checksum: None,
         sender,
         notices: Notices::new(sender, tell),
         connector: Connector::new(sender),
@@ -148,6 +175,9 @@ pub(super) fn run(machine: &Machine<'_>, sender: &Sender, tell: &dyn Fn(Event)) 
         held: Vec::new(),
         lacks_files: false,
         trial: Trial::default(),
+        reboot: None,
+        reboots: Vec::new(),
+        parked: None,
     };
     visit.run()
 }
@@ -162,15 +192,21 @@ impl<'a> Visit<'a> {
         Outcome { state, code }
     }
 
-    fn run(&mut self) -> Outcome {
-        let mut first = self.anew(&self.machine.destination, false);
-        if !self.sender.settings.needs_new_login {
+    fn call(&mut self) -> Outcome {
+        let mut first = self.anew(self.destination, false);
+        // A shared connection does not survive a reboot.
+        if !self.sender.settings.needs_new_login && self.reboots.is_empty() {
             first.limit = None;
         }
-        let (result, is_back) = match self.talk(first, Errand::Call) {
-            Err(Fault::Broken(reason)) if self.is_sent => self.resume(reason),
+        let (mut result, is_back) = match self.talk(first, Errand::Call) {
+            Err(Fault::Broken(reason)) if self.is_sent && self.reboot.is_none() => {
+                self.resume(reason)
+            }
             result => (result, false),
         };
+        if self.is_shutdown(&result) {
+            result = Ok(exit::REBOOT);
+        }
         let (output, errors) = (self.output.finish(), self.errors.finish());
         self.tell(Event::Output(output));
         self.tell(Event::Errors(errors));
@@ -184,7 +220,12 @@ impl<'a> Visit<'a> {
             (Err(Fault::Stopped), _) => Outcome::NOT_RUN,
             (Err(Fault::Broken(reason)), _) => {
                 let advice = self.machine.destination.advice();
-                let text = format!("not reached, and nothing was run: {reason}{advice}");
+                let what = if self.reboots.is_empty() {
+                    "nothing was run"
+                } else {
+                    "the rest was not applied"
+                };
+                let text = format!("not reached, and {what}: {reason}{advice}");
                 self.fail(State::NotReached, exit::FAILURE, text)
             }
             (Err(fault), _) => self.fail(State::NotRun, exit::FAILURE, fault.text().into()),
@@ -243,7 +284,7 @@ impl<'a> Visit<'a> {
     /// Reconnects and fetches the remaining output of the call. Also returns whether the original
     /// destination has answered.
     fn resume(&mut self, mut reason: String) -> (Result<u8, Fault>, bool) {
-        let (sender, own) = (self.sender, &self.machine.destination);
+        let (sender, own) = (self.sender, self.destination);
         let trial = sender.settings.trial;
         let patience = trial.map_or(AFTER_BREAK, |time| time.saturating_add(AFTER_TRIAL));
         let time = trial.unwrap_or(AFTER_BREAK / 3);
@@ -257,6 +298,7 @@ impl<'a> Visit<'a> {
                 let moved = sender.settings.confirm_at.as_ref();
                 let moved = moved.filter(|_| attempt % 2 == 0);
                 match self.talk(self.anew(moved.unwrap_or(own), true), Errand::Resume) {
+                    result if self.reboot.is_some() => return (result, moved.is_none()),
                     Err(Fault::Broken(again)) if self.is_connected => {
                         reason = again;
                         continue 'breaks;
@@ -275,7 +317,7 @@ impl<'a> Visit<'a> {
     /// Confirms the trial if it is still open, and determines its outcome. `is_back` means that the
     /// original destination has responded since the change.
     fn finish_trial(&mut self, number: u64, code: u8, is_back: bool) -> Outcome {
-        let (sender, own) = (self.sender, &self.machine.destination);
+        let (sender, own) = (self.sender, self.destination);
         let (time, began) = (sender.settings.trial.unwrap_or_default(), Instant::now());
         let (is_open, is_stopped) = (self.trial.is_open, || sender.signals() > 0);
         self.trial.verdict = None;
@@ -378,6 +420,9 @@ impl<'a> Visit<'a> {
         let mut is_sending = !matches!(errand, Errand::Resume);
         if is_call {
             self.notices.begin("sending the site", 1);
+        } else if matches!(errand, Errand::AwaitBoot) && self.notices.progress.is_some() {
+            // The login has sent ccm.
+            self.notices.begin(reboot::WAITING, 1);
         }
         let (mut has_greeted, mut signals) = (false, 0);
         loop {
@@ -389,6 +434,10 @@ impl<'a> Visit<'a> {
                     login.link.finish();
                     return Ok(code);
                 }
+                if self.reboot.is_some() && self.trial.is_open && !errand.is_question() {
+                    self.parked = Some(login);
+                    return Ok(exit::REBOOT);
+                }
             }
             while is_sending && login.link.has_room() && self.sender.signals() == 0 {
                 let next = stream.as_mut().map(|it| it.next(login.link.output()));
@@ -398,6 +447,7 @@ impl<'a> Visit<'a> {
                     size: Some(site.size),
                 });
                 if !is_sending {
+                    self.require_same_site(stream.as_ref())?;
                     Message::Run.write(login.link.output());
                     login.outlive_signal();
                 }
@@ -439,16 +489,21 @@ impl<'a> Visit<'a> {
                 Message::Resume(self.id).write(out);
                 return Message::Seen(self.seen).write(out);
             }
-            Errand::Ask(question) => {
+            Errand::Ask(_) | Errand::AwaitBoot => {
                 Message::Begin(ccm_platform::random_number()).write(out);
                 Message::Patience(5).write(out);
-                request.question = Some(question);
+                if let Errand::Ask(question) = errand {
+                    request.question = Some(question);
+                } else {
+                    request.old_boot = self.reboot.as_ref().map(|reboot| reboot.boot.clone());
+                }
             }
             Errand::Call => {
                 Message::Begin(self.id).write(out);
                 let time = self.sender.settings.trial.unwrap_or_default();
                 Message::Patience(time.saturating_add(2 * AFTER_TRIAL).as_secs()).write(out);
                 request = self.sender.request.clone();
+                request.reboots.clone_from(&self.reboots);
                 request.origin.clone_from(&self.machine.origin);
                 // Insert at the front, so that a file stays private if it is also given with `--hiera`.
                 for secret in &self.machine.secrets {
@@ -470,7 +525,7 @@ impl<'a> Visit<'a> {
         errand: Errand,
         has_greeted: &mut bool,
     ) -> Result<Option<u8>, Fault> {
-        let is_question = matches!(errand, Errand::Ask(_));
+        let is_question = errand.is_question();
         let was_greeted = std::mem::replace(has_greeted, true);
         let mut count = 1;
         match message {
@@ -505,6 +560,7 @@ impl<'a> Visit<'a> {
             Message::Open(number) if self.sender.settings.trial.is_some() => {
                 (self.trial.number, self.trial.is_open) = (Some(number), true);
             }
+            Message::Reboot(text) if !is_question => self.expect_reboot(text),
             Message::Kept => self.trial.verdict = Some(Ok(())),
             Message::Undone(reason) => {
                 self.trial.verdict = Some(Err(String::from_utf8_lossy(reason).into_owned()));
@@ -516,7 +572,9 @@ impl<'a> Visit<'a> {
         if !std::mem::replace(&mut self.is_connected, true) && matches!(errand, Errand::Resume) {
             self.notices.begin(RUNNING.0, RUNNING.1);
         }
-        self.seen = self.seen.saturating_add(count);
+        if !is_question {
+            self.seen = self.seen.saturating_add(count);
+        }
         Ok(None)
     }
 

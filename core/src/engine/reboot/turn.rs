@@ -1,0 +1,261 @@
+//! Decides whether one resource reboots, waits or fails.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+
+use super::record::{Entry, Wait};
+use super::{NO_BOOT_ID, Reboot, boot_id, has_failed, marker_path, marker_text, save};
+use crate::engine::session::Refresh;
+use crate::engine::{Event, Plan, Run, Session, Stage, pending};
+use crate::error::{Error, Result};
+use crate::need;
+use crate::resource::{Common, Planned, Ready, Taken, short_digest};
+
+/// The step of a resource with `reboots: true`.
+pub(in crate::engine) struct Turn<'a> {
+    resource: &'a Ready,
+    run: &'a Run,
+    position: String,
+    /// The resource's entry before this step.
+    before: Entry,
+    /// Whether a refresh is due that an earlier run has caused.
+    is_left: bool,
+    /// What asks for the reboot, for messages.
+    cause: String,
+}
+
+impl<'a> Turn<'a> {
+    /// Corrects `refresh`: a wait keeps the command due, and a boot settles earlier changes.
+    /// Returns `None` for any other resource.
+    pub(in crate::engine) fn begin(
+        resource: &'a Ready,
+        refresh: &mut Refresh,
+        plan: &Plan,
+        run: &'a Run,
+        session: &Session,
+    ) -> Option<Self> {
+        if !resource.reboots() {
+            return None;
+        }
+        let position = position(&resource.common, plan, session);
+        let reboots = &session.reboots;
+        let before = reboots
+            .record
+            .entries
+            .get(&position)
+            .copied()
+            .unwrap_or_default();
+        let has_booted =
+            reboots.is_first_of_boot || of_call(session).is_some_and(|ids| !ids.is_empty());
+        // With `--select`, a pending refresh can also come from this run.
+        let is_settled = has_booted && !session.selection.is_partial();
+        let is_left = !is_settled && session.pending.is_due(&resource.common);
+        let cause = match refresh {
+            Refresh::Yes(causes) if !causes.is_empty() => {
+                format!("a change of {}", causes.join(", "))
+            }
+            _ if is_left || before.wait != Wait::No => {
+                *refresh = Refresh::Yes([].into());
+                "an earlier change of what it subscribes to".into()
+            }
+            Refresh::Yes(_) if is_settled => {
+                *refresh = Refresh::No;
+                conditions(&resource.common)
+            }
+            Refresh::Yes(_) | Refresh::No | Refresh::Later => conditions(&resource.common),
+        };
+        Some(Self {
+            resource,
+            run,
+            position,
+            before,
+            is_left,
+            cause,
+        })
+    }
+
+    /// If the step has found the command due, stores the wait and stops the run.
+    ///
+    /// # Errors
+    /// When the machine must not reboot.
+    pub(in crate::engine) fn end(
+        self,
+        taken: &mut Taken,
+        refresh: &mut Refresh,
+        stage: &mut Stage<'_>,
+    ) -> Result<()> {
+        need!("reboots");
+        if taken.would.is_none() || self.run.mode.noop {
+            return Ok(());
+        }
+        if let Err(error) = self.require_allowed(stage) {
+            if taken.refreshed
+                && self.before.wait == Wait::No
+                && self.store(Wait::Owed, stage).is_ok()
+            {
+                let saved = stage.session.pending.done(self.resource, &mut *stage.host);
+                pending::warn(saved, stage.observer);
+            }
+            return Err(error);
+        }
+        let shown = self.resource.without(&stage.private());
+        let mut reboot = new_reboot(shown.id(), self.run, stage);
+        reboot.id = self.id();
+        let is_remote = of_call(stage.session).is_some();
+        if self.before.wait != Wait::Ordered {
+            // A marker is left if an undo has cancelled a wait of this boot.
+            if let Some(marker) = reboot.marker.as_ref().filter(|_| reboot.was_started) {
+                stage.host.remove(marker)?;
+                reboot.was_started = false;
+            }
+            match self.store(Wait::Ordered, stage) {
+                Err(error) if !is_remote => return Err(cannot_count(&format!("{error}"))),
+                // The sender of `--host` counts the reboots. Without a record, the refresh stays due.
+                Err(_) => *refresh = Refresh::Later,
+                Ok(()) => {}
+            }
+        }
+        if reboot.was_started && !is_remote {
+            (taken.would, taken.refreshed) = (None, false);
+        } else {
+            reboot.command = self.resource.reboot_command(&*stage.host)?;
+        }
+        stage.session.reboots.due = Some(reboot);
+        Ok(())
+    }
+
+    fn require_allowed(&self, stage: &Stage<'_>) -> Result<()> {
+        let Some(options) = &stage.session.reboot_options else {
+            return Err(Error::invalid("`reboots` needs `ccm apply` or the agent"));
+        };
+        if has_failed(stage.session) {
+            return Err(Error::invalid(
+                "not rebooting, because a resource has failed",
+            ));
+        }
+        if boot_id(&*stage.host).is_empty() {
+            return Err(Error::invalid(NO_BOOT_ID));
+        }
+        let so_far = match &options.of_call {
+            Some(ids) if ids.contains(&self.id()) => "a reboot in this call".into(),
+            None if options.is_state_lost.is_some_and(|is_lost| is_lost()) => {
+                return Err(cannot_count("a boot empties the state directory"));
+            }
+            None if self.before.count >= MOST_REBOOTS && self.before.wait != Wait::Ordered => {
+                format!("{MOST_REBOOTS} reboots in a row")
+            }
+            Some(_) | None => return Ok(()),
+        };
+        let cause = &self.cause;
+        Err(Error::invalid(format!(
+            "not rebooting again: after {so_far}, {cause} asks for another"
+        )))
+    }
+
+    fn store(&self, wait: Wait, stage: &mut Stage<'_>) -> Result<()> {
+        let mut entry = Entry {
+            wait,
+            ..self.before
+        };
+        if wait == Wait::Ordered && of_call(stage.session).is_none() {
+            entry.count += 1;
+        }
+        if self.before.wait == Wait::No && !self.is_left {
+            entry.run = stage.host.journal().and_then(|journal| journal.number());
+        }
+        *stage
+            .session
+            .reboots
+            .record
+            .entries
+            .or_default(&self.position) = entry;
+        save(self.run, stage)
+    }
+
+    /// The position, and the name as it is written: after a boot, a template may print another
+    /// resource at the same position.
+    fn id(&self) -> String {
+        let site = self.resource.common.place("name");
+        let written = site.span.of(site.source.text());
+        short_digest(&[self.position.as_str().into(), written.into()])
+    }
+}
+
+/// Whether the run stops after the resource at `index`, because of a reboot.
+pub(in crate::engine) fn stops_after(
+    index: usize,
+    event: &Event,
+    plan: &Plan,
+    run: &Run,
+    stage: &mut Stage<'_>,
+) -> bool {
+    need!("reboots", false);
+    let (session, resource) = (&mut *stage.session, &plan.resources[index]);
+    let position = if resource.reboots() {
+        position(&resource.common, plan, session)
+    } else if event.outcome.skipped
+        && !session.reboots.record.entries.is_empty()
+        && resource.kind.name == "apply"
+    {
+        session.pending.role_position(Some(index))
+    } else {
+        return session.reboots.has_stopped;
+    };
+    let is_ordered = (session.reboots.record.entries.iter())
+        .any(|(stored, entry)| entry.wait == Wait::Ordered && stored.starts_with(&position));
+    // Later resources may depend on a reboot that has failed.
+    let is_blocked = resource.reboots() && (event.outcome.failed || !event.unmet.is_empty());
+    if !run.mode.changes() || !(is_ordered || is_blocked) {
+        let is_good = !has_failed(session);
+        session.reboots.passed.insert(position.into(), is_good);
+        return false;
+    }
+    session.reboots.has_stopped = true;
+    if event.outcome.skipped {
+        let title = event.without(&stage.private()).title();
+        stage.session.reboots.due = Some(new_reboot(title, run, stage));
+    }
+    true
+}
+
+/// A reboot that has no command yet.
+fn new_reboot(title: String, run: &Run, stage: &Stage<'_>) -> Reboot {
+    let (marker, host) = (marker_path(run, stage.session), &*stage.host);
+    let text = marker.as_ref().and_then(|path| host.read(path, 128).ok());
+    Reboot {
+        title,
+        id: String::new(),
+        was_started: text == Some(marker_text(&boot_id(host)).into()),
+        command: None,
+        marker,
+    }
+}
+
+fn position(common: &Arc<Common>, plan: &Plan, session: &Session) -> String {
+    let is_other = |other: &&Planned| !Arc::ptr_eq(&other.common, common);
+    let earlier = plan.resources.iter().take_while(is_other);
+    let number = earlier.filter(|other| other.reboots()).count();
+    format!("{}#{number}.", session.pending.role_position(None))
+}
+
+fn of_call(session: &Session) -> Option<&[String]> {
+    session.reboot_options.as_ref()?.of_call.as_deref()
+}
+
+/// Names the condition of a resource that is due without a refresh.
+fn conditions(common: &Common) -> String {
+    let key = ["unless", "onlyif"]
+        .into_iter()
+        .find(|key| common.gives(key));
+    format!("its `{}`", key.unwrap_or("control"))
+}
+
+fn cannot_count(reason: &str) -> Error {
+    Error::invalid(format!(
+        "not rebooting, because ccm could not stop a reboot loop: {reason}. Use --remount for a \
+         read-only disk, or apply with --host"
+    ))
+}
+
+const MOST_REBOOTS: u64 = 3;

@@ -1,0 +1,146 @@
+//! `reboots`: the rules for the property, and its command. `engine/reboot` decides when that runs.
+
+use alloc::format;
+use alloc::vec::Vec;
+use core::any::Any;
+
+use super::{Exec, SHELLS, bad_exit, command};
+use crate::error::{Error, Result};
+use crate::host::{Command, Host};
+use crate::need;
+use crate::render::Field;
+use crate::resource::property::read::Block;
+use crate::resource::{Common, Planned, Ready, offer};
+use crate::text::path;
+use crate::value::Text;
+
+/// A command that is kept until the run has ended.
+#[derive(Debug)]
+pub(crate) struct RebootCommand {
+    command: Command,
+    /// The exit codes that count as success.
+    returns: Vec<i32>,
+}
+
+impl RebootCommand {
+    pub(crate) fn run(&self, host: &mut dyn Host) -> Result<()> {
+        let output = host.run(&self.command)?;
+        if self.returns.contains(&output.code) {
+            return Ok(());
+        }
+        Err(bad_exit(&output, &self.returns))
+    }
+}
+
+impl Planned {
+    /// Whether this is a command with `reboots: true`.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn reboots(&self) -> bool {
+        need!("reboots", false);
+        let exec = (&*self.own as &dyn Any).downcast_ref::<Exec<Field<Text>>>();
+        exec.is_some_and(|exec| exec.reboots)
+    }
+}
+
+impl Ready {
+    /// See [`Planned::reboots`].
+    pub(crate) fn reboots(&self) -> bool {
+        need!("reboots", false);
+        self.own::<Exec>().is_some_and(|exec| exec.reboots)
+    }
+
+    /// The command of a resource that [reboots](Ready::reboots).
+    pub(crate) fn reboot_command(&self, host: &dyn Host) -> Result<Option<RebootCommand>> {
+        let (Some(exec), name) = (self.own::<Exec>(), &self.common.name) else {
+            return Ok(None);
+        };
+        let shell = offer::choose(&SHELLS, self.common.provider.as_deref(), host)?;
+        let mut command = command(exec, name, exec.command.or(name), *shell, host)?;
+        command.stream = exec.logoutput;
+        let returns = exec.allowed().to_vec();
+        Ok(Some(RebootCommand { command, returns }))
+    }
+}
+
+/// Refuses a reboot without a condition, or with a property that needs the command's result.
+pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>) -> Result<()> {
+    if !exec.reboots {
+        warn_of_plain_reboot(exec, common, block);
+        return Ok(());
+    }
+    need!("reboots");
+    if is_from_flags(common) {
+        let text = "`reboots` needs a manifest and `ccm apply`, which can go on after the boot";
+        return Err(block.fault("reboots", text));
+    }
+    for (key, is_set) in [
+        ("undo", exec.undo.is_some()),
+        ("tries", exec.tries.is_some()),
+        ("creates", exec.creates.is_some()),
+        ("unchanged_if", exec.unchanged_if.is_some()),
+        ("health_checks", !common.health_checks.is_empty()),
+    ] {
+        if is_set {
+            let text = format!("`{key}` and `reboots` cannot be used together");
+            return Err(block.fault(key, text));
+        }
+    }
+    let control = common.control.as_ref();
+    let has_control =
+        control.is_some_and(|control| control.when.is_some() || control.unless.is_some());
+    if exec.refreshonly || exec.onlyif.is_some() || exec.unless.is_some() || has_control {
+        return Ok(());
+    }
+    let text = "`reboots` needs `refreshonly`, `onlyif`, `unless` or `control`, or each run would \
+                reboot";
+    Err(block.fault("reboots", text))
+}
+
+/// Whether `ccm ensure` has generated the resource.
+fn is_from_flags(common: &Common) -> bool {
+    !common.site.source.is_public()
+}
+
+fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>) {
+    let (key, line) = match exec.command.written() {
+        "" => ("name", &*common.name),
+        line => ("command", line),
+    };
+    if line
+        .split([';', '&', '\n'])
+        .flat_map(|part| part.split("||"))
+        .any(is_reboot)
+        && !common.gives("reboots")
+        && !is_from_flags(common)
+    {
+        let text = "this command reboots in the middle of the run, even after a failure, and may \
+                    do so at each start: add `reboots: true`";
+        let warning = Error::invalid(text).at(common.place(key));
+        block.reading().warn(warning.into_plain());
+    }
+}
+
+/// Whether a simple command is `reboot`, `systemctl reboot` or `shutdown -r`.
+fn is_reboot(line: &str) -> bool {
+    const PREFIXES: [&str; 9] = [
+        "",
+        "bash",
+        "busybox",
+        "exec",
+        "nohup",
+        "sh",
+        "sudo",
+        "systemctl",
+        "then",
+    ];
+    let mut words = line
+        .split_whitespace()
+        .map(|word| word.trim_matches(['"', '\'', '(', ')']))
+        .skip_while(|word| word.starts_with('-') || PREFIXES.contains(&path::name(word)));
+    match words.next().map(path::name) {
+        Some("reboot") => true,
+        Some("shutdown") => words.any(|word| word.starts_with("-r") || word == "--reboot"),
+        _ => false,
+    }
+}
