@@ -30,12 +30,15 @@ changed_only 'added /opt/curl' "${APT_FILES[@]}"
 recipe cookbook 'Upgrade everything, and reboot if needed'
 SCRIPT='touch /run/reboot-required' build main less 2; index main
 find /var/lib/apt /var/cache/apt -exec touch -d '2 hours ago' {} +
-first_run "${commands[@]}"
+# The watched copy is in RAM, where ccm cannot count reboots.
+mkdir -m 700 /opt/state; watch; mkdir -p /var/lib/ccm; mount --bind /run/outside/opt/state /var/lib/ccm
+ends 8 ccm apply m.yaml
 has_text /run/calls 'shutdown -r +1'
-rm /run/reboot-required; second_run "${commands[@]}"
+cat /proc/sys/kernel/random/uuid >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
+rm /run/reboot-required; second_run "${commands[@]}"; umount /var/lib/ccm
 packages_are 'editor 2' 'kernel 1' 'less 2'
 has_text /etc/editor.conf edited
-changed_only 'content /opt/less' 'removed /opt/orphan' 'added /etc/editor.conf.dpkg-dist' "${APT_FILES[@]}"
+changed_only 'content /opt/less' 'removed /opt/orphan' 'added /etc/editor.conf.dpkg-dist' 'added /var/lib/ccm' "${APT_FILES[@]}"
 
 recipe cookbook 'Add a repository for apt'
 suite=/srv/main/debian/dists/$(. /etc/os-release; echo "$VERSION_CODENAME") index=main/binary-$(dpkg --print-architecture)/Packages
