@@ -47,11 +47,15 @@ pub(super) fn gather(
             .files
             .iter()
             .for_each(|file| left_out.add(&file.name));
-        let unsent = collection.add_files(&manifest, &left_out, host)?;
-        let given = inputs_of(request, &secrets);
-        let check = Sample::new(host, console)?.check(&manifest, &folder, given);
-        let lacking = collection.lacking(&check, &unsent, host)?;
-        for warning in unsent.warnings.iter().chain(&lacking) {
+        let mut unsent = collection.add_files(&manifest, &left_out, host)?;
+        // The check gathers this machine's facts, which would slow down every call.
+        if unsent.computed > 0 {
+            let given = inputs_of(request, &secrets);
+            let check = Sample::new(host, console)?.check(&manifest, &folder, given);
+            let lacking = collection.lacking(&check, &unsent, host)?;
+            unsent.warnings.extend(lacking);
+        }
+        for warning in &unsent.warnings {
             problem::warn(console, warning);
         }
     }
