@@ -180,7 +180,7 @@ impl Conflicts {
     /// Records the desired state of the resource `own`, and returns what that state undoes.
     fn record(&mut self, wants: Wants, own: usize, files: &dyn Files) -> Vec<Conflict> {
         let mut found = Vec::new();
-        for want in wants.0 {
+        for want in wants.consume() {
             found.extend(match want {
                 Want::Value(setting, value) => self.value(&setting, value, own),
                 Want::Member(list, item, is_member) => self.member(&list, item, is_member, own),

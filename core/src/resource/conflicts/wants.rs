@@ -83,6 +83,19 @@ impl Wants {
         is_accepted
     }
 
+    /// Yields the entries in order, and frees their memory on the way. For a large copy, the list
+    /// takes megabytes, which the index of conflicts needs next.
+    pub(super) fn consume(self) -> impl Iterator<Item = Want> {
+        let mut left = self.0;
+        left.reverse();
+        core::iter::from_fn(move || {
+            if left.capacity() > left.len() + left.len() / 4 + MOST_UNUSED {
+                left.shrink_to_fit();
+            }
+            left.pop()
+        })
+    }
+
     /// Whether the resource enforces all or part of the content of `path`.
     pub(crate) fn edits(&self, path: &str) -> bool {
         let mut all = self.0.iter();
@@ -242,6 +255,8 @@ fn setting(path: &str, name: impl Into<String>) -> Setting {
     }
 }
 
+/// Room for this many entries is not worth freeing.
+const MOST_UNUSED: usize = 1024;
 pub(super) const ACCOUNTS: [&str; 2] = ["the owner", "the group"];
 /// The name of the setting for a file's mode. Its value is decimal.
 pub(super) const MODE: &str = "the mode";
