@@ -206,9 +206,13 @@ impl<'a> Filter<'a> {
 
     /// Adds the paths below a folder that a pattern leaves out to `found`.
     fn find_listed(&mut self, folder: &str, path: &str, found: &mut Vec<String>) -> Result<()> {
-        for name in self.machine.list(folder)? {
+        self.machine.reach(folder)?;
+        let fail = |error: std::io::Error| io_fault("list", folder, &error);
+        for entry in fs::read_dir(folder).map_err(fail)? {
+            let entry = entry.map_err(fail)?;
+            let name = entry.file_name().to_string_lossy().into_owned();
             let (from, path) = (format!("{folder}/{name}"), format!("{path}{name}"));
-            let is_folder = fs::symlink_metadata(&from).is_ok_and(|meta| meta.is_dir());
+            let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
             let whole = [&*self.top, &path].concat();
             if ignore::is_listed(&self.ignored, &whole, is_folder) == Some(true) {
                 found.push(path);

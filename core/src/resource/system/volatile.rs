@@ -10,7 +10,7 @@ use crate::host::Host;
 use crate::resource::{Extent, Known, Ready};
 use crate::text::mount_table::Entry;
 use crate::text::{lines, path};
-use crate::value::NameSet;
+use crate::value::{NameMap, NameSet};
 
 /// The directories whose contents every system replaces at boot.
 pub(crate) const VOLATILE: [&str; 4] = ["/dev/", "/proc/", "/run/", "/sys/"];
@@ -37,6 +37,15 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
             listed.insert(path.into());
         }
     }
+    let mut parents = NameMap::<Option<String>>::default();
+    let mut top_of_parent = |path: &str| {
+        let parent = path::parent(path);
+        top_of(
+            parents
+                .or_default(&parent)
+                .get_or_insert_with(|| real(&parent, host)),
+        )
+    };
     let top = writes.iter().find_map(|(path, extent)| {
         // An unpacked archive need not stay, and a daemon's home is often in `/var/run`.
         let may_vanish = match extent {
@@ -47,14 +56,14 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         if may_vanish || top_of(path).is_some() {
             return None;
         }
-        let target = real(path, host);
+        let target = LazyCell::new(|| real(path, host));
         // A resource lists the target of a symlink that it follows. `file` also accepts a symlink
         // whose target has the wanted content.
         let is_followed = extent == Extent::Unpacked
-            || listed.contains(&target)
+            || (!listed.is_empty() && listed.contains(&target))
             || (behaviour.is_file && extent == Extent::File && path == &*common.name);
-        let top = top_of(&target).filter(|_| is_followed);
-        let top = top.or_else(|| top_of(&real(&path::parent(path), host)));
+        let top = is_followed.then(|| top_of(&target)).flatten();
+        let top = top.or_else(|| top_of_parent(path));
         // A resource also lists paths that it has not needed to write.
         top.filter(|_| matches!(host.stat(path), Ok(Some(_))))
     })?;
