@@ -7,15 +7,15 @@
 mod command;
 
 use core::net::IpAddr;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disk, Disks,
     DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless,
-    NetlinkFilter, NetlinkRequest, Network, Output, Owners, Probes, Processes, Stat, Stop, Survey,
-    Timestamp, Unpack, UnpackOptions, Volume, Written,
+    NetlinkFilter, NetlinkRequest, Network, OnChange, Operation, Output, Owners, PathChange,
+    Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, UnpackOptions, Volume, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::value::{Text, Value};
@@ -69,7 +69,7 @@ impl<'a> Traced<'a> {
     ) -> Result<T> {
         let began = Instant::now();
         let result = act(self.host);
-        self.log_done(what, path, began, result.as_ref().err());
+        log_done(self.console, what, path, began, result.as_ref().err());
         result
     }
 
@@ -77,11 +77,11 @@ impl<'a> Traced<'a> {
         let seen = seen.map_err(ToString::to_string);
         log(self.console, Level::Debug, what, path, began, seen);
     }
+}
 
-    fn log_done(&self, what: &str, path: &str, began: Instant, error: Option<&Error>) {
-        let done = error.map_or_else(|| Ok("done".to_owned()), |error| Err(error.to_string()));
-        log(self.console, Level::Info, what, path, began, done);
-    }
+fn log_done(console: &Console, what: &str, path: &str, began: Instant, error: Option<&Error>) {
+    let done = error.map_or_else(|| Ok("done".to_owned()), |error| Err(error.to_string()));
+    log(console, Level::Info, what, path, began, done);
 }
 
 fn log(
@@ -329,6 +329,23 @@ impl Files for Traced<'_> {
     fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()> {
         let remove = |host: &mut Linux| host.remove_directory(path, recursive);
         self.did("directory removed", path, remove)
+    }
+
+    fn change_all(&mut self, changes: &[PathChange], report: &OnChange<'_>) -> Result<()> {
+        let (console, began) = (self.console, Cell::new(Instant::now()));
+        self.host.change_all(changes, &|change, error| {
+            let what = match change.operation {
+                Operation::MakeDirectory => "directory created",
+                Operation::Copy { .. } => "file written",
+                Operation::Link(_) => "symlink created",
+                Operation::SetAttributes => "owner and mode set",
+                Operation::Remove => "file removed",
+                Operation::RemoveTree => "directory removed",
+            };
+            let began = began.replace(Instant::now());
+            log_done(console, what, &change.path, began, error);
+            report(change, error);
+        })
     }
 
     fn disks(&self) -> Option<&dyn Disks> {

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-use super::{Disks, Host, Journal, Owners, Survey, Timestamp};
+use super::{Disks, Host, Journal, OnChange, Owners, PathChange, Survey, Timestamp};
 use crate::error::{Error, Result};
 use crate::text::path;
 
@@ -63,7 +63,8 @@ pub trait Files {
     /// When the file cannot be read.
     fn digest(&self, path: &str) -> Result<String>;
 
-    /// Whether the regular file at `path` has the same content as `other`, which may be a symlink.
+    /// Whether the regular file at `path` has the same content as `other`, which is a regular file
+    /// or a symlink to one.
     ///
     /// # Errors
     /// When either file cannot be read.
@@ -350,6 +351,20 @@ pub trait Files {
     /// When the directory cannot be removed. If there is a mount below the path, nothing has been
     /// removed. A missing directory is not an error.
     fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()>;
+
+    /// Makes many changes, which the host may reorder and flush together. After a power cut each
+    /// path is old or new, and all changes are on the disk when the call returns.
+    ///
+    /// A new directory comes before its contents. No change may depend on another in any other way.
+    ///
+    /// # Errors
+    /// The first change that fails. `report` has then been called for all that were made.
+    #[doc(hidden)]
+    fn change_all(&mut self, changes: &[PathChange], report: &OnChange<'_>) -> Result<()> {
+        changes
+            .iter()
+            .try_for_each(|change| change.apply(self, report))
+    }
 
     /// The usage of the file system containing `path`, as a percentage of the space available to
     /// unprivileged users.

@@ -6,6 +6,7 @@
 //!
 //! The platform crate implements the traits for Linux, [`memory::Memory`] for tests.
 
+mod changes;
 mod disks;
 mod files;
 mod forward;
@@ -27,6 +28,8 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
+#[doc(hidden)]
+pub use changes::{OnChange, Operation, PathChange};
 pub use disks::{Disk, Disks, Volume};
 pub use files::{
     Archive, Attributes, Check, Content, Download, Edit, FileKind, FileLock, FileVersion, Files,

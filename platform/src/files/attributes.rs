@@ -201,7 +201,12 @@ impl<'a> Inode<'a> {
 
     /// Changes the owner, group and mode to `goal`, where they differ.
     pub(super) fn set(&self, goal: Rights) -> Result<()> {
-        for step in self.rights()?.steps_to(goal) {
+        self.change(self.rights()?, goal)
+    }
+
+    /// As [`Inode::set`], if the current rights are known.
+    pub(super) fn change(&self, now: Rights, goal: Rights) -> Result<()> {
+        for step in now.steps_to(goal) {
             match step {
                 Step::Owner(uid, gid) => self.change_owner(uid, gid)?,
                 Step::Mode(mode) => self.change_mode(mode)?,

@@ -11,6 +11,7 @@
 //! - [`overwrite`] writes files that cannot be replaced.
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
+//! - [`group`] makes the many changes of a copied directory with few flushes.
 //! - [`attributes`] sets owner, group and mode, and [`extended`] the extended attributes.
 //! - [`labels`] gives new files their SELinux labels.
 //! - [`owners`] sets owner and group of a whole directory, which [`tree`] walks.
@@ -29,7 +30,7 @@ use std::sync::OnceLock;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
-    Modeless, Owners, Stat, Survey, Unpack, UnpackOptions, Written,
+    Modeless, OnChange, Owners, PathChange, Stat, Survey, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
@@ -48,6 +49,7 @@ mod attributes;
 mod disks;
 mod extended;
 mod flock;
+mod group;
 pub mod journal;
 mod labels;
 mod learned;
@@ -148,29 +150,7 @@ impl Files for Linux {
     fn same(&self, path: &str, other: &str) -> Result<bool> {
         self.reach(path)?;
         self.reach(other)?;
-        let (mut other_file, _) = open::open_regular(other)?;
-        let file = open_to_compare(path)?;
-        let mut ours = self.scratch.borrow_mut();
-        let mut theirs = vec![0; ours.len()];
-        loop {
-            let count = match nix::unistd::read(&file, &mut ours) {
-                Err(Errno::EINTR) => continue,
-                read => read.map_err(|errno| fault("read", path, errno))?,
-            };
-            match other_file.read_exact(&mut theirs[..count]) {
-                Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(false),
-                read => read.map_err(|error| io_fault("read", other, &error))?,
-            }
-            if !are_equal(&ours[..count], &theirs[..count]) {
-                return Ok(false);
-            }
-            if count == 0 {
-                let more = other_file
-                    .read(&mut theirs)
-                    .map_err(|error| io_fault("read", other, &error))?;
-                return Ok(more == 0);
-            }
-        }
+        self.has_content_of(&open_to_compare(path)?, path, other)
     }
 
     fn version(&self, path: &str) -> Option<FileVersion> {
@@ -243,8 +223,7 @@ impl Files for Linux {
         if let Content::CopyOf(source) = content {
             self.reach(source)?;
         }
-        self.writes += 1;
-        self.accounts.doubt_after(path);
+        self.note_write(path);
         let target = self.target(path)?;
         self.save(path)?;
         let is_regular = |old: FileStat| kind(&old) == FileKind::Regular;
@@ -386,6 +365,10 @@ impl Files for Linux {
         remove::directory(path, recursive, self.sync)
     }
 
+    fn change_all(&mut self, changes: &[PathChange], report: &OnChange<'_>) -> Result<()> {
+        group::change_all(self, changes, report)
+    }
+
     /// The percentage of a file system in use. As in `df`, blocks reserved for root count as
     /// neither free nor used.
     fn usage(&self, path: &str) -> Result<u8> {
@@ -435,6 +418,40 @@ impl Linux {
         let target = Target::of(path)?;
         self.learned.clean(&target.directory);
         Ok(target)
+    }
+
+    /// Invalidates what is cached about a file.
+    fn note_write(&mut self, path: &str) {
+        self.writes += 1;
+        self.accounts.doubt_after(path);
+    }
+
+    /// Whether an open file has the same content as the regular file at `other`.
+    fn has_content_of(&self, file: &OwnedFd, path: &str, other: &str) -> Result<bool> {
+        let fail = |error| io_fault("read", other, &error);
+        let (mut other_file, status) = open::open_examined(other)?;
+        let mut ours = self.scratch.borrow_mut();
+        let (mut theirs, mut compared) = (Vec::new(), 0);
+        loop {
+            let count = match nix::unistd::read(file, &mut ours) {
+                Err(Errno::EINTR) => continue,
+                Ok(0) => return Ok(other_file.read(&mut ours).map_err(fail)? == 0),
+                read => read.map_err(|errno| fault("read", path, errno))?,
+            };
+            theirs.resize(count, 0);
+            match other_file.read_exact(&mut theirs) {
+                Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(false),
+                read => read.map_err(fail)?,
+            }
+            if !are_equal(&ours[..count], &theirs) {
+                return Ok(false);
+            }
+            compared += count as u64;
+            // A short read from a regular file means end of file.
+            if count < ours.len() && compared == status.st_size {
+                return Ok(true);
+            }
+        }
     }
 }
 

@@ -37,4 +37,4 @@ pub(crate) fn upper(real: &Path) -> Option<Upper> {
     })
 }
 
-const OVERLAY: u32 = 0x794c_7630;
+pub(super) const OVERLAY: u32 = 0x794c_7630;

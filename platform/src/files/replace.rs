@@ -35,7 +35,7 @@ pub(super) enum NewContent<'a> {
 /// content passes its check, so that other users cannot run an unchecked program with them.
 /// Meanwhile only this user can write to the file, so the checked content cannot change.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Privileges {
+pub(super) enum Privileges {
     Withheld,
     Granted,
 }
@@ -301,7 +301,7 @@ fn rename(temporary: &Temporary<'_>, target: &Target<'_>, flags: RenameFlags) ->
 
 /// Sets owner, mode and extended attributes of a new file or directory that still has its temporary
 /// name. If `replaces` is set, it inherits the attributes of the existing file at the target.
-fn set_attributes(
+pub(super) fn set_attributes(
     machine: &Linux,
     target: &Target<'_>,
     new: &File,
@@ -359,10 +359,19 @@ fn has_capabilities(file: Option<impl AsFd>, path: &str) -> Result<bool> {
     Ok(all.iter().any(|(name, _)| name == CAPABILITIES))
 }
 
-fn copy(from: &mut dyn Read, mut to: &File, path: &str) -> Result<()> {
-    let mut buffer = vec![0; 64 * 1024];
+fn copy(from: &mut dyn Read, to: &File, path: &str) -> Result<()> {
+    copy_through(&mut vec![0; 64 * 1024], from, to, path)
+}
+
+/// Writes the new content of `path` to a file, one buffer at a time.
+pub(super) fn copy_through(
+    buffer: &mut [u8],
+    from: &mut dyn Read,
+    mut to: &File,
+    path: &str,
+) -> Result<()> {
     loop {
-        match from.read(&mut buffer) {
+        match from.read(buffer) {
             Ok(0) => return Ok(()),
             Ok(count) => to
                 .write_all(&buffer[..count])

@@ -52,9 +52,19 @@ const DIRECTORY: OFlag = OFlag::O_DIRECTORY
 
 /// Whether a directory is a staging directory, such as one left by a killed run.
 pub(super) fn is_staging(directory: impl AsFd) -> bool {
-    fstat(&directory)
+    is_private(&directory) && openat(directory, TREE, DIRECTORY, Mode::empty()).is_ok()
+}
+
+/// Whether only this user can enter a directory.
+fn is_private(directory: impl AsFd) -> bool {
+    fstat(directory)
         .is_ok_and(|status| status.st_uid == geteuid().as_raw() && status.st_mode & 0o777 == 0o700)
-        && openat(directory, TREE, DIRECTORY, Mode::empty()).is_ok()
+}
+
+/// Whether a directory has no entries besides `.` and `..`.
+fn is_empty(directory: &File) -> bool {
+    let listing = openat(directory, ".", DIRECTORY, Mode::empty()).and_then(Listing::from_fd);
+    listing.is_ok_and(|mut entries| entries.nth(2).is_none())
 }
 
 /// Creates a directory atomically, with the contents that `fill` adds.
@@ -80,8 +90,7 @@ pub(super) fn directory(
 pub(super) fn directory_by_link(machine: &mut Linux, path: &str, to: &str) -> Result<()> {
     in_temporary(machine, path, |machine, target, temporary| {
         let (fail, name) = (|errno| fault("symlink", path, errno), "link");
-        mkdirat(&temporary.file, TREE, Mode::S_IRWXU).map_err(fail)?;
-        let tree = openat(&temporary.file, TREE, DIRECTORY, Mode::empty()).map_err(fail)?;
+        let tree = new_tree(temporary).map_err(fail)?;
         symlinkat(to, &tree, name).map_err(fail)?;
         if machine.sync {
             target.flush_open(&tree)?;
@@ -99,6 +108,38 @@ pub(super) fn directory_by_link(machine: &mut Linux, path: &str, to: &str) -> Re
             }
         }
     })
+}
+
+/// Calls `work` with an empty tree beside `path`, and then removes the tree. `None` if the tree
+/// cannot be created, or `work` gives up.
+///
+/// # Errors
+/// If the tree cannot be removed.
+pub(super) fn try_beside<T>(
+    machine: &mut Linux,
+    path: &str,
+    work: impl FnOnce(&mut Linux, OwnedFd) -> Option<T>,
+) -> Result<Option<T>> {
+    let target = machine.target(path)?;
+    let Ok(change) = unfinished::begin_if_writable(machine, path) else {
+        return Ok(None);
+    };
+    let temporary = replace::complete_directory(machine, &target, &Attributes::default()).ok();
+    // Another user may have swapped the directory for a different one before it was opened.
+    let Some(temporary) = temporary.filter(|new| is_private(&new.file) && is_empty(&new.file))
+    else {
+        return change.finish(machine).map(|()| None);
+    };
+    let worked = new_tree(&temporary)
+        .ok()
+        .and_then(|tree| work(machine, tree));
+    clean_up(machine, &target, temporary, change).map(|()| worked)
+}
+
+/// Creates the tree in its temporary directory, and opens it.
+fn new_tree(temporary: &Temporary<'_>) -> nix::Result<OwnedFd> {
+    mkdirat(&temporary.file, TREE, Mode::S_IRWXU)?;
+    openat(&temporary.file, TREE, DIRECTORY, Mode::empty())
 }
 
 /// Calls `work` with a temporary directory beside `path`, and then removes that directory
@@ -119,12 +160,22 @@ fn in_temporary(
         }
     };
     let worked = work(machine, &target, &temporary);
+    worked.and(clean_up(machine, &target, temporary, change))
+}
+
+/// Removes a temporary directory, and then its record.
+fn clean_up(
+    machine: &mut Linux,
+    target: &Target<'_>,
+    temporary: Temporary<'_>,
+    change: unfinished::Begun,
+) -> Result<()> {
+    temporary.remove_all()?;
     // Without the flush, a power cut could bring the directory back after its record is gone.
-    let removed = temporary
-        .remove_all()
-        .and_then(|()| if machine.sync { target.flush() } else { Ok(()) });
-    let finished = removed.and_then(|()| change.finish(machine));
-    worked.and(finished)
+    if machine.sync {
+        target.flush()?;
+    }
+    change.finish(machine)
 }
 
 impl Staging<'_> {
@@ -142,11 +193,10 @@ impl Staging<'_> {
         let path = format!("{}/{TREE}", base.trim_end_matches('/'));
         in_temporary(machine, &path, |machine, target, temporary| {
             let fail = |errno| fault("mkdir", target.path, errno);
-            mkdirat(&temporary.file, TREE, Mode::S_IRWXU).map_err(fail)?;
             let mut staging = Staging {
                 machine,
                 target,
-                top: openat(&temporary.file, TREE, DIRECTORY, Mode::empty()).map_err(fail)?,
+                top: new_tree(temporary).map_err(fail)?,
                 prefix: below(how.into, base).to_owned(),
                 owner: Attributes {
                     uid: how.uid,

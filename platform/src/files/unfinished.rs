@@ -11,6 +11,7 @@ use super::attributes::Rights;
 use super::target::Target;
 use super::{MAX_KEPT, overwrite, remove};
 use crate::os::errno::is_missing;
+use crate::os::wide::statfs;
 use crate::writable::remount;
 use crate::{Linux, state, trusted};
 
@@ -57,8 +58,24 @@ pub(super) fn begin(machine: &mut Linux, path: &str, versions: &[Version]) -> Re
     match state::write(RECORD, &to_bytes(path, versions), machine) {
         Ok(()) => Ok(Begun { is_recorded: true }),
         Err(error) if is_read_only(&error) => Ok(Begun { is_recorded: false }),
-        Err(error) => Err(error),
+        Err(error) => {
+            // The record exists if only its flush has failed. The first error is reported.
+            if versions.is_empty() {
+                let _ = state::remove(RECORD, machine);
+            }
+            Err(error)
+        }
     }
+}
+
+/// As [`begin`] without versions, but neither creates the state directory nor remounts it. A copy
+/// may be about to create or purge the directories above it.
+pub(super) fn begin_if_writable(machine: &mut Linux, path: &str) -> Result<Begun> {
+    let is_writable = |state: String| statfs(&*state).is_ok_and(|found| !found.is_read_only);
+    if !trusted::state().is_some_and(is_writable) {
+        return Ok(Begun { is_recorded: false });
+    }
+    begin(machine, path, &[])
 }
 
 impl Begun {

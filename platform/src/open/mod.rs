@@ -72,6 +72,12 @@ pub(crate) fn open_regular(path: &str) -> Result<(File, FileStat)> {
     }
 }
 
+/// As [`open_regular`], for a path at which the caller has already seen a regular file. That check
+/// is repeated before the file is opened only if the path has a symlink.
+pub(crate) fn open_examined(path: &str) -> Result<(File, FileStat)> {
+    open_directly(path)?.map_or_else(|| open_regular(path), Ok)
+}
+
 /// Opens a regular file for reading, and returns it with its metadata. A symlink is refused, and so
 /// is a hard link that another user may have put there.
 pub(crate) fn open_unfollowed(path: &str) -> Result<(File, FileStat)> {

@@ -32,6 +32,7 @@ use ccm_core::host::Timestamp;
 use nix::Result;
 use nix::errno::Errno;
 use nix::fcntl::{self, AT_FDCWD, AtFlags, OFlag, OpenHow, ResolveFlag};
+use nix::sys::resource::{Resource, getrlimit};
 use nix::sys::stat::Mode;
 use nix::sys::statfs::Statfs;
 use nix::sys::statvfs::FsFlags;
@@ -166,6 +167,16 @@ fn for_any_size(flags: OFlag) -> OFlag {
         return flags;
     }
     flags | OFlag::O_LARGEFILE
+}
+
+/// Drops the flushed pages of a whole file from the page cache.
+pub(crate) fn drop_cache(file: &OwnedFd) -> Result<()> {
+    fcntl::posix_fadvise(file, 0, 0, fcntl::PosixFadviseAdvice::POSIX_FADV_DONTNEED)
+}
+
+/// The number of files that this process may have open. It always fits 32 bits.
+pub(crate) fn descriptor_limit() -> Result<u64> {
+    getrlimit(Resource::RLIMIT_NOFILE).map(|(soft, _)| soft.into())
 }
 
 /// The entries of a directory, including `.` and `..`. An error ends them.

@@ -10,3 +10,5 @@ flushes() {
     count=$(grep -cE 'sync(fs)?\(' calls)
     [ "$count" -ge 1 ] && [ "$count" -le "$most" ] || fail "$count flushes, not 1 to $most"
 }
+# listing DIR: the type, mode, owner and content of everything in a directory.
+listing() { (cd "$1" && find . -printf '%p %M %u:%g %l\n' && grep -r '' .) | sort; }

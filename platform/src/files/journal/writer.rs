@@ -7,7 +7,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use ccm_core::collect::CollectSmall;
-use ccm_core::host::{Files, Journal, Owners, is_own_state};
+use ccm_core::host::{Files, Journal, Operation, Owners, PathChange, is_own_state};
 use ccm_core::value::{Map, NameMap, Value};
 use ccm_core::{Error, Result};
 use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
@@ -112,6 +112,19 @@ impl Linux {
         shown: &str,
         save: &dyn Fn(&mut Open, &str) -> Result<()>,
     ) -> Result<()> {
+        self.appending(path, shown, &|open, path| {
+            save(open, path)?;
+            open.flush(self.sync)
+        })
+    }
+
+    /// As [`Linux::saving_as`], but does not flush the journal.
+    fn appending(
+        &self,
+        path: &str,
+        shown: &str,
+        save: &dyn Fn(&mut Open, &str) -> Result<()>,
+    ) -> Result<()> {
         remount::before_write(path)?;
         let Some(writer) = &self.journal else {
             return Ok(());
@@ -124,10 +137,7 @@ impl Linux {
             return Ok(());
         }
         writer
-            .with_open(&|open| {
-                save(open, &version::real(path)?)?;
-                open.flush(writer.sync)
-            })
+            .with_open(&|open| save(open, &version::real(path)?))
             .map_err(|error| error.doing(format!("saving {shown} for an undo")))
     }
 
@@ -167,6 +177,30 @@ impl Linux {
         let inside = format!("{}/any", path.trim_end_matches('/'));
         self.saving_as(&inside, path, &|open, inside| {
             open.save_if_all_fit(&|open| open.save_merge(staged, split(inside).0))
+        })
+    }
+
+    /// Saves what a change replaces. Call [`Linux::flush_journal`] before making the change.
+    pub(in crate::files) fn save_unflushed(&self, change: &PathChange) -> Result<()> {
+        let save = |open: &mut Open, path: &str| match change.operation {
+            Operation::SetAttributes => open.save(path, Detail::Attributes),
+            Operation::RemoveTree => open.save_if_all_fit(&|open| open.save_tree(path)),
+            Operation::MakeDirectory
+            | Operation::Copy { .. }
+            | Operation::Link(_)
+            | Operation::Remove => open.save(path, Detail::All),
+        };
+        self.appending(&change.path, &change.path, &save)
+    }
+
+    /// Flushes the journal, if this run has begun one.
+    pub(in crate::files) fn flush_journal(&self) -> Result<()> {
+        let writer = self
+            .journal
+            .as_ref()
+            .filter(|writer| writer.run().is_some());
+        writer.map_or(Ok(()), |writer| {
+            writer.with_open(&|open| open.flush(self.sync))
         })
     }
 

@@ -13,9 +13,9 @@ use alloc::vec::Vec;
 
 use super::keep::Keep;
 use super::{File, Source};
-use crate::collect::ExtendSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Files, Host, Stat};
+use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat};
 use crate::resource::conflicts::STICKY;
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
@@ -52,18 +52,6 @@ impl Changes {
     }
 }
 
-/// A change of one path.
-enum Step {
-    MakeDirectory,
-    /// Copy a file, given its path in the source.
-    Copy(String),
-    /// Make a symlink with this target.
-    Link(String),
-    SetAttributes,
-    Remove,
-    RemoveTree,
-}
-
 /// Counts the differences between the source and the directory, and lists the warnings about them.
 pub(super) fn compare(
     wanted: &File,
@@ -75,15 +63,16 @@ pub(super) fn compare(
     let (removed, written) = changes(wanted, top, &known.run.managed, host)?;
     let mut copied = written
         .iter()
-        .filter(|(_, step, _)| matches!(step, Step::Copy(_) | Step::Link(_)))
-        .filter_map(|(path, ..)| Some(path.strip_prefix(top)?.trim_start_matches('/')));
+        .filter(|step| matches!(step.operation, Operation::Copy { .. } | Operation::Link(_)))
+        .filter_map(|step| Some(step.path.strip_prefix(top)?.trim_start_matches('/')));
     let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
     let mut warnings = Vec::new();
     warnings.extend_small(ignored::warning(common, source, &mut copied, known, host));
-    for (path, step, attributes) in &written {
-        if let Step::Copy(source) = step {
+    for step in &written {
+        let path = &step.path;
+        if let Operation::Copy { source, .. } = &step.operation {
             warnings.extend(wanted.stand_in_warning(source, host));
-            if matches!(host.stat(path), Ok(Some(found)) if found.kind == FileKind::Symlink) {
+            if step.found == Some(FileKind::Symlink) {
                 warnings.push(format!(
                     "a file replaces the symlink {path}: if it must be a symlink, make its source \
                      a symlink too"
@@ -91,7 +80,7 @@ pub(super) fn compare(
             }
         }
         if wanted.mode.is_none()
-            && let Some((found, mode)) = mode_change(path, step, attributes, host)
+            && let Some((found, mode)) = mode_change(step, host)
             && opens(&found, mode)
         {
             warnings.push(format!(
@@ -109,16 +98,16 @@ pub(super) fn compare(
 }
 
 /// The status and the new mode of an existing file or directory whose mode a step changes.
-fn mode_change(
-    path: &str,
-    step: &Step,
-    attributes: &Attributes,
-    host: &dyn Host,
-) -> Option<(Stat, u32)> {
-    if !matches!(step, Step::Copy(_) | Step::SetAttributes) {
+fn mode_change(step: &PathChange, host: &dyn Host) -> Option<(Stat, u32)> {
+    let sets_mode = matches!(
+        step.operation,
+        Operation::Copy { .. } | Operation::SetAttributes
+    );
+    if !sets_mode || step.found.is_none() {
         return None;
     }
-    let (found, mode) = (host.stat(path).ok()??, attributes.mode?);
+    let path = &step.path;
+    let (found, mode) = (host.stat(path).ok()??, step.attributes.mode?);
     let is_changed =
         found.kind != FileKind::Symlink && found.mode != mode && host.modeless(path).is_none();
     is_changed.then_some((found, mode))
@@ -149,25 +138,26 @@ pub(super) fn difference(
     let will_be_closed = |directory: &str| {
         written
             .iter()
-            .any(|(path, _, attributes)| path == directory && is_closed(attributes.mode))
+            .any(|step| step.path == directory && is_closed(step.attributes.mode))
     };
-    let show = |(path, step, attributes): &(String, Step, Attributes)| match step {
-        Step::Copy(source) => {
-            let is_private = attributes.mode.is_some_and(|mode| mode & 0o004 == 0)
+    let show = |step: &PathChange| match &step.operation {
+        Operation::Copy { source, .. } => {
+            let path = &step.path;
+            let is_private = step.attributes.mode.is_some_and(|mode| mode & 0o004 == 0)
                 || is_top_closed
                 || with_parents(path).skip(1).any(will_be_closed);
             let new = Side::of_source(source, path, host);
             let old = Side::before(&new, path, host);
             FileChange::new(path, old, new, is_private, host).into()
         }
-        Step::MakeDirectory => Difference::of_path("create", path),
-        _ => Difference::of_path("change", path),
+        Operation::MakeDirectory => Difference::of_path("create", &step.path),
+        _ => Difference::of_path("change", &step.path),
     };
     let mut parts = Vec::from([Difference::in_directory(&removed, &written, show)]);
     // The list above is truncated, but every change of a mode is shown.
-    for (path, step, attributes) in &written {
-        if let Some((found, mode)) = mode_change(path, step, attributes, host) {
-            let change = format!("{path} from {:04o} to {mode:04o}", found.mode);
+    for step in &written {
+        if let Some((found, mode)) = mode_change(step, host) {
+            let change = format!("{} from {:04o} to {mode:04o}", step.path, found.mode);
             parts.push(Difference::of_path("change mode of", &change));
         }
     }
@@ -190,14 +180,9 @@ fn changes(
         gid: ids.1,
         mode: None,
     };
-    let (mut removed, mut written) = (Vec::new(), Vec::new());
-    for (path, step, attributes) in steps(wanted, top, &owner, managed, host)? {
-        match step {
-            Step::Remove | Step::RemoveTree => removed.push(path),
-            Step::MakeDirectory | Step::Copy(_) | Step::Link(_) | Step::SetAttributes => {
-                written.push((path, step, attributes));
-            }
-        }
+    let (mut removed, mut written) = (Vec::new(), steps(wanted, top, &owner, managed, host)?);
+    for step in written.extract_if(.., |step| step.is_removal()) {
+        removed.push(step.path);
     }
     Ok((removed, written))
 }
@@ -210,24 +195,18 @@ pub(super) fn copy(
     managed: &Managed,
     host: &mut dyn Host,
 ) -> Result<()> {
-    for (path, step, attributes) in steps(wanted, top, owner, managed, host)? {
-        if matches!(step, Step::Remove | Step::RemoveTree) {
-            managed.add_purged(&path);
+    let report = |step: &PathChange, _: Option<&Error>| {
+        if step.is_removal() {
+            managed.add_purged(&step.path);
         }
-        match step {
-            Step::MakeDirectory => host.make_directory(&path, &attributes)?,
-            Step::Copy(source) => {
-                host.write(&path, Content::CopyOf(&source), &attributes)?;
-            }
-            Step::Link(target) => host.make_link(&path, &target)?,
-            Step::SetAttributes => {
-                host.set_attributes(&path, &attributes)?;
-            }
-            Step::Remove => host.remove(&path)?,
-            Step::RemoveTree => host.remove_directory(&path, true)?,
-        }
-    }
-    Ok(())
+    };
+    // Existing directories come first: new files inherit from them, and rely on their modes.
+    let is_first =
+        |step: &mut PathChange| step.found == Some(FileKind::Directory) && !step.is_removal();
+    let mut rest = steps(wanted, top, owner, managed, host)?;
+    let directories: Steps = rest.extract_if(.., is_first).collect_small();
+    host.change_all(&directories, &report)?;
+    host.change_all(&rest, &report)
 }
 
 /// Walks the source of a recursive copy, calling `visit` with each entry's relative path.
@@ -272,7 +251,7 @@ pub(super) fn copied_mode(
     }
 }
 
-type Steps = Vec<(String, Step, Attributes)>;
+type Steps = Vec<PathChange>;
 
 fn steps(
     wanted: &File,
@@ -315,8 +294,8 @@ fn steps(
     let mut removed = walk
         .steps
         .iter()
-        .filter(|(_, step, _)| matches!(step, Step::Remove | Step::RemoveTree))
-        .filter_map(|(path, ..)| path.strip_prefix(top));
+        .filter(|step| step.is_removal())
+        .filter_map(|step| step.path.strip_prefix(top));
     purge::require_spared(source, top, &mut removed, host)?;
     Ok(walk.steps)
 }
@@ -348,12 +327,12 @@ impl Walk<'_> {
         }
         let here = path::join(&[top, below]);
         let names = source.map_or(Ok(Vec::new()), |source| self.host.list(source))?;
+        let is_there = self.host.stat(&here)?.is_some();
         for name in &names {
             let from = path::join(&[source.unwrap_or_default(), name]);
             let below = format!("{below}{name}");
-            self.entry(&from, top, &below, depth)?;
+            self.entry(&from, top, &below, is_there, depth)?;
         }
-        let is_there = self.host.stat(&here)?.is_some();
         if !self.wanted.purge || !is_there {
             return Ok(());
         }
@@ -390,12 +369,23 @@ impl Walk<'_> {
         }
     }
 
-    fn entry(&mut self, from: &str, top: &str, below: &str, depth: usize) -> Result<()> {
+    fn entry(
+        &mut self,
+        from: &str,
+        top: &str,
+        below: &str,
+        may_exist: bool,
+        depth: usize,
+    ) -> Result<()> {
         let path = path::join(&[top, below]);
         let Some(source) = purge::stat_listed(from, self.host)? else {
             return Ok(());
         };
-        let found = self.host.stat(&path)?;
+        let found = if may_exist {
+            self.host.stat(&path)?
+        } else {
+            None
+        };
         let is_directory = |stat: &Stat| stat.kind == FileKind::Directory;
         if found
             .as_ref()
@@ -405,7 +395,7 @@ impl Walk<'_> {
             return Err(Error::invalid(text));
         }
         let attributes = self.attributes(from, &source, found.as_ref());
-        let step = match (source.kind, &found) {
+        let operation = match (source.kind, &found) {
             (FileKind::Special(_), _) => {
                 let text = format!("{from} is a FIFO, socket or device, which is not copied");
                 return Err(Error::invalid(text));
@@ -416,17 +406,25 @@ impl Walk<'_> {
                     .as_ref()
                     .is_some_and(|found| found.kind == FileKind::Symlink);
                 let is_same = is_link && self.host.read_link(&path)? == target;
-                (!is_same).then_some(Step::Link(target))
+                (!is_same).then_some(Operation::Link(target))
             }
-            (FileKind::Directory, None) => Some(Step::MakeDirectory),
+            (FileKind::Directory, None) => Some(Operation::MakeDirectory),
             (FileKind::Regular, Some(found)) if self.is_copy(&path, found, from, &source)? => {
                 self.differs(&path, found, &attributes)
             }
-            (FileKind::Regular, _) => Some(Step::Copy(from.into())),
+            (FileKind::Regular, _) => Some(Operation::Copy {
+                source: from.into(),
+                size: source.size,
+            }),
             (FileKind::Directory, Some(found)) => self.differs(&path, found, &attributes),
         };
-        if let Some(step) = step {
-            self.steps.push((path, step, attributes));
+        if let Some(operation) = operation {
+            self.steps.push(PathChange {
+                path,
+                found: found.map(|found| found.kind),
+                operation,
+                attributes,
+            });
         }
         if is_directory(&source) {
             self.directory(Some(from), top, &format!("{below}/"), depth - 1)?;
@@ -439,12 +437,12 @@ impl Walk<'_> {
         Ok(may_be && self.host.same(path, from)?)
     }
 
-    fn differs(&self, path: &str, found: &Stat, wanted: &Attributes) -> Option<Step> {
+    fn differs(&self, path: &str, found: &Stat, wanted: &Attributes) -> Option<Operation> {
         let differs = |wanted: Option<u32>, found| wanted.is_some_and(|wanted| wanted != found);
         let is_wrong = differs(wanted.uid, found.uid)
             || differs(wanted.gid, found.gid)
             || differs(wanted.mode, found.mode);
-        (is_wrong && self.host.modeless(path).is_none()).then_some(Step::SetAttributes)
+        (is_wrong && self.host.modeless(path).is_none()).then_some(Operation::SetAttributes)
     }
 
     fn attributes(&self, from: &str, source: &Stat, found: Option<&Stat>) -> Attributes {
@@ -486,8 +484,8 @@ impl Walk<'_> {
     /// inside it.
     fn surplus(&mut self, top: &str, below: &str, depth: usize) -> Result<()> {
         let path = path::join(&[top, below]);
-        let found = purge::stat_listed(&path, self.host)?;
-        let is_directory = found.is_some_and(|found| found.kind == FileKind::Directory);
+        let found = purge::stat_listed(&path, self.host)?.map(|found| found.kind);
+        let is_directory = found == Some(FileKind::Directory);
         let is_needed = self.others.needs(below, self.host);
         if is_directory && (is_needed || !self.keep.is_empty()) {
             purge::require_unmounted(&path, self.host)?;
@@ -498,19 +496,24 @@ impl Walk<'_> {
             }
             self.steps.truncate(before);
         }
-        let step = if is_directory {
-            Step::RemoveTree
+        let operation = if is_directory {
+            Operation::RemoveTree
         } else {
-            Step::Remove
+            Operation::Remove
         };
-        self.steps.push((path, step, Attributes::default()));
+        self.steps.push(PathChange {
+            path,
+            found,
+            operation,
+            attributes: Attributes::default(),
+        });
         Ok(())
     }
 
     /// Whether the steps from index `before` onwards remove everything in the directory `path`.
     fn is_emptied(&self, path: &str, before: usize) -> Result<bool> {
         let steps = self.steps.get(before..).unwrap_or_default();
-        let removed = steps.iter().filter(|(it, ..)| path::parent(it) == path);
+        let removed = steps.iter().filter(|step| path::parent(&step.path) == path);
         Ok(removed.count() == self.host.list(path)?.len())
     }
 }

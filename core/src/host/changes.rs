@@ -1,0 +1,72 @@
+//! Changes of paths as values, so that a host can make many of them together.
+
+use alloc::string::String;
+
+use super::{Attributes, Content, FileKind, Files};
+use crate::error::{Error, Result};
+
+/// A planned change of one path. See [`Files::change_all`].
+#[derive(Debug)]
+pub struct PathChange {
+    /// The path to change.
+    pub path: String,
+    /// What was at the path when the change was planned.
+    pub found: Option<FileKind>,
+    /// What to do.
+    pub operation: Operation,
+    /// The owner and mode for a file or directory.
+    pub attributes: Attributes,
+}
+
+/// What a [`PathChange`] does.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Operation {
+    /// Create a directory.
+    MakeDirectory,
+    /// Copy a file.
+    Copy {
+        /// The path of a regular file.
+        source: String,
+        /// Its size in bytes.
+        size: u64,
+    },
+    /// Create a symlink with this target.
+    Link(String),
+    /// Set the owner and mode in place.
+    SetAttributes,
+    /// Remove anything but a directory.
+    Remove,
+    /// Remove a directory with everything in it.
+    RemoveTree,
+}
+
+/// A callback for each change that was made, or has failed with the given error.
+pub type OnChange<'a> = dyn Fn(&PathChange, Option<&Error>) + 'a;
+
+impl PathChange {
+    /// Whether the path is removed.
+    #[must_use]
+    pub fn is_removal(&self) -> bool {
+        matches!(self.operation, Operation::Remove | Operation::RemoveTree)
+    }
+
+    /// Makes this change alone, and reports it.
+    ///
+    /// # Errors
+    /// When the operation fails.
+    pub fn apply(&self, files: &mut (impl Files + ?Sized), report: &OnChange<'_>) -> Result<()> {
+        let (path, attributes) = (&*self.path, &self.attributes);
+        let result = match &self.operation {
+            Operation::MakeDirectory => files.make_directory(path, attributes),
+            Operation::Copy { source, .. } => files
+                .write(path, Content::CopyOf(source), attributes)
+                .map(drop),
+            Operation::Link(target) => files.make_link(path, target),
+            Operation::SetAttributes => files.set_attributes(path, attributes).map(drop),
+            Operation::Remove => files.remove(path),
+            Operation::RemoveTree => files.remove_directory(path, true),
+        };
+        report(self, result.as_ref().err());
+        result
+    }
+}

@@ -1,0 +1,171 @@
+//! Decides which changes form a group.
+//!
+//! Errors only end a group here. The change is then made singly, which reports them.
+
+use std::os::fd::AsFd;
+
+use ccm_core::host::{Operation, PathChange};
+use nix::sys::sysinfo::sysinfo;
+use nix::sys::utsname::uname;
+use rustix::fs::ioctl_getflags;
+
+use super::{Branch, Group};
+use crate::Linux;
+use crate::files::extended::{Attribute, Holder};
+use crate::files::overlay::OVERLAY;
+use crate::files::remove::{self, Mount};
+use crate::files::target::Target;
+use crate::open::split;
+use crate::os::wide::{FileSystem, descriptor_limit, fstat, fstatfs};
+use crate::writable::remount;
+
+/// Whether there are enough changes for groups, and enough descriptors.
+pub(super) fn may_group(changes: &[PathChange]) -> bool {
+    changes.len() >= MANY && descriptor_limit().is_ok_and(|limit| limit >= DESCRIPTORS)
+}
+
+/// The group at the start of `changes`. `None` if the first change must be made singly.
+pub(super) fn first_group<'a>(machine: &Linux, changes: &'a [PathChange]) -> Option<Group<'a>> {
+    let first = open(machine, &changes.first()?.path)?;
+    let system = fstatfs(first.directory.as_fd()).ok()?;
+    let reports_errors = match (system.magic, is_linux_5_8()) {
+        // An overlay does not pass on the errors of its upper layer. An old one may not even
+        // flush that layer.
+        (OVERLAY, true) => false,
+        (magic, is_recent) if FILE_SYSTEMS.contains(&magic) => is_recent,
+        _ => return None,
+    };
+    let inherited = Inherited::at(&first)?;
+    let mut left = fitting(changes, &system);
+    let (mut branches, mut count, mut checked) = (Vec::new(), 0, split(first.path).0);
+    while let Some((top, rest)) = left.split_first() {
+        let (directory, _) = split(&top.path);
+        let is_alike = |target| Inherited::at(&target).as_ref() == Some(&inherited);
+        if (directory != checked && !open(machine, &top.path).is_some_and(is_alike))
+            || is_on_other_mount(machine, top)
+        {
+            break;
+        }
+        let prefix = format!("{}/", top.path);
+        let is_inside = |change: &&PathChange| {
+            top.operation == Operation::MakeDirectory && change.path.starts_with(&prefix)
+        };
+        let (contents, rest) = rest.split_at(rest.iter().take_while(is_inside).count());
+        branches.push(Branch { top, contents });
+        count += 1 + contents.len();
+        (left, checked) = (rest, directory);
+    }
+    (count >= SMALLEST).then(|| Group {
+        changes: &changes[..count],
+        branches,
+        first,
+        reports_errors,
+    })
+}
+
+/// Opens the directory of a path, and removes the leftovers of killed runs from it.
+fn open<'a>(machine: &Linux, path: &'a str) -> Option<Target<'a>> {
+    machine.reach(path).ok()?;
+    remount::before_write(path).ok()?;
+    machine.target(path).ok()
+}
+
+/// Whether a change may reach a file system that the group does not flush.
+fn is_on_other_mount(machine: &Linux, change: &PathChange) -> bool {
+    machine.reach(&change.path).is_err()
+        || (change.operation == Operation::SetAttributes
+            && remove::is_mount_point(&change.path).unwrap_or(true))
+}
+
+/// The first changes that can be staged together. They leave most of the free space to the journal
+/// and to other programs, and most of the memory too, since a file system may be in RAM.
+fn fitting<'a>(changes: &'a [PathChange], system: &FileSystem) -> &'a [PathChange] {
+    let free = system.blocks_available.saturating_mul(system.block_size);
+    let memory = sysinfo().map_or(0, |info| info.ram_total());
+    let room = MOST_BYTES.min(free / 4).min(memory / 32);
+    // Some file systems have no fixed number of inodes, and report none.
+    let inodes = if system.files == 0 {
+        u64::MAX
+    } else {
+        system.files_free / 4
+    };
+    let mut needed = 0_u64;
+    let fits = |change: &&PathChange| {
+        needed = needed.saturating_add(match change.operation {
+            Operation::Copy { size, .. } => size.saturating_add(system.block_size),
+            Operation::MakeDirectory | Operation::Link(_) => system.block_size,
+            Operation::SetAttributes | Operation::Remove | Operation::RemoveTree => 0,
+        });
+        needed <= room
+    };
+    let most = LARGEST.min(inodes) as usize;
+    &changes[..changes.iter().take(most).take_while(fits).count()]
+}
+
+/// What a new file can inherit from its directory. A group is staged in one directory, so all its
+/// directories must agree in this.
+#[derive(PartialEq, Eq)]
+struct Inherited {
+    mount: Mount,
+    /// Differs between the subvolumes of btrfs.
+    device: u64,
+    gid: u32,
+    is_setgid: bool,
+    flags: u32,
+    /// Includes the default ACL and the SELinux label.
+    extended: Vec<Attribute>,
+}
+
+impl Inherited {
+    /// Examines the directory of a target. `None` if a user's directory has a default ACL, which a
+    /// new file keeps or loses depending on its owner.
+    fn at(target: &Target<'_>) -> Option<Self> {
+        let directory = &target.directory;
+        let status = fstat(directory).ok()?;
+        let extended = Holder::Open(directory.as_fd()).read(target.path).ok()?;
+        let is_default_acl = |(name, _): &Attribute| name == b"system.posix_acl_default";
+        if status.st_uid != 0 && extended.iter().any(is_default_acl) {
+            return None;
+        }
+        Some(Self {
+            mount: remove::status(directory, c".").ok()?.1,
+            device: status.st_dev,
+            gid: status.st_gid,
+            is_setgid: status.st_mode & 0o2000 != 0,
+            flags: ioctl_getflags(directory).map_or(0, |flags| flags.bits() & !LAYOUT_FLAGS),
+            extended,
+        })
+    }
+}
+
+/// Whether the kernel is at least Linux 5.8, whose `syncfs` reports failed writes.
+fn is_linux_5_8() -> bool {
+    uname().is_ok_and(|names| {
+        let release = names.release().to_string_lossy();
+        let numbers = release.split('.').map(|part| part.parse().unwrap_or(0_u32));
+        numbers.ge([5, 8])
+    })
+}
+
+/// Fewer changes are flushed singly, because `syncfs` also waits for other programs.
+const MANY: usize = 16;
+/// A group of fewer changes would save no flushes.
+const SMALLEST: usize = 5;
+/// The maximum number of changes in a group.
+const LARGEST: u64 = 1024;
+/// The maximum size of the staged files.
+const MOST_BYTES: u64 = 32 << 20;
+/// The lowest limit of open files with which a staging directory is used.
+const DESCRIPTORS: u64 = 32;
+/// The flags of `lsattr` that only say how a directory is stored: indexed, in extents, inline.
+const LAYOUT_FLAGS: u32 = 0x1000 | 0x8_0000 | 0x1000_0000;
+/// The file systems on which `syncfs` can replace `fsync`: ext2 to ext4, XFS, btrfs, F2FS, UBIFS
+/// and tmpfs. FAT needs its flushes in order, and FUSE may ignore the call.
+const FILE_SYSTEMS: [u32; 6] = [
+    0xef53,
+    0x5846_5342,
+    0x9123_683e,
+    0xf2f5_2010,
+    0x2405_1905,
+    0x0102_1994,
+];
