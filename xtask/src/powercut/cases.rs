@@ -77,6 +77,21 @@ const FILE: Case = Case {
     ..CASE
 };
 
+/// A copy with just enough changes for groups. There are three, because `b` has another gid.
+pub const GROUPS: Case = Case {
+    name: "tree-in-groups",
+    before: &[TREES],
+    manifest: "file: {name: /srv/to, ensure: directory, source: /srv/from, recurse: true, purge: true}",
+    is_slow: true,
+    ..FILE
+};
+
+pub const TREES: &str =
+    "cd /srv; mkdir -p from/a from/b/new from/c to/a to/b to/c/gone; chgrp daemon to/b
+    echo new | tee from/a/1 from/a/2 from/b/new/1 >from/c/1; ln -s 1 from/c/link
+    touch from/a/mode to/a/mode; chmod 600 from/a/mode
+    cd to; echo old | tee a/1 a/x a/y b/x b/y b/z c/1 c/x c/y c/z >c/gone/1";
+
 pub const CASES: &[Case] = &[
     Case {
         name: "create",
@@ -232,6 +247,7 @@ pub const CASES: &[Case] = &[
         manifest: "file: {name: /srv/c, ensure: directory, source: /srv/a, recurse: true, purge: true, owner: daemon, group: daemon, mode: '0640'}",
         ..FILE
     },
+    GROUPS,
     Case {
         name: "follow",
         before: &["mkdir /srv/data; echo old >/srv/data/a; ln -s data/a /srv/a"],

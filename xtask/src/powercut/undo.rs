@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use anyhow::{Result, ensure};
 
-use super::cases::{CASE, Case};
+use super::cases::{CASE, Case, GROUPS, TREES};
 use super::disk::{Content, Disk, Inode, Listing, TOP};
 use super::machine::{Machine, said};
 use super::play::{self, Event, Report, STATE};
@@ -326,6 +326,11 @@ const ARCHIVE: Case = Case {
     ..CASE
 };
 
+const COPY: Case = Case {
+    before: &[SYSTEMD, TREES],
+    ..GROUPS
+};
+
 const USER: Case = Case {
     before: &[
         SYSTEMD,
@@ -388,6 +393,7 @@ pub const CASES: &[Case] = &[
     tell("confirm-archive", Story::Confirm, ARCHIVE),
     tell("boot-archive", Story::Boot, ARCHIVE),
     tell("undo-archive", Story::Undo, ARCHIVE),
+    tell("confirm-groups", Story::Confirm, COPY),
     tell("confirm-user", Story::Confirm, USER),
     tell("boot-user", Story::Boot, USER),
     tell("undo-user", Story::Undo, USER),
