@@ -5,6 +5,7 @@
 //! ratios between two programs that run in turn.
 
 pub mod compare;
+mod copy;
 mod each;
 mod entries;
 pub mod fleet;
@@ -69,6 +70,8 @@ pub struct Flags {
     publish: bool,
     #[argh(switch)]
     tarball: bool,
+    #[argh(switch)]
+    copy: bool,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -82,10 +85,11 @@ pub fn run(flags: Flags) -> Outcome {
         flags.ssh,
         flags.publish,
         flags.tarball,
+        flags.copy,
     ];
     ensure!(
         kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
-        "--count, --linear, --network, --site, --ssh, --publish and --tarball cannot be used together"
+        "--count, --linear, --network, --site, --ssh, --publish, --tarball and --copy cannot be used together"
     );
     match flags {
         Flags { count: true, .. } => count(),
@@ -95,6 +99,7 @@ pub fn run(flags: Flags) -> Outcome {
         Flags { ssh: true, .. } => ssh::run(&ccm()?),
         Flags { publish: true, .. } => publish::run(&ccm()?),
         Flags { tarball: true, .. } => tarball::run(&ccm()?),
+        Flags { copy: true, .. } => copy::run(&ccm()?),
         _ => beside_floor(ccm()?),
     }
 }
