@@ -10,6 +10,7 @@ use ccm_core::{Error, Result};
 use super::attributes::Rights;
 use super::target::Target;
 use super::{MAX_KEPT, overwrite, remove};
+use crate::open::open_directory;
 use crate::os::errno::is_missing;
 use crate::os::wide::statfs;
 use crate::writable::remount;
@@ -76,6 +77,14 @@ pub(super) fn begin_if_writable(machine: &mut Linux, path: &str) -> Result<Begun
         return Ok(Begun { is_recorded: false });
     }
     begin(machine, path, &[])
+}
+
+/// Removes what is left of a record that a killed run was writing. If that fails, the next write
+/// to the state directory tries again.
+pub(super) fn remove_partial() {
+    if let Some(Ok(directory)) = trusted::state().map(|state| open_directory(&state)) {
+        let _ = remove::leftovers(&directory);
+    }
 }
 
 impl Begun {

@@ -22,6 +22,11 @@ tampered 4 syncfs:error=EIO:when=2
 tampered 0 write:retval=8:when=10 setarch --uname-2.6; is_copied "a lost write"
 grep -q 'unpacked.ccm.*INJECTED' calls || fail "setup: no write was lost"
 
+# With a state directory, the first write is the record of the staging directory.
+mkdir -m 700 /var/lib/ccm; tampered 137 fsync:when=1:signal=KILL
+[ -n "$(ls -A /var/lib/ccm)" ] || fail "setup: no partial record"
+cp -r www/d{1,2} /srv/www; applies; [ -z "$(ls -A /var/lib/ccm)" ] || fail "a partial record stays"
+
 fill_tree /srv/www 3 8 old; quietly mount --bind -o ro /srv/www/d2/f4 /srv/www/d2/f4
 refuses 4 /srv/www/d2/f4; has_text /srv/www/d2/f4 'old 2 4'; has_text /srv/www/d2/f3 'new 2 3'
 [ -z "$(find /srv/www -name '*.ccm')" ] || fail "a temporary file stays"

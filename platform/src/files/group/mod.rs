@@ -17,8 +17,8 @@ mod stage;
 use ccm_core::Result;
 use ccm_core::host::{OnChange, Operation, PathChange};
 
-use super::remove;
 use super::target::Target;
+use super::{remove, unfinished};
 use crate::Linux;
 use crate::os::errno::fault;
 
@@ -46,6 +46,10 @@ pub(super) fn change_all(
     mut changes: &[PathChange],
     report: &OnChange<'_>,
 ) -> Result<()> {
+    // The rest of a killed copy may be too small for a group, and so write no record of its own.
+    if !changes.is_empty() {
+        unfinished::remove_partial();
+    }
     if !machine.sync || !plan::may_group(changes) {
         return singly(machine, changes, report);
     }
