@@ -18,8 +18,8 @@ use crate::forward_to_host;
 use crate::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks, DnsQuestion,
     FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Journal, Modeless, NetlinkFilter,
-    NetlinkRequest, Network, Output, Owners, Probes, Processes, Stat, Stop, Survey, Timestamp,
-    Unpack, UnpackOptions, Written,
+    NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes, Processes, Stat, Stop,
+    Survey, Timestamp, Unpack, UnpackOptions, Written,
 };
 use crate::text::secret::Secrets;
 use crate::text::{path, sha256};
@@ -182,6 +182,7 @@ impl Files for Preview<'_> {
         fn make_directories(&mut self, path: &str, attributes: &Attributes) -> Result<()>;
         fn replace_directory_by_link(&mut self, path: &str, target: &str) -> Result<()>;
         fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()>;
+        fn change_all(&mut self, changes: &[PathChange], report: &OnChange<'_>) -> Result<()>;
         fn disks_mut(&mut self) -> Option<&mut dyn Disks>;
         fn check_content(
             &mut self, path: &str, content: &[u8], attributes: &Attributes, check: &Check<'_>
