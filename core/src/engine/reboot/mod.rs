@@ -24,10 +24,10 @@ pub(super) use self::turn::{Turn, stops_after};
 use super::{Note, Run, Session, Stage};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host, Stop};
-use crate::need;
 use crate::resource::RebootCommand;
 use crate::resource::system::boot;
 use crate::value::NameMap;
+use crate::{need, parts};
 
 /// What the engine needs to know of a caller that can reboot.
 #[derive(Debug, Default)]
@@ -125,7 +125,9 @@ pub fn boot_id(files: &dyn Files) -> String {
 
 /// Loads the record of the outermost manifest. Call it after loading the pending refreshes.
 pub(super) fn begin(run: &Run, stage: &mut Stage<'_>) {
-    need!("reboots", ());
+    if const { !parts::has("reboots") } {
+        return;
+    }
     if stage.session.pending.has_reboots() && !stage.host.is_in_chroot() {
         warn(load(run, stage), stage);
     }
@@ -157,7 +159,9 @@ fn load(run: &Run, stage: &mut Stage<'_>) -> Result<()> {
 
 /// Resets the counts after a whole run that has needed no reboot.
 pub(super) fn end(run: &Run, stage: &mut Stage<'_>) {
-    need!("reboots", ());
+    if const { !parts::has("reboots") } {
+        return;
+    }
     let has_failed = has_failed(stage.session);
     let Reboots { record, passed, .. } = &mut stage.session.reboots;
     if record.entries.is_empty() || stage.session.selection.leaves_out() {
