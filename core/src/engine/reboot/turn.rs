@@ -21,6 +21,8 @@ pub(in crate::engine) struct Turn<'a> {
     before: Entry,
     /// Whether a refresh is due that an earlier run has caused.
     is_left: bool,
+    /// Whether a refresh is due that the stored wait has not taken over.
+    has_refresh: bool,
     /// What asks for the reboot, for messages.
     cause: String,
 }
@@ -51,6 +53,7 @@ impl<'a> Turn<'a> {
         // With `--select`, a pending refresh can also come from this run.
         let is_settled = has_booted && !session.selection.is_partial();
         let is_left = !is_settled && session.pending.is_due(&resource.common);
+        let has_refresh = matches!(refresh, Refresh::Yes(_));
         let cause = match refresh {
             Refresh::Yes(causes) if !causes.is_empty() => {
                 format!("a change of {}", causes.join(", "))
@@ -71,6 +74,7 @@ impl<'a> Turn<'a> {
             position,
             before,
             is_left,
+            has_refresh,
             cause,
         })
     }
@@ -103,9 +107,10 @@ impl<'a> Turn<'a> {
         let mut reboot = new_reboot(shown.id(), self.run, stage);
         reboot.id = self.id();
         let is_remote = of_call(stage.session).is_some();
-        if self.before.wait != Wait::Ordered {
+        let is_new = self.before.wait != Wait::Ordered;
+        if is_new || self.has_refresh {
             // A marker is left if an undo has cancelled a wait of this boot.
-            if let Some(marker) = reboot.marker.as_ref().filter(|_| reboot.was_started) {
+            if is_new && let Some(marker) = reboot.marker.as_ref().filter(|_| reboot.was_started) {
                 stage.host.remove(marker)?;
                 reboot.was_started = false;
             }
@@ -158,11 +163,14 @@ impl<'a> Turn<'a> {
             wait,
             ..self.before
         };
-        if wait == Wait::Ordered && of_call(stage.session).is_none() {
+        if wait == Wait::Ordered && wait != self.before.wait && of_call(stage.session).is_none() {
             entry.count += 1;
         }
         if self.before.wait == Wait::No && !self.is_left {
             entry.run = stage.host.journal().and_then(|journal| journal.number());
+        } else if self.has_refresh {
+            // Several runs need this reboot, so undoing one of them must not cancel it.
+            entry.run = None;
         }
         *stage
             .session
