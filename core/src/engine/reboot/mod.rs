@@ -157,14 +157,31 @@ fn load(run: &Run, stage: &mut Stage<'_>) -> Result<()> {
     Ok(())
 }
 
-/// Resets the counts after a whole run that has needed no reboot.
+/// Ends a run that has not stopped for a reboot.
 pub(super) fn end(run: &Run, stage: &mut Stage<'_>) {
     if const { !parts::has("reboots") } {
         return;
     }
+    if !stage.session.pending.has_reboots() || stage.session.selection.leaves_out() {
+        return;
+    }
+    reset_counts(run, stage);
+    // The wait may be this manifest's own, under an earlier path or position.
+    if let (Some(directory), _) = stage.session.pending.directories()
+        && stage.session.reboot_options.is_some()
+        && !stage.host.is_in_chroot()
+        && record::has_any_wait(directory, &*stage.host)
+    {
+        let text = "the machine still needs a reboot, for a skipped resource or another manifest";
+        stage.observer.note(&Note::Fault(&Error::invalid(text)));
+    }
+}
+
+/// Resets the counts after a whole run that has needed no reboot.
+fn reset_counts(run: &Run, stage: &mut Stage<'_>) {
     let has_failed = has_failed(stage.session);
     let Reboots { record, passed, .. } = &mut stage.session.reboots;
-    if record.entries.is_empty() || stage.session.selection.leaves_out() {
+    if record.entries.is_empty() {
         return;
     }
     for position in record.entries.clone().keys() {

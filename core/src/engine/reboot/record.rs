@@ -139,6 +139,23 @@ impl Entry {
     }
 }
 
+/// Whether any manifest waits for the end of this boot. A damaged record is left to its own run.
+pub(super) fn has_any_wait(directory: &str, files: &dyn Files) -> bool {
+    let boot = super::boot_id(files);
+    let names = files.list(directory).unwrap_or_default();
+    names
+        .iter()
+        .filter(|name| name.starts_with(PREFIX))
+        .filter_map(|name| Record::read(&format!("{directory}/{name}"), files).ok())
+        .filter(|record| record.boot == boot)
+        .any(|record| {
+            record
+                .entries
+                .iter()
+                .any(|(_, entry)| entry.wait != Wait::No)
+        })
+}
+
 /// Ends the waits that the run with this number has caused, because that run is undone.
 /// `directory` has the pending refreshes.
 ///
