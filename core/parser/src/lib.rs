@@ -3,8 +3,8 @@
 //! Parsing YAML is most of the work in a run that changes nothing, and `granit-parser` 2.2 was too
 //! slow and too large. Its fastest build took 146 KB of code and 84 million instructions for 10,001
 //! lines, more than the budget for both parsing and lowering them. A 75 KB build took 264 million.
-//! Both parsers pass all 402 cases of the official test suite. The tests compare their events,
-//! positions and errors on all our test vectors, and on random mutations of them.
+//! That parser passes all 402 cases of the official test suite. The tests compare its events,
+//! positions and errors with ours on all our test vectors, and on random mutations of them.
 //!
 //! The parser reads the bytes once. It keeps open lists and mappings in a list of frames with a
 //! maximum depth, and does not use recursion. An event has no text of its own. It refers to a range
