@@ -81,6 +81,17 @@ fn a_copy_brings_its_files_programs_and_services() {
 }
 
 #[test]
+fn a_skipped_resource_counts_if_its_control_waits_for_a_change() {
+    let guarded = |name: &str| {
+        format!(
+            "file: {{name: /opt/if-{name}, ensure: present, control: {{if: \"fileExists('/opt/{name}')\"}}}}"
+        )
+    };
+    let earlier = [COPY.into(), guarded("app"), guarded("other")].join(", ");
+    brings(&earlier, LINE, &["/opt/if-app"], &["/opt/if-other"]);
+}
+
+#[test]
 fn old_new_and_copied_links_count() {
     brings(COPY, LINE, &["/old/app/tools/setup"], &["/old/app/tools/a"]);
     brings(

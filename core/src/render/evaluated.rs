@@ -9,12 +9,15 @@ use alloc::vec::Vec;
 
 use super::{Env, Slip};
 use crate::error::Result;
+use crate::value::NameSet;
 
 /// The result of an evaluation, and its findings. To ignore the findings, drop them.
 pub(crate) struct Evaluated<T> {
     pub(crate) result: Result<T>,
     /// Whether an expression has read a file or asked the machine.
     pub(crate) has_looked: bool,
+    /// The paths that were read or tested.
+    pub(crate) paths: NameSet,
     /// In a check: whether `result` is an error about something that only the target knows.
     pub(crate) needs_target: bool,
     /// The slips, which `manifest::slips` has yet to judge.
@@ -27,6 +30,7 @@ impl<T> Evaluated<T> {
         Self {
             result: Ok(value),
             has_looked: false,
+            paths: NameSet::default(),
             needs_target: false,
             slips: Vec::new(),
         }
@@ -46,6 +50,7 @@ impl Env<'_> {
     pub(crate) fn observe<T>(&self, evaluate: impl FnOnce() -> Result<T>) -> Evaluated<T> {
         let world = self.world;
         let had_looked = world.has_looked.replace(false);
+        let outer_paths = world.paths.take();
         let outer = world.slips.begin();
         let (result, needs_target) = match &world.target {
             Some(target) => target.observe(evaluate),
@@ -54,6 +59,7 @@ impl Env<'_> {
         Evaluated {
             result,
             has_looked: world.has_looked.replace(had_looked),
+            paths: world.paths.replace(outer_paths),
             needs_target,
             slips: world.slips.end(outer),
         }

@@ -9,7 +9,7 @@ use super::compile::Compiled;
 use super::{Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
-use crate::value::{Map, Shape, Value};
+use crate::value::{Map, NameSet, Shape, Value};
 use crate::yaml;
 
 /// The values that templates can use.
@@ -26,6 +26,8 @@ pub struct World {
     located: RefCell<String>,
     /// Whether the current evaluation has read a file or asked the machine.
     pub(super) has_looked: Cell<bool>,
+    /// The paths that the current evaluation has read or tested.
+    pub(super) paths: RefCell<NameSet>,
     pub(super) missing: Missing,
     pub(super) nil: Nil,
     /// Warnings about the template files that were evaluated.
@@ -125,6 +127,7 @@ impl World {
             unpacked: false,
             located: RefCell::default(),
             has_looked: Cell::default(),
+            paths: RefCell::default(),
             missing,
             nil: Nil::Printed,
             warnings: RefCell::default(),

@@ -10,7 +10,7 @@ use core::cell::Cell;
 use crate::host::Host;
 use crate::resource::Extent;
 use crate::resource::effects::{ENTRY_OF, Effects, Freedom};
-use crate::resource::system::fstab::FSTAB;
+use crate::resource::system::fstab::{self, FSTAB};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
 use crate::text::path;
@@ -165,8 +165,7 @@ impl Index {
         {
             found.changes.extend(self.names.get(other));
         }
-        // systemd makes these units from the entries of fstab.
-        if let Some((_, "mount" | "automount" | "swap")) = name.rsplit_once('.') {
+        if fstab::makes_unit(name) {
             self.find_path(FSTAB, host, found);
         }
         for directory in PROGRAMS {

@@ -92,17 +92,16 @@ impl PredictedState {
     ) -> Option<Effects> {
         let by_name = || Effects::of_name(event.kind, &event.name);
         let Some(resource) = resolved(event).filter(|_| !self.is_rehearsal) else {
-            return event.outcome.changed.then(by_name);
+            return (event.outcome.changed || is_waiting).then(by_name);
         };
         if resource.child().is_some() {
-            // An `apply` waits if its child manifest cannot be read yet.
+            // An `apply` waits if its child manifest cannot be read yet, or is yet to change.
             return is_waiting.then(by_name);
         }
         // A copy whose source is yet to change brings unknown files, even if it looks stable now.
-        let awaits_source = !self.expected.is_empty()
-            && !event.outcome.failed
+        let awaits_source = !event.outcome.failed
             && (event.kind.behaviour.copied_directory)(resource)
-                .is_some_and(|source| self.index.touches(source, host));
+                .is_some_and(|source| self.writes(source, host));
         (event.outcome.changed || awaits_source).then(|| {
             let mut effects = Effects::of(resource, known, host);
             if awaits_source {
@@ -140,6 +139,11 @@ impl PredictedState {
                 *self.mentioned.or_default(&path::clean(path)) = at;
             }
         }
+    }
+
+    /// Whether a predicted change lists `path`, or a path below it.
+    pub(super) fn writes(&self, path: &str, host: &dyn Host) -> bool {
+        !self.is_rehearsal && !self.expected.is_empty() && self.index.touches(path, host)
     }
 
     /// Whether the predicted changes so far rule out the uncertainty `doubt`.

@@ -21,6 +21,14 @@ pub(crate) const MOUNTS: &str = "/proc/self/mounts";
 pub(crate) const BLOCK: &str = "/sbin/block";
 pub(super) const SCRIPT: &str = "/etc/rc.local";
 
+/// Whether systemd makes units of this kind from the entries of fstab.
+pub(crate) fn makes_unit(unit: &str) -> bool {
+    matches!(
+        unit.rsplit_once('.'),
+        Some((_, "mount" | "automount" | "swap"))
+    )
+}
+
 /// Whether the managed system is running: `/proc` is mounted and ccm is not in a chroot. If not,
 /// the system is only being prepared for its next boot.
 pub(crate) fn is_running(host: &dyn Host) -> Result<bool> {
