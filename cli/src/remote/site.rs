@@ -48,8 +48,13 @@ pub(super) fn gather(
             .iter()
             .for_each(|file| left_out.add(&file.name));
         let mut unsent = collection.add_files(&manifest, &left_out, host)?;
-        // The check gathers this machine's facts, which would slow down every call.
-        if unsent.computed > 0 {
+        // The check gathers this machine's facts, which would slow down every call. It cannot
+        // use a file of facts, which may choose other paths.
+        let has_facts = request
+            .words
+            .iter()
+            .any(|word| word.starts_with("--facts="));
+        if unsent.computed > 0 && !has_facts {
             let given = inputs_of(request, &secrets);
             let check = Sample::new(host, console)?.check(&manifest, &folder, given);
             let lacking = collection.lacking(&check, &unsent, host)?;

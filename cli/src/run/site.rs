@@ -114,7 +114,8 @@ impl Collection {
     }
 
     /// Returns an error for each file or folder that `check` has reached by a computed path, and
-    /// that the site lacks. Nothing is said of the content of such a folder.
+    /// that the site lacks. Nothing is said of the content of such a folder. A folder under `control`
+    /// gets a plain warning, since the target may skip it.
     pub(crate) fn lacking(
         &self,
         check: &Check,
@@ -124,10 +125,12 @@ impl Collection {
         let (mut errors, mut lacking) = (Vec::new(), NameSet::default());
         // The paths are sorted, so a folder comes before its content.
         for file in check.files() {
-            let is_needed = match host.stat_target(file) {
-                Ok(Some(found)) if found.kind == FileKind::Directory => check.is_source(file),
-                Ok(Some(found)) => found.kind == FileKind::Regular,
-                Ok(None) | Err(_) => false,
+            let (is_needed, is_optional) = match host.stat_target(file) {
+                Ok(Some(found)) if found.kind == FileKind::Directory => {
+                    (check.is_source(file), !check.is_always_read(file))
+                }
+                Ok(Some(found)) => (found.kind == FileKind::Regular, false),
+                Ok(None) | Err(_) => continue,
             };
             let full = path::clean(&absolute(file)?);
             if !is_needed || self.has(&full) {
@@ -135,10 +138,15 @@ impl Collection {
             }
             let mut folders = successors(Some(&*full), |path| Some(path.rsplit_once('/')?.0));
             if !unsent.is_literal(&full) && !folders.any(|folder| lacking.contains(folder)) {
-                errors.push(Error::invalid(format!(
+                let error = Error::invalid(format!(
                     "{file} would not be sent: start a computed path with a folder, as in \
                      files/{{{{ Data.name }}}}, and do not list the file in .ccmignore"
-                )));
+                ));
+                errors.push(if is_optional {
+                    error.into_plain()
+                } else {
+                    error
+                });
             }
             lacking.insert(full.into());
         }

@@ -25,7 +25,7 @@ use crate::value::{Map, Text};
 /// An `apply` resource whose child is being read or run.
 #[derive(Debug)]
 pub(super) struct Caller {
-    common: Arc<Common>,
+    pub(super) common: Arc<Common>,
     data: Map,
     /// The values of `shared_data` that the child inherits.
     shared: Map,

@@ -297,7 +297,8 @@ impl Error {
     /// Makes a warning about a manifest a plain warning: a run and `ccm check` show it and go on,
     /// also with `strict`. A new check must use this level if a right manifest can meet it.
     #[must_use]
-    pub(crate) fn into_plain(mut self) -> Self {
+    #[doc(hidden)]
+    pub fn into_plain(mut self) -> Self {
         self.0.is_plain = true;
         self
     }

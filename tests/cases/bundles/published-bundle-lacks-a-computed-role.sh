@@ -9,6 +9,9 @@ quietly ccm bundle keygen -s key -p key.pub
 names_role() { grep -qF 'roles/web would not be sent' out.txt; }
 ends 1 ccm mesh publish FLEET --key key; names_role || fail "publish: $(cat out.txt)"
 ends 0 ccm mesh check; names_role || fail "check: $(cat out.txt)"
+# The machine may skip a role under `control`, so that is only a warning.
+manifest nas.yaml <<<'- apply: ["{{ Item }}": {each: [roles/web], control: {if: Facts.host.info.os == "linux"}}]'
+ends 0 ccm mesh publish OTHER --key key; names_role || fail "under control: $(cat out.txt)"
 manifest nas.yaml <<<'- apply: ["roles/{{ Item }}": {each: [web]}]'
 for call in check 'publish FLEET --key key'; do ends 0 ccm mesh $call; exits 1 names_role || fail "$call: $(cat out.txt)"; done
 applies obj://FLEET/nas.ccm --node nas --key key.pub

@@ -61,6 +61,8 @@ pub struct Check {
     beside: NameSet,
     /// See [`Check::is_source`].
     sources: NameSet,
+    /// See [`Check::is_always_read`].
+    always_read: NameSet,
     /// See [`Check::for_files`].
     skips_copies: bool,
 }
@@ -127,7 +129,7 @@ impl Check {
         (host, load): (&dyn Host, &Load<'_>),
         listener: &mut (dyn Listener + 'static),
     ) -> bool {
-        self.is_strict = false;
+        (self.is_strict, self.always_read) = (false, NameSet::default());
         let mut target = Target::new(has_sample_facts);
         target.skips_copies = self.skips_copies;
         target.has_unknown_data.set(self.has_unknown_data);
@@ -156,6 +158,13 @@ impl Check {
     #[must_use]
     pub fn is_source(&self, path: &str) -> bool {
         self.sources.contains(path)
+    }
+
+    /// Whether a resource that no `control` can skip reads this path of [`Check::files`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_always_read(&self, path: &str) -> bool {
+        self.always_read.contains(path)
     }
 
     /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
@@ -302,6 +311,15 @@ impl<'a> Walk<'a> {
     /// checking nothing else.
     fn only_counts(&self) -> bool {
         !self.is_counted && self.size > limit::MANY
+    }
+
+    fn note_reads(&mut self, resource: &Planned, paths: &NameSet) {
+        let mut around = self.callers.iter().map(|caller| &caller.common);
+        if resource.common.control.is_none() && around.all(|common| common.control.is_none()) {
+            for path in paths.iter() {
+                self.check.always_read.insert(path.clone());
+            }
+        }
     }
 
     fn mistakes(&mut self, errors: Vec<Error>) {
@@ -538,6 +556,7 @@ impl<'a> Walk<'a> {
             self.excuse_locked_files(env);
             ready
         });
+        self.note_reads(resource, &ready.paths);
         self.follows_command |= resource.kind.behaviour.is_command;
         let ready = self.judge(ready, &common.site, env);
         let ready = self.step(resource, ready);
@@ -568,14 +587,16 @@ impl<'a> Walk<'a> {
             return;
         };
         let name = &*common.name;
-        let child = fault::without_slips(env.observe(|| {
+        let child = env.observe(|| {
             if has_scheme(name) {
                 env.require_machine(name)?;
             } else {
                 env.require_source(&env.locate(name))?;
             }
             child::open(name, wanted, env.world(), run, self.load)
-        }));
+        });
+        self.note_reads(resource, &child.paths);
+        let child = fault::without_slips(child);
         self.note_child(common, run, child.is_ok());
         match self.step(resource, child) {
             Some((loaded, run)) => {
