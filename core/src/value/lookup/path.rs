@@ -219,7 +219,10 @@ pub(super) fn item(path: &str) -> Item<'_> {
 
 /// Parses a list index, which has no sign.
 pub(super) fn index(name: &str) -> Option<usize> {
-    name.parse().ok().filter(|_| !name.starts_with('+'))
+    match name.as_bytes() {
+        [b'0'..=b'9', ..] => name.parse().ok(),
+        _ => None,
+    }
 }
 
 /// Splits the path after `#.` or a query at `|`: into the path for each item, and the path for the
