@@ -126,7 +126,7 @@ impl<'t> Runtime<'t> {
             Node::Text(pieces) => self.text(pieces, 0),
             Node::Action(set, pipe) => {
                 set.iter().try_for_each(|set| self.assign_all(set))?;
-                pipe.iter().try_for_each(|pipe| self.print_pipe(pipe))
+                pipe.as_ref().map_or(Ok(()), |pipe| self.print_pipe(pipe))
             }
             Node::Block(name) => self.definition(name),
             Node::Yield(call, content) => self.call_block(call, content.as_ref()),
@@ -308,30 +308,38 @@ impl<'t> Runtime<'t> {
         let Some(first) = pipe.first() else {
             return Ok(());
         };
-        let input = pipe.input.as_ref().map(|input| self.eval(input));
-        let (mut value, mut code) = (input.transpose()?, first.span);
+        let (mut value, mut code) = (None, first.span);
+        if let Some(input) = &pipe.input {
+            value = Some(self.eval(input)?);
+        }
         for (at, stage) in pipe.stages.iter().enumerate() {
             let span = stage.function.span;
             (self.piped, code) = (code, code.to(span));
-            value = Some(match (self.callee(&stage.function)?, value) {
-                (Val::Function(Function::Writer(escape)), piped) => {
-                    return self.write(escape, piped, stage, pipe.stages.get(at + 1));
+            value = Some(match self.function_of(stage, value.is_some())? {
+                Some(Function::Writer(escape)) => {
+                    return self.write(escape, value, stage, pipe.stages.get(at + 1));
                 }
-                (Val::Function(function), piped) => {
-                    self.call(function, &stage.arguments, piped, span)?
-                }
-                (Val::Missing, None) => Val::Missing,
-                (Val::Missing, Some(_)) => {
-                    let fault = JetFault::InvalidValue("the function of a pipeline");
-                    return Err(self.fault(span, fault));
-                }
-                (other, _) => return Err(self.not_function(&other, span)),
+                Some(function) => self.call(function, &stage.arguments, value, span)?,
+                None => Val::Missing,
             });
         }
-        match value.unwrap_or(Val::Missing) {
+        match value.as_ref().unwrap_or(&Val::Missing) {
             // What a later stage returns says nothing about the first one.
             Val::Missing if code == first.span => self.print_missing(first),
-            value => self.print(&value, first.span),
+            value => self.print(value, first.span),
+        }
+    }
+
+    /// The function that a stage calls. It may be missing only if the stage has no input.
+    fn function_of(&mut self, stage: &'t Stage, has_input: bool) -> Result<Option<Function>> {
+        let span = stage.function.span;
+        match self.callee(&stage.function)? {
+            Val::Function(function) => Ok(Some(function)),
+            Val::Missing if has_input => {
+                Err(self.fault(span, JetFault::InvalidValue("the function of a pipeline")))
+            }
+            Val::Missing => Ok(None),
+            other => Err(self.not_function(&other, span)),
         }
     }
 
