@@ -2,7 +2,7 @@
 # Then each board is rebooted, and a good revision is published, signed and encrypted.
 # Right: each bad revision is undone or kept as the table says, and each board reaches the good one without a login.
 # strace shows that the agent reads no file without a row.
-# Tier: slow
+# Tier: system
 need strace ssh-keygen
 . "$LIB/boards.sh"
 servers; jwt_server

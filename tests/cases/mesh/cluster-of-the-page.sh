@@ -1,6 +1,6 @@
 # Every block of docs/fleet/setup.md is followed word for word, with three servers, and gw and nas as machines with their own files.
 # Right: all data has three replicas, the fleet outlives a server, a bad revision is undone, only nas decrypts, and both recoveries work.
-# Tier: slow
+# Tier: system
 . "$LIB/fleet-page.sh"
 need age age-keygen curl jq nsenter
 has_text <(sed -n 's/^```\(.\)/\1/p' $PAGE | paste -sd,) "console certificate,text nats.conf,text server.conf,console server,json admin,json fleet,json nas,\

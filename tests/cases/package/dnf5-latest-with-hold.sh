@@ -1,6 +1,6 @@
 # A package has `ensure: latest` and `hold: true`, and a new version appears. dnf 5 hides locked versions from `repoquery --upgrades`.
 # Right: ccm upgrades it, as package.md says. Without dnf5, a wrapper gives dnf 4 that behaviour of dnf 5.4.
-# Tier: slow
+# Tier: system
 . "$LIB/dnf.sh"
 empty_dnf
 command -v dnf5 >/dev/null || { mv /usr/bin/dnf /usr/bin/dnf.real; install /dev/stdin /usr/bin/dnf; } <<'END'
