@@ -254,6 +254,9 @@ pub(super) enum Outlook {
 }
 
 pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
+    if resource.common.control.is_none() {
+        return Outlook::MayRun;
+    }
     let control = is_managed(&resource.common, env);
     match control.result {
         Ok(false) if control.has_looked => Outlook::NotNow,

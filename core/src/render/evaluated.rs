@@ -5,6 +5,7 @@
 //! cells and returns their content, so no finding can reach another evaluation. To add a kind of
 //! finding, exchange its cell there.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::{Env, Slip};
@@ -17,11 +18,25 @@ pub(crate) struct Evaluated<T> {
     /// Whether an expression has read a file or asked the machine.
     pub(crate) has_looked: bool,
     /// The paths that were read or tested.
-    pub(crate) paths: NameSet,
+    pub(crate) paths: Paths,
     /// In a check: whether `result` is an error about something that only the target knows.
     pub(crate) needs_target: bool,
     /// The slips, which `manifest::slips` has yet to judge.
     pub(crate) slips: Vec<Slip>,
+}
+
+/// A set of paths. Most evaluations read none, so an empty set is cheap to move and to drop.
+#[derive(Debug, Default)]
+pub(crate) struct Paths(Option<Box<NameSet>>);
+
+impl Paths {
+    pub(super) fn add(&mut self, path: &str) {
+        self.0.get_or_insert_default().insert(path.into());
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().flat_map(|set| set.iter()).map(|path| &**path)
+    }
 }
 
 impl<T> Evaluated<T> {
@@ -30,7 +45,7 @@ impl<T> Evaluated<T> {
         Self {
             result: Ok(value),
             has_looked: false,
-            paths: NameSet::default(),
+            paths: Paths::default(),
             needs_target: false,
             slips: Vec::new(),
         }

@@ -29,7 +29,7 @@ pub(crate) use ciphertext::Ciphertext;
 #[doc(hidden)]
 pub use ciphertext::has_ciphertext;
 pub(crate) use each::Entry;
-pub(crate) use evaluated::Evaluated;
+pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};

@@ -102,9 +102,9 @@ pub(crate) struct Slips {
 pub(super) struct Collected {
     list: Vec<Slip>,
     /// The number of notices that were examined.
-    examined: usize,
+    examined: u32,
     /// The same for printed lists, which must not use up the time for other notices.
-    lists: usize,
+    lists: u32,
 }
 
 // `World` must stay `UnwindSafe`. No invariant spans several cells.
@@ -354,7 +354,7 @@ impl Env<'_> {
 }
 
 /// Counts a notice, and says whether it is within the limit.
-fn count_notice(count: &mut usize) -> bool {
+fn count_notice(count: &mut u32) -> bool {
     *count = count.saturating_add(1);
     *count <= EXAMINED
 }
@@ -392,4 +392,4 @@ fn nearby(text: &str, start: usize) -> &str {
 const MOST: usize = 32;
 
 /// The maximum number of notices that are examined for one resource. Loops repeat them.
-const EXAMINED: usize = 10_000;
+const EXAMINED: u32 = 10_000;

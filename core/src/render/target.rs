@@ -236,7 +236,7 @@ impl Env<'_> {
     /// manifest.
     pub(crate) fn require_readable(&self, located: &str) -> Result<()> {
         self.world.has_looked.set(true);
-        self.world.paths.borrow_mut().insert(located.into());
+        self.world.paths.borrow_mut().add(located);
         match &self.world.target {
             Some(target) if !target.beside.borrow().contains(located) => {
                 self.require_machine(located)

@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::compile::Compiled;
-use super::{Slips, Suspect, Target};
+use super::{Paths, Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
-use crate::value::{Map, NameSet, Shape, Value};
+use crate::value::{Map, Shape, Value};
 use crate::yaml;
 
 /// The values that templates can use.
@@ -27,7 +27,7 @@ pub struct World {
     /// Whether the current evaluation has read a file or asked the machine.
     pub(super) has_looked: Cell<bool>,
     /// The paths that the current evaluation has read or tested.
-    pub(super) paths: RefCell<NameSet>,
+    pub(super) paths: RefCell<Paths>,
     pub(super) missing: Missing,
     pub(super) nil: Nil,
     /// Warnings about the template files that were evaluated.

@@ -24,7 +24,7 @@ use super::{Loaded, Run, Session, control, each, health, limit, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message};
-use crate::render::{Env, Evaluated, Known, Target, World, has_expression};
+use crate::render::{Env, Evaluated, Known, Paths, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
@@ -313,11 +313,11 @@ impl<'a> Walk<'a> {
         !self.is_counted && self.size > limit::MANY
     }
 
-    fn note_reads(&mut self, resource: &Planned, paths: &NameSet) {
+    fn note_reads(&mut self, resource: &Planned, paths: &Paths) {
         let mut around = self.callers.iter().map(|caller| &caller.common);
         if resource.common.control.is_none() && around.all(|common| common.control.is_none()) {
             for path in paths.iter() {
-                self.check.always_read.insert(path.clone());
+                self.check.always_read.insert(path.into());
             }
         }
     }

@@ -67,6 +67,9 @@ impl PredictedState {
     /// Records the change that `event` predicts in a dry run, or the failure to install a package.
     pub(super) fn add(&mut self, event: &Event, known: &Known, host: &dyn Host) {
         let is_waiting = core::mem::take(&mut self.is_waiting);
+        if !event.noop && !event.outcome.failed {
+            return;
+        }
         if matches!(&*event.requested, "absent" | "purged" | "stopped") {
             if event.noop && event.outcome.changed {
                 let id = [event.kind.name, "#", &event.name].concat();
