@@ -107,7 +107,8 @@ fn expressions() -> Vec<Shape> {
         long("conditions", 20, |n| {
             "Data.text == 'a' ? 1 : ".repeat(n) + "2"
         }),
-        long("variables", 20, |n| {
+        // Each `let` is compared with the enclosing ones, of which there can be only 64.
+        long("variables", 12, |n| {
             lines(n, |at| format!("let v{at} = {at}; ")) + "v0"
         }),
         long("arguments", 300, |n| format!("max({}1)", "1, ".repeat(n))),
@@ -253,7 +254,8 @@ fn go_templates() -> Vec<Shape> {
             500,
         ),
         // With short texts, the fixed cost of the allocator would hide the growth.
-        over("{{ slice .text 1 }}{{ len .text }}", 20_000),
+        // The long text comes last, since `realloc` would only sometimes copy it.
+        over("{{ len .text }}{{ slice .text 1 }}", 20_000),
         long("text", 5000, |n| "word ".repeat(n)),
         long("actions", 500, |n| "a {{ .text }} b ".repeat(n)),
         long("variables", 300, |n| {
