@@ -74,7 +74,7 @@ pub(super) enum Keyword {
 pub(super) struct Lexeme {
     pub(super) token: Token,
     pub(super) span: Span,
-    /// Whether white space separates the token from the one before it in its action.
+    /// Whether white space separates the token from the previous token of its action.
     pub(super) spaced: bool,
 }
 

@@ -64,7 +64,7 @@ impl Strict {
 
 impl Check {
     /// The mistakes of a manifest with `strict`, on the machine that is about to run it. `session`
-    /// is the one that [`Plan::read`] has got.
+    /// must have been passed to [`Plan::read`].
     #[doc(hidden)]
     pub fn before_run(
         loaded: &Loaded,

@@ -201,7 +201,7 @@ impl PredictedState {
         }
         let change = |at: &usize| self.expected.get(*at);
         let trees = found.trees.iter().filter_map(change);
-        // A site may lie below /var, but no daemon brings its files.
+        // A site may be below /var, but a service does not create the files of a site.
         let trees = trees.filter(|change| !is_local || !change.kind.is_of_the_system);
         found
             .changes

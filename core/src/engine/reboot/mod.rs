@@ -37,7 +37,7 @@ pub struct Options {
     pub of_call: Option<Vec<String>>,
     /// The revision that an agent applies.
     pub revision: Option<String>,
-    /// Tells whether a boot empties the state directory.
+    /// Returns whether a boot empties the state directory.
     pub is_state_lost: Option<fn() -> bool>,
 }
 
