@@ -28,6 +28,10 @@ file /d/a present, parents: true ! file /d absent, force: true
 file /d directory, source: other, recurse: true ! file /d/a present, content: b, parents: true
 file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true
 file /d directory, source: other, recurse: true ! file /d/a absent
+file /d directory, source: other, recurse: true ! file /d/a present, content: a, parents: true, mode: '0600'
+file /d directory, source: other, recurse: true, owner: root ! file /d/a present, content: a, parents: true, owner: '1000'
+file /d directory, source: other, recurse: true ! line /d/a absent, line: a
+file /d directory, source: other, recurse: true = file /d directory, source: other, recurse: true
 file /d directory, source: tree, recurse: true = file /d/spool directory, mode: '1777'
 file /d directory, source: tree, recurse: true ! file /d/spool directory, mode: '0777'
 file /d directory, source: tree, recurse: true, mode: '0755' ! file /d/spool directory, mode: '1777'

@@ -16,15 +16,17 @@ use crate::text::path;
 use crate::value::NameMap;
 
 mod paths;
+mod postponed;
 mod private_files;
 mod run;
 mod wants;
 
 use paths::NeededPaths;
+use postponed::Postponed;
 pub(crate) use run::RunConflicts;
 pub use wants::Wants;
 use wants::{ACCOUNTS, Detail, Setting, Want};
-pub(crate) use wants::{BLOCK, Edit, STICKY};
+pub(crate) use wants::{BLOCK, Copied, Edit, STICKY};
 
 /// An index of the desired state of all resources added so far. Resources are identified by their
 /// position.
@@ -37,7 +39,7 @@ pub(crate) struct Conflicts {
     lists: NameMap<List>,
     present: NeededPaths,
     /// The whole files of which only the path is recorded so far: see [`Wants::postpones`].
-    postponed: NameMap<Option<usize>>,
+    postponed: NameMap<Option<Postponed>>,
     absent: NameMap<usize>,
     /// The target of each symlink, as an absolute path.
     links: NameMap<String>,
@@ -121,9 +123,8 @@ impl Conflicts {
         }
         resource.wants(is_readable.then_some(files), &mut wants);
         if let Detail::Postponed(written) = core::mem::take(&mut wants.1) {
-            let path = self.resolve(&written, false);
-            if self.present.add(&path, own) && !self.is_mentioned(&path) {
-                self.postponed.insert(path.into(), Some(own));
+            if let Some(path) = self.claim(&written, own) {
+                self.postpone(path, own, None);
                 return Vec::new();
             }
             resource.wants(is_readable.then_some(files), &mut wants);
@@ -141,47 +142,15 @@ impl Conflicts {
         found
     }
 
-    /// Whether a resource edits or removes `path`, or sets an attribute of it.
-    fn is_mentioned(&self, path: &str) -> bool {
-        self.files.get(path).is_some()
-            || self.values.starting_with(path).next().is_some()
-            || (!self.absent.is_empty()
-                && with_parents(path).any(|path| self.absent.get(path).is_some()))
-    }
-
-    /// Records the details of the postponed files that `want` may concern.
-    fn catch_up(&mut self, want: &Want, files: &dyn Files) {
-        let mut due = Vec::new();
-        match want {
-            _ if self.postponed.is_empty() => {}
-            Want::Value(Setting { path, .. }, _) | Want::Content(path, _) => {
-                for follows in [false, true] {
-                    let path = self.resolve(path, follows);
-                    due.push(self.postponed.get_mut(&path).and_then(Option::take));
-                }
-            }
-            Want::Link(..) | Want::Directory(..) => {
-                due = core::mem::take(&mut self.postponed).values_mut().into()
-            }
-            Want::Member(..)
-            | Want::Only(..)
-            | Want::Exists(..)
-            | Want::Empties(_)
-            | Want::OwnsTree(..) => {}
-        }
-        for earlier in due.into_iter().flatten() {
-            let mut wants = Wants::default();
-            self.resources[earlier].0.wants(None, &mut wants);
-            wants.0.retain(|want| !matches!(want, Want::Exists(..)));
-            self.record(wants, earlier, files);
-        }
-    }
-
     /// Records the desired state of the resource `own`, and returns what that state undoes.
     fn record(&mut self, wants: Wants, own: usize, files: &dyn Files) -> Vec<Conflict> {
         let mut found = Vec::new();
-        for want in wants.consume() {
-            found.extend(match want {
+        for want in wants.0 {
+            let conflict = match want {
+                Want::Copy(file) => {
+                    found.append(&mut self.copy(file, own, files));
+                    continue;
+                }
                 Want::Value(setting, value) => self.value(&setting, value, own),
                 Want::Member(list, item, is_member) => self.member(&list, item, is_member, own),
                 Want::Only(list, items) => self.only(&list, items, own),
@@ -215,7 +184,8 @@ impl Conflicts {
                     },
                     files,
                 ),
-            });
+            };
+            found.extend(conflict);
         }
         found
     }

@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
+use crate::value::Text;
 
 /// The desired state: what a resource enforces in every run. What it only sets once, when it
 /// creates something, is left out.
@@ -45,6 +46,17 @@ pub(super) enum Want {
     Content(String, Edit),
     /// As `Content`, for each file in a directory.
     Directory(String, Edit),
+    /// All that is wanted of a copied file. Listed only with [`Detail::MayPostpone`].
+    Copy(Copied),
+}
+
+/// A regular file of a copied directory.
+#[derive(Debug)]
+pub(crate) struct Copied {
+    pub(crate) path: String,
+    pub(crate) owner: Option<Text>,
+    pub(crate) group: Option<Text>,
+    pub(crate) mode: u32,
 }
 
 /// Identifies a setting that can have only one value at a time.
@@ -83,17 +95,16 @@ impl Wants {
         is_accepted
     }
 
-    /// Yields the entries in order, and frees their memory on the way. For a large copy, the list
-    /// takes megabytes, which the index of conflicts needs next.
-    pub(super) fn consume(self) -> impl Iterator<Item = Want> {
-        let mut left = self.0;
-        left.reverse();
-        core::iter::from_fn(move || {
-            if left.capacity() > left.len() + left.len() / 4 + MOST_UNUSED {
-                left.shrink_to_fit();
-            }
-            left.pop()
-        })
+    /// Records a regular file of a copied directory. Its description is postponed if possible, as
+    /// with [`Self::postpones`]: a directory may have thousands of files.
+    pub(crate) fn copy(&mut self, file: Copied) {
+        if matches!(self.1, Detail::MayPostpone) {
+            return self.0.push(Want::Copy(file));
+        }
+        let accounts = [file.owner.as_deref(), file.group.as_deref()];
+        self.exists(&file.path, true);
+        self.attributes(&file.path, accounts, Some(file.mode));
+        self.content(&file.path, Edit::Whole);
     }
 
     /// Whether the resource enforces all or part of the content of `path`.
@@ -255,8 +266,6 @@ fn setting(path: &str, name: impl Into<String>) -> Setting {
     }
 }
 
-/// Room for this many entries is not worth freeing.
-const MOST_UNUSED: usize = 1024;
 pub(super) const ACCOUNTS: [&str; 2] = ["the owner", "the group"];
 /// The name of the setting for a file's mode. Its value is decimal.
 pub(super) const MODE: &str = "the mode";

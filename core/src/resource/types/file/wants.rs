@@ -10,7 +10,7 @@ use super::settings::Edit;
 use super::{Ensure, File, tree};
 use crate::error::Result;
 use crate::host::{FileKind, Files};
-use crate::resource::conflicts::{self, BLOCK};
+use crate::resource::conflicts::{self, BLOCK, Copied};
 use crate::resource::{Common, Wants};
 use crate::text::path;
 
@@ -79,13 +79,20 @@ fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut Wants) -> Resul
             let target = source_of(file, below).and_then(|link| files.read_link(&link).ok());
             return to.link(&path, &target.unwrap_or_default());
         }
+        let mode = tree::mode_of_copy(file, found);
+        if found.kind == FileKind::Regular {
+            let (owner, group) = (file.owner.clone(), file.group.clone());
+            return to.copy(Copied {
+                path,
+                owner,
+                group,
+                mode,
+            });
+        }
         to.exists(&path, true);
         to.attributes(&path, owners(file), None);
         let spares_sticky = file.mode.is_none() && found.kind == FileKind::Directory;
-        to.mode(&path, tree::mode_of_copy(file, found), spares_sticky);
-        if found.kind == FileKind::Regular {
-            to.content(&path, conflicts::Edit::Whole);
-        }
+        to.mode(&path, mode, spares_sticky);
     })
 }
 
