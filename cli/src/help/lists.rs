@@ -181,12 +181,30 @@ pub(super) fn agent_keys() -> impl Iterator<Item = (&'static str, String)> {
     })
 }
 
+/// The start of the page of facts.
+const USUAL_FACTS: &str = "\
+## The usual facts
+
+| fact | example |
+|---|---|
+| `host.info.hostname` | gate |
+| `host.info.fqdn` | gate.example.org |
+| `host.info.platform` | ubuntu |
+| `host.info.platformFamily` | debian |
+| `host.info.platformVersion` | 24.04 |
+| `host.info.packageCodename` | noble |
+| `host.info.packageArch` | arm64 |
+| `network.default_ipv4` | 192.0.2.3 |
+| `memory.virtual.total` | 1073741824 |
+| `cpu.info` | `len(Facts.cpu.info)` is 4 |
+";
+
 /// The pages of `docs/reference`: names, titles and texts.
 pub(super) fn pages() -> [(&'static str, &'static str, String); 6] {
     let facts = format!(
         "`ccm facts` prints the facts of a machine. A manifest reads them as `{{{{ Facts.host.info.hostname }}}}`. \
          `[]` stands for each item of a list, and sizes are in bytes. \
-         Files can add facts: `ccm help facts`.\n\n{}",
+         Files can add facts: `ccm help facts`.\n\n{USUAL_FACTS}\n## All facts\n\n{}",
         list(&facts())
     );
     let files = format!("{FILES_OF_USERS}\n\n{}", list(&files()));
