@@ -15,13 +15,19 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 9] = [
+const WRITTEN_BY_HAND: [&str; 15] = [
     "README.md",
     "checks.md",
+    "data.md",
     "differences.md",
+    "dry-runs.md",
     "editing.md",
+    "formats.md",
     "functions.md",
+    "manifests.md",
+    "retiring.md",
     "roles.md",
+    "root.md",
     "slips.md",
     "ssh.md",
     "undo.md",

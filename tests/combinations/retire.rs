@@ -1,7 +1,7 @@
-//! The law about taking resources away again, and the manual's table "Retire something".
+//! The law about taking resources away again, and the manual's table "Retiring resources".
 //!
 //! Both come from the list in `retire_table`. After a change there, copy the table that the failing
-//! test prints into `docs/sites.md`.
+//! test prints into `docs/reference/retiring.md`.
 
 use ccm_core::resource::TYPES;
 use ccm_core::text::path;
@@ -27,9 +27,12 @@ fn the_manual_says_how_to_retire_each_type() {
         let (kinds, stays) = (row.kinds.join("`, `"), stays.join("; "));
         table += &format!("| `{kinds}` | {} | {stays} |\n", row.advice).replace("  ", " ");
     }
-    let page = include_str!("../../docs/sites.md");
+    let page = include_str!("../../docs/reference/retiring.md");
     let is_there = page.contains(&format!("{table}\n"));
-    assert!(is_there, "docs/sites.md needs this table:{table}");
+    assert!(
+        is_there,
+        "docs/reference/retiring.md needs this table:{table}"
+    );
 }
 
 #[test]

@@ -1,6 +1,6 @@
 # The user gives data, facts, .env, a pipe, a tarball, a session and a mesh, all on the running machine.
 # Right: each is read there, and only the result is on the disk.
-# Evidence: docs/rescue.md
+# Evidence: docs/reference/root.md
 mkdir -p disk/etc site
 echo 'root:x:0:0::/root:/bin/sh' >disk/etc/passwd && echo 'root:x:0:' >disk/etc/group
 has() { [ "$(cat disk/etc/$1)" = "$2" ] && [ ! -e /etc/$1 ] || fail "$1 is not '$2' on the disk: $(cat out.txt)"; }

@@ -2,7 +2,7 @@
 # The builds differ in time, in time zone, and in the passwords that only commands and package scripts see.
 # Right: all images have equal files, apart from the logs and caches of apt and dpkg, and none has today's date, a password or a path of the builder.
 # The first boot does the refreshes that waited, and only those.
-# Evidence: https://reproducible-builds.org/specs/source-date-epoch/, docs/rescue.md
+# Evidence: https://reproducible-builds.org/specs/source-date-epoch/, docs/reference/root.md
 # Tier: slow
 . "$LIB/debconf.sh"
 asks vault password:password
