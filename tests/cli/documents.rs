@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use super::call::ccm;
 use super::mesh::blocks;
 use super::support::Folder;
+use super::support::markdown::{between, broken_links, prose};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
@@ -37,65 +38,11 @@ fn documents() -> Vec<(PathBuf, String)> {
         .collect()
 }
 
-/// The lines outside of fenced blocks.
-fn prose(text: &str) -> impl Iterator<Item = &str> {
-    let mut fenced = false;
-    text.lines().filter(move |line| {
-        let fence = line.starts_with("```");
-        fenced ^= fence;
-        !fenced && !fence
-    })
-}
-
-/// What stands between two marks, such as those of code or of a link's target.
-fn between<'a>(line: &'a str, open: &'a str, close: &'a str) -> impl Iterator<Item = &'a str> {
-    let mut rest = line;
-    std::iter::from_fn(move || {
-        let (_, after) = rest.split_once(open)?;
-        let (found, after) = after.split_once(close)?;
-        rest = after;
-        Some(found)
-    })
-}
-
-/// A line without what stands in backquotes.
-fn without_code(line: &str) -> String {
-    line.split('`').step_by(2).collect()
-}
-
-/// The anchor that code hosting sites give a heading.
-fn anchor(heading: &str) -> String {
-    let kept = |character: &char| character.is_alphanumeric() || " -_".contains(*character);
-    let text = heading.trim_start_matches('#').trim().to_lowercase();
-    text.chars()
-        .filter(kept)
-        .collect::<String>()
-        .replace(' ', "-")
-}
-
 #[test]
 fn every_link_leads_somewhere() {
     let mut broken = Vec::new();
     for (path, text) in documents() {
-        let lines: Vec<String> = prose(&text).map(without_code).collect();
-        let links = lines.iter().flat_map(|line| between(line, "](", ")"));
-        for link in links.filter(|link| !link.contains("://")) {
-            let (file, wanted) = link.split_once('#').unwrap_or((link, ""));
-            let target = match file {
-                "" => path.clone(),
-                file => path.with_file_name(file),
-            };
-            let found = match fs::read_to_string(&target) {
-                Ok(text) => {
-                    wanted.is_empty()
-                        || prose(&text).any(|line| line.starts_with('#') && anchor(line) == wanted)
-                }
-                Err(_) => target.is_dir() && wanted.is_empty(),
-            };
-            if !found {
-                broken.push(format!("{}: {link}", path.display()));
-            }
-        }
+        broken.extend(broken_links(&path, &text));
     }
     assert!(broken.is_empty(), "{broken:#?}");
 }

@@ -13,6 +13,8 @@ mod docs;
 mod fuzz;
 mod judge;
 mod lint;
+#[path = "../../tests/support/markdown.rs"]
+mod markdown;
 mod powercut;
 mod regressions;
 mod scenarios;
@@ -95,6 +97,8 @@ const USAGE: &str = "usage: cargo xtask TASK
   judge [--only SUBJECT]… [--inputs N] [--seed S] | --ask
                            generated inputs for the parsers and languages of 0.6.0 and of this tree;
                            or the answers of 0.6.0 to the lines of the standard input
+  book [--source URL]      the manual as a site with search, in target/book/site; needs mdBook.
+                           Links to files outside docs lead to URL
   pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`
   reference                writes docs/reference and docs/schemas
   release VERSION [--target T]… [--edition E]…
@@ -131,6 +135,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
             isolation::task(task, rest)
         }
         "bench" => bench::run(flags::read(rest)?),
+        "book" => docs::book::run(flags::read(rest)?),
         "cases" => cases::run(flags::read(rest)?),
         "compare" => bench::compare::run(flags::read(rest)?),
         "compat" => flags::none(rest).and_then(|()| compat::run()),

@@ -1,5 +1,6 @@
 //! The generated parts of the documentation.
 
+pub mod book;
 mod chart;
 pub mod pictures;
 pub mod reference;
