@@ -1,5 +1,6 @@
 //! The pages of the manual, run as their readers would. The folder `transcripts` has more
-//! examples in the same format.
+//! examples in the same format. `tests/cases/manual` has the README and the page on
+//! troubleshooting.
 //!
 //! Each page is run on a machine of its own: `/etc`, `/root`, `/srv` and what ccm keeps are private
 //! copies, so the commands are root's and harmless.
@@ -27,22 +28,6 @@ use std::time::Duration;
 use super::support::Folder;
 use super::terminal::without_status;
 use super::waiting::{PATIENCE, with_growing_limit};
-
-#[test]
-fn the_readme_shows_the_first_example() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let readme = fs::read_to_string(root.join("README.md")).unwrap();
-    let name = "examples/first/manifest.yaml";
-    let example = fs::read_to_string(root.join(name)).unwrap();
-    let block = format!("```yaml {name}\n{example}```\n");
-    assert!(readme.contains(&block), "README.md and {name} differ");
-}
-
-#[test]
-#[ignore = "needs mounts"]
-fn the_readme_does_what_it_says() {
-    follow("README.md");
-}
 
 #[test]
 #[ignore = "needs mounts"]
@@ -175,10 +160,6 @@ fn run_with_short_trial(page: &str, text: &str) -> String {
 fn machine_for(page: &str) -> Machine {
     // The end of a terminal would end the agent that its page starts.
     let mut machine = Machine::new(page != "docs/fleet/agent.md");
-    if page == "README.md" {
-        // The first example writes below /tmp, so this machine gets its own.
-        fs::create_dir(machine.0.path("home/.tmp")).unwrap();
-    }
     if page.ends_with("/rescue.md") {
         assert_eq!(machine.run(include_str!("transcripts/broken-disk.sh")), "");
     }
@@ -345,8 +326,7 @@ impl Machine {
             "sh -c"
         };
         let script = format!(
-            "set -e; {}hostname web1; cd /root; [ ! -d .tmp ] || mount --bind .tmp /tmp; \
-             exec {shell} \"$0\" 2>&1",
+            "set -e; {}hostname web1; cd /root; exec {shell} \"$0\" 2>&1",
             mounts.concat()
         );
         let network = self.2.as_ref().map_or(std::process::id(), Child::id);
