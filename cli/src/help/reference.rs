@@ -15,7 +15,8 @@ pub(super) fn text(kind: &Type) -> String {
     let (example, sections) = split_details(&details);
     let mut text = format!("{}\n", kind.summary());
     add_plain(example, &mut text);
-    usage::list(&mut text, "Properties", items(kind.own()));
+    usage::list(&mut text, "Properties", own_items(kind));
+    text += legend(kind);
     add_plain(sections, &mut text);
     usage::list(&mut text, "Properties of all types", items(COMMON.iter()));
     text
@@ -48,6 +49,26 @@ pub(super) fn items<'a>(
             format!("{}{choice}{}", row.about.trim(), remark(row)),
         )
     })
+}
+
+/// As [`items`], for the properties of a type, each with its [`mark`].
+pub(super) fn own_items(kind: &Type) -> impl Iterator<Item = (String, String)> {
+    items(kind.own()).map(|(name, help)| ([&name, mark(kind, &name)].concat(), help))
+}
+
+/// The mark after the name of a property that is evaluated at its resource's turn.
+fn mark(kind: &Type, property: &str) -> &'static str {
+    if kind.is_deferred(property) { " *" } else { "" }
+}
+
+/// Explains the [`mark`], if a property of the type has it.
+pub(super) fn legend(kind: &Type) -> &'static str {
+    if kind.own().any(|row| kind.is_deferred(row.name)) {
+        "\nA property with * is evaluated at the resource's turn, as `control` is, and\n\
+         any other when its manifest is loaded.\n"
+    } else {
+        ""
+    }
 }
 
 /// Returns the suffix for a property's description: `(required)`, its default, or nothing.
@@ -86,24 +107,31 @@ fn page(kind: &Type) -> String {
             "[How ccm changes files](editing.md)",
         );
     let (example, sections) = split_details(&details);
-    let (name, summary, table) = (kind.name, kind.summary(), table(kind.own()));
+    let (name, summary) = (kind.name, kind.summary());
+    let table = table(kind.own(), Some(kind)) + legend(kind);
     format!("# {name}\n\n{summary}\n{example}{table}{SEE_ALSO}{sections}")
 }
 
 fn common() -> String {
     let mut page = String::from("# Properties of all types\n");
-    page += &table(COMMON.iter());
+    page += &table(COMMON.iter(), None);
+    page += AT_ITS_TURN;
     for (title, rows) in [
         ("control", CONTROL),
         ("health_checks", HEALTH_CHECK),
         ("register_when_stable", REGISTRATION),
     ] {
-        page += &format!("\n## {title}\n{}", table(rows.iter()));
+        page += &format!("\n## {title}\n{}", table(rows.iter(), None));
     }
     page + REFERENCES
 }
 
 const SEE_ALSO: &str = "\nSee also [common properties](common.md).\n";
+
+const AT_ITS_TURN: &str = "
+The conditions of `control`, `goss_rules` and the values of `register_when_stable` are evaluated at \
+the resource's turn, and the rest when its manifest is loaded.
+";
 
 const REFERENCES: &str = "
 ## require and subscribe
@@ -112,10 +140,15 @@ const REFERENCES: &str = "
 [Names](roles.md#names) says which resources a name or wildcard means.
 ";
 
-fn table<'a>(rows: impl Iterator<Item = &'a Property>) -> String {
+fn table<'a>(rows: impl Iterator<Item = &'a Property>, kind: Option<&Type>) -> String {
     let rows = rows.map(|row| {
         let about = sentence(&format!("{}{}", row.about.trim(), remark(row)));
-        format!("| `{}` | {} | {about} |\n", row.name, value(row.schema))
+        let mark = kind.map_or("", |kind| mark(kind, row.name));
+        format!(
+            "| `{}`{mark} | {} | {about} |\n",
+            row.name,
+            value(row.schema)
+        )
     });
     format!(
         "\n| property | value | meaning |\n|---|---|---|\n{}",

@@ -67,7 +67,8 @@ fn manifest() -> String {
         let details = kind.details();
         let (example, sections) = reference::split_details(&details);
         page.text(example);
-        properties(&mut page, kind.own());
+        page.items(reference::own_items(kind));
+        page.text(reference::legend(kind));
         page.text(sections);
     }
     page.section("PROPERTIES OF ALL TYPES");

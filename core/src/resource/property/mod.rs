@@ -110,7 +110,7 @@ pub trait PropertyType: Sized + Clone + Debug + 'static {
     /// A keyword that is read as `None`, like an empty string, when the field is an `Option` of
     /// this type.
     const NONE: Option<&'static str> = None;
-    /// Whether a list of this type is evaluated when the resource runs, by
+    /// Whether a value of this type is evaluated when the resource runs. In a list, that is done by
     /// [`PropertyType::resolve_items`].
     const DEFERRED: bool = false;
     /// The type after templates have been evaluated.
@@ -171,6 +171,9 @@ pub trait Properties: Sized + Debug + 'static {
     const ABOUT: &'static str;
     /// The description of each property.
     const TABLE: &'static [Property];
+    /// [`PropertyType::DEFERRED`] for each row of the table.
+    #[doc(hidden)]
+    const DEFERRED: &'static [bool] = &[];
     /// Reads all properties.
     ///
     /// # Errors
@@ -244,6 +247,8 @@ macro_rules! properties {
                         property::PropertyType::show(&default?, property::Purpose::Event)
                     },
                 }),+];
+                const DEFERRED: &'static [bool] =
+                    &[$(<$kind as property::PropertyType>::DEFERRED),+];
 
                 fn read(
                     block: &$crate::resource::property::read::Block<'_>,

@@ -97,6 +97,7 @@ pub struct RawText<T>(pub T);
 
 impl<T: TextValue> PropertyType for RawText<T> {
     const SCHEMA: Schema = Schema::Text;
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = RawText<Text>;
     fn read(at: &Input<'_>) -> Result<Self> {
         T::read(at).map(Self)
@@ -137,6 +138,7 @@ impl<T: TextValue> Deref for Path<T> {
 
 impl<T: TextValue> PropertyType for Path<T> {
     const SCHEMA: Schema = Schema::Text;
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = Path;
     fn read(at: &Input<'_>) -> Result<Self> {
         Ok(Self::new(T::read(at)?, at.env()))
@@ -162,6 +164,7 @@ pub struct LocalPath<T>(pub T);
 
 impl<T: TextValue> PropertyType for LocalPath<T> {
     const SCHEMA: Schema = Schema::Form("a path");
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = LocalPath<Text>;
     fn read(at: &Input<'_>) -> Result<Self> {
         T::read(at).map(Self)
@@ -302,6 +305,7 @@ impl PropertyType for Map {
 impl<K: PropertyType> PropertyType for Option<K> {
     const SCHEMA: Schema = K::SCHEMA;
     const OPTIONAL: bool = true;
+    const DEFERRED: bool = K::DEFERRED;
     type Resolved = Option<K::Resolved>;
     fn read(at: &Input<'_>) -> Result<Self> {
         match K::NONE {
@@ -338,6 +342,7 @@ impl<K: PropertyType> PropertyType for Option<K> {
 impl<K: PropertyType> PropertyType for Vec<K> {
     const SCHEMA: Schema = Schema::List(&K::SCHEMA);
     const OPTIONAL: bool = true;
+    const DEFERRED: bool = K::DEFERRED;
     type Resolved = Vec<K::Resolved>;
     fn read(at: &Input<'_>) -> Result<Self> {
         at.list(K::DEFERRED)?.iter().map(K::read).collect_small()

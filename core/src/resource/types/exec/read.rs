@@ -75,6 +75,7 @@ impl CommandLine<Text> {
 
 impl<T: TextValue> PropertyType for CommandLine<T> {
     const SCHEMA: Schema = Schema::Text;
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = CommandLine<Text>;
     const OPTIONAL: bool = true;
     fn read(at: &Input<'_>) -> Result<Self> {
@@ -230,6 +231,7 @@ fn literal_start(path: &str) -> &str {
 
 impl<T: TextValue> PropertyType for Directory<T> {
     const SCHEMA: Schema = Schema::Text;
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = Directory<Text>;
     const OPTIONAL: bool = true;
     fn read(at: &Input<'_>) -> Result<Self> {

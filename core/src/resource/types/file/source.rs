@@ -27,6 +27,7 @@ pub struct Source<T>(pub T);
 
 impl<T: TextValue> PropertyType for Source<T> {
     const SCHEMA: Schema = Schema::Form("a path, or an address as https://example.net/motd");
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = Source<Text>;
 
     fn read(at: &Input<'_>) -> Result<Self> {

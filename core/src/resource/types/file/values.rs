@@ -40,6 +40,7 @@ pub(super) enum Setting {
 
 impl<T: TextValue> PropertyType for Values<T> {
     const SCHEMA: Schema = Schema::Map;
+    const DEFERRED: bool = T::DEFERRED;
     type Resolved = Values;
 
     fn read(at: &Input<'_>) -> Result<Self> {

@@ -130,6 +130,7 @@ fn text(option: &str, value: &Value) -> Result<Field<Text>> {
 impl PropertyType for Options {
     const SCHEMA: Schema = Schema::Map;
     const OPTIONAL: bool = true;
+    const DEFERRED: bool = true;
     type Resolved = Self;
 
     fn read(at: &Input<'_>) -> Result<Self> {
