@@ -8,6 +8,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 #![allow(clippy::print_stdout)]
 
+mod commands;
 #[path = "../support/dice.rs"]
 mod dice;
 mod generate;
@@ -59,6 +60,7 @@ in_memory! {
     a_comparison_of_revisions_tells_what_stays: since::tells_what_stays, 100;
     loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
     an_undo_restores_the_machine_in_memory: laws::undoes, 600;
+    values_from_commands_give_the_same_machine_and_undo: commands::are_like_text, 100;
     a_run_goes_on_after_a_reboot: reboots::goes_on, 100;
     a_selected_run_changes_only_what_is_selected: select::selects, 300;
     a_whole_run_catches_up_with_selected_runs: select::catches_up, 300;

@@ -152,6 +152,7 @@ fn with_tools(mut host: Memory) -> Memory {
     .to_vec();
     programs.push("/etc/init.d/rcS".into());
     host = host.with_command("flaky *", Reply::exits(1));
+    host = host.with_command("echo yes", Reply::says("yes\n"));
     host = host.with_command(SIMULATION, Reply::says(UPGRADE));
     for name in NAMES {
         for question in [

@@ -4,6 +4,7 @@
 
 mod batches;
 mod checks;
+mod commands;
 mod conflicts;
 #[path = "../support/dice.rs"]
 mod dice;

@@ -126,10 +126,13 @@ fn templates_are_followed() {
         ("template('jet/' + Item)", "jet"),
         ("jet('shared.jet', '<<', '>>')", "jet nats"),
         ("jet('jet/a.jet')", "jet"),
-        ("template(Data.name)", "jet? nats?"),
-        ("'a.jet' | template()", "jet? nats?"),
-        ("template('/site/plain/a.templ')", "jet? nats?"),
-        ("template('missing.templ')", "jet? nats?"),
+        ("output('a')", "commands"),
+        ("succeeds(['a'])", "commands"),
+        ("let output = Data.output; output", ""),
+        ("template(Data.name)", "jet? commands? nats?"),
+        ("'a.jet' | template()", "jet? commands? nats?"),
+        ("template('/site/plain/a.templ')", "jet? commands? nats?"),
+        ("template('missing.templ')", "jet? commands? nats?"),
     ] {
         finds(&format!("service: [\"{{{{ {code} }}}}\": {{}}]"), wanted);
         finds(&format!("service: {{control: {{if: \"{code}\"}}}}"), wanted);

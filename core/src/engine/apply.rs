@@ -7,7 +7,7 @@ use core::time::Duration;
 use super::batch::Batch;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
-use super::{announce, control, ending, pending, reboot, references, select, step, undo};
+use super::{announce, commands, control, ending, pending, reboot, references, select, step, undo};
 use crate::resource::Planned;
 
 /// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
@@ -15,6 +15,7 @@ use crate::resource::Planned;
 pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let mut tally = Tally::default();
     let mut stop = StopCheck::DUE;
+    let _permit = commands::grant(&plan.world);
     begin(plan, run, stage);
     let (mut group, mut batch) = (Group::default(), Batch::new(plan, run));
     // The resources before `end` are known to be selected.
@@ -98,6 +99,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
 fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     if run.within.is_none() {
         stage.session.begin_run();
+        plan.world.commands.forget();
         // The caller has shown these warnings, and a role can meet the same ones.
         for warning in &plan.warnings {
             stage.session.warned.add(&warning.to_string());

@@ -5,6 +5,7 @@
 //! each event says what has really happened.
 //!
 //! A batch ends after a resource that fails or has health checks, since both can end the run.
+//! It ends before a resource that calls `output()` or `succeeds()`, since commands read the disk.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -96,7 +97,10 @@ impl<'a> Batch<'a> {
             if at > 0 {
                 stage.show_at_work(resource);
             }
-            let member = self.run_on_drafts(resource, None, stage);
+            let Some(member) = self.join(resource, stage) else {
+                stage.show_at_work(&rest[0]);
+                break;
+            };
             let goes_on = known.drafts.has_changes() && member.lets_others_follow();
             known.end_resource(resource, member.begun.event.outcome.skipped);
             if member.effects.on_earlier {
@@ -118,6 +122,28 @@ impl<'a> Batch<'a> {
         }
     }
 
+    /// Runs a resource as the next member. `None` if it has asked a command, which cannot see the
+    /// drafts of earlier members. The resource has then changed nothing.
+    fn join(&self, resource: &'a Planned, stage: &mut Stage<'_>) -> Option<Member<'a>> {
+        let world = &self.plan.world;
+        let calls = world.commands.calls();
+        let member = self.run_on_drafts(resource, None, stage);
+        let has_asked = world.commands.calls() != calls;
+        if !has_asked || self.members.is_empty() || member.begun.resolved().is_some() {
+            return Some(member);
+        }
+        world.clear_warnings();
+        // The next attempt repeats the warnings, but a slip is reported only once.
+        for slip in member
+            .messages
+            .iter()
+            .filter(|message| !message.is_warning())
+        {
+            slip.send(stage.observer);
+        }
+        None
+    }
+
     /// Writes the in-memory drafts to disk. `changes` is the number of journalled changes that this
     /// write covers.
     fn write(&mut self, changes: u64, stage: &mut Stage<'_>) {
@@ -127,6 +153,7 @@ impl<'a> Batch<'a> {
             drafts.discard();
         }
         self.report = drafts.close(host);
+        self.plan.world.commands.forget();
         if self.report.has_failed {
             undo::record::cancel_common_write(host);
         }

@@ -47,7 +47,14 @@ pub(super) fn make(
         deltas,
         listener: &mut change,
     };
-    let mut taken = resource.run_step(step, &mut *stage.host)?;
+    let taken = resource.run_step(step, &mut *stage.host);
+    // The guard of a command can change the machine too.
+    if resource.kind.behaviour.is_command
+        || !taken.as_ref().is_ok_and(|taken| taken.would.is_none())
+    {
+        plan.world.commands.forget();
+    }
+    let mut taken = taken?;
     let (tunnel, host) = (change.tunnel.take(), &mut *stage.host);
     for text in mesh::finish(resource, tunnel, run.mode.noop, &mut taken, deltas, host)? {
         change.warn(&text);

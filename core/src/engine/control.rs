@@ -1,5 +1,6 @@
 //! Evaluates `control`, which says whether a resource is managed on this machine.
 
+use super::commands;
 use crate::error::Result;
 use crate::render::{Env, Evaluated};
 use crate::resource::property::common::{Common, Condition, Control};
@@ -32,6 +33,8 @@ fn allows(control: &Control, env: &Env<'_>) -> Result<bool> {
 
 /// As [`is_managed`], on the machine as it is now, also in the check before a strict run.
 pub(super) fn is_managed_now(common: &Common, env: &Env<'_>) -> Evaluated<bool> {
+    let is_strict_check = env.is_for_target() && env.is_local();
+    let _permit = is_strict_check.then(|| commands::grant(env.world()));
     env.on_this_machine(|| is_managed(common, env))
 }
 

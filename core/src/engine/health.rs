@@ -124,6 +124,8 @@ fn probe(
     env: &Env<'_>,
     host: &dyn Host,
 ) -> Result<(Health, String)> {
+    // Each attempt needs new answers.
+    env.world().commands.forget();
     let command = match wanted {
         Probe::Nagios { command } => command,
         Probe::Goss { rules } => {

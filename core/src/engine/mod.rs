@@ -37,6 +37,7 @@ mod batch;
 mod change;
 pub mod check;
 mod child;
+mod commands;
 mod control;
 mod each;
 mod ending;

@@ -58,12 +58,16 @@ pub(super) fn add_unless_skipped(slips: Vec<Slip>, resource: &mut Planned, env: 
     if slips.is_empty() {
         return;
     }
+    let calls = env.world().commands.calls();
     let control = control::is_managed_now(&resource.common, env);
-    if !control.is_false() {
+    // No command runs while the top manifest is loaded.
+    let awaits_command =
+        control.result.is_err() && !env.is_for_target() && env.world().commands.calls() != calls;
+    if !control.is_false() && !awaits_command {
         for slip in slips {
             env.world().slips.add(slip);
         }
-    } else if control.has_looked {
+    } else if control.has_looked || awaits_command {
         Arc::make_mut(&mut resource.common).postponed = Some(Arc::new(slips));
     }
 }

@@ -67,6 +67,9 @@ struct Inner {
 /// the message.
 const TRAIL: usize = 8;
 
+/// What is missing if a command of a template fails.
+const ANSWER: &str = "the answer of a command";
+
 /// The kind of an [`Error`].
 ///
 /// Each language and format has its own enum in this module. Input errors that are only reported,
@@ -380,6 +383,17 @@ impl Error {
     #[must_use]
     pub fn is_untrusted(&self) -> bool {
         self.0.is_untrusted
+    }
+
+    /// Marks the failure of a command of `output()` or `succeeds()`. Its answer counts as
+    /// [missing](Error::missing), since an earlier resource may have yet to bring it about.
+    pub(crate) fn failed_command(self) -> Self {
+        self.with_missing(ANSWER)
+    }
+
+    /// See [`Error::failed_command`].
+    pub(crate) fn is_failed_command(&self) -> bool {
+        self.missing() == Some(ANSWER)
     }
 
     /// Marks the refusal of `lookup('env', name)`.

@@ -180,7 +180,7 @@ impl Manifest {
                 .filter(|_| !is_all_data(call.and_then(|call| call.written)));
             resolved.data = suspects::watch(resolved.data, shared, given, is_open, &slips);
         }
-        let world = World::new(
+        let mut world = World::new(
             inputs.facts.clone(),
             Value::Map(resolved.data),
             inputs.environ.clone(),
@@ -190,6 +190,9 @@ impl Manifest {
         .for_target(target)
         .with_shared(shared)
         .with_slips(slips);
+        if let Some(call) = call {
+            world.commands = call.caller.commands.clone();
+        }
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;
@@ -198,6 +201,7 @@ impl Manifest {
             Resources::Jet { file, site } => printed(&file, inputs, &env, &mut warnings)
                 .map_err(|error| error.at(site).doing("creating the list of resources"))?,
         };
+        world.is_printed = items.source.is_printed();
         warnings.extend(mistakes::misspelt_defaults(&items));
         handover::add_modules(document.yaml.source(), &mut items);
         Ok(Self {

@@ -108,6 +108,8 @@ impl Env<'_> {
             "kvGet" => self.key_value(arguments, fuel),
             "registrations" => self.registrations(arguments, fuel),
             "rebootRequired" => self.reboot_required(arguments, fuel),
+            "output" => self.output(arguments, fuel),
+            "succeeds" => self.succeeds(arguments, fuel),
             registrations::FILE_SD => registrations::file_sd(arguments),
             _ => Err(Error::invalid(format!(
                 "function {name} is not available here"
@@ -225,15 +227,17 @@ impl Env<'_> {
         }
         let _level = fuel.enter()?;
         let pass = Pass::of_other(fuel, Printed::Slip);
-        if !self.names_template(given, ".templ", fuel)? {
-            return self
+        let is_file = self.names_template(given, ".templ", fuel)?;
+        let env = self.in_template(is_file.then_some(given));
+        if !is_file {
+            return env
                 .typed_with(given, &pass)
                 .map_err(|fault| fault.doing("in template()"));
         }
         let source = self.template_file(given, fuel)?;
         self.warn_of_argument(&source);
         self.examine_expressions(&source);
-        self.typed_with(
+        env.typed_with(
             source.text(),
             &Pass {
                 origin: Some(&source),
@@ -266,13 +270,15 @@ impl Env<'_> {
             .and_then(Value::as_text)
             .filter(|left| !left.is_empty());
         let is_inline = left.is_some_and(|left| given.contains(left)) && extension(given) != ".jet";
-        let source = if !is_inline && self.names_template(given, ".jet", fuel)? {
+        let is_file = !is_inline && self.names_template(given, ".jet", fuel)?;
+        let source = if is_file {
             self.template_file(given, fuel)?
         } else {
             Source::anonymous(given)
         };
         self.examine_file(&source, delimiters.pair());
-        self.jet_text(&source, &delimiters, fuel)
+        self.in_template(is_file.then_some(given))
+            .jet_text(&source, &delimiters, fuel)
             .map(Value::from)
             .map_err(|fault| fault.doing("in jet()"))
     }
@@ -399,6 +405,8 @@ impl<'e> Env<'e> {
             .signatures()
             .iter()
             .zip(FUNCTIONS)
+            // jet finds the other functions only in a call, with `find_shared`.
+            .filter(|(_, function)| function.is_reserved || language == Languages::Go)
             .filter_map(|(signature, function)| function.is_in(language).then_some(*signature))
             .collect_small();
         Offered {
@@ -423,7 +431,9 @@ impl Functions for Offered<'_> {
     }
 
     fn find_shared(&self, accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {
+        let own = FUNCTIONS.iter().filter(|function| !function.is_reserved);
         shared::find(accepts)
+            .or_else(|| own.map(|function| function.name).find(|name| accepts(name)))
     }
 
     fn methods(&self) -> &[&'static str] {

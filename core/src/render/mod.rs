@@ -28,6 +28,7 @@ pub(crate) use absent::variable_of;
 pub(crate) use ciphertext::Ciphertext;
 #[doc(hidden)]
 pub use ciphertext::has_ciphertext;
+pub(crate) use commands::{Commands, Permission, Permit};
 pub(crate) use each::Entry;
 pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};
@@ -64,6 +65,7 @@ use crate::value::{Value, refused_lookup};
 
 mod absent;
 mod ciphertext;
+mod commands;
 mod compile;
 mod each;
 mod evaluated;

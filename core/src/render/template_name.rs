@@ -10,6 +10,7 @@ use super::{Env, Severity, whole_expression};
 use crate::error::{Error, Result};
 use crate::host::FileKind;
 use crate::names::Fuel;
+use crate::text::path;
 
 /// The code that calls a function.
 #[derive(Clone, Copy, Default)]
@@ -20,6 +21,8 @@ pub(super) struct Caller<'a> {
     content: &'a str,
     /// Whether any part of the `content` of a file is being evaluated.
     pub(super) is_in_content: bool,
+    /// Whether data may have supplied this code, or any code that has called it.
+    pub(super) may_be_data: bool,
 }
 
 impl<'a> Env<'a> {
@@ -33,6 +36,16 @@ impl<'a> Env<'a> {
     pub(crate) fn for_content(mut self, text: &'a str) -> Self {
         self.caller.content = whole_expression(text).unwrap_or("");
         self.caller.is_in_content = true;
+        self
+    }
+
+    /// This environment, for the code of a template. `file` is its path, or `None` for inline text.
+    pub(super) fn in_template(mut self, file: Option<&str>) -> Self {
+        // Data could name a file that any user of the machine has written.
+        let is_authored = |file: &str| {
+            (path::is_local(file) && !file.starts_with('~')) || self.caller.has_literal(file)
+        };
+        self.caller.may_be_data |= !file.is_some_and(is_authored);
         self
     }
 

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::compile::Compiled;
-use super::{Paths, Slips, Suspect, Target};
+use super::{Commands, Paths, Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
 use crate::value::{Map, Shape, Value};
@@ -34,6 +34,9 @@ pub struct World {
     pub(super) warnings: RefCell<Vec<String>>,
     pub(crate) slips: Rc<Slips>,
     pub(crate) shared: Option<Rc<Shared>>,
+    pub(crate) commands: Rc<Commands>,
+    /// Whether a template has printed the resources, so that their expressions may come from data.
+    pub(crate) is_printed: bool,
     /// The machine that templates are evaluated for. `None` for the local machine.
     pub(super) target: Option<Rc<Target>>,
     /// Whether evaluation only serves to find the paths of resources, so that content can be
@@ -133,6 +136,8 @@ impl World {
             warnings: RefCell::default(),
             slips: Rc::default(),
             shared: None,
+            commands: Rc::default(),
+            is_printed: false,
             target: None,
             is_for_paths: false,
             compiled: Compiled::default(),
@@ -200,6 +205,8 @@ impl World {
             unpacked: self.unpacked,
             slips: self.slips.clone(),
             shared: self.shared.clone(),
+            commands: self.commands.clone(),
+            is_printed: self.is_printed,
             target: self.target.clone(),
             ..Self::of(facts, data, environ, self.missing)
         }

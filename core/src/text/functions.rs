@@ -10,6 +10,11 @@ pub(crate) struct Function {
     pub(crate) languages: Languages,
     pub(crate) access: Access,
     pub(crate) argument: Argument,
+    /// Whether the name always means the function. Otherwise only a call finds it, and a variable
+    /// may hide it. A new function must not reserve its name, since manifests may use that.
+    pub(crate) is_reserved: bool,
+    /// The part that a build needs for this function.
+    pub(crate) part: Option<&'static str>,
 }
 
 /// A set of template languages.
@@ -27,8 +32,6 @@ pub(crate) enum Access {
     /// Expressions in data can call the function too. These rows must come first.
     Nothing,
     Machine,
-    /// A machine, and a build with the part `nats`.
-    Nats,
 }
 
 /// The meaning of a function's first argument.
@@ -65,6 +68,21 @@ impl Function {
     pub(crate) fn reads_file(&self) -> bool {
         matches!(self.argument, Argument::File | Argument::Template)
     }
+
+    /// Whether a function has this name, but does not [reserve](Function::is_reserved) it.
+    pub(crate) fn is_unreserved(name: &str) -> bool {
+        Self::named(name).is_some_and(|function| !function.is_reserved)
+    }
+
+    const fn unreserved(mut self) -> Self {
+        self.is_reserved = false;
+        self
+    }
+
+    const fn of(mut self, part: &'static str) -> Self {
+        self.part = Some(part);
+        self
+    }
 }
 
 /// All functions.
@@ -80,9 +98,11 @@ pub(crate) static FUNCTIONS: &[Function] = &[
     // In Go, `template` is an action.
     row("template",       Languages::Jet,     Access::Machine, Argument::Template),
     row("jet",            Languages::Go,      Access::Machine, Argument::Template),
-    row("kvGet",          Languages::Both,    Access::Nats,    Argument::Other),
-    row("registrations",  Languages::Both,    Access::Nats,    Argument::Other),
+    row("kvGet",          Languages::Both,    Access::Machine, Argument::Other).of("nats"),
+    row("registrations",  Languages::Both,    Access::Machine, Argument::Other).of("nats"),
     row("rebootRequired", Languages::Both,    Access::Machine, Argument::Other),
+    row("output",         Languages::Both,    Access::Machine, Argument::Other).of("commands").unreserved(),
+    row("succeeds",       Languages::Both,    Access::Machine, Argument::Other).of("commands").unreserved(),
 ];
 
 const fn row(
@@ -96,5 +116,7 @@ const fn row(
         languages,
         access,
         argument,
+        is_reserved: true,
+        part: None,
     }
 }

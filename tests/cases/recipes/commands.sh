@@ -27,7 +27,7 @@ recipe cookbook "Use a command's output as a value"
 install -m 640 -g team /dev/stdin /srv/banner <<<old
 follow
 edited /srv/banner -old '+Runs on Linux'
-changed_only 'added /srv/system'
+changed_only
 
 # These commands have no guard, so they run each time.
 recipe cookbook 'Give a password to a shell command'

@@ -25,6 +25,7 @@ in_role jet "file: {$file, content: \"{{ template('a.templ') }}\"}"
 grep -q 'role/manifest.yaml:3' out.txt || fail "no place: $(cat out.txt)"
 in_role gotmpl "scaffold: {$file, source: templates, engine: go}"
 in_role goss "file: {$file, health_checks: [{goss_rules: {file: {/srv/x: {exists: true}}}}]}"
+in_role commands "file: {$file, control: {if: \"succeeds('true')\"}}"
 in_role reboots 'exec: {name: x, reboots: true, refreshonly: true}'
 in_role http "file: {$file, source: 'http://127.0.0.1/x'}"
 in_role nats "file: {$file, content: \"{{ kvGet('a', 'b') }}\"}"

@@ -24,7 +24,7 @@ use super::{Loaded, Run, Session, control, each, health, limit, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message};
-use crate::render::{Env, Evaluated, Known, Paths, Target, World, has_expression};
+use crate::render::{Env, Evaluated, Known, Paths, Permission, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
@@ -477,6 +477,8 @@ impl<'a> Walk<'a> {
             return self.check.add(error, true, false);
         }
         self.mistakes(same_commands(&all));
+        // A run would have begun here, so a call of `output()` is no longer a mistake.
+        let _permit = env.world().commands.permit(Permission::Unchecked);
         let mut resources = all.iter();
         for (item, read) in items.list.iter().zip(results) {
             for resource in resources.by_ref().take(read.count) {

@@ -144,6 +144,11 @@ impl PredictedState {
         }
     }
 
+    /// Whether any change is predicted so far.
+    pub(super) fn has_changes(&self) -> bool {
+        !self.expected.is_empty() || !self.removed.is_empty()
+    }
+
     /// Whether a predicted change lists `path`, or a path below it.
     pub(super) fn writes(&self, path: &str, host: &dyn Host) -> bool {
         !self.is_rehearsal && !self.expected.is_empty() && self.index.touches(path, host)

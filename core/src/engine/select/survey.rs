@@ -13,7 +13,7 @@ use super::{Selection, pattern};
 use crate::collect::CollectSmall;
 use crate::engine::announce::{self, Outlook};
 use crate::engine::child::{is_pipe, read_ahead};
-use crate::engine::{Plan, Run, Stage, limit};
+use crate::engine::{Plan, Run, Stage, commands, limit};
 use crate::error::{Error, Result};
 use crate::need;
 use crate::resource::Planned;
@@ -72,6 +72,8 @@ impl Stage<'_> {
             references: references.clone(),
             ..Selection::default()
         };
+        let _permit = commands::grant(&plan.world);
+        plan.world.commands.forget();
         let mut survey = Survey::new(&mut selection, references);
         survey.manifest(plan, "", false, run, self);
         if !survey.unmatched.is_empty() {

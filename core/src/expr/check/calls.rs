@@ -6,6 +6,7 @@ use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
+use crate::text::functions::Function;
 
 use super::{Checked, Checker, signatures};
 use crate::expr::ast::{Children, Id, Loop, Pointer};
@@ -19,9 +20,14 @@ impl Checker<'_> {
         let &[callee, ref arguments @ ..] = self.ast.list(children) else {
             return Ok(Type::UNKNOWN);
         };
-        let ty = self.visit(callee)?;
+        let provided = self.provided(callee);
+        let ty = match provided {
+            // Outside of a call, such a name is unknown.
+            Some(function) if Function::is_unreserved(function.name) => Type::FUNCTION,
+            _ => self.visit(callee)?,
+        };
         let method = ty.as_method().and_then(|row| METHODS.get(usize::from(row)));
-        let refusal = match (ty, method, self.provided(callee)) {
+        let refusal = match (ty, method, provided) {
             _ if self.is_env(callee) => ExprFault::NotCallable("the environment".into()),
             (Type::FUNCTION, _, Some(test)) if test.of_text => {
                 let texts = TEXTS.get(..usize::from(test.least)).unwrap_or(TEXTS);

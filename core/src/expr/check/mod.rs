@@ -13,6 +13,7 @@ use crate::error::Result;
 use crate::error::expr::{ExprFault, Words};
 use crate::names::{ITEM, KEY, Scope, Signature};
 use crate::span::{Source, Span};
+use crate::text::functions::Function;
 use crate::text::nearest::nearest;
 use crate::text::pattern::Pattern;
 use crate::value::{Shape, Value};
@@ -172,7 +173,7 @@ impl Checker<'_> {
         span.of(self.source.text())
     }
 
-    /// The type of a name. No `let` hides another name, but a variable may hide a function.
+    /// The type of a name. A variable or a `let` may hide a function.
     fn name(&self, id: Id, span: Span) -> Checked {
         let name = self.text(span);
         let mut lets = self.lets.iter();
@@ -198,8 +199,7 @@ impl Checker<'_> {
         })
     }
 
-    /// The signature of the caller-provided function that `callee` names. A `let` cannot shadow
-    /// such a function.
+    /// The signature of the caller-provided function that `callee` names, unless a `let` hides it.
     fn provided(&self, callee: Id) -> Option<Signature> {
         let Node::Name(span) = self.ast.node(callee) else {
             return None;
@@ -209,13 +209,17 @@ impl Checker<'_> {
             .functions
             .signatures()
             .iter()
-            .find(|signature| signature.name == name)
+            .find(|signature| signature.name == name && !self.is_let(name))
             .copied()
+    }
+
+    fn is_let(&self, name: &str) -> bool {
+        self.lets.iter().any(|(span, _)| self.text(*span) == name)
     }
 
     fn is_function(&self, name: &str) -> bool {
         let mut provided = self.scope.functions.signatures().iter();
-        provided.any(|signature| signature.name == name)
+        (provided.any(|signature| signature.name == name) && !Function::is_unreserved(name))
             || builtins::find(name).is_some()
             || Loop::named(name).is_some()
     }
@@ -229,7 +233,8 @@ impl Checker<'_> {
         if let Some(member) = members.next() {
             return self.fault(id, ExprFault::UnknownName(name.into(), Some(member)));
         }
-        let near = nearest(name, self.visible_names()).map(Into::into);
+        let near = nearest(name, self.visible_names());
+        let near = near.filter(|near| *near != name).map(Into::into);
         self.fault(id, ExprFault::UnknownName(name.into(), near))
     }
 
@@ -244,11 +249,12 @@ impl Checker<'_> {
 
     // Statements and literals
 
-    /// Checks a `let`, which cannot hide any name.
+    /// Checks a `let`, which can only hide a function with an unreserved name.
     fn declare(&mut self, id: Id, value: Id, body: Id) -> Checked {
         let span = self.ast.span(id);
         let name = self.text(span);
-        if self.visible_names().any(|visible| visible == name) {
+        let may_hide = Function::is_unreserved(name) && !self.is_let(name);
+        if !may_hide && self.visible_names().any(|visible| visible == name) {
             return self.fault(id, ExprFault::Redeclared(name.into()));
         }
         let variable = (span, self.visit(value)?);

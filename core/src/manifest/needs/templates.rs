@@ -10,7 +10,7 @@ use crate::manifest::paths::{COMPUTED, folder_of, is_relative, literal_start, ma
 use crate::manifest::reads::{first_argument, is_of_name, next_code, split_name};
 use crate::manifest::{Item, Items};
 use crate::span::Source;
-use crate::text::functions::{Access, Function};
+use crate::text::functions::Function;
 use crate::yaml::{self, Limits, Node};
 
 /// How code is written in a text.
@@ -37,7 +37,7 @@ impl Syntax {
 }
 
 /// The parts that an unknown template can use.
-const OF_TEMPLATES: [&str; 2] = ["jet", "nats"];
+const OF_TEMPLATES: [&str; 3] = ["jet", "commands", "nats"];
 
 impl Finder<'_> {
     /// Searches a YAML node. The nesting limit of documents bounds the recursion.
@@ -84,8 +84,8 @@ impl Finder<'_> {
             // In a pipeline the template name is piped in, so treat it as unknown.
             let is_piped = before.trim_end().ends_with('|') && !before.contains("||");
             let arguments = if is_piped { "" } else { after };
-            if Function::named(word).is_some_and(|function| function.access == Access::Nats) {
-                self.need("nats");
+            if let Some(part) = Function::named(word).and_then(|function| function.part) {
+                self.need(part);
             }
             match word {
                 "jet" => {

@@ -1,0 +1,177 @@
+//! `output()` and `succeeds()`: who may call them, their arguments, and the cache of their answers.
+//!
+//! This module cannot start a command. The engine lends it a [`Runner`] for the time of a run, so
+//! anything else that evaluates a manifest runs nothing. Even then, text that may be data is refused.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::{Cell, RefCell};
+use core::panic::RefUnwindSafe;
+
+use super::Env;
+use super::functions::between;
+use super::shared::{as_integer, as_text};
+use crate::collect::CollectSmall;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::names::Fuel;
+use crate::value::{Text, Value, refused_lookup};
+
+/// The state of the two functions, which a top manifest shares with all its roles.
+#[derive(Debug, Default)]
+pub(crate) struct Commands {
+    permission: Cell<Permission>,
+    answers: RefCell<Vec<(Vec<String>, Result<Text>)>>,
+    /// The host's count of changing commands at the time of the answers.
+    runs: Cell<u64>,
+    calls: Cell<usize>,
+}
+
+// `World` must stay `UnwindSafe`. An empty cache is valid with any other cell.
+impl RefUnwindSafe for Commands {}
+
+/// What a call does.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) enum Permission {
+    /// The call is a mistake, since the run has not begun.
+    #[default]
+    Refused,
+    /// A check leaves the call to the target.
+    Unchecked,
+    Granted(Runner),
+}
+
+/// Runs a program with its arguments, and returns its output. See [`Error::failed_command`].
+type Runner = fn(&[String], &dyn Host) -> Result<Text>;
+
+/// Restores the earlier permission when it is dropped.
+pub(crate) struct Permit<'a> {
+    commands: &'a Commands,
+    earlier: Permission,
+}
+
+impl Drop for Permit<'_> {
+    fn drop(&mut self) {
+        self.commands.permission.set(self.earlier);
+    }
+}
+
+impl Commands {
+    #[must_use]
+    pub(crate) fn permit(&self, permission: Permission) -> Permit<'_> {
+        Permit {
+            commands: self,
+            earlier: self.permission.replace(permission),
+        }
+    }
+
+    /// Empties the cache, because the machine may have changed.
+    pub(crate) fn forget(&self) {
+        self.answers.borrow_mut().clear();
+    }
+
+    /// The number of calls so far, including cached and refused ones.
+    pub(crate) fn calls(&self) -> usize {
+        self.calls.get()
+    }
+
+    fn answer(&self, words: Vec<String>, runner: Runner, host: &dyn Host) -> Result<Text> {
+        // This covers the commands outside of a step, such as a transaction of packages.
+        if self.runs.replace(host.runs()) != host.runs() {
+            self.forget();
+        }
+        let copy = |answer: &Result<Text>| answer.as_ref().cloned().map_err(Error::copy);
+        let mut answers = self.answers.borrow_mut();
+        if let Some((_, answer)) = answers.iter().find(|(known, _)| *known == words) {
+            return copy(answer);
+        }
+        let texts = answers.iter().flat_map(|(_, answer)| answer);
+        let bytes: usize = texts.map(|text| text.len()).sum();
+        if answers.len() == KEPT_ANSWERS || bytes > KEPT_BYTES {
+            answers.clear();
+        }
+        let answer = runner(&words, host);
+        answers.push((words, copy(&answer)));
+        answer
+    }
+}
+
+impl Env<'_> {
+    /// `output(command)` and `output(command, default)`. A null default counts as no default.
+    pub(super) fn output(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        crate::need!("commands");
+        between("output", "1 or 2 arguments", arguments, &[1, 2])?;
+        let error = match self.ask("output()", arguments, fuel) {
+            Ok(text) if text.is_empty() => {
+                Error::invalid("the command printed nothing").failed_command()
+            }
+            Ok(text) => return fuel.text(text.len()).map(|()| Value::Text(text)),
+            Err(error) if error.is_failed_command() => error,
+            Err(error) => return Err(error),
+        };
+        match arguments.get(1) {
+            None | Some(Value::Null) => Err(error.doing("output() has no default")),
+            Some(default) => Ok(default.clone()),
+        }
+    }
+
+    /// `succeeds(command)`: whether the command exits with 0.
+    pub(super) fn succeeds(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        crate::need!("commands");
+        between("succeeds", "1 argument", arguments, &[1, 1])?;
+        match self.ask("succeeds()", arguments, fuel) {
+            Err(error) if !error.is_failed_command() => Err(error),
+            answer => Ok(answer.is_ok().into()),
+        }
+    }
+
+    /// Runs the command in the first argument, if that is allowed here.
+    fn ask(&self, call: &str, arguments: &[Value], fuel: &Fuel) -> Result<Text> {
+        // A refusal is a limit, so that jet's `try` cannot take it for a failed command.
+        let refusal = |reason: &str| Error::limit(format!("{call} {reason}"));
+        if self.caller.may_be_data || self.world.is_printed {
+            return Err(refusal(IN_DATA));
+        }
+        let command = arguments.first().unwrap_or(&Value::Null);
+        let words = words(command).ok_or_else(|| refusal(NO_COMMAND))?;
+        self.world.slips.ciphertext.refuse_in_value(command)?;
+        refused_lookup::check(command)?;
+        fuel.step(STEPS)?;
+        let commands = &self.world.commands;
+        commands.calls.set(commands.calls().wrapping_add(1));
+        let permission = commands.permission.get();
+        if !matches!(permission, Permission::Refused) {
+            self.require_machine(call)?;
+        }
+        let (Permission::Granted(runner), Some(host)) = (permission, self.machine) else {
+            return Err(refusal(TOO_EARLY));
+        };
+        commands.answer(words, runner, host)
+    }
+}
+
+/// The program and the arguments of a command. `None` if the value is not a command.
+fn words(command: &Value) -> Option<Vec<String>> {
+    let (shell, given): (&[&str], _) = match command {
+        Value::Text(_) => (&["/bin/sh", "-c"], core::slice::from_ref(command)),
+        _ => (&[], command.as_list()?),
+    };
+    let mut words: Vec<String> = shell.iter().copied().map(String::from).collect_small();
+    for word in given.iter().map(|word| as_text(&as_integer(word))) {
+        words.push(word.as_text().filter(|word| !word.contains('\0'))?.into());
+    }
+    (!words.get(shell.len())?.trim().is_empty()).then_some(words)
+}
+
+/// The fuel for one call. It limits the number of processes that one evaluation starts.
+const STEPS: u64 = 1000;
+/// The cache starts anew at this many answers, or above this many bytes.
+const KEPT_ANSWERS: usize = 256;
+const KEPT_BYTES: usize = 1 << 20;
+
+const NO_COMMAND: &str = "needs a command: a text, or a list of a program and its arguments";
+const TOO_EARLY: &str = "cannot be called while the top manifest is loaded: move this into a \
+                         role, which is loaded at its turn";
+const IN_DATA: &str = "cannot be called from text that may be data: an inline template, a \
+                       computed path outside the manifest's folder, or printed resources";
