@@ -92,12 +92,14 @@ impl Collection {
                 let path = path::join(&[&absolute(&top.directory)?, &file.written]);
                 let highest = path::highest(&absolute(&top.directory)?, &file.written);
                 for path in highest.iter().chain([&path]) {
-                    self.site.add_named(
-                        host,
-                        (&self.folder, &self.origin),
-                        path,
-                        &LeftOut::default(),
-                    )?;
+                    self.site
+                        .add_named(
+                            host,
+                            (&self.folder, &self.origin),
+                            path,
+                            &LeftOut::default(),
+                        )
+                        .map_err(|error| with_advice_to_encrypt(error, path, host))?;
                 }
                 is_encrypted(host, &path)
             };
@@ -169,6 +171,15 @@ impl Collection {
         let main = self.name_of(top.source.name())?;
         Contents::of_site(self.site, &self.folder, &self.origin.file, &main)
     }
+}
+
+/// Adds advice to the error for a file of secrets that is left out, as in a captured site.
+fn with_advice_to_encrypt(error: Error, file: &str, host: &Linux) -> Error {
+    let exists = matches!(host.stat(file), Ok(Some(found)) if found.kind == FileKind::Regular);
+    if !exists || file.ends_with(".age") {
+        return error;
+    }
+    error.with_hint("encrypt it to secrets.age, name that in `secrets`, and delete the original")
 }
 
 /// The files that never reach another machine's disk: the decryption key, and the data files here
