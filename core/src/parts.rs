@@ -28,7 +28,7 @@ pub const TYPES: &str = "archive cron exec file group hostname line link module 
 pub const OF_RESOURCES: &str = "ini json words jet gotmpl goss commands reboots unpack http nats";
 /// The parts that only a command line or the top manifest can ask for.
 pub const OF_CALLS: &str =
-    "secrets agent bundle check ensure hiera mesh select session status manual";
+    "secrets agent bundle capture check ensure hiera mesh select session status manual";
 /// The resource types that every build includes. The engine itself runs `apply`, and rolling back a
 /// trial may need `service` to start the ssh server.
 pub const ALWAYS: &str = "apply service";

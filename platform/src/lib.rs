@@ -47,6 +47,8 @@ pub mod lock;
 #[doc(hidden)]
 pub mod login;
 mod net;
+#[doc(hidden)]
+pub mod new_folder;
 mod open;
 mod os;
 mod process;

@@ -9,6 +9,7 @@
 pub(crate) mod agent;
 mod apply;
 mod bundle;
+pub(crate) mod capture;
 mod check;
 pub(crate) mod confirm;
 pub(crate) mod ensure;
@@ -49,6 +50,7 @@ enum Command {
     Agent(agent::Agent),
     Apply(apply::Apply),
     Bundle(bundle::Bundle),
+    Capture(capture::Capture),
     Check(check::Check),
     Confirm(confirm::Confirm),
     Ensure(ensure::Ensure),
@@ -69,6 +71,7 @@ impl Command {
         match self {
             Self::Apply(apply) => apply.root(),
             Self::Mesh(mesh) => mesh.root(),
+            Self::Capture(capture) => Ok(capture.root.as_deref()),
             Self::Ensure(ensure) => Ok(ensure.root.as_deref()),
             Self::Facts(facts) => Ok(facts.root.as_deref()),
             Self::Status(status) => Ok(status.root.as_deref()),
@@ -114,6 +117,10 @@ impl Ccm {
             Command::Bundle(bundle) => {
                 need!("bundle");
                 bundle.run(console)
+            }
+            Command::Capture(capture) => {
+                need!("capture");
+                capture.run(console)
             }
             Command::Check(check) => {
                 need!("check");

@@ -8,8 +8,8 @@ use crate::flag::{Command, Flag, option, switch};
 use crate::syntax;
 
 /// The commands that can run on other machines, besides `hiera parse`.
-const COMMANDS: [&str; 7] = [
-    "apply", "confirm", "ensure", "facts", "history", "status", "undo",
+const COMMANDS: [&str; 8] = [
+    "apply", "capture", "confirm", "ensure", "facts", "history", "status", "undo",
 ];
 
 pub(crate) static FLAGS: [Flag; 6] = [

@@ -17,11 +17,11 @@ use ccm_core::{Error, Result};
 use ccm_platform::remote::{self, Binaries, Site, Terminal};
 use ccm_platform::{Linux, environment};
 
-use super::Call;
 use super::queue::Queue;
 use super::show::Display;
 use super::ssh::{Destination, Ssh};
 use super::visit::{self, Event, Outcome, State};
+use super::{Call, Gathered};
 use crate::console::activity;
 use crate::console::logger::{Console, Format};
 use crate::exit;
@@ -71,6 +71,8 @@ pub(crate) struct Settings {
     /// Whether the targets run with `--detailed-exitcodes`, so that the result table can show which
     /// of them changed.
     pub(super) knows_changes: bool,
+    /// Takes the standard output of the targets, if that is not to be shown.
+    pub(super) gathered: Option<Gathered>,
     pub(super) is_json: bool,
     pub(super) is_dry: bool,
     pub(super) is_detailed: bool,
@@ -107,6 +109,7 @@ impl Settings {
             batches: None,
             has_table,
             knows_changes: false,
+            gathered: None,
             is_json: call.value("--format").map(Format::from_arg_value) == Some(Ok(Format::Json)),
             is_dry: call.has("--noop"),
             is_detailed: call.has("--detailed-exitcodes"),

@@ -12,6 +12,8 @@
 mod connect;
 pub(crate) mod flags;
 #[cfg(feature = "ssh")]
+mod gathered;
+#[cfg(feature = "ssh")]
 pub(crate) mod job;
 #[cfg(feature = "ssh")]
 mod login;
@@ -34,6 +36,8 @@ use ccm_core::{Error, Result};
 
 use crate::console::logger::Console;
 use crate::flag::Flag;
+#[cfg(feature = "ssh")]
+pub(crate) use gathered::Gathered;
 
 /// A command line that is for other machines.
 #[cfg_attr(not(feature = "ssh"), expect(dead_code))]
@@ -61,12 +65,18 @@ impl Call {
 #[cfg(feature = "ssh")]
 impl Call {
     /// Runs the call on its machines, and returns its exit code.
-    pub(crate) fn run(mut self, console: &mut Console) -> Result<u8> {
+    pub(crate) fn run(self, console: &mut Console) -> Result<u8> {
         use crate::console::logger::Verbosity;
         console.verbosity = Verbosity::of(self.has("--debug"), self.has("--info"));
-        if self.command[0] == "mesh" {
-            return crate::command::mesh::push::run(self, console);
+        match self.command[0] {
+            "capture" => crate::command::capture::run_remote(self, console),
+            "mesh" => crate::command::mesh::push::run(self, console),
+            _ => self.send(None, console),
         }
+    }
+
+    /// Sends the call to each `--host`. Their standard output is shown, unless it is `gathered`.
+    pub(crate) fn send(mut self, gathered: Option<Gathered>, console: &Console) -> Result<u8> {
         let hosts = self.take("--host");
         if hosts.is_empty() {
             let mut given = flags::FLAGS.iter().filter(|flag| self.has(flag.long));
@@ -83,6 +93,7 @@ impl Call {
             destinations.push(ssh::Destination::new("--host", host)?);
         }
         let mut settings = machines::Settings::take(&mut self, destinations.len() > 1, console)?;
+        settings.gathered = gathered;
         let host = ccm_platform::Linux::new();
         let mut request = job::request(&mut self, &mut settings, &host, console)?;
         let (site, secrets) = site::gather(&self, &mut request, &host, console)?;

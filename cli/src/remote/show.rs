@@ -4,6 +4,7 @@ use ccm_core::remote::{Terminal, printable, with_host};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json;
 
+use super::Gathered;
 use super::machines::{Machine, Settings};
 use super::visit::{Event, Outcome, State};
 use crate::console::logger::Console;
@@ -16,6 +17,7 @@ pub(super) struct Display<'a> {
     /// The width of the longest machine name, or `None` if lines are not prefixed with machine
     /// names.
     names: Option<usize>,
+    gathered: Option<Gathered>,
     is_json: bool,
     is_dry: bool,
     knows_changes: bool,
@@ -30,6 +32,7 @@ impl<'a> Display<'a> {
         Self {
             console,
             names: longest.filter(|_| settings.has_table),
+            gathered: settings.gathered.clone(),
             is_json: settings.is_json,
             is_dry: settings.is_dry,
             knows_changes: settings.knows_changes,
@@ -62,6 +65,9 @@ impl<'a> Display<'a> {
     pub(super) fn event(&self, name: &str, event: Event) {
         match event {
             Event::Output(bytes) => {
+                if let Some(gathered) = &self.gathered {
+                    return gathered.add(&bytes);
+                }
                 let text = String::from_utf8_lossy(&bytes);
                 text.lines().for_each(|line| self.output(name, line));
             }

@@ -42,6 +42,7 @@ use crate::value::{Map, Text, Value, show};
 pub use ccm_parser::Style;
 pub use comments::{Annotation, Comment, Placement};
 pub use read::read;
+pub(crate) use write::inline;
 pub use write::write;
 
 /// Limits for a document.

@@ -229,6 +229,16 @@ fn is_printable(c: char) -> bool {
         )
 }
 
+/// A text as a scalar on one line, which may be inside `{ }` or `[ ]`.
+pub(crate) fn inline(text: &str) -> String {
+    let is_harmless = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+@".contains(&byte);
+    if text.bytes().all(is_harmless) {
+        quoted_if_needed(text)
+    } else {
+        quoted(text)
+    }
+}
+
 fn quoted_if_needed(text: &str) -> String {
     if is_plain(text) {
         text.into()

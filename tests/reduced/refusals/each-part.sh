@@ -39,7 +39,7 @@ lacks secrets apply --hiera key.age manifest.yaml
 sed '1a\  secrets: [key.age]' manifest.yaml >secret.yaml; lacks secrets apply secret.yaml
 
 $program --help >help.txt && grep -q 'is reduced' help.txt && grep -q '^  undo ' help.txt || fail "help: $(cat help.txt)"
-for command in agent bundle check ensure hiera mesh session status; do
+for command in agent bundle capture check ensure hiera mesh session status; do
     lacks $command $command; lacks $command help $command
     exits 1 grep "^  $command " help.txt || fail "help lists $command"
 done

@@ -33,6 +33,7 @@ mod action;
 mod all;
 #[doc(hidden)]
 pub mod boot;
+mod capture;
 mod check;
 mod delta;
 mod effects;
@@ -55,6 +56,7 @@ mod unit;
 
 pub use action::Action;
 pub use all::Known;
+pub(crate) use capture::capture;
 pub use hook::Hook;
 pub use init::Init;
 pub use inits::INITS;

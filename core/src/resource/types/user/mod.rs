@@ -29,6 +29,7 @@ use crate::text::path;
 use crate::value::Text;
 
 mod account;
+mod capture;
 mod delta;
 mod home;
 mod key;
@@ -41,6 +42,7 @@ mod things;
 mod upgrade;
 mod wants;
 
+pub(crate) use capture::capture;
 use home::{home_of, make_home, own_home, owner_of};
 use key_file::{KeyFile, Missing};
 pub(crate) use last_key::has_empty_key_list;

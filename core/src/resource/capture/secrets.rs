@@ -1,0 +1,227 @@
+//! Guesses which parts of a text are secret, without knowing its format.
+//!
+//! A needless secret only makes the site less readable, while a missed one gets into git. So in
+//! doubt, the rest of the line or the whole file is secret.
+
+use alloc::vec::Vec;
+use core::ops::Range;
+
+pub(super) enum Guess<'a> {
+    /// The names of the secret settings, if any, with the positions of their values.
+    Values(Vec<(&'a str, Range<usize>)>),
+    /// The whole file, for this reason.
+    Whole(&'static str),
+}
+
+pub(super) fn guess(text: &str) -> Guess<'_> {
+    if PRIVATE_KEYS.iter().any(|mark| text.contains(mark)) {
+        return Guess::Whole("it has a private key");
+    } else if has_hash(text) {
+        return Guess::Whole("it has a password hash");
+    } else if has_url_password(text) {
+        return Guess::Whole("a URL has a password");
+    }
+    let (mut values, mut start) = (Vec::new(), 0);
+    for line in text.split_inclusive(['\n', '\r']) {
+        let end = start + line.len();
+        match Setting::parse(line.trim_end()).filter(|setting| is_secret_name(setting.name)) {
+            Some(setting) if setting.continues(&text[end..]) => {
+                return Guess::Whole("a secret has several lines");
+            }
+            Some(setting) if is_secret_value(setting.name, &line[setting.value()]) => {
+                let value = setting.value();
+                values.push((setting.name, start + value.start..start + value.end));
+            }
+            _ if has_inner_secret(line) => return Guess::Whole("a secret is within a line"),
+            _ => {}
+        }
+        start = end;
+    }
+    Guess::Values(values)
+}
+
+/// A line that sets a name, possibly in a comment.
+struct Setting<'a> {
+    line: &'a str,
+    name: &'a str,
+    /// All that follows the separator.
+    rest: &'a str,
+    /// The column of the name, if indented lines could continue the value, as in YAML and INI.
+    column: Option<usize>,
+}
+
+impl<'a> Setting<'a> {
+    fn parse(line: &'a str) -> Option<Self> {
+        let code = line.trim_start_matches([' ', '\t', '\u{feff}', '#', ';', '/', '-']);
+        let column = line.len() - code.len();
+        let is_comment = line[..column].contains(['#', ';', '/']);
+        let after_keyword = match code.split_once(BLANKS) {
+            Some(("option" | "list" | "export", rest)) => Some(rest.trim_start()),
+            _ => None,
+        };
+        let start = after_keyword
+            .unwrap_or(code)
+            .trim_start_matches(['"', '\'', '$']);
+        let (name, after) = start.split_at(start.find(|letter| !is_of_name(letter))?);
+        let after = after.trim_start_matches(QUOTES);
+        let after_sign = after.trim_start().strip_prefix(['=', ':']);
+        let rest = after_sign.or(after.strip_prefix(BLANKS))?.trim_start();
+        // "# Password for the database" is not a setting.
+        let words = rest.split('#').next().unwrap_or(rest).trim_end();
+        let has_words = words.contains(BLANKS) && !rest.starts_with(QUOTES);
+        let is_prose = is_comment && has_words && after_keyword.or(after_sign).is_none();
+        (!is_prose).then_some(Self {
+            line,
+            name,
+            rest,
+            column: (after_sign.is_some() && !is_comment).then_some(column),
+        })
+    }
+
+    /// The position of the value, without its quotes. A comment after it may be a part of it.
+    fn value(&self) -> Range<usize> {
+        let start = self.line.len() - self.rest.len();
+        let quoted = self.rest.trim_end_matches([',', ';']);
+        let inside = |quote| quoted.strip_prefix(quote)?.strip_suffix(quote);
+        match QUOTES.into_iter().find_map(inside) {
+            Some(value) => start + 1..start + 1 + value.len(),
+            None => start..self.line.len(),
+        }
+    }
+
+    /// Whether the value may go on in the text `below` the line.
+    fn continues(&self, below: &str) -> bool {
+        let next = below.trim_start_matches(['\n', '\r']);
+        let code = next.trim_start_matches(BLANKS);
+        let is_deeper = |column| next.len() - code.len() > column;
+        self.column.is_some_and(is_deeper)
+            || (self.rest.is_empty() && code.starts_with(['-', '"', '\'']))
+            || matches!(self.rest, "|" | "|-" | ">" | ">-" | "(" | "{")
+            || (self.rest.starts_with('[') && !self.rest.contains(']'))
+            || self.rest.starts_with("<<")
+            || self.rest.ends_with('\\')
+            || has_open_quote(self.rest)
+    }
+}
+
+/// Whether a value starts with a quote, and is still quoted at its end, by the rules of a shell.
+fn has_open_quote(value: &str) -> bool {
+    let (mut open, mut letters) = (None, value.chars());
+    while let Some(letter) = letters.next() {
+        match (open, letter) {
+            (None | Some('"'), '\\') => _ = letters.next(),
+            (None, '"' | '\'') => open = Some(letter),
+            (None, '#') => break,
+            _ if open == Some(letter) => open = None,
+            _ => {}
+        }
+    }
+    open.is_some() && value.starts_with(QUOTES)
+}
+
+/// Whether a line has a secret as `NAME=value`, or as a member of a JSON object.
+fn has_inner_secret(line: &str) -> bool {
+    let mut signs = line.match_indices('=').chain(line.match_indices("\":"));
+    signs.any(|(at, sign)| {
+        let before = line[..at].trim_end_matches([' ', '\t', '"', '\'', ']']);
+        let name = &before[before.trim_end_matches(is_of_name).len()..];
+        let after = &line[at + sign.len()..];
+        if !is_secret_name(name) || after.starts_with('=') {
+            return false;
+        }
+        let after = after.trim_start_matches([' ', '\t', '>']);
+        let value = match after.strip_prefix(QUOTES) {
+            Some(quoted) => quoted.split(QUOTES).next(),
+            None => after.split([' ', '\t', ',', '&', '=', '"', '\'']).next(),
+        };
+        is_secret_value(name, value.unwrap_or_default())
+    })
+}
+
+fn is_of_name(letter: char) -> bool {
+    letter.is_ascii_alphanumeric() || "_-.".contains(letter)
+}
+
+fn is_secret_name(name: &str) -> bool {
+    let name = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let name = name.to_ascii_lowercase();
+    ENDINGS.iter().any(|ending| name.ends_with(ending))
+}
+
+fn is_secret_value(name: &str, value: &str) -> bool {
+    let value = value.trim().trim_end_matches([',', ';']);
+    let starts_with = |starts: &str| starts.split(' ').any(|start| value.starts_with(start));
+    let is_switch = SWITCHES
+        .split(' ')
+        .any(|word| value.eq_ignore_ascii_case(word));
+    // As in nginx's `proxy_pass`.
+    let is_upstream = name.ends_with("_pass") && starts_with("http:// https:// unix:");
+    !(value.is_empty() || is_switch || is_upstream || starts_with(DIRECTORIES))
+}
+
+/// Whether a text has a hash of crypt(3), htpasswd or LDAP.
+fn has_hash(text: &str) -> bool {
+    let is_of_hash = |letter: char| letter.is_ascii_alphanumeric() || "$./+=,-".contains(letter);
+    let is_hash = |word: &str| {
+        let mut parts = word.splitn(3, '$').skip(1);
+        parts
+            .next()
+            .zip(parts.next())
+            .is_some_and(|(method, rest)| {
+                // `$1$2$3` of a script is shorter.
+                HASHES.split(' ').any(|known| known == method) && rest.len() >= 8
+            })
+    };
+    text.contains("{SHA}")
+        || text.contains("{SSHA")
+        || (text.contains('$') && text.split(|letter| !is_of_hash(letter)).any(is_hash))
+}
+
+fn has_url_password(text: &str) -> bool {
+    let has_password = |address: &str| {
+        let (login, _) = address
+            .split(char::is_whitespace)
+            .next()?
+            .rsplit_once('@')?;
+        let (user, password) = login.split_once(':')?;
+        let is_port = password
+            .split_once('/')
+            .is_some_and(|(port, _)| port.parse::<u16>().is_ok());
+        Some(!user.contains('/') && !is_port)
+    };
+    text.split("://")
+        .skip(1)
+        .any(|address| has_password(address) == Some(true))
+}
+
+/// How the name of a secret setting ends, in any case and before any digits.
+const ENDINGS: [&str; 12] = [
+    "pass",
+    "passwd",
+    "password",
+    "passphrase",
+    "psk",
+    "secret",
+    "token",
+    "key",
+    "pin",
+    "pincode",
+    "credential",
+    "credentials",
+];
+/// Values that are not secret.
+const SWITCHES: &str = "0 1 yes no true false on off none null";
+/// How a value starts that names a file. Base64 may start with a slash too.
+const DIRECTORIES: &str =
+    "/boot/ /dev/ /etc/ /home/ /lib/ /mnt/ /opt/ /root/ /run/ /srv/ /tmp/ /usr/ /var/ ~/ file:///";
+const HASHES: &str = "1 2a 2b 2x 2y 5 6 7 y gy apr1 argon2d argon2i argon2id pbkdf2-sha256";
+const PRIVATE_KEYS: [&str; 6] = [
+    "PRIVATE KEY-----",
+    "PRIVATE KEY BLOCK-----",
+    "-----BEGIN OpenVPN",
+    "AGE-SECRET-KEY-",
+    "PuTTY-User-Key-File",
+    "minisign encrypted secret key",
+];
+const BLANKS: [char; 2] = [' ', '\t'];
+const QUOTES: [char; 2] = ['"', '\''];

@@ -1,0 +1,100 @@
+//! Stores the content of a file: as a copy, as a template without its secrets, or as one secret.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::list::Properties;
+use super::{Draft, LEFT_OUT, SECRET, escape};
+use crate::resource::capture::secrets::{Guess, guess};
+use crate::resource::capture::snapshot::{File, Snapshot};
+use crate::resource::system::uci;
+use crate::text::stand_in::StandIn;
+use crate::text::{path, sha256};
+
+/// Stores a file, and adds the properties that give its content. `None` if it is left out.
+pub(super) fn store(
+    path: &str,
+    file: &File,
+    properties: Properties,
+    snapshot: &Snapshot,
+    draft: &mut Draft,
+) -> Option<Properties> {
+    let text = String::from_utf8_lossy(&file.content);
+    // OpenWrt makes most of its settings private, whatever they are.
+    let is_uci = snapshot.is_openwrt && is_uci(path, &text);
+    let guess = if file.is_private && !text.is_empty() && !is_uci {
+        Guess::Whole("not everybody can read it")
+    } else {
+        guess(&text)
+    };
+    let content = match guess {
+        Guess::Values(values) if values.is_empty() => {
+            return Some(copy(path, &file.content, properties, draft));
+        }
+        _ if text.as_bytes() != file.content => Err("is secret, and not UTF-8"),
+        Guess::Values(values) => template(path, &text, &values, draft),
+        Guess::Whole(reason) => whole(path, &text, reason, draft),
+    };
+    let content = content.inspect_err(|reason| draft.note(LEFT_OUT, path, reason));
+    Some(properties.template("content", &content.ok()?))
+}
+
+fn is_uci(path: &str, text: &str) -> bool {
+    let mut first_words = text
+        .lines()
+        .filter_map(|line| line.split_whitespace().next());
+    let first = first_words.find(|word| !word.starts_with('#'));
+    path::parent(path) == uci::DIRECTORY && matches!(first, None | Some("config" | "package"))
+}
+
+/// `checksum` and `template` say that a placeholder or a template is copied on purpose.
+fn copy(path: &str, content: &[u8], properties: Properties, draft: &mut Draft) -> Properties {
+    let checksum = StandIn::of(content).map(|_| sha256(content));
+    let text = str::from_utf8(content).unwrap_or_default();
+    let has_code = ["{{", "{%", " Data.", " Facts."]
+        .iter()
+        .any(|code| text.contains(code));
+    properties
+        .text("source", &draft.copies.add(path, "", content))
+        .text("checksum", &checksum.unwrap_or_default())
+        .value("template", has_code.then_some(false))
+}
+
+/// The property `content`, or why the file is left out.
+type Content = Result<String, &'static str>;
+
+fn template(path: &str, text: &str, values: &[(&str, Range<usize>)], draft: &mut Draft) -> Content {
+    let fill = |expression: &mut dyn FnMut(&str, &str) -> String| {
+        let (mut template, mut done) = (String::new(), 0);
+        for (setting, value) in values {
+            template += &escape::in_template(&text[done..value.start]);
+            template += &expression(setting, &text[value.clone()]);
+            done = value.end;
+        }
+        template + &escape::in_template(&text[done..])
+    };
+    if escape::looks_wrong(&fill(&mut |_, _| escape::as_expression(""))) {
+        return whole(
+            path,
+            text,
+            "it has a secret, and cannot be a template",
+            draft,
+        );
+    }
+    let template = fill(&mut |setting, value| draft.secrets.add(path::name(path), setting, value));
+    let settings: BTreeSet<&str> = values.iter().map(|(setting, _)| *setting).collect();
+    draft.note(SECRET, path, &Vec::from_iter(settings).join(", "));
+    let copy = draft.copies.add(path, ".templ", template.as_bytes());
+    Ok(format!("{{{{ template({}) }}}}", escape::string(&copy)))
+}
+
+fn whole(path: &str, text: &str, reason: &str, draft: &mut Draft) -> Content {
+    if text.len() > 64 << 10 {
+        return Err("is secret, and larger than 64 KiB");
+    }
+    draft.note(SECRET, path, &format!("the whole file: {reason}"));
+    Ok(draft.secrets.add(path::name(path), "content", text))
+}

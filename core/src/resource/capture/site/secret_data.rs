@@ -1,0 +1,94 @@
+//! `secrets.yaml`, and the keys by which the manifest and the templates refer to its values.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{SiteFile, escape};
+use crate::error::{Error, Result};
+use crate::value::Value;
+use crate::yaml;
+
+#[derive(Default)]
+pub(super) struct SecretData {
+    values: BTreeMap<String, String>,
+    /// How often each key was asked for.
+    uses: BTreeMap<String, usize>,
+}
+
+impl SecretData {
+    /// Stores a setting of a file or user, and returns the expression that reads it.
+    pub(super) fn add(&mut self, owner: &str, setting: &str, value: &str) -> String {
+        let stem = identifier(&format!("{owner:.40}_{setting:.40}"));
+        let (uses, mut key) = (self.uses.entry(stem.clone()).or_insert(1), stem.clone());
+        while self.values.contains_key(&key) {
+            *uses += 1;
+            key = format!("{stem}_{uses}");
+        }
+        let expression = format!("{{{{ Data.{key} }}}}");
+        self.values.insert(key, value.into());
+        expression
+    }
+
+    /// The manifest's `data`, and its line `secrets`.
+    pub(super) fn declarations(&self) -> (String, String) {
+        if self.values.is_empty() {
+            return Default::default();
+        }
+        let mut data = String::from("data:\n");
+        for key in self.values.keys() {
+            data += &format!("  # @require\n  {key}:\n");
+        }
+        (data, format!("  secrets: [{FILE}]\n"))
+    }
+
+    /// The file of secrets, after the files that keep it out of git and bundles.
+    pub(super) fn into_files(self) -> Result<Vec<SiteFile>> {
+        if self.values.is_empty() {
+            return Ok(Vec::new());
+        }
+        if self.values.values().map(String::len).sum::<usize>() > 1 << 20
+            || self.values.len() > 10_000
+        {
+            return Err(Error::limit(
+                "the site would have more than 1 MiB or 10,000 values of secrets, which take too \
+                 much memory to apply: name fewer private files",
+            ));
+        }
+        let mut document = String::from("data:\n");
+        for (key, value) in &self.values {
+            document += &entry(key, &escape::value(value))?;
+        }
+        let secrets = SiteFile {
+            path: FILE.into(),
+            content: document.into(),
+            is_secret: true,
+        };
+        // The slash spares a captured file of the same name.
+        let ignoring = |list| SiteFile::public(list, format!("/{FILE}\n"));
+        Ok([ignoring(".gitignore"), ignoring(".ccmignore"), secrets].into())
+    }
+}
+
+/// An entry of `data`. Several lines stay a block, and other text is quoted unless it is a word.
+fn entry(key: &str, value: &str) -> Result<String> {
+    let scalar = if value.contains('\n') {
+        yaml::write(&Value::from(value))?.replace("\n ", "\n   ")
+    } else {
+        yaml::inline(value) + "\n"
+    };
+    Ok(format!("  {key}: {scalar}"))
+}
+
+/// Makes a name that can follow `Data.`, and that YAML reads as text.
+fn identifier(text: &str) -> String {
+    let words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    if !matches!(words[..], [first, _, ..] if first.starts_with(char::is_alphabetic)) {
+        words.insert(0, "file");
+    }
+    words.join("_").to_ascii_lowercase()
+}
+
+const FILE: &str = "secrets.yaml";
