@@ -47,7 +47,7 @@ const USAGE: &str = "usage: cargo xtask TASK
   compat                   the Rust interface of the libraries, against that of the last release
   regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
                            generated sites with the last release and this ccm: files, refreshes, requests, warnings and exit codes
-  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy] [--ccm BIN]
+  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --capture] [--ccm BIN]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;
                            --host, beside plain logins; mesh publish of 50 and 500 machines;

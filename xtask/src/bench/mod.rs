@@ -4,6 +4,7 @@
 //! Machines are shared and noisy. So each figure is the median of several runs, and the goals are
 //! ratios between two programs that run in turn.
 
+mod capture;
 pub mod compare;
 mod copy;
 mod each;
@@ -72,6 +73,8 @@ pub struct Flags {
     tarball: bool,
     #[argh(switch)]
     copy: bool,
+    #[argh(switch)]
+    capture: bool,
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -86,10 +89,11 @@ pub fn run(flags: Flags) -> Outcome {
         flags.publish,
         flags.tarball,
         flags.copy,
+        flags.capture,
     ];
     ensure!(
         kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
-        "--count, --linear, --network, --site, --ssh, --publish, --tarball and --copy cannot be used together"
+        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy and --capture cannot be used together"
     );
     match flags {
         Flags { count: true, .. } => count(),
@@ -100,6 +104,7 @@ pub fn run(flags: Flags) -> Outcome {
         Flags { publish: true, .. } => publish::run(&ccm()?),
         Flags { tarball: true, .. } => tarball::run(&ccm()?),
         Flags { copy: true, .. } => copy::run(&ccm()?),
+        Flags { capture: true, .. } => capture::run(&ccm()?),
         _ => beside_floor(ccm()?),
     }
 }
