@@ -21,16 +21,15 @@ edited /boot/firmware/cmdline.txt '-root=/dev/mmcblk0p2 quiet ro' '+root=/dev/mm
 changed_only
 
 # `nas` is this machine, and has this ccm.
-recipe cookbook 'Start from an existing machine'
+recipe capture 'Start from an existing machine'
+id ann >/dev/null 2>&1 || useradd -m ann
 install -m 640 -g team /dev/stdin /etc/exports <<<'/srv/drop 10.0.0.0/24(rw)'
 rm -rf ~/.ssh ~/.bashrc; mkdir -m 700 ~/.ssh; usermod -p '*' root; ssh-keygen -A >/dev/null
 cp /case/old-key.pub ~/.ssh/authorized_keys; echo "nas $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >~/.ssh/known_hosts
 printf '%s\n' 'Host nas' 'HostName 127.0.0.1' 'HostKeyAlias nas' 'IdentityFile /case/old-key' 'UpdateHostKeys no' >~/.ssh/config
 watch; mkdir /run/sshd; quietly /usr/sbin/sshd -o ListenAddress=127.0.0.1; listens 22
-quietly scp root@nas:/etc/exports .
-succeeds "$(quoted 'ccm status --host')"
-holds grep -q 0640 out.txt; holds grep -q team out.txt
-manifest nas.yaml <<<'- file: [/etc/exports: {ensure: present, source: exports, group: team, mode: "0640"}]'
-succeeds "$(quoted 'ccm apply')"
-holds grep -q '^Dry run: nothing would change, 1 unchanged' out.txt
+succeeds "$(grep '^ccm capture' excerpt.txt)"
+holds grep -q 'group: team, mode: "0640"' nas/manifest.yaml
+succeeds "$(grep '^ccm apply' excerpt.txt)"
+holds grep -q '^Dry run: nothing would change' out.txt
 changed_only
