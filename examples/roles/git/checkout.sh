@@ -1,13 +1,13 @@
 #!/bin/sh
-# checkout.sh check|update URL REVISION PATH
-# `check` changes nothing, and succeeds if `update` has nothing to do. `update` exits 100 if the commit stays.
+# checkout.sh check|update URL REVISION PATH FORCE SUBMODULES
+# `check` changes nothing, and succeeds if `update` has nothing to do. `update` exits 100 if the commit and the files stay.
 #
 # It keeps its own refs, so that it moves no branch of the user:
 #   refs/ccm/remote/*   the branches and tags of URL
 #   refs/ccm/seen/*     commits that came from URL, and that a forced push may have dropped there
 #   refs/ccm/from       the old commit, until the new one is complete and has been reported
 set -eu
-task=$1 url=$2 revision=$3 path=$4
+task=$1 url=$2 revision=$3 path=$4 force=$5 submodules=$6
 export GIT_TERMINAL_PROMPT=0 SSH_ASKPASS=false SSH_ASKPASS_REQUIRE=force
 umask 022
 
@@ -20,6 +20,10 @@ is_here() { git rev-list --quiet --objects "$1^{commit}" --not --all 2>/dev/null
 is_local() { [ -n "$1" ] && [ "$(git rev-list --count "$1" --not --remotes --glob=refs/ccm)" != 0 ]; }
 fetch() { git -c gc.autoDetach=false fetch --quiet --update-shallow --prune --no-prune-tags --no-recurse-submodules -- "$url" "$@"; }
 add_origin() { git config remote.origin.url >/dev/null || git remote add -- origin "$url"; }
+gitmodules() { git config --blob HEAD:.gitmodules "$@" 2>/dev/null; }
+# Prints a line for each edited file. Without the last option, a file that was committed with CRLF can always look changed.
+edits() { git -c diff.autoRefreshIndex=false diff --numstat --no-renames --ignore-submodules --ignore-cr-at-eol HEAD --; }
+has_edits_to_drop() { [ "$force" = true ] && [ -n "$head" ] && [ -n "$(edits || echo unknown)" ]; }
 # among_changed [OPTION] FROM TO: prints those paths of its input that differ between two commits.
 among_changed() { { sort -u; git diff-tree -r --name-only "$@"; } | sort | uniq -d; }
 
@@ -57,7 +61,7 @@ look_up() {
 refuse_foreign_links() {
     part=$(dirname "$path/.")
     while [ -n "$part" ]; do
-        [ -z "$(find "$part" -prune -type l ! -user 0)" ] || fail "$part is a link of another user: name its target, or set git_user"
+        [ ! -L "$part" ] || [ -z "$(find "$part" -prune ! -user 0)" ] || fail "$part is a link of another user: name its target, or set git_user"
         part=${part%/*}
     done
 }
@@ -84,6 +88,8 @@ download() {
 switch() {
     if [ -n "$head" ]; then
         ! is_local "$head" || fail "$path has commits that are not in $url: push them, or check out an older commit"
+        each_submodule refuse_replacement
+        [ "$force" != true ] || drop_edits
         # git would bring these files back without a word.
         deleted=$(git ls-files --deleted | among_changed --diff-filter=d "$head" "$commit")
         [ -z "$deleted" ] || fail "$revision changes files that were deleted in $path: $deleted"
@@ -96,41 +102,102 @@ switch() {
     fail "cannot check out $revision in $path"
 }
 
-cd "$path"
-head='' from=''
-if [ -e .git ]; then
-    # Fails if the checkout belongs to another user. With a damaged .git, git would use a checkout further up.
-    prefix=$(git rev-parse --show-prefix)
-    [ -z "$prefix" ] || fail "$path/.git is not a repository"
-    head=$(commit_of HEAD) || :
-    from=$(git rev-parse --quiet --verify refs/ccm/from) || :
-elif [ -n "$(find . ! -name . -prune ! -name lost+found)" ]; then
-    fail "$path is neither empty nor a checkout"
-fi
-resolve
+# `git reset --hard` would also remove a file that is only staged, or that has taken the place of a folder.
+drop_edits() {
+    git reset --quiet
+    git diff -z --name-only --ignore-submodules --diff-filter=MT | git checkout-index --index --force -z --stdin
+    git diff -z --name-only --ignore-submodules --diff-filter=D | git checkout-index --index -z --stdin ||
+        fail "untracked files in $path have the place of tracked ones: move them away"
+}
+
+# Goes to the checkout, and sets `head`, `from` and `wanted`.
+enter() {
+    cd "$path" || exit
+    head='' from=''
+    if [ -e .git ]; then
+        # Fails if the checkout belongs to another user. With a damaged .git, git would use a checkout further up.
+        prefix=$(git rev-parse --show-prefix) || exit
+        [ -z "$prefix" ] || fail "$path/.git is not a repository"
+        head=$(commit_of HEAD) || :
+        from=$(git rev-parse --quiet --verify refs/ccm/from) || :
+    elif [ -n "$(find . ! -name . -prune ! -name lost+found)" ]; then
+        fail "$path is neither empty nor a checkout"
+    fi
+    resolve
+}
+
+# each_submodule FUNCTION: treats each submodule as a checkout of its own, since `git submodule update` can lose local work.
+each_submodule() {
+    [ "$submodules" = true ] || return 0
+    gitmodules --name-only --get-regexp '^submodule\..*\.path$' | while IFS= read -r key; do
+        folder=$(gitmodules "$key") section=${key%.path}
+        revision=$(git --literal-pathspecs ls-tree HEAD -- "$folder" | awk '$2 == "commit" { print $3 }')
+        if [ -z "$revision" ] || [ "$(gitmodules "$section.update")" = none ]; then continue; fi
+        # The address comes from the repository, so git must limit its protocols.
+        (path=$path/$folder; export GIT_PROTOCOL_FROM_USER=0; "$1") </dev/null
+        # A || on the line above would turn `set -e` off in the function.
+        code=$?; [ $code = 0 ] || exit $code
+    done
+}
+
+# git would write over a submodule whose place the new commit gives to files.
+refuse_replacement() {
+    [ -e "$path/.git" ] || return 0
+    part=$folder
+    while [ "$part" != . ]; do
+        case $(git --literal-pathspecs ls-tree "$commit" -- "$part" | cut -d ' ' -f 2):$part in
+            blob:* | "tree:$folder") fail "the new commit has files in place of the submodule $path: move its content away" ;;
+        esac
+        part=$(dirname -- "$part")
+    done
+}
+
+check_submodule() { url=$(git config "$section.url") && [ -d "$path" ] && enter && check; }
+
+update_submodule() {
+    [ ! -L "$path" ] || fail "$path is a link, not a submodule"
+    for step in init sync; do git --literal-pathspecs submodule --quiet $step -- "$folder"; done
+    url=$(git config "$section.url")
+    mkdir -p "$path"
+    enter; update
+    git update-ref -d refs/ccm/from
+}
+
+check_files() { ! has_edits_to_drop && each_submodule check_submodule; }
+
+check() {
+    [ -n "$head" ] && [ -z "$from" ] && look_up && [ "$commit" = "$head" ] && [ "$(git config remote.origin.url)" = "$url" ] && check_files
+}
+
+update() {
+    [ -e .git ] || create
+    # A first checkout starts from the empty tree.
+    from=${from:-${head:-$(git mktree </dev/null)}}
+    download
+    if [ "$commit" != "$head" ]; then switch; elif has_edits_to_drop; then drop_edits; fi
+
+    # git moves HEAD even if it could not write a file, as on a full disk.
+    missed=$(edits | cut -f 3- | among_changed "$from" "$commit")
+    [ -z "$missed" ] || fail "the checkout in $path is incomplete: correct the cause, and run git restore for $missed"
+
+    # For `git describe`, and for git by hand.
+    tag=tags/${revision#refs/tags/}
+    if git show-ref --quiet --verify "refs/ccm/remote/$tag" && ! is_local "$(commit_of "refs/$tag")"; then
+        git update-ref "refs/$tag" "refs/ccm/remote/$tag"
+    fi
+    add_origin
+    git remote set-url -- origin "$url"
+    each_submodule update_submodule
+}
 
 if [ "$task" = check ]; then
-    [ -n "$head" ] && [ -z "$from" ] && look_up && [ "$commit" = "$head" ] && [ "$(git config remote.origin.url)" = "$url" ]
-    exit
+    [ -d "$path" ] || exit
+    enter; check; exit
 fi
 
-[ -e .git ] || create
-# A first checkout starts from the empty tree.
-from=${from:-${head:-$(git mktree </dev/null)}}
-download
-[ "$commit" = "$head" ] || switch
-
-# git moves HEAD even if it could not write a file, as on a full disk. A file that was committed with CRLF can always look changed.
-missed=$(git diff --numstat --no-renames --ignore-submodules --ignore-cr-at-eol HEAD -- | cut -f 3- | among_changed "$from" "$commit")
-[ -z "$missed" ] || fail "the checkout in $path is incomplete: correct the cause, and run git restore for $missed"
-
-# For `git describe`, and for git by hand.
-tag=tags/${revision#refs/tags/}
-if git show-ref --quiet --verify "refs/ccm/remote/$tag" && ! is_local "$(commit_of "refs/$tag")"; then
-    git update-ref "refs/$tag" "refs/ccm/remote/$tag"
-fi
-add_origin
-git remote set-url -- origin "$url"
-
-# After a change, the last step of the manifest removes this ref.
-[ "$commit" != "$from" ] || { git update-ref -d refs/ccm/from; exit 100; }
+if [ ! -e "$path" ]; then refuse_foreign_links; mkdir -p "$path"; fi
+enter
+if [ -n "$head" ] && check_files; then code=100; else code=0; fi
+update
+# After a new commit, the last step of the manifest removes this ref.
+[ "$commit" != "$from" ] || { git update-ref -d refs/ccm/from; exit $code; }

@@ -1,6 +1,6 @@
 # Keeps a checkout of git at a tag, branch or commit. It fails rather than lose a local edit, commit or file.
 # `subscribe: ["exec#git PATH"]` refreshes a resource when the commit at PATH has changed.
-# It fetches no submodules, and has no undo: to go back, name the old commit.
+# It has no undo: to go back, name the old commit.
 data:
   # The repository: an address, or an absolute path. All users could read a password or token here, so
   # give git_user a key for ssh or a credential helper instead. Nothing is asked on the terminal.
@@ -24,6 +24,15 @@ data:
   # @validate value matches "^[\\w][\\w.@-]*$"
   git_user: root
 
+  # Whether each run drops the edits of tracked files. Untracked files and local commits are still safe.
+  # @validate value == true || value == false
+  git_force: false
+
+  # Whether submodules are checked out too, at any depth and by the same rules. If one fails, the
+  # checkout already has its new commit, but subscribers wait. The folder of a removed submodule stays.
+  # @validate value == true || value == false
+  git_submodules: false
+
   # How long git may take.
   # @validate isDuration(value)
   git_timeout: 10m
@@ -32,10 +41,10 @@ ccm:
   resources:
     - package: {name: git, ensure: present}
 
-    # git_user may not be allowed to create the folder. One that exists keeps its owner.
+    # An account other than root may not be allowed to create the folder. One that exists keeps its owner.
     - file:
-        name: "{{ Data.git_path }}"
-        control: {unless: fileExists(Data.git_path)}
+        name: "{{ Item }}"
+        each: "{{ Data.git_user == 'root' || fileExists(Data.git_path) ? [] : [Data.git_path] }}"
         ensure: directory
         parents: true
         owner: "{{ Data.git_user }}"
@@ -48,9 +57,11 @@ ccm:
         unless: >-
           sh -c {{ shellQuote(file('checkout.sh')) }} git check
           {{ shellQuote(Data.git_url) }} {{ shellQuote(Data.git_revision) }} {{ shellQuote(Data.git_path) }}
+          {{ Data.git_force }} {{ Data.git_submodules }}
         command: >-
           sh -c {{ shellQuote(file('checkout.sh')) }} git update
           {{ shellQuote(Data.git_url) }} {{ shellQuote(Data.git_revision) }} {{ shellQuote(Data.git_path) }}
+          {{ Data.git_force }} {{ Data.git_submodules }}
         pure: true
         unchanged_if: 100
         timeout: "{{ Data.git_timeout }}"

@@ -3,7 +3,7 @@ need git runuser
 quietly useradd -m ann
 # ann cannot read the role.
 mkdir -m 700 roles; cp -r /checkout/examples/roles/git roles
-URL=/srv/up APP=/srv/www/app OWNER=ann
+URL=/srv/up APP=/srv/www/app OWNER=ann OPTIONS=''
 : >/srv/refreshes
 
 as_ann() { runuser -u ann -- env -C / GIT_{AUTHOR,COMMITTER}_{NAME=ann,EMAIL=ann@example.org} "$@"; }
@@ -14,12 +14,12 @@ app() { as_ann git -C "$APP" "$@"; }
 put() { as_ann sh -c 'mkdir -p "${1%/*}" && echo "$2" >"$1"' sh "$@"; }
 # publish FILE TEXT: commits a file in the remote.
 publish() { put "/srv/up/$1" "$2"; quietly up add -f -- "$1"; quietly up commit -m "$1: $2"; }
-# wants REVISION: writes m.yaml.
+# wants REVISION: writes m.yaml. $OPTIONS has more data for the role.
 wants() {
     manifest <<END
 - apply:
     name: roles/git
-    data: {git_url: '${URL//\'/\'\'}', git_path: '${APP//\'/\'\'}', git_user: $OWNER, git_revision: '${1//\'/\'\'}'}
+    data: {git_url: '${URL//\'/\'\'}', git_path: '${APP//\'/\'\'}', git_user: $OWNER, git_revision: '${1//\'/\'\'}'${OPTIONS:+, $OPTIONS}}
 - exec: {name: echo >>/srv/refreshes, provider: shell, refreshonly: true, subscribe: ['exec#git ${APP//\'/\'\'}']}
 END
 }
