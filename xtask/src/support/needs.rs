@@ -144,6 +144,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("pgrep", ForCases("procps")),
     ("php", ForCases("php-cli")),
     ("python3", ForCases("python3")),
+    ("python3-venv", ForCases("python3-venv")),
     ("rpmbuild", ForCases("rpm")),
     ("runsv", ForCases("runit")),
     ("squid", ForCases("squid")),
