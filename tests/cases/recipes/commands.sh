@@ -5,6 +5,13 @@
 need git ssh-keygen
 used_machine
 
+. "$LIB/compose.sh"
+recipe cookbook 'Run containers with Docker Compose'
+cp -r /checkout/examples/roles .; printf 'services:\n  web: {image: shop}\n' >compose.yaml
+follow
+has_text /run/ups shop
+changed_only 'added /srv/shop' 'added /srv/shop/compose.yaml' 'added /var/lib/ccm-roles*' "$PENDING"
+
 # The manifest is in a folder that ann cannot enter.
 recipe cookbook 'Run a command once, or with a pipe'
 follow

@@ -5,6 +5,14 @@
 need sshd ssh scp
 used_machine
 
+recipe cookbook 'Set the host name'
+old=$(hostname); rm -f /etc/hostname; echo "$old" >/etc/hostname; printf '\n127.0.1.1 %s\n' "$old" >>/etc/hosts
+follow
+holds test "$(hostname)" = sensor1
+edited /etc/hostname "-$old" +sensor1
+edited /etc/hosts "-127.0.1.1 $old" $'+127.0.1.1\tsensor1'
+hostname "$old"; changed_only
+
 recipe cookbook 'A read-only root'
 manifest site.yaml <<'END'
 - file: [/etc/motd: {ensure: present, content: "New\n"}]
