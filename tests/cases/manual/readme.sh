@@ -31,3 +31,5 @@ sed -n '/^```yaml firewall.yaml/,/^```$/{/^```/!p}' /checkout/README.md >firewal
 shows 'Set up a firewall' 0
 shows 'Survive a lock-out' 4
 laptop ssh root@gate nft list ruleset | grep -q 'dport 22 accept' || fail "the old rules are not back"
+shows 'Start from a machine that you have' 0
+stable gate
