@@ -176,7 +176,7 @@ fn a_part_that_changes_after_its_subscriber_is_followed_by_the_next_run() {
         let mut host = host();
         let notes = run(&resources, Mode::default(), &mut host).notes.concat();
         assert!(
-            notes.contains("file#/etc/a has changed after this subscriber ran"),
+            notes.contains("file#/etc/a has changed after its subscriber exec#"),
             "{notes}"
         );
         assert!(words(&resources, &mut host).starts_with("stable refreshed stable"));

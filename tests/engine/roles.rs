@@ -38,7 +38,7 @@ fn run(site: &str, role: &str, host: &mut Memory) -> Told {
 fn reloads(site: &str, role: &str, host: &mut Memory) -> String {
     let before = host.calls().len();
     let notes = run(site, role, host).notes.concat();
-    assert!(!notes.contains("after this subscriber ran"), "{notes}");
+    assert!(!notes.contains("after its subscriber"), "{notes}");
     host.now_answers("/bin/up a", Reply::exits(0));
     let calls = host.calls();
     calls[before..]

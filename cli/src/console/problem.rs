@@ -75,7 +75,12 @@ pub(crate) fn report(console: &Console, level: Level, error: &Error) {
 /// Formats an error's message, followed by a source excerpt for each of its positions in a file.
 fn text(error: &Error, private: &Private, screen: Option<Screen>) -> String {
     let mut text = private.message(error) + "\n";
-    for site in places(error) {
+    let places = places(error);
+    // The excerpt gives the position. In a pipe the first line keeps it, for `grep`.
+    if let (Some(site), Some(_)) = (places.first(), screen) {
+        text = text.replace(&format!(" ({site})"), "");
+    }
+    for site in places {
         snippet(&mut text, &site, private, screen);
     }
     text

@@ -259,6 +259,13 @@ fn details(event: &Event) -> String {
     if differences.len() > LISTED {
         parts.push(format!("and {} more", differences.len() - LISTED));
     }
+    // After "failed", a role's "4 of 10 resources" would read as the number of failures.
+    if let (true, [count]) = (
+        event.outcome.failed && event.kind.name == "apply" && !event.noop,
+        &mut *parts,
+    ) {
+        *count += " changed";
+    }
     // Append the "once …" or "if …" clause of the dry-run message. Also use the rest of the message
     // if there are no differences to list, as when an earlier resource has yet to create the
     // object.

@@ -75,8 +75,8 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
     let late = stage.session.pending.late_changes();
     for (title, name) in late.iter().filter(|_| is_complete) {
         let text = &format!(
-            "{name} has changed after this subscriber ran, so the refresh waits for the next run: \
-             move the subscriber below the last resource of that name"
+            "{name} has changed after its subscriber {title} ran, so the refresh waits for the \
+             next run: move the subscriber below the last resource of that name"
         );
         stage.observer.note(&Note::Warning { title, text });
     }

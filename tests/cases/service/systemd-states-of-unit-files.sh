@@ -17,7 +17,11 @@ becomes() {
 }
 quietly systemctl enable /opt/linked.service; becomes linked 'enable: false' linked
 quietly systemctl enable --runtime web; becomes web 'enable: true' enabled
-quietly systemctl mask web; becomes web 'mask: false, enable: false' disabled
+quietly systemctl mask web
+for wanted in 'ensure: running' 'ensure: unmanaged, enable: true'; do
+    manifest <<<"- service: [web: {$wanted}]"; refuses 4 'mask: false'
+done
+becomes web 'mask: false, enable: false' disabled
 quietly systemctl mask --runtime web; becomes web 'mask: false' disabled
 becomes front 'enable: true' enabled web
 becomes www 'enable: false' disabled web

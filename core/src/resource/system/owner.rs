@@ -17,7 +17,12 @@ pub(crate) fn attributes(
     let known = |property, what: &str, name: &str, id: Option<u32>| {
         id.ok_or_else(|| {
             let missing = format!("{what} {name}");
-            let fault = Error::invalid(format!("unknown {missing}"));
+            let hint = if name.contains(':') {
+                ": write `owner` and `group` separately"
+            } else {
+                ""
+            };
+            let fault = Error::invalid(format!("unknown {missing}{hint}"));
             fault.with_missing(&missing).about(property)
         })
     };

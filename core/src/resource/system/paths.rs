@@ -57,7 +57,7 @@ pub(crate) fn not_canonical(what: &str, path: &str, site: Site) -> Error {
         )
     } else {
         format!(
-            "{what} must be canonical: {}, not {path}",
+            "{what} must be canonical: write {}, not {path}",
             path::clean(path)
         )
     };

@@ -13,7 +13,7 @@ use super::state::{State, observe};
 use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::collect::CollectSmall;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::{Context, Done, Occasion};
 
@@ -165,6 +165,18 @@ pub(super) fn carry_out(
         change_mask(&unit, true, host)?;
     }
     Ok(done)
+}
+
+/// Adds a hint if systemctl says that the service `name` itself is masked, and not a dependency.
+pub(super) fn suggest_unmasking(error: Error, name: &str) -> Error {
+    let message = format!("{error}");
+    let before = message.split_once(" is masked").map(|(before, _)| before);
+    match before.and_then(|before| before.rsplit([' ', '/']).next()) {
+        Some(unit) if unit == name || unit.strip_suffix(".service") == Some(name) => {
+            error.with_hint("to unmask it, write `mask: false`")
+        }
+        _ => error,
+    }
 }
 
 fn change_mask(unit: &Unit, mask: bool, host: &mut dyn Host) -> Result<()> {

@@ -79,10 +79,15 @@ properties! {
     ///             subscribe: ["file#/etc/chrony/chrony.conf"]
     /// ```
     ///
+    /// Without `ensure`, the service is `running`, unless it has `enable: false` or `mask: true`.
+    ///
     /// ## Init systems
     ///
     /// ccm supports systemd, OpenRC, procd, runit, and the scripts of SysV and BusyBox. OpenRC
     /// enables a service in its former runlevels, or else usually in `default`.
+    ///
+    /// ccm detects the init system. To choose one, set `provider` to `systemd`, `openrc`, `procd`,
+    /// `runit` or `sysv`.
     ///
     /// ## Restart and reload
     ///
@@ -315,6 +320,7 @@ impl Resource for Service {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let done = action::carry_out(self, cx, *action, host);
+        let done = done.map_err(|error| action::suggest_unmasking(error, &cx.common.name));
         let mut done = done.map_err(|it| secrets::hide_in(it, cx, host))?;
         done.warnings = secrets::hide(done.warnings, cx, host);
         let written = preset::edits(self, cx, host)?.write(cx.known, host)?;
