@@ -49,6 +49,11 @@ properties! {
     ///
     /// ```yaml
     ///     - exec:
+    ///         - ssh-keygen -A: {creates: /etc/ssh/ssh_host_ed25519_key}
+    ///         - record the first run:
+    ///             command: date > /etc/first-run
+    ///             provider: shell
+    ///             creates: /etc/first-run
     ///         - /usr/sbin/update-ca-certificates:
     ///             refreshonly: true
     ///             subscribe: ["file#/usr/local/share/ca-certificates/site.crt"]
