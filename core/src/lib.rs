@@ -84,6 +84,7 @@ pub mod jet;
 pub mod render;
 
 pub mod hiera;
+mod hints;
 pub mod registration;
 pub mod roster;
 

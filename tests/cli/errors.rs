@@ -30,7 +30,7 @@ fn an_error_in_a_property_names_resource_and_line() {
     let shown =
         refusal("ccm:\n  resources:\n    - exec:\n        - /bin/true:\n            timout: 1s\n");
     assert!(
-        shown.starts_with("ccm: error: invalid manifest resource 1: "),
+        shown.starts_with("ccm: error: in exec#/bin/true: "),
         "{shown}"
     );
     assert!(

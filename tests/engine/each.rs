@@ -120,7 +120,10 @@ fn too_many_resources_are_counted_before_they_are_read() {
         (&[&format!("[a, {half}, '{{{{ map(1..50000, #) }}}}']")], 1),
         (&[half, half, "{a: 1}"], 3),
     ] {
-        let expected = format!("resource {number}: a manifest can have at most 100000 resources");
+        let expected = format!(
+            "100000 resources, but `each` produces more (m.yaml:{}:",
+            number + 3
+        );
         assert!(error(all).contains(&expected), "{}", error(all));
     }
 }

@@ -1,6 +1,7 @@
 //! `ccm facts`: prints facts.
 
 use argh::{ArgsInfo, FromArgs};
+use ccm_core::render::meant_fact;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Value, lookup};
 use ccm_core::{Error, Result, yaml};
@@ -39,7 +40,7 @@ impl Facts {
                 // For a missing fact, the reference prints null in YAML mode but fails in JSON
                 // mode. Scripts rely on both.
                 None if self.yaml => Value::Null,
-                None => return Err(Error::invalid(format!("no fact at {path}"))),
+                None => return Err(no_fact(&facts, path)),
             },
         };
         let text = if self.yaml {
@@ -49,5 +50,17 @@ impl Facts {
         };
         console.out.text(&text);
         Ok(exit::SUCCESS)
+    }
+}
+
+/// The error for a missing fact, with the path that was probably meant.
+fn no_fact(facts: &Value, path: &str) -> Error {
+    const ROOT: &str = "Facts.";
+    let error = Error::invalid(format!("no fact at {path}"));
+    let meant = meant_fact(facts, &[ROOT, path].concat());
+    // Without a better guess, the path may have been copied from an expression.
+    match meant.as_deref().unwrap_or(path).strip_prefix(ROOT) {
+        Some(meant) => error.with_hint(&format!("did you mean {meant}?")),
+        None => error,
     }
 }

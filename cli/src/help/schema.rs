@@ -197,6 +197,14 @@ fn of_type(kind: &Type) -> Value {
     Value::Map(schema)
 }
 
+/// The members of a schema that demand `ensure` where a file may be a directory.
+const ENSURE_OF_FILE: &str = r#"
+    "if": {
+        "anyOf": [{"required": ["content"]}, {"required": ["source"]}, {"required": ["values"]}],
+        "not": {"required": ["recurse"], "properties": {"recurse": {"const": true}}}
+    },
+    "else": {"required": ["ensure"]},"#;
+
 /// Builds a schema that accepts both ways to declare resources: the properties of one resource, or
 /// a list of names with their properties.
 ///
@@ -214,6 +222,11 @@ fn styles(kind: &Type) -> Value {
     } else {
         r#""name", "#
     };
+    let rule = if kind.name == "file" {
+        ENSURE_OF_FILE
+    } else {
+        ""
+    };
     let summary = kind.summary();
     let kind = format!(r##"{{"$ref": "#/definitions/{}"}}"##, kind.name);
     let mut schema = object(&format!(
@@ -224,9 +237,9 @@ fn styles(kind: &Type) -> Value {
                 "minItems": 1,
                 "items": {{"type": "object", "minProperties": 1, "maxProperties": 1, "additionalProperties": {kind}}},
                 "if": {{"contains": {{"required": ["defaults"]}}}},
-                "else": {{"items": {{"additionalProperties": {{"required": [{required}]}}}}}}
+                "else": {{"items": {{"additionalProperties": {{{rule}"required": [{required}]}}}}}}
             }},
-            "else": {{"required": [{name}{required}], "allOf": [{kind}]}}
+            "else": {{{rule}"required": [{name}{required}], "allOf": [{kind}]}}
         }}"#
     ));
     schema.insert("description", summary);

@@ -32,13 +32,13 @@ pub(super) struct Reader<'a> {
 pub(super) enum Refusal {
     /// The item is invalid, or expands to too many resources.
     Own(Error),
-    /// A later item, identified by its number, expands to too many resources.
-    Later(u32, Error),
+    /// A later item expands to too many resources.
+    Later(Error),
 }
 
 impl Refusal {
     pub(super) fn into_error(self) -> Error {
-        let (Self::Own(error) | Self::Later(_, error)) = self;
+        let (Self::Own(error) | Self::Later(error)) = self;
         error
     }
 }
@@ -127,7 +127,7 @@ fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Resul
         match counted.result {
             Ok(each) => count += each.map_or(1, |(_, entries)| entries.len()),
             Err(error) if error.kind() == too_many().kind() => {
-                return Err(Refusal::Later(item.number, error));
+                return Err(Refusal::Later(error));
             }
             Err(_) => {}
         }

@@ -77,7 +77,7 @@ pub struct Items {
 /// A resource whose properties were not interpreted yet.
 #[derive(Debug, Clone)]
 pub struct Item {
-    /// The position in `resources`, starting at 1. It is part of errors, as in the reference.
+    /// The position in `resources`, starting at 1.
     pub number: u32,
     /// The type as written: `file`.
     pub kind: Text,
@@ -172,11 +172,10 @@ impl Document {
         if root.is_null() {
             return Err(Error::invalid("the manifest is empty").at(at(root.span)));
         }
-        if root.items().is_some() {
-            let text = "a manifest must be a map, not a list: put the list under `resources:` inside `ccm:`";
-            return Err(Error::invalid(text).at(at(root.span)));
+        if root.entries().is_none() {
+            return Err(mistakes::not_a_manifest(root, &source));
         }
-        let top = map(root, &"a manifest", &source)?;
+        let top = root.entries().unwrap_or_default();
         let own = |entry: &&Entry| !entry.key.starts_with("x-");
         known(
             top.iter().filter(own),
@@ -189,6 +188,10 @@ impl Document {
         let ccm = root
             .get("ccm")
             .ok_or_else(|| Error::invalid("the manifest has no `ccm` section").at(at(root.span)))?;
+        if ccm.items().is_some() {
+            let text = "section ccm must be a map, found list: put the list under `resources:`";
+            return Err(Error::invalid(text).at(at(ccm.span)));
+        }
         let section = map(ccm, &"section ccm", &source)?;
         known(
             section.iter(),
@@ -295,7 +298,7 @@ impl Items {
             if let Err(error) = all.take(number, node)
                 && faults.len() < MOST_FAULTS
             {
-                faults.push(error.doing(format!("resource item {number}")));
+                faults.push(mistakes::foreign_type(node, source).unwrap_or(error));
             }
         }
         all
@@ -312,7 +315,9 @@ impl Items {
             [] => {
                 return Err(Error::invalid("a resource needs a type").at(self.source.at(node.span)));
             }
-            [first, second, ..] => return Err(mistakes::two_in_one(first, second, &self.source)),
+            [first, second, ..] => {
+                return Err(mistakes::two_in_one(node, first, second, &self.source));
+            }
         };
         if let Some(mistake) = mistakes::no_properties(entry, &self.source) {
             return Err(mistake);
@@ -357,12 +362,8 @@ impl Items {
             if let Some(mistake) = mistakes::each_as_name(entry, &self.source) {
                 return Err(mistake);
             }
-            if !entry.value.is_null() {
-                map(
-                    &entry.value,
-                    &format_args!("{}#{}", of.key, entry.key),
-                    &self.source,
-                )?;
+            if !entry.value.is_null() && entry.value.entries().is_none() {
+                return Err(mistakes::not_properties(&of.key, entry, &self.source));
             }
             match (&*entry.key, defaults) {
                 ("defaults", None) => defaults = Some(entry),

@@ -5,10 +5,75 @@ use alloc::string::String;
 
 use super::document::{CCM, Items, TOP};
 use crate::error::Error;
+use crate::hints::{self, NAMES, PROPERTIES};
 use crate::span::Source;
 use crate::text::nearest::{hint, is_one_edit};
 use crate::yaml::pitfalls::{odd_space, odd_space_hint};
 use crate::yaml::{Entry, Node};
+
+/// The smallest useful manifest, on one line.
+const LAYOUT: &str = "ccm: {resources: [package: [nginx: {ensure: present}]]}";
+
+/// The error for a document that is not a map.
+#[cold]
+pub(super) fn not_a_manifest(root: &Node, source: &Source) -> Error {
+    let text = match root.items() {
+        Some([play, ..]) if play.get("hosts").or(play.get("tasks")).is_some() => format!(
+            "a manifest must be a map, not a playbook: name the machine with --host, and write \
+             the tasks as in {LAYOUT}"
+        ),
+        Some(_) => {
+            "a manifest must be a map, not a list: put the list under `resources:` inside `ccm:`"
+                .into()
+        }
+        None => format!(
+            "a manifest must be a map, found {}: write YAML, as in {LAYOUT}",
+            root.kind()
+        ),
+    };
+    Error::invalid(text).at(source.at(root.span))
+}
+
+/// Returns an error if a malformed item has another tool's type and none of ours. Advice on its
+/// layout would repeat that type.
+#[cold]
+pub(super) fn foreign_type(item: &Node, source: &Source) -> Option<Error> {
+    let entries = item.entries()?;
+    if type_of(item).or(item.entry("type")).is_some() {
+        return None;
+    }
+    entries.iter().find_map(|entry| {
+        let hint = hints::of_type(&entry.key);
+        let text = format!("unknown resource type {}{hint}", entry.key);
+        (!hint.is_empty()).then(|| Error::invalid(text).at(source.at(entry.span)))
+    })
+}
+
+/// The first entry of an item whose key is a resource type.
+fn type_of(item: &Node) -> Option<&Entry> {
+    item.entries()?
+        .iter()
+        .find(|entry| hints::is_type(&entry.key))
+}
+
+/// The error for a name in the list style whose value is not a map, as in `- nginx: latest`.
+#[cold]
+pub(super) fn not_properties(kind: &str, entry: &Entry, source: &Source) -> Error {
+    let (name, value) = (&*entry.key, &entry.value);
+    let hint = match value.text() {
+        None => "; write its properties without \"- \"".into(),
+        Some(text) if name == "name" => format!("; {}", name_is_key(text, false)),
+        Some(text) => match missing_space(text) {
+            hint if hint.is_empty() => format!(
+                "; write \"- {name}: {{{}: …}}\"",
+                hints::main_property(kind)
+            ),
+            hint => hint,
+        },
+    };
+    let text = format!("{kind}#{name} must be a map, found {}{hint}", value.kind());
+    Error::invalid(text).at(source.at(value.span))
+}
 
 /// Returns an error if a resource has no map of properties, as in `package: nginx`, or in
 /// `exec:{name: x}` (no space after the colon).
@@ -21,6 +86,13 @@ pub(super) fn no_properties(entry: &Entry, source: &Source) -> Option<Error> {
     let name = entry.value.text().filter(|name| !name.is_empty())?;
     missing_space(name).is_empty().then(|| {
         let kind = &entry.key;
+        // Ansible's short form: `name=nginx state=present`.
+        let has_pairs = name.contains('=') && &**kind != "exec";
+        let name = if has_pairs {
+            "NAME, PROPERTY: VALUE"
+        } else {
+            name
+        };
         let text = format!("{kind} needs properties: write \"{kind}: {{name: {name}}}\"");
         Error::invalid(text).at(source.at(entry.value.span))
     })
@@ -28,15 +100,30 @@ pub(super) fn no_properties(entry: &Entry, source: &Source) -> Option<Error> {
 
 /// The error for an item with two keys where one type is expected.
 #[cold]
-pub(super) fn two_in_one(first: &Entry, second: &Entry, source: &Source) -> Error {
+pub(super) fn two_in_one(item: &Node, first: &Entry, second: &Entry, source: &Source) -> Error {
+    let typed = type_of(item);
+    let kind = typed.map_or("TYPE", |entry| &entry.key);
+    let other = if &*first.key == kind { second } else { first };
     let text = if first.value.is_null() {
         indent_further(first, second)
     } else if let Some(kind) = beside_each(first, second) {
         format!("`each` is a property of the resource: write it below {kind}, beside its name")
-    } else if &*first.key == "name" {
+    } else if let Some(kind) = item.get("type").and_then(Node::text) {
+        format!("a resource begins with its type: write \"- {kind}:\", and its properties below it")
+    } else if &*other.key == "name" || typed.is_none() {
         format!(
-            "a resource begins with its type: write \"- {0}:\", and put `name` below {0}",
-            second.key
+            "a resource begins with its type: write \"- {kind}:\", and its properties below it. \
+             `name` is what it manages, so make a title a # comment"
+        )
+    } else if !hints::is_type(&other.key) || other.value.text().is_some() {
+        // The table has advice for these keys, but only for the types that lack them.
+        let may_be_ours =
+            ["subscribe", "onlyif", "unless", "after", "before"].contains(&&*other.key);
+        let advice = PROPERTIES.advice(kind, &other.key).filter(|_| !may_be_ours);
+        format!(
+            "{} is beside {kind}, but properties belong inside the resource{}",
+            other.key,
+            hints::suffix(advice)
         )
     } else {
         format!(
@@ -50,7 +137,11 @@ pub(super) fn two_in_one(first: &Entry, second: &Entry, source: &Source) -> Erro
 /// The error for an item in the list style that is not a name with its properties.
 #[cold]
 pub(super) fn not_one_name(kind: &str, node: &Node, source: &Source) -> Error {
-    let named = node.entry("name");
+    let named = ["name", "path", "dest"]
+        .iter()
+        .find_map(|key| node.entry(key));
+    let has_name = matches!(node.entries(), Some([first, ..]) if first.value.entries().is_some());
+    let named = named.filter(|_| !has_name);
     let named = named.and_then(|entry| Some((entry.span, entry.value.text()?)));
     let (text, span) = match (node.entries(), named) {
         (Some([first, second, ..]), _) if first.value.is_null() && &*first.key != "name" => {
@@ -77,9 +168,9 @@ pub(super) fn not_one_name(kind: &str, node: &Node, source: &Source) -> Error {
                 .text()
                 .filter(|name| !name.is_empty())
                 .unwrap_or("NAME");
+            let body = if kind == "file" { "ensure: …" } else { "" };
             let text = format!(
-                "each {kind} in a list needs a name and properties: write \"- {name}: {{ensure: \
-                 …}}\""
+                "each {kind} in a list needs a name and properties: write \"- {name}: {{{body}}}\""
             );
             (text, node.span)
         }
@@ -190,14 +281,20 @@ pub(super) fn remedy(key: &str, names: &[&'static str]) -> String {
     if names != TOP && TOP.contains(&key) {
         return format!("; {key} belongs at the top level, beside ccm:");
     }
-    if names == TOP && ["tasks", "handlers", "roles", "states"].contains(&key) {
-        return "; put the list of resources under `resources:` inside `ccm:`".into();
+    if let Some(advice) = NAMES.advice("section", key) {
+        return hints::suffix(Some(advice));
     }
     if ["order", "merge"].contains(&key) {
         return format!("; {key} belongs below hierarchy:");
     }
+    let of_type = hints::of_type(key);
+    if hints::is_type(key) || !of_type.is_empty() {
+        return format!("; resources belong in a list, as in {LAYOUT}{of_type}");
+    }
     match hint(key, names.iter().copied()) {
-        hint if hint.is_empty() => format!("; the keys here are {}", names.join(", ")),
+        hint if hint.is_empty() => {
+            format!("; the keys here are {}, as in {LAYOUT}", names.join(", "))
+        }
         hint => hint,
     }
 }

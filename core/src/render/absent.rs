@@ -144,9 +144,11 @@ impl Env<'_> {
             Usage::Printed => "does not exist and prints nothing",
             Usage::Deliberate | Usage::Optional | Usage::Read => "does not exist",
         };
-        let hint = similar.map_or_else(String::new, |key| {
-            format!("did you mean {parent}.{key}? If not, ")
-        });
+        let meant = match similar {
+            Some(key) => Some(format!("{parent}.{key}")),
+            None => self.world.misplaced_fact(&format!("{parent}.{name}")),
+        };
+        let hint = meant.map_or_else(String::new, |path| format!("did you mean {path}? If not, "));
         let error = Error::advising(format!("{parent}.{name} {state}"), &(hint + remedy));
         let mut slip = Slip::new(severity, placed(error));
         slip.near = near.map(

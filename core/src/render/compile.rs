@@ -3,6 +3,7 @@
 use alloc::rc::Rc;
 use core::cell::RefCell;
 
+use super::foreign::{explain_early, explain_jinja};
 use super::{Env, expressions};
 use crate::error::Result;
 use crate::expr::Program;
@@ -33,9 +34,10 @@ impl Env<'_> {
         for found in expressions(text)? {
             cached(
                 &self.compiled().programs,
-                text.get(found.inner).unwrap_or(""),
+                text.get(found.inner.clone()).unwrap_or(""),
                 &compile,
-            )?;
+            )
+            .map_err(|fault| explain_early(fault, text, &found))?;
         }
         Ok(())
     }
@@ -43,7 +45,9 @@ impl Env<'_> {
     /// As [`Env::compile_text`], for a condition.
     pub(crate) fn compile_condition(&self, expression: &str) -> Result<()> {
         let compile = |source: &Source| Program::compile_bool(source, &self.scope(&Fuel::new()));
-        cached(&self.compiled().conditions, expression, &compile).map(drop)
+        cached(&self.compiled().conditions, expression, &compile)
+            .map(drop)
+            .map_err(|fault| explain_jinja(fault, expression, expression))
     }
 }
 

@@ -6,7 +6,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::scan::{Found, expressions, is_plain, literal};
+use super::scan::{Found, expressions, instead_of_statement, is_plain, literal};
 use super::{Env, Severity};
 use crate::error::Error;
 use crate::span::{Site, Source, Span};
@@ -18,6 +18,39 @@ pub(crate) enum TextKind {
     Property,
     /// Data, or a template file.
     Other,
+}
+
+/// Adds a hint to the error of an expression in `text`, if it looks like another language.
+#[cold]
+pub(super) fn explain(fault: Error, text: &str, expression: &Found, kind: TextKind) -> Error {
+    match hint(text.get(expression.outer.clone()).unwrap_or(""), kind) {
+        Some(hint) => fault.doing(hint),
+        None => explain_jinja(
+            fault,
+            text.get(expression.inner.clone()).unwrap_or(""),
+            text,
+        ),
+    }
+}
+
+/// As [`explain`], for a warning before the run. It quotes nothing, since `text` may be secret.
+#[cold]
+pub(super) fn explain_early(fault: Error, text: &str, expression: &Found) -> Error {
+    match text.get(expression.outer.clone()).and_then(syntax) {
+        Some(syntax) => fault.with_hint(&format!(
+            "for {syntax} write {{{{ `TEXT` }}}}, or set `template: false` on a file resource"
+        )),
+        None => explain(fault, text, expression, TextKind::Property),
+    }
+}
+
+/// As [`explain`], for an expression without its braces.
+#[cold]
+pub(super) fn explain_jinja(fault: Error, expression: &str, text: &str) -> Error {
+    match instead_of_statement(expression, text) {
+        Some(hint) => fault.with_hint(hint),
+        None => fault,
+    }
 }
 
 /// Suggests how to escape an expression, given with its braces, that looks like another language's

@@ -37,6 +37,8 @@ pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub use functions::Offered;
 pub(crate) use functions::is_function;
 pub use nearest::Known;
+#[doc(hidden)]
+pub use nearest::meant_fact;
 pub(crate) use reboot::running_kernel;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use scan::{is_plain, mistake_in};
@@ -308,7 +310,8 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(&fuel);
         let compile = |source: &Source| Program::compile_bool(source, &scope);
-        cached(&self.compiled().conditions, expression, &compile)?
+        cached(&self.compiled().conditions, expression, &compile)
+            .map_err(|fault| foreign::explain_jinja(fault, expression, expression))?
             .evaluate_bool(&scope)
             .map_err(|fault| self.suggest_path(fault))
             .inspect_err(|_| self.excuse_unknown_data(expression))
@@ -435,7 +438,6 @@ impl<'a> Env<'a> {
         pass: &Pass<'_>,
         earlier: usize,
     ) -> Result<Value> {
-        let inner = text.get(expression.inner.clone()).unwrap_or("");
         let slips = &self.world.slips;
         if let Ok(value) = &result {
             slips.ciphertext.refuse_in_value(value)?;
@@ -450,15 +452,7 @@ impl<'a> Env<'a> {
             });
         }
         result.map_err(|fault| {
-            let fault = pass.sited(fault, expression);
-            let outer = text.get(expression.outer.clone()).unwrap_or("");
-            match foreign::hint(outer, pass.kind) {
-                Some(hint) => fault.doing(hint),
-                None => match scan::instead_of_statement(inner, text) {
-                    Some(hint) => fault.with_hint(hint),
-                    None => fault,
-                },
-            }
+            foreign::explain(pass.sited(fault, expression), text, expression, pass.kind)
         })
     }
 

@@ -5,6 +5,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 
 use super::{Env, World};
+use crate::hints;
 use crate::names::Fuel;
 use crate::text::nearest::nearest;
 use crate::value::{Map, Value};
@@ -44,6 +45,28 @@ impl World {
             (keys.try_fold(self.facts(), |map, key| map.as_map()?.field(key))).is_some()
         };
         !has(&[name]) && has(&["host", "info", name])
+    }
+
+    /// As [`meant_fact`], for a run that goes on: it gathers only `host`, and the family in `path`.
+    pub(super) fn misplaced_fact(&self, path: &str) -> Option<String> {
+        let rest = path
+            .strip_prefix("Facts.")
+            .or(path.strip_prefix("facts."))?;
+        let facts = self.facts().as_map()?;
+        let mut searched = facts.outline().clone();
+        for family in ["host", rest.split('.').next()?] {
+            if let Some(members) = facts.get(family) {
+                searched.insert(family, members.clone());
+            }
+        }
+        // The caller has judged the names beside the missing one.
+        let parent = path.rsplit_once('.')?.0;
+        let is_elsewhere = |meant: &String| {
+            meant
+                .rsplit_once('.')
+                .is_some_and(|(other, _)| other != parent)
+        };
+        meant_fact(&Value::Map(searched), path).filter(is_elsewhere)
     }
 
     /// If a nested fact such as `Facts.site.nmae` is missing, returns a similar path inside of the
@@ -100,11 +123,35 @@ impl Env<'_> {
                 if let Some(target) = &self.world.target {
                     target.add_missing(path, nearest.is_some());
                 }
-                nearest
+                match path.split_once('.') {
+                    Some(("Facts" | "facts", _)) => meant_fact(self.world.facts(), path),
+                    _ => nearest,
+                }
             }
             Known::Fine => None,
         }
     }
+}
+
+/// The fact that was probably meant by a missing `path`, such as `Facts.hostname`. `None` for a
+/// path that does not start with `Facts` or `facts`.
+#[doc(hidden)]
+#[must_use]
+pub fn meant_fact(facts: &Value, path: &str) -> Option<String> {
+    let Known::Missing(near) = known_in(&[("facts", facts.clone())], path, Use::Value) else {
+        return None;
+    };
+    let (root, name) = path.split_once('.')?;
+    if let Some(ours) = hints::fact(name) {
+        return Some(format!("{root}.{ours}"));
+    }
+    // A single word is often a site's own fact: `role` does not mean `virtualizationRole`.
+    near.filter(|near| match near.rsplit_once('.') {
+        Some((parent, last)) if parent != root && !name.contains('.') => {
+            last.eq_ignore_ascii_case(name)
+        }
+        _ => true,
+    })
 }
 
 fn known_in(variables: &[(&str, Value)], path: &str, purpose: Use) -> Known {

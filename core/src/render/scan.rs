@@ -112,6 +112,7 @@ pub fn literal(text: &str) -> Cow<'_, str> {
 
 /// Suggests ccm's syntax if a failed expression looks like a Jinja or Go template statement.
 pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'static str> {
+    let expression = &*without_texts(expression);
     let first = expression.split_whitespace().next()?;
     if matches!(first, "for" | "range") || text.contains("{% for ") {
         Some(
@@ -123,6 +124,17 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
         Some("for a default write {{ Data.port ?? 80 }}")
     } else if expression.contains(" is defined") || expression.contains(" is not defined") {
         Some("to test for a value write {{ Data.port != nil }}")
+    } else if expression.contains(" if ")
+        && expression.contains(" else ")
+        && !expression.contains('{')
+    {
+        Some("for a choice write {{ Data.on ? 'yes' : 'no' }}")
+    } else if expression.contains(" ~ ") {
+        Some("to join texts write +")
+    } else if let Some((_, filter)) = expression.rsplit_once('|')
+        && let Some(advice) = crate::hints::NAMES.advice("name", filter.split_whitespace().next()?)
+    {
+        Some(advice)
     } else if expression
         .split(" | ")
         .skip(1)
@@ -135,6 +147,20 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
     } else {
         None
     }
+}
+
+/// An expression without the content of its quoted texts, which may hold a shell's `|` or `if`.
+fn without_texts(expression: &str) -> String {
+    let (mut bare, mut quote) = (String::new(), None);
+    for letter in expression.chars() {
+        if quote.is_none() {
+            bare.push(letter);
+            quote = matches!(letter, '"' | '\'' | '`').then_some(letter);
+        } else if quote == Some(letter) {
+            quote = None;
+        }
+    }
+    bare
 }
 
 /// Returns a warning if the text of `node` has unbalanced expression braces or is enclosed in

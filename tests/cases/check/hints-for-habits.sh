@@ -3,7 +3,7 @@
 . "$LIB/slips.sh"
 hints() { manifest <<<"- $2"; echo "data: {x: \"${3-}\"}" >>m.yaml; ends 1 ccm check m.yaml; has "$1"; }
 hints 'write extract_parent' 'archive: [/srv/a.tgz: {ensure: present, url: a.tgz, dest: /srv}]'
-hints 'the properties are' 'cron: [job: {minute: 5}]'
+hints 'the properties are' 'cron: [job: {colour: 5}]'
 hints 'if it is a name' 'package: {nginx: present}'
 hints 'in `values`' 'file: [/srv/a: {ensure: present, into: ini, content: {a: b}}]'
 hints 'upper()' 'file: [/srv/a: {ensure: present, content: "{{ Data.x | upper }}"}]'

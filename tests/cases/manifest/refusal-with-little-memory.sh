@@ -15,7 +15,8 @@ ulimit -v 65536
 
 many='at most 100000 resources'
 for file in range spliced data; do refuses 1 "$many" --noop $file.yaml; done
-refuses 1 "resource 2: a manifest can have $many" --noop two.yaml
+refuses 1 "$many" --noop two.yaml
+grep -q /srv/b out.txt || fail "not the second resource: $(cat out.txt)"
 refuses 4 "$many" --noop parent.yaml
 ends 1 ccm check two.yaml
 grep -q "$many" out.txt || fail "check: $(head -1 out.txt)"

@@ -612,7 +612,7 @@ fn a_broken_rule_is_refused_with_its_place_and_resource() {
         ),
         (
             "file: {name: /etc/x, ensure: absent, health_checks: [{command: a, trys: 3}]}",
-            "did you mean tries",
+            "write tries",
         ),
     ] {
         let error = refusal(text);

@@ -34,7 +34,7 @@ const CORE: &[&[&str]] = &[
     &["span", "collect"],
     &["error"],
     &["text", "parts"],
-    &["value"],
+    &["value", "hints"],
     &["yaml", "host", "names"],
     &["expr", "jet", "gotmpl"],
     &["render"],

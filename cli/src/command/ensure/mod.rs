@@ -131,7 +131,6 @@ impl Ensure {
             "archive" => self.archive(&mut properties, flags, host)?,
             "scaffold" => {
                 properties.insert("name", absolute(&self.name)?);
-                default(&mut properties, "ensure", "present");
             }
             "file" => self.file(&mut properties, flags, host)?,
             "exec" => default(&mut properties, "timeout", "1m"),
@@ -150,7 +149,7 @@ impl Ensure {
         Ok(properties)
     }
 
-    /// Fills in an archive's path, state and owner. Also adds the headers from `--header` and the
+    /// Fills in an archive's path and owner. Also adds the headers from `--header` and the
     /// default password from `HTTP_PASSWORD`.
     fn archive(
         &self,
@@ -159,7 +158,6 @@ impl Ensure {
         host: &(impl Files + Accounts),
     ) -> Result<()> {
         to.insert("name", absolute(&self.name)?);
-        default(to, "ensure", "present");
         let (owner, group) = owner(flags.value("owner"), host.current(), host);
         to.insert("owner", owner);
         default(to, "group", &group);
@@ -295,9 +293,8 @@ fn may_be_planted(file: &str, found: &Stat, host: &(impl Files + Accounts)) -> b
     found.uid != host.current().0 && directory.is_some_and(|it| it.mode & 0o002 != 0)
 }
 
-/// Adds the `answers` of a package, from `--answer`, and its default state.
+/// Adds the `answers` of a package, from `--answer`.
 fn package(to: &mut Map, flags: &GivenFlags<'_>) -> Result<()> {
-    default(to, "ensure", "present");
     let mut answers = Map::new();
     for pair in flags.values("answer") {
         let (question, answer) = pair

@@ -443,7 +443,7 @@ impl<'a> Walk<'a> {
             let read = env.observe(|| match reader.read(at, &mut all) {
                 Ok(()) => Ok(None),
                 Err(each::Refusal::Own(error)) => Err(error),
-                Err(each::Refusal::Later(_, too_many)) => Ok(Some(too_many)),
+                Err(each::Refusal::Later(too_many)) => Ok(Some(too_many)),
             });
             if let Ok(Some(too_many)) = read.result {
                 self.earlier.is_incomplete = true;

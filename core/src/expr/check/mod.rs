@@ -233,8 +233,17 @@ impl Checker<'_> {
         if let Some(member) = members.next() {
             return self.fault(id, ExprFault::UnknownName(name.into(), Some(member)));
         }
+        if let Some(hint) = crate::hints::of_name(name) {
+            let fault = self.fault(id, ExprFault::UnknownName(name.into(), None));
+            return fault.map_err(|error| error.with_hint(&hint));
+        }
+        // The variable `port` is not a misspelling of the function `sort`.
+        let end = self.ast.span(id).end as usize;
+        let is_called = self.text(Span::new(end, end + 1)) == "(";
         let near = nearest(name, self.visible_names());
-        let near = near.filter(|near| *near != name).map(Into::into);
+        let near = near
+            .filter(|near| *near != name && (is_called || !self.is_function(near)))
+            .map(Into::into);
         self.fault(id, ExprFault::UnknownName(name.into(), near))
     }
 

@@ -9,10 +9,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Debug;
 
-use self::foreign::suggestion;
 use self::read::{Block, Input};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
+use crate::hints::or_near_miss;
 use crate::render::Env;
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Text, Value};
@@ -417,6 +417,19 @@ pub(crate) fn read<K: PropertyType>(
         .ok_or_else(|| needed(block, key, K::SCHEMA))
 }
 
+/// Refuses the default of `ensure` unless it `is_obvious`. It never is for an `ensure:` without a
+/// value, which may have lost an `absent`.
+pub(crate) fn check_default_ensure(
+    block: &Block<'_>,
+    schema: Schema,
+    is_obvious: bool,
+) -> Result<()> {
+    if block.node("ensure").is_none() && (!is_obvious || block.has_key("ensure")) {
+        return Err(needed(block, "ensure", schema));
+    }
+    Ok(())
+}
+
 #[cold]
 fn needed(block: &Block<'_>, key: &str, schema: Schema) -> Error {
     block.fault(key, format!("{key} is required{}", schema.choice(": ")))
@@ -522,7 +535,9 @@ keywords! {
 #[cold]
 pub(crate) fn no_word(at: &Input<'_>, found: &str, schema: Schema) -> Error {
     let hint = match schema {
-        Schema::Words(words, _) => suggestion(found, words.iter().copied()),
+        Schema::Words(words, _) => {
+            or_near_miss(at.block().word_advice(at.key, found, words), found, words)
+        }
         _ => String::new(),
     };
     at.fault(format!(

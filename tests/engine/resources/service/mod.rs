@@ -386,7 +386,7 @@ fn a_broken_rule_is_refused_with_its_place() {
         ("service: {name: 'a b'}", "service name"),
         ("service: {name: --help}", "service name"),
         ("service: {name: ../x}", "service name"),
-        ("service: {name: web, enabled: true}", "did you mean enable"),
+        ("service: {name: web, enabled: true}", "write enable"),
     ] {
         let error = refusal(text);
         assert!(

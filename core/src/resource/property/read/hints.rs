@@ -3,13 +3,17 @@
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::{Block, Keys};
+use crate::collect::CollectSmall;
 use crate::error::Error;
+use crate::hints::{PROPERTIES, VALUES, is_sentence, main_property, or_near_miss, suffix};
 use crate::render::{TextKind, argument_warning, is_plain, script_argument};
 use crate::resource::Type;
 use crate::resource::excerpt::is_secret;
-use crate::resource::property::foreign::{state, suggestion, typographic_quotes};
+use crate::resource::property::Schema;
+use crate::resource::property::foreign::{suggestion, typographic_quotes};
 use crate::resource::property::tables::HEALTH_CHECK;
 use crate::span::{Site, Span};
 use crate::text::secret::Secrets;
@@ -32,37 +36,90 @@ impl Block<'_> {
         {
             return format!("; a space is missing after {name}:");
         }
-        let is_resource = entry.value.entries().is_some() || entry.value.is_null();
-        let is_path = entry.key.contains('/');
-        let may_be_name = known.has("name")
-            && self.node("name").is_none()
-            && (is_path || self.own.first().is_some_and(|first| !known.has(&first.key)));
-        if is_resource && may_be_name {
-            return format!(
-                "; if it is a name, start it with \"- \": \"- {}:\"",
-                entry.key
-            );
-        }
-        let hint = suggestion(&entry.key, known.names());
-        let is_of_check = HEALTH_CHECK.iter().any(|check| check.name == &*entry.key);
-        if hint.is_empty() && is_of_check && known.has("health_checks") {
-            return "; it belongs inside an entry of `health_checks`".into();
-        }
-        let is_state = |text| (state(text).is_some() && text != "yes") || text == "latest";
-        match entry.value.text() {
-            Some(text) if hint.is_empty() && may_be_name && (is_path || is_state(text)) => {
-                format!(
-                    "; if it is a name, write \"- {}: {{ensure: …}}\"",
-                    entry.key
-                )
-            }
-            Some(text) if hint.ends_with(" ensure") => match state(text) {
-                Some(state) => format!("{hint}: {state}"),
-                None => hint,
+        match self.type_name.and_then(Type::from_name) {
+            Some(kind) => self.remedy_in(kind, entry),
+            None => match suggestion(&entry.key, known.names()) {
+                hint if hint.is_empty() => {
+                    format!("; the properties are {}", known.names().join(", "))
+                }
+                hint => hint,
             },
-            _ if hint.is_empty() => format!("; the properties are {}", known.names().join(", ")),
-            _ => hint,
         }
+    }
+
+    /// As [`Block::remedy`], for a property of the resource itself.
+    fn remedy_in(&self, kind: &Type, entry: &Entry) -> String {
+        let key = &*entry.key;
+        // If the state asks for another type, advice about this type would mislead.
+        let state = self.node("ensure").or(self.node("state"));
+        let advice = state
+            .and_then(|state| self.value_advice("ensure", state.text()?))
+            .filter(|advice| advice.starts_with("use the type"))
+            .or(PROPERTIES.advice(kind.name, key))
+            .or((key == kind.name).then_some("name"));
+        let hint = match (advice, self.state_for(kind, &entry.value)) {
+            (Some("ensure"), Some(state)) if is_sentence(state) => return suffix(Some(state)),
+            (Some("ensure"), Some(state)) => return format!("; write ensure: {state}"),
+            _ => or_near_miss(advice, key, &kind.names()),
+        };
+        if let Some(as_name) = self.as_name(kind, entry, !hint.is_empty()) {
+            as_name
+        } else if !hint.is_empty() {
+            hint
+        } else if HEALTH_CHECK.has(key) && (kind.name == "service" || key == "goss_rules") {
+            "; it belongs inside an entry of `health_checks`".into()
+        } else {
+            let own: Vec<_> = kind.own().map(|property| property.name).collect_small();
+            format!(
+                "; the properties are {}: see `ccm help {kind}`",
+                own.join(", ")
+            )
+        }
+    }
+
+    /// The hint for an unknown property that may be a resource's name without its dash. A key that
+    /// `has_hint` of its own, such as `sudo`, counts only if its value has an `ensure`.
+    fn as_name(&self, kind: &Type, entry: &Entry, has_hint: bool) -> Option<String> {
+        let (key, value) = (&*entry.key, &entry.value);
+        let starts_wrong = self.own.first().is_some_and(|first| !kind.has(&first.key));
+        if self.node("name").is_some() || !(starts_wrong || key.contains('/')) {
+            return None;
+        }
+        let is_map = value.entries().is_some() || value.is_null();
+        if (is_map && !has_hint) || value.get("ensure").is_some() {
+            return Some(format!(
+                "; if it is a name, start it with \"- \": \"- {key}:\""
+            ));
+        }
+        let is_state = self.state_for(kind, value).is_some()
+            && !matches!(value.text(), Some("yes" | "no" | "true" | "false"));
+        let property = main_property(kind.name);
+        (key.contains(['/', '.']) || (is_state && !has_hint))
+            .then(|| format!("; if it is a name, write \"- {key}: {{{property}: …}}\""))
+    }
+
+    /// The word of `ensure` that `value` means, or a sentence of advice.
+    fn state_for(&self, kind: &Type, value: &Node) -> Option<&'static str> {
+        let (Schema::Words(words, _), text) = (kind.schema("ensure")?, value.text()?) else {
+            return None;
+        };
+        let own = words.iter().copied().find(|word| *word == text);
+        own.or_else(|| self.word_advice("ensure", text, words))
+    }
+
+    /// The advice for a refused value of a property that takes one of `words`.
+    pub(crate) fn word_advice(
+        &self,
+        key: &str,
+        value: &str,
+        words: &[&str],
+    ) -> Option<&'static str> {
+        let advice = self.value_advice(key, value);
+        advice.filter(|advice| is_sentence(advice) || words.contains(advice))
+    }
+
+    fn value_advice(&self, key: &str, value: &str) -> Option<&'static str> {
+        VALUES.advice(&[self.type_name?, ".", key].concat(), value)
     }
 
     /// Warns of templates in a value that will fail on any machine when the resource runs. This is
@@ -135,15 +192,17 @@ impl Block<'_> {
     /// The error for a value of the wrong type.
     #[cold]
     pub(super) fn wrong(&self, key: &str, node: &Node, wanted: &str) -> Error {
+        let advice = (node.text().and_then(|text| self.value_advice(key, text)))
+            .or_else(|| self.value_advice(key, &["<", node.kind(), ">"].concat()));
         let hint = match node.text() {
             Some(text) if wanted == "a list" && !text.is_empty() => in_brackets(key, text, node),
-            Some("yes" | "on" | "1") if wanted == "true or false" => "; write true".into(),
-            Some("no" | "off" | "0") if wanted == "true or false" => "; write false".into(),
+            Some("true" | "yes" | "on" | "1") if wanted == "true or false" => "; write true".into(),
+            Some("false" | "no" | "off" | "0") if wanted == "true or false" => {
+                "; write false".into()
+            }
+            _ if advice.is_some() => suffix(advice),
             Some(text) => typographic_quotes(text).into(),
             None if wanted == "a list" => "; start each item with \"- \"".into(),
-            None if key == "content" && self.node("into").is_some() => {
-                "; with `into`, write the map in `values`".into()
-            }
             None => String::new(),
         };
         let text = format!("{key} must be {wanted}, found {}{hint}", kind(node));
@@ -152,15 +211,13 @@ impl Block<'_> {
 }
 
 /// Suggests the `type#name` form for a reference written as `File[/etc/motd]`, `file:/etc/motd` or
-/// `file /etc/motd`. Empty for any other text.
+/// `file /etc/motd`, or without its type.
 pub(super) fn meant_reference(text: &str) -> String {
-    let is_separator = |letter: char| matches!(letter, '[' | ':' | '=' | ' ');
-    let Some((kind, name)) = text.split_once(is_separator) else {
-        return String::new();
-    };
+    let (kind, name) = text.split_once(['[', ':', '=', ' ']).unwrap_or_default();
     match Type::from_name(&kind.to_ascii_lowercase()) {
-        Some(kind) => format!(", write {kind}#{}", name.trim().trim_end_matches(']')),
-        None => String::new(),
+        Some(kind) => format!("{kind}#{}", name.trim_matches([' ', ']', '"', '\''])),
+        None if text.starts_with('/') => format!("file#{text}"),
+        None => format!("TYPE#{text}"),
     }
 }
 
@@ -177,7 +234,10 @@ pub(super) fn kind(node: &Node) -> Cow<'static, str> {
 /// A hint on how to write a single value as a list. The value is left out of the hint if it needs
 /// quotes or may be a secret.
 fn in_brackets(key: &str, text: &str, node: &Node) -> String {
-    if node.style() == Some(Style::Plain) && !text.contains('{') && !is_secret(key) {
+    let is_shown = !text.contains('{') && !is_secret(key);
+    if is_shown && matches!(key, "require" | "subscribe") && !text.contains('#') {
+        format!("; write [{}]", meant_reference(text))
+    } else if is_shown && (node.style() == Some(Style::Plain) || key == "groups") {
         format!("; write [{text}]")
     } else {
         "; put it between [ and ]".into()

@@ -133,6 +133,11 @@ pub trait Keys {
     fn schema(&self, _key: &str) -> Option<Schema> {
         None
     }
+    /// The resource type, if these are its properties.
+    #[doc(hidden)]
+    fn type_name(&self) -> Option<&'static str> {
+        None
+    }
 }
 
 impl Keys for &'static [Property] {
@@ -150,6 +155,8 @@ impl Keys for &'static [Property] {
 /// A map of properties, with their defaults.
 pub struct Block<'a> {
     reading: &'a Reading<'a>,
+    /// See [`Keys::type_name`].
+    type_name: Option<&'static str>,
     own: &'a [Entry],
     beneath: &'a [Entry],
     /// A bit for each present key: see [`bit_of`]. Most properties are omitted, and the mask shows
@@ -171,8 +178,9 @@ impl<'a> Block<'a> {
     ) -> Result<Self> {
         let mut block = Self {
             reading,
-            own: entries(node, reading)?,
-            beneath: defaults.map_or(Ok(&[][..]), |node| entries(node, reading))?,
+            type_name: known.type_name(),
+            own: entries(node, known, reading)?,
+            beneath: defaults.map_or(Ok(&[][..]), |node| entries(node, known, reading))?,
             mask: 0,
             span: node.span,
         };
@@ -206,6 +214,12 @@ impl<'a> Block<'a> {
             return None;
         }
         find(self.own, key).or_else(|| find(self.beneath, key))
+    }
+
+    /// Whether the resource or its defaults have `key`, even without a value.
+    pub(super) fn has_key(&self, key: &str) -> bool {
+        let mut all = self.own.iter().chain(self.beneath);
+        all.any(|entry| is_same_key(&entry.key, key))
     }
 
     /// The position of a property, or of the whole map if the property is omitted.
@@ -404,7 +418,7 @@ impl<'a> Block<'a> {
         let at = |fault: String| Error::invalid(fault).at(self.reading.site(node.span));
         let reference = Reference::parse(text.clone()).ok_or_else(|| {
             at(format!(
-                "{key}: {text} does not have the form type#name{}",
+                "{key}: {text} does not have the form type#name, write {}",
                 meant_reference(&text)
             ))
         })?;
@@ -529,12 +543,13 @@ pub fn resolving(key: &str) -> Cow<'static, str> {
     format!("resolving property {key}").into()
 }
 
-fn entries<'a>(node: &'a Node, reading: &Reading<'_>) -> Result<&'a [Entry]> {
+fn entries<'a>(node: &'a Node, known: &dyn Keys, reading: &Reading<'_>) -> Result<&'a [Entry]> {
     match node.entries() {
         Some(entries) => Ok(entries),
         None if node.is_null() => Ok(&[]),
         None => {
-            let text = format!("properties must be a map, found {}", kind(node));
+            let (found, first) = (kind(node), known.names().first().copied().unwrap_or("KEY"));
+            let text = format!("properties must be a map, found {found}; write {{{first}: …}}");
             Err(Error::invalid(text).at(reading.site(node.span)))
         }
     }

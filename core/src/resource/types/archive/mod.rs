@@ -15,7 +15,9 @@ use crate::host::{Archive as Source, FileKind, Files, Host, Stat};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
-use crate::resource::property::{Ensure, Mode, Path, Size, properties};
+use crate::resource::property::{
+    Ensure, Mode, Path, PropertyType, Size, check_default_ensure, properties,
+};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::sources::Copied;
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
@@ -41,7 +43,6 @@ properties! {
     /// ```yaml
     ///     - archive:
     ///         - /opt/app-1.2.tar.gz:
-    ///             ensure: present
     ///             url: https://example.org/app-1.2.tar.gz
     ///             checksum: 8c1f8f2c9a4b0f3f4f1d6c0c4a7f5c1c0a3a0f6d2f4e6b8d0c2e4a6f8b0d2c4e
     ///             owner: root
@@ -49,6 +50,8 @@ properties! {
     ///             extract_parent: /opt
     ///             creates: /opt/app-1.2/bin/app
     /// ```
+    ///
+    /// The name is the path where the download is stored. Its files go into `extract_parent`.
     ///
     /// ## Formats
     ///
@@ -78,7 +81,7 @@ properties! {
     ///   is among them. ccm warns of that; name them in `keep`.
     pub struct Archive {
         /// the wanted state
-        ensure: Ensure,
+        ensure: Ensure = Ensure::Present,
         /// where it comes from: a path, or an address with `http:`, `https:`, `obj:` or `file:`
         url: Location = Location::default(),
         /// more headers for the web server
@@ -151,6 +154,7 @@ impl Resource for Archive {
     type Action = Vec<Step>;
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        check_default_ensure(block, Ensure::SCHEMA, true)?;
         read::check(read, &common.name, block)
     }
 

@@ -62,8 +62,10 @@ fn check_address(address: &str, name: &str, block: &Block<'_>) -> Result<()> {
         return Err(block.fault("url", "`url` must name a file"));
     }
     if format_of(file).is_some() && format_of(file) != format_of(name) {
-        let text =
-            format!("`url` and `name` must have the same extension, found {file} and {name}");
+        let text = format!(
+            "`url` and `name` must have the same extension, found {file} and {name}: the name is \
+             where the download is stored, and `extract_parent` where it is unpacked"
+        );
         return Err(block.fault("url", text));
     }
     Ok(())

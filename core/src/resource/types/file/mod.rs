@@ -28,7 +28,9 @@ use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
-use crate::resource::property::{RawText, Size, keywords, properties};
+use crate::resource::property::{
+    PropertyType, RawText, Size, check_default_ensure, keywords, properties,
+};
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
 use crate::resource::system::sweep::Sweep;
@@ -82,7 +84,6 @@ properties! {
     /// ```yaml
     ///     - file:
     ///         - /etc/motd:
-    ///             ensure: present
     ///             mode: "0644"
     ///             content: "Welcome to {{ Facts.host.info.hostname }}\n"
     ///         - /srv/app/data: {ensure: directory, parents: true, owner: app}
@@ -108,8 +109,9 @@ properties! {
     /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
     /// group clears setuid or setgid. A new file belongs to the caller and has the mode 0644.
     ///
-    /// New parent directories get the `owner` and `group` too. Those of a file get the mode 0755,
-    /// and those of a directory get its `mode` within 0755. Existing parents do not change.
+    /// `parents` gives new parent directories the `owner` and `group` too. Those of a file get the
+    /// mode 0755, and those of a directory get its `mode` within 0755: so a private directory gets
+    /// private parents. Existing parents do not change.
     ///
     /// In a copied directory, programs get x where `mode` has r. Without `mode`, the copy keeps
     /// the modes of the source, and warns if that opens a private path. An existing sticky
@@ -131,8 +133,8 @@ properties! {
     /// - The backups hold the latest 16 MiB, and no directories. A run never removes its own
     ///   backups. With `backup`, a file above 16 MiB is not replaced.
     pub struct File<T> {
-        /// the wanted state
-        ensure: Ensure,
+        /// the wanted state; required with recurse, or without content, source or values
+        ensure: Ensure = Ensure::Present,
         /// the content, a template
         #[secret(is_private)]
         content: Option<RawText<T>>,
@@ -293,6 +295,8 @@ impl Resource for File {
     type Action = Action;
 
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
+        let has_content = read.content.is_some() || read.source.is_some() || read.values.is_some();
+        check_default_ensure(block, Ensure::SCHEMA, has_content && !read.recurse)?;
         read.check(common, block)
     }
 

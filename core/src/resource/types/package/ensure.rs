@@ -4,9 +4,9 @@ use alloc::format;
 use alloc::string::String;
 
 use crate::error::Result;
+use crate::resource::property::no_word;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
-use crate::resource::suggestion;
 use crate::value::{Text, Value};
 
 /// The wanted state of a package.
@@ -57,6 +57,11 @@ impl PropertyType for Ensure {
             "purged" => Self::Version(word),
             version => {
                 check_version(version).map_err(|fault| at.fault(fault))?;
+                // Every version contains a digit. Anything else is probably another tool's keyword,
+                // such as `installed`.
+                if !version.bytes().any(|letter| letter.is_ascii_digit()) {
+                    return Err(no_word(at, version, Self::SCHEMA));
+                }
                 Self::Version(word)
             }
         })
@@ -82,14 +87,6 @@ fn check_version(word: &str) -> Result<(), String> {
         };
         return Err(format!(
             "ensure: version {word:?} can only have letters, digits and ._+:~^-{hint}"
-        ));
-    }
-    // Every version contains a digit. Anything else is probably another tool's keyword, such as
-    // `installed`.
-    if !word.bytes().any(|letter| letter.is_ascii_digit()) {
-        let hint = suggestion(word, WORDS);
-        return Err(format!(
-            "ensure must be present, absent, latest, purged or a version, found {word}{hint}"
         ));
     }
     Ok(())

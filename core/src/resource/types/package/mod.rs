@@ -28,7 +28,7 @@ use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
-use crate::resource::property::{LocalPath, Time, properties};
+use crate::resource::property::{LocalPath, PropertyType, Time, check_default_ensure, properties};
 use crate::resource::system::sweep::Sweep;
 use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::{
@@ -89,7 +89,7 @@ properties! {
     ///
     /// ```yaml
     ///     - package:
-    ///         - chrony: {ensure: present}
+    ///         - chrony: {}
     ///         - telnetd: {ensure: absent}
     ///         - "*": {ensure: latest, autoremove: true}
     /// ```
@@ -156,7 +156,7 @@ properties! {
     /// - A virtual name means the package that provides it, and costs a query in each run.
     pub struct Package {
         /// the wanted version
-        ensure: Ensure,
+        ensure: Ensure = Ensure::Present,
         /// before a change, fetch package lists that are older than this, such as 24h
         refresh: Option<Time>,
         /// a .deb, .rpm, .apk or .ipk file to install, relative to the manifest
@@ -245,6 +245,7 @@ impl Resource for Package {
     type Action = Action;
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        check_default_ensure(block, Ensure::SCHEMA, true)?;
         if &*common.name == ALL {
             return upgrade::check(read, common, block);
         }

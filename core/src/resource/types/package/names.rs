@@ -19,8 +19,15 @@ use crate::host::Host;
 pub(super) fn check(name: &str) -> Result<(), String> {
     let plain = |letter: u8| letter.is_ascii_alphanumeric() || b"._+:~-".contains(&letter);
     if !name.bytes().all(plain) {
+        let hint = if name.contains([' ', ',']) {
+            "; for several packages write `each: [a, b]` and the name \"{{ Item }}\""
+        } else if name.contains('=') {
+            "; write the version in `ensure`"
+        } else {
+            ""
+        };
         return Err(format!(
-            "package name {name:?} can only have letters, digits and ._+:~-"
+            "package name {name:?} can only have letters, digits and ._+:~-{hint}"
         ));
     }
     if name.starts_with(['-', '+', '~', ':']) || name.ends_with('-') {

@@ -19,7 +19,7 @@ use crate::resource::behaviour::Behaviour;
 use crate::resource::conflicts;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
-use crate::resource::property::{Ensure, keywords, properties};
+use crate::resource::property::{Ensure, PropertyType, check_default_ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::sweep::Sweep;
@@ -51,7 +51,6 @@ properties! {
     /// ```yaml
     ///     - scaffold:
     ///         - /etc/nginx/sites:
-    ///             ensure: present
     ///             source: templates/sites
     ///             purge: true
     /// ```
@@ -70,7 +69,7 @@ properties! {
     /// - A directory is never replaced by a file, or the reverse.
     pub struct Scaffold {
         /// the wanted state
-        ensure: Ensure,
+        ensure: Ensure = Ensure::Present,
         /// the directory of the templates, relative to the manifest
         source: Templates = Templates::default(),
         /// the language of the templates
@@ -141,6 +140,7 @@ impl Resource for Scaffold {
     type Action = Action;
 
     fn check(read: &mut Self, common: &Common, block: &Block<'_>) -> Result<()> {
+        check_default_ensure(block, Ensure::SCHEMA, true)?;
         let name = &*common.name;
         if !is_anchored(name) || !path::is_clean(name) || name == "/" {
             let text =
