@@ -46,6 +46,7 @@ impl Screen {
                 // follows.
                 '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => plain.push('?'),
                 _ if letter.is_ascii() || self.is_unicode => plain.push(letter),
+                '…' => plain.push_str("..."),
                 '→' => plain.push_str("->"),
                 _ => plain.push('?'),
             }
@@ -199,6 +200,6 @@ mod tests {
             is_unicode: false,
             ..NARROW
         };
-        assert_eq!(screen.plain("ä → b\t\x1b"), "? -> b \\u{1b}");
+        assert_eq!(screen.plain("ä → b…\t\x1b"), "? -> b... \\u{1b}");
     }
 }

@@ -16,7 +16,7 @@ use crate::resource::access::{self, Effect, Programs};
 use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{Ready, Writes};
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// The changes of a trial or of its dry run, in their order.
 #[derive(Debug, Default)]
@@ -28,6 +28,8 @@ pub(super) struct Uses {
     files: Vec<String>,
     /// Whether the current resource manages fstab.
     has_fstab: bool,
+    /// The files of which only the directory is known to change.
+    in_directories: NameSet,
 }
 
 #[derive(Debug)]
@@ -60,6 +62,14 @@ impl Uses {
     ) {
         self.files
             .retain(|it| access::needs_reading(it, undo.keeps_content));
+        let directory = format!("{}/", resource.common.name);
+        for file in self
+            .files
+            .iter()
+            .filter(|file| file.starts_with(&directory))
+        {
+            self.in_directories.add(file);
+        }
         let mut follows = Vec::new();
         for reference in subscriptions {
             for name in wildcard::matching_keys(&self.named, reference) {
@@ -153,7 +163,12 @@ impl Uses {
         let files = files.iter().filter(|(_, programs)| **programs != 0);
         let mut all: Vec<_> = files
             .map(|(path, _)| {
-                format!("{path} changes, but nothing reloads the program that reads it")
+                let place = if self.in_directories.contains(path) {
+                    " is in a directory that"
+                } else {
+                    ""
+                };
+                format!("{path}{place} changes, but nothing reloads the program that reads it")
             })
             .collect_small();
         for Use {

@@ -422,11 +422,15 @@ impl Resource for Service {
     }
 
     fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
-        Details::Metadata(alloc::vec![
+        let mut members = alloc::vec![
             ("name", (&*cx.common.name).into()),
             ("provider", seen.init.offer.name.into()),
             ("enabled", seen.is_enabled().into()),
             ("running", (seen.runs.answer == Answer::Yes).into()),
-        ])
+        ];
+        if seen.is_missing() {
+            members.push(("missing", true.into()));
+        }
+        Details::Metadata(members)
     }
 }
