@@ -32,13 +32,13 @@ fn examples(lesson: &str) -> Vec<String> {
 #[test]
 fn the_examples_of_help_manifest_are_valid() {
     let lesson = examples(&said(&["help", "manifest"]));
-    let [site, resources, references, with_jet, jet, _] = &*lesson else {
+    let [site, hierarchy, resources, references, with_jet, jet, _] = &*lesson else {
         panic!("{} examples", lesson.len());
     };
     let list = [&**resources, references].concat();
     let list = format!("ccm:\n  resources:\n  {}", list.replace('\n', "\n  "));
     for (manifest, part) in [
-        (site.clone(), "Welcome to a managed Linux machine"),
+        (format!("{site}{hierarchy}"), "ops@example.org"),
         (list, "${PORT:-80}"),
         (with_jet.clone(), "/home/bob/.hushlogin"),
     ] {
@@ -104,10 +104,10 @@ fn the_schema_is_a_topic() {
 /// The commands and flags that a usage names.
 fn named(usage: &str) -> (Vec<String>, Vec<String>) {
     let items = |heading: &str| -> Vec<String> {
-        let after = usage
-            .split_once(&format!("\n{heading}:\n"))
-            .map_or("", |(_, after)| after);
-        let lines = after.lines().take_while(|line| !line.is_empty());
+        let sections = usage
+            .split("\n\n")
+            .filter(|section| section.starts_with(heading));
+        let lines = sections.flat_map(str::lines);
         let words = lines.filter_map(|line| {
             line.strip_prefix("  ")
                 .filter(|line| !line.starts_with(' '))
@@ -135,6 +135,39 @@ fn tree(path: &[String], to: &mut Vec<(Vec<String>, Vec<String>)>) {
     for command in commands {
         tree(&[path, &[command]].concat(), to);
     }
+}
+
+#[test]
+fn all_help_fits_into_80_columns() {
+    let mut commands = Vec::new();
+    tree(&[], &mut commands);
+    let mut topics: Vec<_> = commands.iter().map(|(path, _)| path.join(" ")).collect();
+    topics.extend(offered(&said(&["--completion-script-bash"]), &["help", ""]));
+    assert!(topics.contains(&"manifest".into()) && topics.contains(&"uci".into()));
+    let mut wide = Vec::new();
+    for topic in topics.iter().filter(|topic| *topic != "schema") {
+        let words: Vec<_> = ["help"]
+            .into_iter()
+            .chain(topic.split_whitespace())
+            .collect();
+        for line in said(&words).lines() {
+            // A checksum or a key in an example cannot be broken.
+            if line.chars().count() > 80 && line.split(' ').all(|word| word.len() < 64) {
+                wide.push(format!("{topic}: {line}"));
+            }
+        }
+    }
+    assert!(wide.is_empty(), "{wide:#?}");
+}
+
+#[test]
+fn examples_and_the_usual_commands_and_flags_come_first() {
+    let (commands, _) = named(&said(&["--help"]));
+    assert_eq!(commands[..5], ["apply", "check", "ensure", "facts", "undo"]);
+    let usage = said(&["apply", "--help"]);
+    assert!(usage.split("\n\n").nth(2).unwrap().starts_with("Examples:"));
+    assert_eq!(named(&usage).1[..2], ["--noop", "--diff"]);
+    assert!(usage.contains("\nOptions for ssh:\n  --host "), "{usage}");
 }
 
 #[test]
@@ -174,15 +207,11 @@ fn the_page_of_commands_has_every_command_with_its_flags() {
         let heading = format!("\n## ccm {}\n", path.join(" "));
         let (_, rest) = page.split_once(&heading).expect(&heading);
         let mut section = rest.split("\n## ").next().unwrap().to_owned();
-        // A range stands for the flags that are described between its ends.
-        let ranges = section.clone();
-        let words: Vec<&str> = ranges.split('`').collect();
-        for range in words
-            .windows(3)
-            .filter(|range| range[1].ends_with(") through ["))
-        {
-            let (_, from) = page.split_once(&format!("- `{} ", range[0])).unwrap();
-            section += from.split_once(&format!("- `{} ", range[2])).unwrap().0;
+        for group in page.split("\n### ").skip(1) {
+            let (title, rest) = group.split_once('\n').unwrap();
+            if section.contains(&format!("[{}]", title.to_lowercase())) {
+                section += rest.split("\n## ").next().unwrap();
+            }
         }
         for flag in flags.iter().filter(|flag| *flag != "--help") {
             assert!(

@@ -11,7 +11,7 @@ usage() {
     awk -v command="$(echo ccm "$@")" '
         /^[A-Z]/ { section = $1 }
         section == "Arguments:" && /^  [^ ]/ { print command ": argument " ++place " " $1 }
-        section == "Options:" && /^  -/ {
+        section ~ /^Options/ && /^  -/ {
             sub(/^  /, ""); sub(/  .*/, ""); sub(/,/, "")
             for (i = 1; i <= NF; i++) if ($i ~ /^-/) print command " " $i ($NF ~ /^-/ ? "" : "=")
         }' <<<"$text"

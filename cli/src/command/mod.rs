@@ -44,25 +44,26 @@ pub(crate) struct Ccm {
     command: Command,
 }
 
+/// The commands in the order of the help: the usual ones first.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand)]
 enum Command {
-    Agent(agent::Agent),
     Apply(apply::Apply),
-    Bundle(bundle::Bundle),
-    Capture(capture::Capture),
     Check(check::Check),
-    Confirm(confirm::Confirm),
     Ensure(ensure::Ensure),
     Facts(facts::Facts),
-    Hiera(hiera::Hiera),
+    Undo(undo::Undo),
+    Confirm(confirm::Confirm),
     History(history::History),
+    Status(status::Status),
+    Capture(capture::Capture),
+    Agent(agent::Agent),
+    Bundle(bundle::Bundle),
+    Hiera(hiera::Hiera),
     Mesh(mesh::Mesh),
     #[cfg(feature = "nats")]
     Registration(registration::Registration),
     Session(session::Session),
-    Status(status::Status),
-    Undo(undo::Undo),
 }
 
 impl Command {

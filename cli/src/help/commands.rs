@@ -2,6 +2,7 @@
 
 use ccm_core::resource::Type;
 
+use super::groups::{self, GROUPS, USUAL};
 use super::usage;
 use crate::flag::{Command, Flag};
 use crate::syntax::{self, CCM};
@@ -42,20 +43,7 @@ fn add(path: &[&'static Command], described: &mut Vec<(&'static Flag, String)>, 
             argument.description
         );
     }
-    let mut shared = Vec::new();
-    for flag in syntax::flags(command) {
-        let is_same =
-            |other: &Flag| other.long == flag.long && other.description == flag.description;
-        if let Some(index) = described.iter().position(|(other, _)| is_same(other)) {
-            shared.push(index);
-        } else {
-            items += &format!("- `{}`: {}\n", usage::name(flag), flag.description);
-            described.push((flag, name.clone()));
-        }
-    }
-    if !shared.is_empty() {
-        items += &references(&shared, described);
-    }
+    items += &flags(command, &name, described);
     // A command that only groups others has nothing to describe.
     if !items.is_empty() {
         *to += &format!("\n## {name}\n\n{}\n\n{items}", command.description);
@@ -68,23 +56,51 @@ fn add(path: &[&'static Command], described: &mut Vec<(&'static Flag, String)>, 
     }
 }
 
-/// A list item that links to flags of earlier commands, given as indices into `described`. A series
-/// of neighbours is written as a range.
-fn references(indices: &[usize], described: &[(&'static Flag, String)]) -> String {
-    let link = |index: &usize| {
-        let (flag, owner) = &described[*index];
-        format!("[`{}`](#{})", flag.long, owner.replace(' ', "-"))
-    };
-    let follows =
-        |one: &usize, next: &usize| one + 1 == *next && described[*one].1 == described[*next].1;
-    let mut links = Vec::new();
-    for series in indices.chunk_by(follows) {
-        match series {
-            [first, _, _, .., last] => {
-                links.push(format!("{} through {}", link(first), link(last)))
+/// Describes the new flags of the command `name`, and links to those of earlier commands.
+fn flags(
+    command: &'static Command,
+    name: &str,
+    described: &mut Vec<(&'static Flag, String)>,
+) -> String {
+    let (mut items, mut links) = (String::new(), Vec::new());
+    for (heading, members) in &GROUPS {
+        // `ccm apply` comes first, and has all groups.
+        if name == "ccm apply" && *heading != USUAL {
+            items += &format!("\n### {heading}\n\n");
+        }
+        let start = links.len();
+        for flag in syntax::flags(command).filter(|flag| groups::heading(command, flag) == *heading)
+        {
+            let is_same =
+                |other: &Flag| other.long == flag.long && other.description == flag.description;
+            if let Some((_, owner)) = described.iter().find(|(other, _)| is_same(other)) {
+                links.push(format!("[`{}`](#{})", flag.long, owner.replace(' ', "-")));
+            } else {
+                items += &format!("- `{}`: {}\n", usage::name(flag), flag.description);
+                described.push((flag, name.into()));
             }
-            _ => links.extend(series.iter().map(link)),
+        }
+        if *heading != USUAL && links.len() - start > 3 {
+            links.truncate(start);
+            links.push(group_link(command, heading, members));
         }
     }
-    format!("- also {}\n", links.join(", "))
+    if !links.is_empty() {
+        items += &format!("- also {}\n", links.join(", "));
+    }
+    items
+}
+
+/// A link to a group of flags, with the members that `command` lacks.
+fn group_link(command: &Command, heading: &str, members: &str) -> String {
+    let title = heading.to_ascii_lowercase();
+    let mut link = format!("the [{title}](#{})", title.replace(' ', "-"));
+    let mut conjunction = "without";
+    for long in members.split(' ') {
+        if command.flags.iter().all(|flag| flag.long != long) {
+            link += &format!(" {conjunction} `{long}`");
+            conjunction = "and";
+        }
+    }
+    link
 }

@@ -13,7 +13,7 @@ use super::{lists, usage};
 pub(super) fn text(kind: &Type) -> String {
     let details = kind.details();
     let (example, sections) = split_details(&details);
-    let mut text = format!("{}\n", kind.summary());
+    let mut text = usage::paragraph(kind.summary());
     add_plain(example, &mut text);
     usage::list(&mut text, "Properties", own_items(kind));
     text += legend(kind);
@@ -29,13 +29,20 @@ pub(super) fn split_details(details: &str) -> (&str, &str) {
 
 /// Adds Markdown as text for a terminal. Examples are indented, so they need no fences.
 fn add_plain(markdown: &str, to: &mut String) {
+    let mut paragraph = String::new();
     for line in markdown.lines().filter(|line| !line.starts_with("```")) {
+        let is_prose = !(line.is_empty() || line.starts_with("    ") || line.starts_with("## "));
+        if !is_prose || line.starts_with("- ") {
+            *to += &usage::paragraph(std::mem::take(&mut paragraph).trim_end());
+        }
         match line.strip_prefix("## ") {
             // Add no newline here: the blank line that follows a heading supplies it.
             Some(heading) => *to += &format!("{heading}:"),
+            None if is_prose => paragraph += &format!("{} ", line.trim()),
             None => *to += &format!("{line}\n"),
         }
     }
+    *to += &usage::paragraph(paragraph.trim_end());
 }
 
 /// Returns each property's name and help text, including its allowed values and default.

@@ -2,6 +2,9 @@
 
 use ccm_core::parts;
 
+use super::examples;
+use super::groups::{self, GROUPS};
+use crate::console::screen::Screen;
 use crate::flag::{Command, Flag};
 use crate::syntax::{self, HELP, VERSION};
 
@@ -16,29 +19,17 @@ pub(crate) fn usage(path: &[&'static Command]) -> String {
         return String::new();
     };
     let mut text = synopsis(path);
-    text += &format!("\n\n{}\n", command.description);
+    text += &format!("\n\n{}", paragraph(command.description));
+    if let Some(lines) = examples::of(&syntax::spelled(path)) {
+        text += &format!("\nExamples:{lines}\n");
+    }
     let arguments = command.positionals.iter();
     let arguments = arguments.map(|argument| (argument.name.to_owned(), argument.description));
     list(&mut text, "Arguments", arguments);
-    let asking = if above.is_empty() {
-        &[&VERSION, &HELP][..]
-    } else {
-        &[&HELP]
-    };
-    let is_missing = |flag: &Flag| {
-        (parts::IS_REDUCED && crate::remote::flags::contains(flag))
-            || (parts::lacks("select") && flag.long == "--select")
-    };
-    let flags = syntax::flags(command).filter(|flag| !is_missing(flag));
-    let flags = flags.chain(asking.iter().copied());
-    list(
-        &mut text,
-        "Options",
-        flags.map(|flag| (name(flag), flag.description)),
-    );
     let commands = syntax::commands(command);
     let commands = commands.map(|below| (below.name.to_owned(), below.description));
     list(&mut text, "Commands", commands);
+    add_flags(&mut text, command, above.is_empty());
     match above {
         [] if parts::IS_REDUCED => {
             let missing = [("built without".to_owned(), parts::WITHOUT)];
@@ -61,6 +52,38 @@ pub(crate) fn usage(path: &[&'static Command]) -> String {
     text
 }
 
+/// Appends the flags of a command, in their groups.
+fn add_flags(to: &mut String, command: &'static Command, is_top: bool) {
+    let asking = if is_top {
+        &[&VERSION, &HELP][..]
+    } else {
+        &[&HELP]
+    };
+    let is_missing = |flag: &Flag| {
+        (parts::IS_REDUCED && crate::remote::flags::contains(flag))
+            || (parts::lacks("select") && flag.long == "--select")
+    };
+    for (heading, _) in &GROUPS {
+        let flags = syntax::flags(command).chain(asking.iter().copied());
+        let flags =
+            flags.filter(|flag| !is_missing(flag) && groups::heading(command, flag) == *heading);
+        list(
+            to,
+            heading,
+            flags.map(|flag| (name(flag), flag.description)),
+        );
+    }
+}
+
+/// Wraps a paragraph, or an item of a Markdown list.
+pub(super) fn paragraph(text: &str) -> String {
+    let screen = Screen {
+        columns: WIDTH,
+        is_unicode: true,
+    };
+    screen.wrap(text, if text.starts_with("- ") { 2 } else { 0 })
+}
+
 /// The usage on one line: `Usage: ccm apply [flags] <manifest>`.
 pub(crate) fn synopsis(path: &[&'static Command]) -> String {
     let mut text = format!("Usage: {} [flags]", syntax::spelled(path));
@@ -76,10 +99,10 @@ pub(crate) fn synopsis(path: &[&'static Command]) -> String {
 }
 
 const NOTE: &str = "
-`ccm help COMMAND` describes a command. `ccm help TYPE` describes a type of resource.
+`ccm help COMMAND` describes a command, and `ccm help TYPE` a type of resource.
 `ccm help manifest`, `expressions` and `facts` teach by example.
 `ccm help schema` prints the JSON Schema of manifests, for editors.
-`ccm --completion-script-bash` prints the completion for bash; likewise for zsh and fish.
+`ccm --completion-script-bash` prints the completion for bash; also zsh, fish.
 ";
 
 /// Formats a flag for the usage text: `-o, --output FILE`.

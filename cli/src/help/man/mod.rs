@@ -6,7 +6,7 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::resource::tables::{COMMON, CONTROL, HEALTH_CHECK, REGISTRATION, SUBSCRIBE};
 use ccm_core::resource::{Property, TYPES};
 
-use super::{AGENT, EXPRESSIONS, FACTS, MANIFEST, lists, reference, schema};
+use super::{AGENT, EXPRESSIONS, FACTS, MANIFEST, examples, lists, reference, schema};
 use crate::flag::{Command, Flag};
 use crate::syntax::{self, CCM, VERSION};
 use roff::{Page, bold, italic};
@@ -138,6 +138,7 @@ fn command(page: &mut Page, above: &str, command: &'static Command) {
         page.text(&format!("`{name}` [flags]{arguments}\n\n"));
     }
     page.line(command.description);
+    page.text(examples::of(&name).unwrap_or_default());
     for argument in command.positionals {
         page.item(&italic(argument.name), argument.description);
     }

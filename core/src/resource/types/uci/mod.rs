@@ -59,7 +59,8 @@ properties! {
     ///         - dhcp.lan.dhcp_option: {values: ["6,192.168.7.1"]}
     ///         - firewall.guest:
     ///             kind: zone
-    ///             options: {name: guest, input: REJECT, network: [guest, iot], masq: null}
+    ///             options:
+    ///               {name: guest, input: REJECT, network: [guest, iot], masq: null}
     ///         - "dhcp.@host[name=nas]": {options: {ip: 192.168.7.5, dns: true}}
     ///         - "firewall.@rule[name=Allow-Ping].enabled": {value: "0"}
     ///         - "firewall.@rule[name=Allow-IGMP]": {ensure: absent}
