@@ -92,8 +92,11 @@ fn run_command_line(console: &mut Console) -> u8 {
             .unwrap_or_else(|error| problem::show(console, &error)),
         Request::Run(ccm) => {
             console.verbosity = ccm.verbosity();
-            ccm.run(console)
-                .unwrap_or_else(|error| problem::show(console, &error))
+            ccm.run(console).unwrap_or_else(|error| {
+                let code = problem::show(console, &error);
+                problem::suggest_sudo(console, &[error.to_string()]);
+                code
+            })
         }
         Request::Show(text) => {
             console.out.text(&text);

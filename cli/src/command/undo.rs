@@ -28,6 +28,9 @@ pub(crate) struct Undo {
     /// show how files change, also with --noop
     #[argh(switch)]
     diff: bool,
+    /// with --diff: also show files that not all users may read
+    #[argh(switch)]
+    show_private: bool,
     /// also replace files that have changed since the run; they are kept in the backups
     #[argh(switch)]
     force: bool,
@@ -74,7 +77,7 @@ impl Undo {
     fn undo_latest(self, host: &Linux, console: &Console) -> Result<u8> {
         let options = Options {
             noop: self.noop,
-            lock_timeout: self.lock_timeout,
+            lock_timeout: self.lock_timeout.clone(),
             ..Options::default()
         };
         let _lock = lock::take(&options, host, console)?;
@@ -93,7 +96,7 @@ impl Undo {
         if !self.force && run.state != State::Undoing {
             refuse_if_changed(&record)?;
         }
-        show(&record, self.noop, self.diff, host, console);
+        show(&record, &self, host, console);
         if self.noop {
             return Ok(exit::SUCCESS);
         }
@@ -185,11 +188,14 @@ fn refuse_if_changed(record: &Record) -> Result<()> {
 }
 
 /// Prints the undo steps for `record`, from the last resource to the first.
-fn show(record: &Record, noop: bool, diff: bool, host: &Linux, console: &Console) {
-    let verb = if noop { "Would undo" } else { "Undoing" };
+fn show(record: &Record, flags: &Undo, host: &Linux, console: &Console) {
+    let verb = if flags.noop { "Would undo" } else { "Undoing" };
     let (number, manifest) = (record.run.number, record.header("manifest"));
     problem::print(console, &format!("{verb} run {number} of {manifest}:\n"));
-    let redaction = Redaction::read(record.contents.entries());
+    let mut redaction = Redaction::read(record.contents.entries());
+    if flags.show_private {
+        redaction.show_private();
+    }
     for change in record.changes.all.iter().rev() {
         let action = match (&change.irreversible, change.action()) {
             (Some(reason), _) => format!("stays: {reason}"),
@@ -198,7 +204,7 @@ fn show(record: &Record, noop: bool, diff: bool, host: &Linux, console: &Console
             (None, None) => "take back its files".into(),
         };
         problem::print(console, &format!("  {}  {action}\n", change.resource));
-        let saved = change.paths.iter().filter(|_| diff);
+        let saved = change.paths.iter().filter(|_| flags.diff);
         for at in saved.filter_map(|(_, at)| *at) {
             if let Some(entry) = record.contents.entries().get(at)
                 && !record.contents.is_as_before(at)

@@ -10,9 +10,12 @@ use std::borrow::Cow;
 
 use ccm_core::Error;
 use ccm_core::collect::CollectSmall;
+use ccm_core::host::Accounts;
 use ccm_core::resource::excerpt::secret_from;
 use ccm_core::span::Site;
 use ccm_core::text::secret::{REDACTED, hide_credentials};
+use ccm_platform::Linux;
+use ccm_platform::remote::received;
 
 use super::logger::{Console, Level, escape};
 use super::output::for_sender;
@@ -55,6 +58,20 @@ pub(crate) fn print(console: &Console, text: &str) {
         shown = console.out.screen.wrap(&shown, 2);
     }
     console.out.text(&shown);
+}
+
+/// On a target of `--host`, names `--sudo` if one of the errors may come from not being root.
+pub(crate) fn suggest_sudo(console: &Console, errors: &[String]) {
+    let is_denial = |error: &String| {
+        let error = error.to_ascii_lowercase();
+        error.contains("permission denied") || error.contains("not permitted")
+    };
+    if received::request().is_some()
+        && errors.iter().any(is_denial)
+        && Linux::new().current().0 != 0
+    {
+        console.diagnose(Level::Warn, "this login is not root: add --sudo", &[]);
+    }
 }
 
 /// Logs a non-fatal error as a warning.

@@ -264,6 +264,7 @@ impl<'a> Setup<'a> {
         if has_summary {
             reporter.summarise(&summary, stop.is_some(), reboot.is_some());
         }
+        problem::suggest_sudo(self.console, &reporter.failures);
         let is_uncertain = reporter.is_uncertain();
         self.outcome = fleet::Outcome::new(&summary, stop, reporter.failures);
         // Skip dropping each resource: the process exits soon, which frees the memory faster.
@@ -393,6 +394,9 @@ impl<'a> Setup<'a> {
             && let Err(error) = self.host.recover()
         {
             problem::warn(self.console, &error);
+        }
+        if self.options.show_private {
+            session.show_private();
         }
         self.select(&plan, &run, loader, session)?;
         self.begin_undo((&plan, &run), loader, session, lock.as_ref())?;

@@ -34,6 +34,8 @@ pub(crate) struct Options {
     pub(crate) lock_timeout: Option<String>,
     /// Show how files change.
     pub(crate) diff: bool,
+    /// Also show the content of private files in a diff.
+    pub(crate) show_private: bool,
     /// How the run is shown; by default this depends on standard output.
     pub(crate) format: Option<Format>,
     /// Flush written files to the disk.
@@ -125,6 +127,9 @@ macro_rules! run_command {
             /// show how files and directories change, also with --noop
             #[argh(switch)]
             diff: bool,
+            /// with --diff: also show files that not all users may read
+            #[argh(switch)]
+            show_private: bool,
             /// report, log or json (default: report on a terminal, else log)
             #[argh(option, arg_name = "FORMAT")]
             format: Option<$crate::console::logger::Format>,
@@ -180,6 +185,7 @@ macro_rules! run_command {
                     hiera: Vec::new(),
                     lock_timeout: self.lock_timeout.clone(),
                     diff: self.diff,
+                    show_private: self.show_private,
                     format: self.format,
                     sync: !self.no_sync,
                     detailed: self.detailed_exitcodes,

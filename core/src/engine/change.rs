@@ -43,6 +43,7 @@ pub(super) fn make(
             diff: run.mode.diff,
         },
         details,
+        shows_private: change.session.shows_private,
         known: &known,
         deltas,
         listener: &mut change,

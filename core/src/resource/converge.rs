@@ -7,6 +7,7 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::diff::PRIVATE;
 use super::{Context, Deltas, Details, Difference, Done, Doubt, Known, Occasion, Resource, Undo};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -31,6 +32,8 @@ pub(crate) struct StepContext<'a> {
     pub(crate) occasion: Occasion,
     /// Whether the details of the state are needed.
     pub(crate) details: bool,
+    /// Whether a diff shows the content of private files.
+    pub(crate) shows_private: bool,
     pub(crate) known: &'a Known,
     /// Collects the differences between the current and desired state.
     pub(crate) deltas: &'a mut Deltas,
@@ -160,6 +163,9 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
         let is_awaited = obstacle.as_ref().and_then(Error::missing) == Some(path);
         occasion.noop && (is_awaited || earlier.private_files.contains(path, host))
     };
+    let placeholder = |path: &str, is_closed: bool| {
+        (!step.shows_private && (is_closed || is_private(path))).then_some(PRIVATE)
+    };
     Ok(Taken {
         refreshed: decision.as_ref().is_some_and(|it| it.is_refresh),
         stable: decision
@@ -169,7 +175,7 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
         reached: phases.state_name(),
         details: step.details.then(|| phases.details(host)),
         diff: diff
-            .map(|it| it.into_text_without(&is_private))
+            .map(|diff| diff.into_text_with(&placeholder))
             .filter(|text| !text.is_empty()),
         obstacle,
         done,

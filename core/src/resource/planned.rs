@@ -511,6 +511,7 @@ impl Ready {
     /// When the state cannot be read or the change fails.
     pub fn take(&self, occasion: Occasion, mut ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken> {
         let step = StepContext {
+            shows_private: false,
             occasion,
             details: ask.details,
             known: ask.known,

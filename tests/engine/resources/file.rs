@@ -137,7 +137,7 @@ fn a_dry_run_shows_the_changes_in_a_directory_first_what_is_removed() {
             "+++ /opt/t/run (new)",
             "--- /dev/null",
             "+++ /opt/t/text (new)",
-            "(the content is not shown: some users may not read this file)"
+            "(the content is not shown: some users may not read this file; use --show-private)"
         ]
     );
 }

@@ -78,6 +78,8 @@ pub struct Session {
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
     pub(super) known: Rc<Known>,
+    /// See [`Session::show_private`].
+    pub(super) shows_private: bool,
     /// The resources that have deferred an action to the end of the run.
     pub(super) unfinished: Vec<Unfinished>,
     /// The values of private data.
@@ -141,6 +143,12 @@ impl Session {
     pub fn with_spare_directory(mut self, directory: &str) -> Self {
         self.pending.keep_spare_in(directory);
         self
+    }
+
+    /// Lets diffs show the content of files that not all users may read. Diffs are never stored.
+    #[doc(hidden)]
+    pub fn show_private(&mut self) {
+        self.shows_private = true;
     }
 
     /// Enables recording each change in the host's journal. A dry run instead reports which changes

@@ -1,16 +1,19 @@
 //! Hides in the diff of an undo what the diff of the run has hidden.
 //!
 //! An undo does not load the run's private data. So the run ends by storing the secrets that occur
-//! in its readable files, and the names of the private files.
+//! in its readable files, and the names of the private files. The new secrets of a private file are
+//! not stored, so even `--show-private` cannot show such a file.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Changes, SavedContent, Stored, files, texts};
 use crate::host::Host;
-use crate::resource::diff::{LARGEST, Side, is_private_file};
+use crate::resource::diff::{LARGEST, PRIVATE, Side, is_private_file};
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Map, NameSet, Value};
+
+const SECRET: &str = "(the content is not shown: it may have secrets of the run)\n";
 
 /// What the diff of an undo must not show.
 #[derive(Debug, Default)]
@@ -20,6 +23,9 @@ pub struct Redaction {
     private: NameSet,
     /// Whether the run had secrets, and ended before it could store them.
     hides_all: bool,
+    /// The private files that may have secrets which the journal lacks.
+    with_secrets: NameSet,
+    shows_private: bool,
 }
 
 impl Changes {
@@ -36,12 +42,21 @@ impl Changes {
             return None;
         }
         let (mut found, mut seen, mut private) = (Vec::new(), NameSet::default(), Vec::new());
+        let mut with_secrets = Vec::new();
         for (path, at) in self.all.iter().flat_map(|change| &change.paths) {
             let Some(at) = *at else { continue };
             let mut bytes = Vec::from(path.as_bytes());
+            let new = match Side::without_digest(path, host) {
+                Side::Bytes(new) => new,
+                _ => Vec::new(),
+            };
             if is_private_file(path, host) {
                 private.push(path.clone());
-            } else if let Side::Bytes(new) = Side::without_digest(path, host) {
+                let text = String::from_utf8_lossy(&new);
+                if secrets.hide(&text) != text {
+                    with_secrets.push(path.clone());
+                }
+            } else {
                 bytes.extend(new);
             }
             bytes.extend(saved(at, LARGEST).unwrap_or_default());
@@ -54,6 +69,7 @@ impl Changes {
         let mut entry = Map::new();
         entry.insert("secrets", texts(&found));
         entry.insert("private_files", texts(&private));
+        entry.insert("secret_files", texts(&with_secrets));
         Some(entry.into())
     }
 }
@@ -71,6 +87,13 @@ impl Redaction {
             for path in entry.texts("private_files") {
                 redaction.private.add(&path);
             }
+            // Journals of 0.6.0 and earlier do not say which private files have secrets.
+            let key = entry
+                .get("secret_files")
+                .map_or("private_files", |_| "secret_files");
+            for path in entry.texts(key) {
+                redaction.with_secrets.add(&path);
+            }
             if entry.text("kind") == Some("directory")
                 && entry.number("mode").is_some_and(|mode| mode & 0o001 == 0)
                 && let Some(path) = entry.text("path")
@@ -81,6 +104,12 @@ impl Redaction {
         redaction
     }
 
+    /// Lets diffs show the private files that have no secret of the run.
+    #[doc(hidden)]
+    pub fn show_private(&mut self) {
+        self.shows_private = true;
+    }
+
     /// As [`files::difference`], without secrets.
     #[must_use]
     pub fn difference(
@@ -89,12 +118,16 @@ impl Redaction {
         content: &dyn Fn(u64) -> Option<Vec<u8>>,
         host: &dyn Host,
     ) -> String {
-        let is_private = |path: &str| {
+        let placeholder = |path: &str, is_private: bool| {
+            if self.hides_all || self.with_secrets.contains(path) {
+                return Some(SECRET);
+            }
             let above = path.match_indices('/').map(|(end, _)| &path[..=end]);
             let mut paths = above.chain([path]);
-            self.hides_all || paths.any(|path| self.private.contains(path))
+            let is_private = is_private || paths.any(|path| self.private.contains(path));
+            (is_private && !self.shows_private).then_some(PRIVATE)
         };
-        let diff = files::compare(entry, content, host).into_text_without(&is_private);
+        let diff = files::compare(entry, content, host).into_text_with(&placeholder);
         let hidden = self.secrets.hide(&diff);
         if hidden == diff {
             return diff;

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::managed::with_parents;
 use super::real_path;
-use super::secret_files::SecretFile;
+use super::secret_files::{SecretFile, has_password_hashes, without_password_hashes};
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Host};
 use crate::text::secret::hide_credentials;
@@ -18,7 +18,9 @@ pub(crate) const LARGEST: u64 = 1 << 20;
 /// The maximum number of removed paths, and of written paths, that a directory diff lists.
 const LISTED: usize = 20;
 
-const HIDDEN: &str = "(the content is not shown: some users may not read this file)\n";
+/// The placeholder for the content of a private file.
+pub(crate) const PRIVATE: &str =
+    "(the content is not shown: some users may not read this file; use --show-private)\n";
 const UNPARSED: &str =
     "(the content is not shown: a quote is not closed, so secrets cannot be found)\n";
 
@@ -52,6 +54,7 @@ struct Part {
     head: String,
     /// The file's path and the diff of its content.
     content: Option<(String, String)>,
+    is_private: bool,
 }
 
 /// The content of a file before and after a change.
@@ -196,6 +199,7 @@ impl Difference {
             [Part {
                 head,
                 content: None,
+                is_private: false,
             }]
             .into(),
         )
@@ -206,18 +210,22 @@ impl Difference {
         Self(all.into_iter().flat_map(|it| it.0).collect_small())
     }
 
-    /// Formats the diff.
+    /// Formats the diff, without the content of private files.
     pub(crate) fn into_text(self) -> String {
-        self.into_text_without(&|_| false)
+        self.into_text_with(&|_, is_private| is_private.then_some(PRIVATE))
     }
 
-    /// Formats the diff, hiding the content of the files for which `is_private` returns true.
-    pub(crate) fn into_text_without(self, is_private: &dyn Fn(&str) -> bool) -> String {
+    /// Formats the diff. `placeholder` gets each file's path and whether it is private, and may
+    /// return a text that replaces its content.
+    pub(crate) fn into_text_with(
+        self,
+        placeholder: &dyn Fn(&str, bool) -> Option<&'static str>,
+    ) -> String {
         let mut text = String::new();
-        for Part { head, content } in &self.0 {
-            text += head;
-            if let Some((path, lines)) = content {
-                text += if is_private(path) { HIDDEN } else { lines };
+        for part in &self.0 {
+            text += &part.head;
+            if let Some((path, lines)) = &part.content {
+                text += placeholder(path, part.is_private).unwrap_or(lines);
             }
         }
         text
@@ -228,7 +236,14 @@ impl From<FileChange> for Difference {
     fn from(change: FileChange) -> Self {
         let (head, lines) = (change.head(), change.lines());
         let content = Some((change.path, lines));
-        Self([Part { head, content }].into())
+        Self(
+            [Part {
+                head,
+                content,
+                is_private: change.is_private,
+            }]
+            .into(),
+        )
     }
 }
 
@@ -283,18 +298,18 @@ impl FileChange {
         }
     }
 
-    /// The body of the diff. World-readable content is shown, except for URL credentials and the
-    /// secrets of a [`SecretFile`].
+    /// The body of the diff, without URL credentials, password hashes and the secrets of a
+    /// [`SecretFile`].
     fn lines(&self) -> String {
         let Self { old, new, .. } = self;
-        if self.is_private {
-            return HIDDEN.into();
-        }
         match (old.text(), new.text()) {
             (Some(old), Some(new)) if old == new => String::new(),
             (Some(old), Some(new)) => {
                 let redact = |text: &str| match self.format {
                     Some(format) => format.redact(text, old),
+                    None if self.is_private && has_password_hashes(&self.path) => {
+                        Some(without_password_hashes(text))
+                    }
                     None => Some(text.into()),
                 };
                 let (Some(old), Some(new)) = (redact(old), redact(new)) else {

@@ -1,4 +1,5 @@
-//! The system files that hold secrets although everybody can read them.
+//! The system files that hold secrets although everybody can read them, or `--show-private`
+//! shows them.
 //!
 //! The path decides what is hidden, whichever type writes or removes the file.
 
@@ -7,6 +8,7 @@ use alloc::string::String;
 use super::{fstab, real_path, uci};
 use crate::host::Host;
 use crate::text::path;
+use crate::text::secret::REDACTED;
 
 /// The format of a readable file with secrets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,4 +59,24 @@ impl SecretFile {
             Self::Mounts => Some(fstab::redacted(text)),
         }
     }
+}
+
+/// Whether a file is a table of accounts with passwords, or its backup.
+pub(super) fn has_password_hashes(file: &str) -> bool {
+    let file = file.trim_end_matches('-');
+    ["/shadow", "/gshadow", "/passwd"]
+        .iter()
+        .any(|name| file.ends_with(name))
+}
+
+/// Redacts the second field of each line, unless it is only a mark such as `x` or `!*`.
+pub(super) fn without_password_hashes(table: &str) -> String {
+    let mut redacted = String::new();
+    for line in table.split_inclusive('\n') {
+        match line.trim_end().split(':').nth(1) {
+            Some(hash) if hash.len() > 2 => redacted += &line.replace(hash, REDACTED),
+            _ => redacted += line,
+        }
+    }
+    redacted
 }
