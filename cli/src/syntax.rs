@@ -125,6 +125,12 @@ pub(crate) fn flags(command: &'static Command) -> impl Iterator<Item = &'static 
     declared(command).chain(properties)
 }
 
+/// The flags that may follow the commands in `path`, starting with those of the last command.
+pub(crate) fn accepted(path: &[&'static Command]) -> impl Iterator<Item = &'static Flag> {
+    let declared = path.iter().rev().copied().flat_map(flags);
+    declared.chain([&VERSION, &HELP])
+}
+
 /// Returns the visible flags that a command declares to argh.
 pub(crate) fn declared(command: &'static Command) -> impl Iterator<Item = &'static Flag> + Clone {
     let declared = command.flags.iter();

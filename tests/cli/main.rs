@@ -13,6 +13,8 @@ mod documents;
 mod ensure;
 mod errors;
 mod examples;
+#[cfg(feature = "hints")]
+mod guesses;
 mod help;
 mod hints;
 mod mesh;

@@ -2,7 +2,6 @@
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
-use ccm_core::text::nearest::hint;
 use ccm_core::{Error, Result};
 use ccm_platform::{environment, trusted};
 
@@ -57,6 +56,12 @@ impl Agent {
         if self.is_worker() {
             return agent::work(console);
         }
+        if let Some(other) = action.filter(|action| !ACTIONS.contains(action)) {
+            return Err(Error::invalid(format!(
+                "unknown action {other}: the actions are status, run, pause and resume. Without \
+                 one, the agent starts, and applies the manifests of its configuration"
+            )));
+        }
         if let Some(word) = self.action.get(1).filter(|_| action != Some("pause")) {
             return Err(Error::invalid(format!("unexpected argument {word:?}")));
         }
@@ -82,11 +87,8 @@ impl Agent {
                 &words.collect_small::<Vec<_>>().join(" "),
                 console,
             ),
-            Some("resume") => agent::resume(settings, console),
-            Some(other) => Err(Error::invalid(format!(
-                "unknown action {other}{}: the actions are status, run, pause and resume",
-                hint(other, ACTIONS)
-            ))),
+            // Of the actions, only `resume` is left.
+            Some(_) => agent::resume(settings, console),
         }
     }
 }

@@ -38,7 +38,14 @@ impl Check {
         let (host, mut hiera) = (Linux::new(), None);
         let (mut since, mut old_check) = (Since::default(), check::Check::default());
         let old = self.open(old_name, &host, console);
-        let mut old = old.map_err(|error| error.doing("--since"))?;
+        let mut old =
+            old.map_err(|error| {
+                error.doing(if std::path::Path::new(old_name).exists() || old_name.contains('.') {
+                "--since"
+            } else {
+                "--since takes an old copy of the manifest, such as `git worktree add` makes"
+            })
+            })?;
         let mut new = self.open(&self.manifest, &host, console)?;
         self.add_data(&mut new, &mut hiera, check, &host, console)?;
         let is_read = (self.add_data(&mut old, &mut hiera, &mut old_check, &host, console)).is_ok();

@@ -81,11 +81,21 @@ impl Call {
         if hosts.is_empty() {
             let mut given = flags::FLAGS.iter().filter(|flag| self.has(flag.long));
             let flag = given.next().map_or("", |flag| flag.long);
-            return Err(Error::invalid(format!("{flag} needs --host")));
+            let hint = if flag == "--sudo" {
+                "; for this machine, run ccm itself with sudo"
+            } else {
+                ""
+            };
+            return Err(Error::invalid(format!("{flag} needs --host{hint}")));
         }
         let mut known = ccm_core::value::NameSet::default();
         let mut destinations = Vec::new();
         for host in hosts {
+            if host.contains(',') {
+                return Err(Error::invalid(format!(
+                    "--host cannot be {host:?}: give each machine with its own --host"
+                )));
+            }
             if known.contains(&host) {
                 return Err(Error::invalid(format!("--host {host} is given twice")));
             }

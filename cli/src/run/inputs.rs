@@ -33,7 +33,14 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
         None => with_files(Lazy::without(skipped), Instant::now(), console),
     };
     if let Some(file) = &options.facts {
-        let given = read(console, file, || outside(|| map(file, host, console)))?;
+        let given = read(console, file, || outside(|| map(file, host, console)));
+        let given = given.map_err(|error| {
+            if file.contains('=') && !file.contains('/') {
+                error.doing("--facts takes a file, and --fact takes K=V")
+            } else {
+                error
+            }
+        })?;
         if outside(|| Ok(source::is_private(file)))? {
             console.private.add(&given);
         }

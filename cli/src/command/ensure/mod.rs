@@ -19,7 +19,9 @@ use ccm_core::yaml::{self, Node};
 use ccm_core::{Error, Result};
 use ccm_platform::{environment, root};
 
+use crate::args::hints;
 use crate::console::logger::Console;
+use crate::console::problem;
 use crate::run::Setup;
 use crate::run::environment::absolute;
 use crate::run::inputs;
@@ -87,8 +89,27 @@ impl Ensure {
             resources.push(reload::resource(&self.name));
         }
         let manifest = manifest(resources)?;
-        let result = setup.ensure(manifest, session.as_deref(), &mut Reporter::new(console));
-        setup.end(result)
+        let mut reporter = Reporter::new(console);
+        let result = setup.ensure(manifest, session.as_deref(), &mut reporter);
+        problem::suggest_sudo(console, &reporter.failures);
+        setup.end(result.map_err(|error| self.with_hint(kind, error)))
+    }
+
+    /// Adds a hint to an error about an argument that was not meant as a name or a state.
+    fn with_hint(&self, kind: &Type, error: Error) -> Error {
+        if !cfg!(feature = "hints") {
+            return error;
+        }
+        let text = error.to_string();
+        let is_pair =
+            self.name.starts_with("name=") || (kind.name == "sysctl" && self.name.contains('='));
+        let has_hint = text.contains("; ") || text.ends_with('?');
+        let argument = match self.more.first() {
+            _ if is_pair => &self.name,
+            Some(state) if text.contains(": ensure") && !has_hint => state,
+            _ => return error,
+        };
+        Error::invalid(text + &hints::for_resource(kind.name, argument))
     }
 
     fn all_options(&self) -> Options {
