@@ -36,6 +36,10 @@ pub(super) const FLAGS: &[Row] = &[
     ("cron", "--job", "--command"),
     ("package", "--update --update-cache", "to fetch old package lists again, use --refresh 1h"),
     ("service", "--restart --reload", RESTART),
+    // Capture.
+    ("capture", "--out --dir --dest --to --output-dir", "--output"),
+    ("capture", "--all --path --file --package --packages --service --services --user --users",
+     "name each thing, as in `ccm capture --host USER@NAME -o DIR /etc/ssh package#jq user#ann`"),
     // Dry runs and output.
     DRY_RUN,
     ("check", "-n -D --noop --dry-run --diff", PREVIEW),
@@ -115,6 +119,7 @@ pub(super) const COMMANDS: &[Row] = &[
     ("ccm", "init new create example examples edit config",
      "ccm needs only a manifest, and `ccm help manifest` has one to copy"),
     ("ccm", "install pkg apt pkg.install apt.packages", "use `ccm ensure package NAME`"),
+    ("ccm", "add import export adopt snapshot", "to write a site, use `ccm capture -o DIR /PATH`"),
     ("ccm", "upgrade", "for a package, use `ccm ensure package NAME latest`"),
     ("ccm", "destroy remove uninstall delete rm purge",
      "set `ensure: absent` in the manifest, or use `ccm ensure package NAME absent`"),

@@ -64,6 +64,12 @@ const EXAMPLES: &[(&str, &str)] = &[
     ccm status package chrony --json",
     ),
     (
+        "ccm capture",
+        "
+    ccm capture -o site /etc/motd package#chrony service#chrony user#ann
+    ccm capture -o gate --host root@gate /etc/hosts",
+    ),
+    (
         "ccm bundle",
         "
     ccm bundle keygen -s site.key -p site.pub
