@@ -269,7 +269,8 @@ fn a_manual_page_has_the_date_that_the_packager_names() {
 #[test]
 fn the_manual_of_manifests_has_every_type_and_every_property() {
     let pages = manual_pages();
-    let page = &pages[1].1;
+    // Without the marks of properties that are evaluated late.
+    let page = pages[1].1.replace(" *\\fR", "\\fR");
     let reference = said(&["--help-reference"]);
     let pages = reference.split('\u{c}').skip(1);
     let types = pages.filter(|page| page.contains("```\n\n| property |"));
