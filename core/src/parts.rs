@@ -25,7 +25,8 @@ pub const IS_REDUCED: bool = !WITHOUT.is_empty();
 pub const TYPES: &str = "archive cron exec file group hostname line link module mount package \
                          scaffold swap sysctl timezone uci user";
 /// The other parts that a resource can use. `http` and `nats` are Cargo features.
-pub const OF_RESOURCES: &str = "ini json words jet gotmpl goss commands reboots unpack http nats";
+pub const OF_RESOURCES: &str =
+    "ini json words jet gotmpl goss commands glob ipaddr reboots unpack http nats";
 /// The parts that only a command line or the top manifest can ask for.
 pub const OF_CALLS: &str =
     "secrets agent bundle capture check ensure hiera mesh select session status manual";

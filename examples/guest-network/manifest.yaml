@@ -14,7 +14,7 @@ data:
   # @validate len(value) >= 8
   key:
   radio: radio0
-  subnet: 192.168.3
+  router: 192.168.3.1/24
   leases:
     printer: { mac: "02:00:00:00:00:10", host: 10 }
     tv: { mac: "02:00:00:00:00:11", host: 11 }
@@ -30,8 +30,8 @@ ccm:
             options:
               proto: static
               device: br-guest
-              ipaddr: "{{ Data.subnet }}.1"
-              netmask: 255.255.255.0
+              ipaddr: "{{ ipaddr(Data.router, 'address') }}"
+              netmask: "{{ ipaddr(Data.router, 'netmask') }}"
 
         - wireless.guest:
             kind: wifi-iface
@@ -53,7 +53,7 @@ ccm:
         name: "dhcp.@host[name={{ Key }}]"
         options:
           mac: "{{ Item.mac }}"
-          ip: "{{ Data.subnet }}.{{ Item.host }}"
+          ip: "{{ ipaddr(Data.router, Item.host) | ipaddr('address') }}"
 
     - uci:
         - "firewall.@zone[name=guest]":

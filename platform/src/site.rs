@@ -129,13 +129,19 @@ impl Site {
     #[must_use]
     pub fn of_bytes(name: &str, bytes: Vec<u8>) -> Self {
         let mut site = Self::default();
-        site.push(Entry {
-            name: name.to_owned(),
+        site.add_bytes(name.to_owned(), bytes);
+        site
+    }
+
+    /// Adds a file that is not on the disk.
+    #[doc(hidden)]
+    pub fn add_bytes(&mut self, name: String, bytes: Vec<u8>) {
+        self.push(Entry {
+            name,
             mode: 0o600,
             size: bytes.len() as u64,
             content: Content::Bytes(bytes),
         });
-        site
     }
 
     /// The text of the first file, if that is a manifest and not an archive.
@@ -267,12 +273,7 @@ impl Site {
             }
         }
         if !text.is_empty() {
-            self.push(Entry {
-                name: up + submodule::SENT_LIST,
-                mode: 0o600,
-                size: text.len() as u64,
-                content: Content::Bytes(text.into()),
-            });
+            self.add_bytes(up + submodule::SENT_LIST, text.into());
         }
     }
 

@@ -187,8 +187,11 @@ fn file(dice: &mut Dice) -> Value {
         4 => json!({"name": directory, "ensure": "directory", "parents": true}),
         5 | 6 => json!({"name": name, "into": "ini", "values": {"s": {key: value}}}),
         7 => json!({"name": "/srv/t/d/j", "into": "json", "values": {key: value}}),
-        8 => json!({"name": name, "into": "block", "content": value, "alias": dice.label("b")}),
-        9 => json!({"name": name, "source": "tree/a", "follow": true}),
+        8 => json!({
+            "name": name, "into": "block", "alias": dice.label("b"),
+            "content": format!("{{{{ ipaddr('10.0.0.0/24', {value}) }}}}"),
+        }),
+        9 => json!({"name": name, "source": "{{ glob('tree/*')[0] }}", "follow": true}),
         12 => match dice.below(2) {
             0 => json!({"name": "/srv/t/d/cmdline", "into": "words", "values": {key: value}}),
             _ => {

@@ -105,3 +105,41 @@ fn shell_quote_takes_one_scalar_that_a_shell_can_hold() {
         assert!(error.to_string().contains("shellQuote"), "{error}");
     }
 }
+
+#[test]
+fn ipaddr_refuses_wrong_arguments() {
+    let world = World::sandbox(Value::Null);
+    let env = Env::confined(&world);
+    for (arguments, wanted) in [
+        ("'10.0.0.1', 'netmask'", "with a prefix"),
+        ("'10.0.0.1/33', 'address'", "with a prefix"),
+        ("'10.0.0.1/', 1", "with a prefix"),
+        ("'10.0.0.01/8', 1", "with a prefix"),
+        ("'10.0.0.1/255.0.255.0', 1", "with a prefix"),
+        ("'::1/255.0.0.0', 1", "with a prefix"),
+        ("'10.0.0.1/24', 'net'", "not net"),
+        ("'10.0.0.1/24', 1.5", "not 1.5"),
+        ("'10.0.0.1/24', nil", "argument 2"),
+        ("'10.0.0.1/24', 256", "outside"),
+        ("'10.0.0.1/24'", "2 arguments"),
+        ("nil, 1", "argument 1"),
+    ] {
+        let error = env.evaluate(&format!("ipaddr({arguments})")).unwrap_err();
+        assert!(error.to_string().contains(wanted), "{arguments}: {error}");
+    }
+}
+
+#[test]
+fn glob_and_ipaddr_are_free_as_names_of_variables() {
+    let (world, host) = (World::sandbox(Value::Null), Memory::new());
+    let env = Env::new(&world, &host);
+    for (code, wanted) in [
+        (
+            "let glob = 1; let ipaddr = ipaddr('::/8', 'prefix'); glob + ipaddr",
+            "9",
+        ),
+        ("[[ isset(ipaddr) ]] [[ glob := 2 ]][[ glob ]]", "false 2"),
+    ] {
+        assert_eq!(result(code, &env).unwrap(), wanted);
+    }
+}

@@ -16,6 +16,7 @@ mod events;
 mod findings;
 mod functions;
 mod given_data;
+mod glob;
 mod hints;
 mod late_changes;
 mod machine;

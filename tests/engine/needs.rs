@@ -129,10 +129,16 @@ fn templates_are_followed() {
         ("output('a')", "commands"),
         ("succeeds(['a'])", "commands"),
         ("let output = Data.output; output", ""),
-        ("template(Data.name)", "jet? commands? nats?"),
-        ("'a.jet' | template()", "jet? commands? nats?"),
-        ("template('/site/plain/a.templ')", "jet? commands? nats?"),
-        ("template('missing.templ')", "jet? commands? nats?"),
+        ("template(Data.name)", "jet? commands? nats? glob? ipaddr?"),
+        ("'a.jet' | template()", "jet? commands? nats? glob? ipaddr?"),
+        (
+            "template('/site/plain/a.templ')",
+            "jet? commands? nats? glob? ipaddr?",
+        ),
+        (
+            "template('missing.templ')",
+            "jet? commands? nats? glob? ipaddr?",
+        ),
     ] {
         finds(&format!("service: [\"{{{{ {code} }}}}\": {{}}]"), wanted);
         finds(&format!("service: {{control: {{if: \"{code}\"}}}}"), wanted);
@@ -233,4 +239,31 @@ fn a_refusal_names_the_missing_parts_and_the_doubt() {
     assert!(refusal(|_| true).contains("built without file, ini:"));
     assert!(refusal(|it| it == "http").contains("without http, which may be needed because"));
     needs.require(|it| it == "jet").unwrap();
+}
+
+#[test]
+fn functions_are_found_in_properties_templates_and_data() {
+    let files = site()
+        .with_file("/site/calls.jet", r#"[[ "*" | glob ]][[ ipaddr: a, 1 ]]"#)
+        .with_file("/site/names.jet", "[[ Data.ipaddr ]] glob()")
+        .with_file("/site/all.yaml", "data: {a: '${ ipaddr(Facts.a, 1) }'}");
+    for (code, rest, wanted) in [
+        ("glob(Facts.a | ipaddr(1))", "", "glob ipaddr"),
+        ("jet('calls.jet')", "", "jet glob ipaddr"),
+        (
+            "jet('names.jet')",
+            "data: {ipaddr: '${ Facts.ipaddr }'}",
+            "jet",
+        ),
+        (
+            "1",
+            "overrides: {b: {a: '${ ipaddr(Facts.a, 1) }'}}",
+            "ipaddr",
+        ),
+        ("1", "  shared_data: [all.yaml]", "ipaddr"),
+        ("1", "  shared_data: [/etc/all.yaml]", "ipaddr?"),
+    ] {
+        let text = manifest(&format!("service: {{name: \"${{ {code} }}\"}}")) + rest;
+        assert_eq!(names(&needs(&text, &files)), wanted, "{text}");
+    }
 }

@@ -3,7 +3,8 @@
 use std::sync::LazyLock;
 
 use ccm_core::expr::{self, Program};
-use ccm_core::names::{Fuel, NoFunctions, Scope};
+use ccm_core::host::memory::Memory;
+use ccm_core::names::{Fuel, Functions, NoFunctions, Scope};
 use ccm_core::render::{Env, World};
 use ccm_core::roster::view::SHAPE;
 use ccm_core::roster::{Mesh, Module, Record};
@@ -227,6 +228,36 @@ pub const TARGETS: &[Target] = &[
             let _ = env.typed(text);
             let _ = env.text(text);
             let _ = env.matched(text, &Fuel::new());
+        },
+    },
+    Target {
+        name: "glob and ipaddr",
+        corpus: || {
+            ["10.0.0.1/24 5", "fd00::1/64 -1", "/a/[^b-c]*.? netmask"]
+                .map(String::from)
+                .into()
+        },
+        words: &[
+            "/0",
+            "/32",
+            "/128",
+            "/255.0.0.0",
+            "-",
+            "99999999999",
+            "[",
+            "]",
+            "\\",
+            "*",
+        ],
+        run: |text| {
+            let (world, host) = (
+                World::sandbox(Value::Null),
+                Memory::new().with_file("/a/é.b", ""),
+            );
+            let env = Env::new(&world, &host);
+            let (first, second) = text.split_once(' ').unwrap_or((text, "network"));
+            let _ = env.call("glob", &[first.into()], &fuel());
+            let _ = env.call("ipaddr", &[first.into(), second.into()], &fuel());
         },
     },
     Target {

@@ -6,7 +6,7 @@ if qemu-arm-static /opt/ccm --version >/dev/null 2>&1; then processor=arm; else 
 ccm() { qemu-$processor-static /opt/ccm "$@"; }
 . "$LIB/../examples/guest-network.sh"
 cp -r /etc/config before
-echo 'data: {subnet: 192.168.4}' >other.yaml
+echo 'data: {router: 192.168.4.1/24}' >other.yaml
 applies $site --hiera other.yaml --undoable; has network 192.168.4.1
 ends 0 ccm undo
 diff -r before /etc/config || fail "not undone"

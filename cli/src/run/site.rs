@@ -8,6 +8,7 @@ use ccm_core::host::{FileKind, Files};
 use ccm_core::manifest::{SecretFile, Unsent, add_named_files};
 use ccm_core::remote::Origin;
 use ccm_core::span::Source;
+use ccm_core::text::address::SENT_PATTERNS;
 use ccm_core::text::path;
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
@@ -66,6 +67,13 @@ impl Collection {
         }
         let add = &mut |path: &str| site.add_named(host, (folder, origin), path, left_out);
         let mut unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;
+        for (listed, patterns) in unsent.patterns.iter() {
+            let name = path::relative(folder, listed);
+            // A whole folder needs no list, and a copy of that folder would include it.
+            if !site.has(&name) {
+                site.add_bytes(path::join(&[&name, SENT_PATTERNS]), patterns.clone().into());
+            }
+        }
         site.add_missing_submodules(host, folder);
         for key in site.signing_keys() {
             unsent.warnings.push(Error::invalid(format!(

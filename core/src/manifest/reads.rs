@@ -101,6 +101,10 @@ pub(super) enum Use {
     MaybeRead,
     /// The file is only tested with `fileExists`.
     Tested,
+    /// The path is a pattern of `glob`.
+    Listed {
+        is_required: bool,
+    },
 }
 
 /// A search through the texts of a manifest, and the templates that they name.
@@ -148,8 +152,10 @@ impl<'a> Search<'a> {
         let mut paths = self.paths.replace(Vec::new()).unwrap_or_default();
         // Treat reads in template files as conditional, since the call may be inside an `if`.
         for (_, usage) in paths.iter_mut().skip(in_manifest) {
-            if *usage == Use::Read {
-                *usage = Use::MaybeRead;
+            match usage {
+                Use::Read => *usage = Use::MaybeRead,
+                Use::Listed { is_required } => *is_required = false,
+                Use::MaybeRead | Use::Tested => {}
             }
         }
         paths
@@ -335,6 +341,10 @@ impl<'a> Search<'a> {
     /// Notes the path in the first argument of a function. `before` is the code before its name.
     fn path(&mut self, function: &Function, before: &str, arguments: &str) {
         let is_call = arguments.starts_with('(');
+        // A member, or a word in a string, must not send every file that the next string matches.
+        if function.argument == Argument::Pattern && before.ends_with(['.', '\'', '"', '$']) {
+            return;
+        }
         let piped = before.strip_suffix('|').filter(|rest| !rest.ends_with('|'));
         let arguments = match piped {
             Some(value) => last_string(value.trim_end()).unwrap_or(""),
@@ -366,6 +376,7 @@ impl<'a> Search<'a> {
         }
         let usage = match function.argument {
             Argument::TestedFile => Use::Tested,
+            Argument::Pattern => Use::Listed { is_required },
             _ if is_required => Use::Read,
             _ => Use::MaybeRead,
         };

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::span::Site;
-use crate::value::NameSet;
+use crate::value::{NameMap, NameSet};
 
 /// The files that are not sent, although a run may need them.
 #[derive(Debug, Default)]
@@ -16,6 +16,9 @@ pub struct Unsent {
     pub warnings: Vec<Error>,
     /// The number of computed paths for which no folder to send could be determined.
     pub computed: usize,
+    /// The content of [`SENT_PATTERNS`](crate::text::address::SENT_PATTERNS), by absolute folder.
+    #[doc(hidden)]
+    pub patterns: NameMap<String>,
     /// See [`Unsent::is_literal`].
     pub(super) literal: NameSet,
     /// The first fault in a manifest that every run applies.

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::template_name::extension;
-use super::{Env, Missing, Pass, Printed, printf, reboot, registrations, shared};
+use super::{Env, Missing, Pass, Printed, ipaddr, jinja, printf, reboot, registrations, shared};
 use crate::collect::CollectSmall;
 use crate::error::{Error, RenderFault, Result};
 use crate::jet::{self, Delimiters};
@@ -89,17 +89,18 @@ impl Env<'_> {
     /// stack.
     #[inline(never)]
     fn call_leaf(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        // Treat null as missing data, since it may be a secret that `ccm check` cannot decrypt.
+        if let ("shellQuote", [Value::Null]) | ("ipaddr", [Value::Null, _]) = (name, arguments)
+            && let Some(target) = &self.world.target
+        {
+            target.add_missing("data", false);
+        }
         match name {
             "lookup" => self.lookup(arguments, fuel),
-            "shellQuote" => {
-                // Treat null as missing data, since it may be a secret that `ccm check` cannot
-                // decrypt.
-                if let (Some(target), [Value::Null]) = (&self.world.target, arguments) {
-                    target.add_missing("data", false);
-                }
-                shell_quote(arguments, fuel)
-            }
+            "shellQuote" => shell_quote(arguments, fuel),
             "printf" => printf::call(arguments, fuel),
+            "ipaddr" => ipaddr::call(arguments, fuel),
+            "glob" => self.glob(arguments, fuel),
             "file" => Ok(Value::from(self.read(text("file", arguments, 0)?, fuel)?)),
             "readFile" => Ok(Value::from(
                 self.read(text("readFile", arguments, 0)?, fuel)?,
@@ -237,6 +238,7 @@ impl Env<'_> {
         let source = self.template_file(given, fuel)?;
         self.warn_of_argument(&source);
         self.examine_expressions(&source);
+        self.warn_of_jinja_comment(&source);
         env.typed_with(
             source.text(),
             &Pass {
@@ -244,7 +246,7 @@ impl Env<'_> {
                 ..pass
             },
         )
-        .map_err(|fault| fault.doing(format!("in template {given}")))
+        .map_err(|fault| jinja::with_hint(fault, &source).doing(format!("in template {given}")))
     }
 
     /// Implements `jet(template)` and `jet(template, left, right)`. `template` is either inline jet
@@ -277,6 +279,7 @@ impl Env<'_> {
             Source::anonymous(given)
         };
         self.examine_file(&source, delimiters.pair());
+        self.warn_of_jinja_braces(&source, delimiters.pair().0);
         self.in_template(is_file.then_some(given))
             .jet_text(&source, &delimiters, fuel)
             .map(Value::from)
@@ -288,7 +291,7 @@ impl Env<'_> {
     fn template_file(&self, name: &str, fuel: &Fuel) -> Result<Source> {
         let source = Source::new(self.locate(name), self.read(name, fuel)?);
         let statement = match extension(name) {
-            ".j2" | ".jinja" | ".jinja2" => "{%",
+            _ if jinja::is_jinja(name) => "{%",
             ".erb" | ".epp" => "<%",
             _ => return Ok(source),
         };

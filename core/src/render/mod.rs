@@ -18,7 +18,7 @@
 //!
 //! Everything is evaluated once: the result of an expression is never scanned for expressions
 //! again. The expressions of a hierarchy get an `Env` without a machine, so they cannot read files
-//! or the network. Of this module's functions, they can call only `lookup`, `shellQuote` and `printf`.
+//! or the network. Of this module's functions, they can call only those that need no machine.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -75,6 +75,9 @@ mod field;
 mod files;
 mod foreign;
 mod functions;
+mod glob;
+mod ipaddr;
+mod jinja;
 mod lists;
 mod nearest;
 mod printf;

@@ -48,6 +48,15 @@ pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
     Some((Span::new(range.start, range.end), warning.into_plain()))
 }
 
+/// The position of the first comment of Jinja outside of expressions.
+pub(super) fn jinja_comment(text: &str) -> Option<usize> {
+    let found = stray_code(text, BRACES, |line, _, _| {
+        let rest = line.strip_prefix("{#")?;
+        (rest.is_empty() || rest.starts_with([' ', '-', '\r'])).then_some(2)
+    });
+    found.map(|range| range.start)
+}
+
 /// Warns of a property that names an existing value without braces, or in the brackets of jet.
 pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
     let path = match text.split_once("[[") {

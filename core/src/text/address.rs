@@ -22,6 +22,11 @@ pub const SENT: &str = "/.ccm-sent";
 #[doc(hidden)]
 pub const PARTLY_SENT: u32 = 0o1700;
 
+/// The file in a partly sent directory that lists the patterns of `glob()` whose matches are there.
+/// A slash follows each pattern.
+#[doc(hidden)]
+pub const SENT_PATTERNS: &str = ".ccm-patterns";
+
 /// Marks where the root of an archive ends in the directory of a manifest, as in `/tmp/top/./web`.
 #[doc(hidden)]
 pub const END_OF_TOP: &str = "/./";

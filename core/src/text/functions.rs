@@ -44,6 +44,8 @@ pub(crate) enum Argument {
     File,
     /// The path of a file that is only tested, and may be missing.
     TestedFile,
+    /// A path with wildcards.
+    Pattern,
     /// The path of a template, or the text of one.
     Template,
 }
@@ -61,7 +63,7 @@ impl Function {
 
     /// Whether the first argument can be the path of a file.
     pub(crate) fn takes_path(&self) -> bool {
-        self.reads_file() || self.argument == Argument::TestedFile
+        self.reads_file() || matches!(self.argument, Argument::TestedFile | Argument::Pattern)
     }
 
     /// Whether the result can come from the content of a file that the first argument names.
@@ -92,6 +94,8 @@ pub(crate) static FUNCTIONS: &[Function] = &[
     row("shellQuote",     Languages::Both,    Access::Nothing, Argument::Other),
     // jet gets `printf` with the functions of expressions, and Go has its own.
     row("printf",         Languages::Neither, Access::Nothing, Argument::Other),
+    row("ipaddr",         Languages::Both,    Access::Nothing, Argument::Other).of("ipaddr").unreserved(),
+    row("glob",           Languages::Both,    Access::Machine, Argument::Pattern).of("glob").unreserved(),
     row("file",           Languages::Both,    Access::Machine, Argument::File),
     row("readFile",       Languages::Both,    Access::Machine, Argument::File),
     row("fileExists",     Languages::Both,    Access::Machine, Argument::TestedFile),

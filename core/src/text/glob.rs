@@ -1,5 +1,58 @@
 //! Glob patterns for file names, compatible with Go's `filepath.Match`.
 
+use crate::error::{Error, Result};
+
+/// The argument of `glob()`: a path with wildcards in its last component.
+pub(crate) struct PathPattern<'a> {
+    /// The folder as written, with its final slash. It is empty for the manifest's folder.
+    pub(crate) folder: &'a str,
+    pub(crate) name: &'a str,
+}
+
+impl<'a> PathPattern<'a> {
+    pub(crate) fn parse(written: &'a str) -> Result<Self> {
+        let (folder, name) = written.split_at(written.rfind('/').map_or(0, |slash| slash + 1));
+        let mistake = if folder.contains(['*', '?', '[', '{']) || name.contains("**") {
+            "only the last name can have wildcards, and ** is not supported"
+        } else if matches!(name, "" | "." | "..") {
+            "the pattern must end with a name, as in files/*"
+        } else if validate(name).is_none() {
+            r"malformed pattern: the wildcards are *, ?, [a-z] and [^a-z], and \ escapes a character"
+        } else {
+            return Ok(Self { folder, name });
+        };
+        Err(Error::invalid(mistake))
+    }
+
+    /// Whether a name in the folder matches. As in a shell, no wildcard matches a leading dot.
+    pub(crate) fn matches(&self, name: &str) -> bool {
+        let takes_hidden = self.name.trim_start_matches('\\').starts_with('.');
+        (takes_hidden || !name.starts_with('.')) && matches(self.name, name)
+    }
+}
+
+/// `None` for an unfinished class or escape. So too for a shell's `{a,b}`, `[!a]` and `[[:digit:]]`,
+/// which would match other names here.
+fn validate(pattern: &str) -> Option<()> {
+    let mut rest = pattern.chars();
+    while let Some(letter) = rest.next() {
+        match letter {
+            '{' => return None,
+            '\\' => _ = rest.next()?,
+            '[' => {
+                let (_, after) = class(rest.as_str(), letter)?;
+                let inner = rest.as_str().strip_suffix(after)?;
+                if inner.starts_with('!') || inner.contains("[:") {
+                    return None;
+                }
+                rest = after.chars();
+            }
+            _ => {}
+        }
+    }
+    Some(())
+}
+
 /// Whether a pattern matches all of a name: `*` stands for any text without `/`, `?` for one
 /// character, `[a-z]` and `[^a-z]` for one of a class. A backslash takes the next character
 /// literally. A pattern that is not valid matches nothing.
@@ -41,7 +94,11 @@ fn step<'p, 'n>(pattern: &'p str, name: &'n str) -> Option<(&'p str, &'n str)> {
     let (wanted, found) = (rest.next()?, left.next()?);
     let is_match = match wanted {
         '?' => found != '/',
-        '[' => return Some((class(rest.as_str(), found)?, left.as_str())),
+        '[' => {
+            let (is_match, after) = class(rest.as_str(), found)?;
+            rest = after.chars();
+            is_match
+        }
         '\\' => rest.next()? == found,
         literal => literal == found,
     };
@@ -49,8 +106,8 @@ fn step<'p, 'n>(pattern: &'p str, name: &'n str) -> Option<(&'p str, &'n str)> {
 }
 
 /// Matches `found` against the character class at the start of `pattern`, whose `[` has been read.
-/// Returns the pattern after the class, or `None` on a mismatch.
-fn class(pattern: &str, found: char) -> Option<&str> {
+/// Also returns the pattern after the class. `None` if the class is not closed.
+fn class(pattern: &str, found: char) -> Option<(bool, &str)> {
     let inner = pattern.strip_prefix('^');
     let mut rest = inner.unwrap_or(pattern).chars();
     let mut is_in = false;
@@ -58,7 +115,7 @@ fn class(pattern: &str, found: char) -> Option<&str> {
     loop {
         let mut first = rest.next()?;
         if first == ']' && !is_first {
-            return (is_in != inner.is_some()).then_some(rest.as_str());
+            return Some((is_in != inner.is_some(), rest.as_str()));
         }
         is_first = false;
         if first == '\\' {

@@ -66,6 +66,7 @@ pub mod float;
 pub(crate) mod folder;
 pub(crate) mod functions;
 pub mod glob;
+pub(crate) mod ip;
 pub(crate) mod kernel_parameter;
 pub(crate) mod lines;
 pub mod literal;

@@ -28,6 +28,9 @@ pub(crate) const ENV_PLUGINS: [&str; 4] = [
     "ansible.legacy.env",
 ];
 
+/// The keywords of `ipaddr`. Its errors use these words, so they are not redacted.
+const IPADDR_PARTS: [&str; 5] = ["address", "network", "netmask", "broadcast", "prefix"];
+
 /// Texts that must not be shown, sorted. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Secrets(Option<Arc<[Arc<str>]>>);
@@ -42,6 +45,7 @@ impl Secrets {
             let reads_file = text
                 .split_inclusive('(')
                 .any(|code| opens_call(code, Function::reads_file));
+            let calls_ipaddr = text.contains("ipaddr(");
             let mut is_in_path = false;
             let mut is_after_env = false;
             while let (Some(before), Some(literal)) = (parts.next(), parts.next()) {
@@ -59,7 +63,7 @@ impl Secrets {
                 is_in_path |= reads_file && has_folder && !literal.contains([':', ' ', '+']);
                 if is_path(before, literal, is_in_path) {
                     is_in_path |= literal.contains('/');
-                } else {
+                } else if !(calls_ipaddr && IPADDR_PARTS.contains(&literal)) {
                     texts.push(literal);
                 }
             }

@@ -23,6 +23,8 @@ for format in ini json words; do in_role $format "file: {$file, into: $format, v
 echo "{{ template('a.jet') }}" >role/a.templ
 in_role jet "file: {$file, content: \"{{ template('a.templ') }}\"}"
 grep -q 'role/manifest.yaml:3' out.txt || fail "no place: $(cat out.txt)"
+in_role glob "file: {$file, each: \"{{ glob('*') }}\"}"
+in_role ipaddr "file: {$file, content: \"{{ ipaddr('10.0.0.1/8', 2) }}\"}"
 in_role gotmpl "scaffold: {$file, source: templates, engine: go}"
 in_role goss "file: {$file, health_checks: [{goss_rules: {file: {/srv/x: {exists: true}}}}]}"
 in_role commands "file: {$file, control: {if: \"succeeds('true')\"}}"

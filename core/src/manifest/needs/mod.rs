@@ -200,6 +200,7 @@ impl<'a> Finder<'a> {
             self.site = file.site;
             self.need("secrets");
         }
+        self.data(&document.yaml);
         for message in [document.pre_message, document.post_message]
             .into_iter()
             .flatten()

@@ -8,7 +8,7 @@ use super::{Content, Finder};
 use crate::error::Error;
 use crate::manifest::paths::{COMPUTED, folder_of, is_relative, literal_start, masked, text};
 use crate::manifest::reads::{first_argument, is_of_name, next_code, split_name};
-use crate::manifest::{Item, Items};
+use crate::manifest::{Item, Items, SecretFile, shared};
 use crate::span::Source;
 use crate::text::functions::Function;
 use crate::yaml::{self, Limits, Node};
@@ -37,7 +37,10 @@ impl Syntax {
 }
 
 /// The parts that an unknown template can use.
-const OF_TEMPLATES: [&str; 3] = ["jet", "commands", "nats"];
+const OF_TEMPLATES: [&str; 5] = ["jet", "commands", "nats", "glob", "ipaddr"];
+
+/// The only part that data can use, and the name of its function.
+const OF_DATA: &str = "ipaddr";
 
 impl Finder<'_> {
     /// Searches a YAML node. The nesting limit of documents bounds the recursion.
@@ -56,6 +59,37 @@ impl Finder<'_> {
                     ..syntax
                 },
             );
+        }
+    }
+
+    /// Searches the data of a manifest, and its files of `shared_data`.
+    pub(super) fn data(&mut self, manifest: &yaml::Document) {
+        self.data_sections(manifest);
+        for file in SecretFile::listed(manifest, shared::KEY).unwrap_or_default() {
+            let path = self.locate(&file.written);
+            let text = is_relative(&file.written)
+                .then(|| self.read(&path))
+                .flatten();
+            match text.map(|text| yaml::read(&Source::new(&*path, text), &Limits::default())) {
+                Some(Ok(document)) => self.data_sections(&document),
+                Some(Err(_)) | None => {
+                    self.site = file.site;
+                    self.doubt(&[OF_DATA], format!("{} cannot be searched", file.written));
+                }
+            }
+        }
+    }
+
+    fn data_sections(&mut self, document: &yaml::Document) {
+        let sections = document.root().entries().unwrap_or_default();
+        for section in sections.iter().filter(|section| &*section.key != "ccm") {
+            section.value.each_scalar(&mut |scalar| {
+                let mut ends = scalar.text().unwrap_or("").split(OF_DATA).skip(1);
+                if ends.any(|after| after.trim_start().starts_with('(')) {
+                    self.site = document.source().at(scalar.span);
+                    self.need(OF_DATA);
+                }
+            });
         }
     }
 

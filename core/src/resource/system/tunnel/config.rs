@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use core::net::IpAddr;
 
+use crate::text::ip::{bits, width};
 use crate::value::{NameMap, NameSet};
 
 /// A set of networks, each in the canonical form `ADDRESS/LENGTH`.
@@ -87,10 +88,6 @@ pub(super) fn is_host(prefix: &str) -> bool {
 
 /// Whether a network includes an address.
 pub(super) fn includes(prefix: &str, address: IpAddr) -> bool {
-    let bits = |address| match address {
-        IpAddr::V4(address) => u128::from(address.to_bits()) << 96,
-        IpAddr::V6(address) => address.to_bits(),
-    };
     split(prefix).is_some_and(|(network, length)| {
         width(network) == width(address)
             && (bits(network) ^ bits(address)).leading_zeros() >= length
@@ -101,8 +98,4 @@ fn split(prefix: &str) -> Option<(IpAddr, u32)> {
     let (address, length) = prefix.split_once('/').unwrap_or((prefix, ""));
     let address = address.parse().ok()?;
     Some((address, length.parse().unwrap_or(width(address))))
-}
-
-fn width(address: IpAddr) -> u32 {
-    if address.is_ipv4() { 32 } else { 128 }
 }

@@ -5,6 +5,8 @@
 //! included, regardless of its `control`. `reads` searches the expressions and templates. A new
 //! property that reads from the site needs a row in [`PROPERTIES`].
 
+mod matches;
+
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -246,6 +248,10 @@ impl<'a, 'b> Walk<'a, 'b> {
     /// Adds the paths that the search found in the arguments of file functions.
     fn arguments(&mut self, search: &mut Search<'_>, at: &Mention<'_>) -> Result<()> {
         for (written, usage) in search.take_paths() {
+            if let Use::Listed { is_required } = usage {
+                self.pattern(&written, is_required, at)?;
+                continue;
+            }
             let is_test = usage == Use::Tested && is_relative(&written);
             if is_test && self.kind(at.directory, &written) == Some(FileKind::Directory) {
                 (self.add)(&(path::join(&[at.directory, &written]) + "/"))?;
