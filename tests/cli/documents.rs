@@ -121,8 +121,9 @@ fn every_property_in_a_text_exists() {
     let read = |path| fs::read_to_string(root().join(path)).unwrap();
     let schema = read("docs/schemas/manifest.json");
     let keys = read("docs/reference/configuration.md") + &read("docs/reference/files.md");
-    // Keys of meshes, of goss, and of the tools that people come from.
-    let others = "shared hub listening skip lookup_options state become";
+    // Keys of meshes, of goss, of the example roles, and of the tools that people come from.
+    let others = "shared hub listening skip lookup_options state become \
+                  git_force git_submodules pip_path pip_packages";
     for (path, text) in documents() {
         for code in prose(&text).flat_map(|line| between(line, "`", "`")) {
             let is_name =
@@ -141,6 +142,8 @@ fn every_property_in_a_text_exists() {
 #[test]
 fn resources_that_no_test_can_run_are_valid() {
     let folder = Folder::new();
+    // The example of glob() lists this folder.
+    folder.file("files/a.sh", "");
     let mut checked = 0;
     for (path, text) in documents() {
         for (info, block) in blocks(&text) {
