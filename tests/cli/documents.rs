@@ -143,6 +143,7 @@ fn every_property_in_a_text_exists() {
 fn resources_that_no_test_can_run_are_valid() {
     let folder = Folder::new();
     // The example of glob() lists this folder.
+    fs::create_dir(folder.path("files")).unwrap();
     folder.file("files/a.sh", "");
     let mut checked = 0;
     for (path, text) in documents() {
