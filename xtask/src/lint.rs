@@ -16,6 +16,7 @@ pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
     tidy::run()?;
     scripts()?;
+    python()?;
     clippy(&["--workspace", "--all-targets"])?;
     // `ccm-mini` has no features, and a ccm for one site may have only one of the two clients.
     for features in ["", "http", "nats"] {
@@ -25,7 +26,7 @@ pub fn run() -> Outcome {
     bare()
 }
 
-/// Checks the cases and the scripts of CI with ShellCheck.
+/// Checks the cases, the example roles and the scripts of CI with ShellCheck.
 fn scripts() -> Outcome {
     if !left_out::can_run("the lint of the cases", &["shellcheck"]) {
         return Ok(());
@@ -42,6 +43,7 @@ fn scripts() -> Outcome {
         ".ci/without-overlay",
         "tests/support/smoke",
     ];
+    scripts.extend(shell::files(&shell::root().join("examples/roles"), "sh")?);
     scripts.extend(others.map(|name| shell::root().join(name)));
     let mut command = Command::new("shellcheck");
     // A case shares variables and functions with `lib.sh` and the files in `lib`.
@@ -53,6 +55,17 @@ fn scripts() -> Outcome {
     let status = command.args(scripts).status()?;
     ensure!(status.success(), "shellcheck has found mistakes");
     Ok(())
+}
+
+/// Checks the Python of the example roles with Pyflakes and mypy.
+fn python() -> Outcome {
+    if !left_out::can_run("the lint of Python", &["pyflakes3", "mypy"]) {
+        return Ok(());
+    }
+    let scripts = shell::files(&shell::root().join("examples/roles"), "py")?;
+    shell::run(Command::new("pyflakes3").args(&scripts))?;
+    let options = ["--strict", "--cache-dir=/dev/null"];
+    shell::run(Command::new("mypy").args(options).args(&scripts))
 }
 
 /// A task of cargo in the profile of xtask itself, whose macros are compiled already.

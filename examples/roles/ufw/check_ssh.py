@@ -1,8 +1,11 @@
 """Fails if the stored rules of ufw would block ssh. It changes nothing, and does not read before.rules."""
+from __future__ import annotations
+
 import re
 import subprocess
 import sys
 from collections import namedtuple
+from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from pathlib import Path
 
@@ -12,17 +15,17 @@ INCOMING = r"^### tuple ### ([a-z]+)(?:_\S+)? (?:tcp|any) (\S+) (\S+) any (\S+)(
 DEFAULTS = Path("/etc/default/ufw").read_text()
 
 
-def run(*words):
+def run(*words: str) -> str:
     return subprocess.check_output(words, text=True)
 
 
-def endpoint(text):
+def endpoint(text: str) -> Endpoint:
     host, port = text.rsplit(":", 1)
     address = ip_address(host.split("%")[0].strip("[]").replace("*", "::"))
     return Endpoint(getattr(address, "ipv4_mapped", None) or address, port)
 
 
-def sockets(state):
+def sockets(state: str) -> Iterator[tuple[Endpoint, Endpoint]]:
     """Both ends of the ssh servers' sockets in this state. ufw never blocks loopback."""
     for line in run("ss", "-Htnpe", "state", state).splitlines():
         local, peer = map(endpoint, line.split()[2:4])
@@ -30,7 +33,7 @@ def sockets(state):
             yield local, peer
 
 
-def configured_ports():
+def configured_ports() -> list[str]:
     """The ports of an OpenSSH that does not run yet."""
     if not Path("/usr/sbin/sshd").exists():
         return []
@@ -39,7 +42,7 @@ def configured_ports():
     return re.findall(r"^\s*Port[\s=]+(\d+)", config, re.M | re.I) or ["22"]
 
 
-def rules_for(port):
+def rules_for(port: str) -> Iterator[Rule]:
     names = ["user.rules", "user6.rules"] if re.search('^IPV6="?yes', DEFAULTS, re.M | re.I) else ["user.rules"]
     files = "".join(Path("/etc/ufw", name).read_text() for name in names)
     for rule in map(Rule._make, re.findall(INCOMING, files, re.M)):
@@ -48,7 +51,7 @@ def rules_for(port):
             yield rule
 
 
-def matches(rule, local, peer):
+def matches(rule: Rule, local: Endpoint, peer: Endpoint | None) -> bool:
     """Without a peer, a rule counts if it lets anybody in, or blocks everybody."""
     if peer is None:
         return is_open(rule) or rule.source == rule.target == "0.0.0.0/0" and not rule.interface
@@ -59,24 +62,27 @@ def matches(rule, local, peer):
     )
 
 
-def is_open(rule):
+def is_open(rule: Rule) -> bool:
     return rule.action in ("allow", "limit")
 
 
-def admits(local, peer):
+def admits(local: Endpoint, peer: Endpoint | None) -> bool:
     for rule in rules_for(local.port):
         if matches(rule, local, peer):
             return is_open(rule)
     return bool(re.search('^DEFAULT_INPUT_POLICY="?ACCEPT', DEFAULTS, re.M))
 
 
-def main():
+def main() -> None:
     ports = [local.port for local, _ in sockets("listening")]
     connections = list(sockets("established"))
     # Other ports belong to forwarded connections, unless this run has moved the server.
     clients = [(local, peer) for local, peer in connections if local.port in ports] or connections
-    logins = [(local._replace(port=port), peer) for local, peer in clients for port in ports]
-    logins = logins or clients or [(Endpoint(None, port), None) for port in ports or configured_ports()]
+    logins: list[tuple[Endpoint, Endpoint | None]]
+    if clients:
+        logins = [(local._replace(port=port), peer) for local, peer in clients for port in ports or [local.port]]
+    else:
+        logins = [(Endpoint(None, port), None) for port in ports or configured_ports()]
     if logins and not any(admits(*login) for login in logins):
         local, peer = logins[0]
         origin = f" from {peer.address}" if peer else ""

@@ -2,6 +2,8 @@
 
 `check` changes nothing, and succeeds if ufw has the rule. `add` records the commands that `undo` runs.
 """
+from __future__ import annotations
+
 import hashlib
 import re
 import shlex
@@ -13,14 +15,14 @@ RECORDS = Path("/var/lib/ccm-roles/ufw")
 MARK = "wanted by ccm"
 
 
-def ufw(*words):
+def ufw(*words: str) -> str:
     result = subprocess.run(["ufw", *words], stdout=subprocess.PIPE, text=True)
     if result.returncode != 0:
         sys.exit("ufw has refused: " + shlex.join(words))
     return result.stdout
 
 
-def split(rule):
+def split(rule: str) -> list[str]:
     """The arguments for ufw. The name of a profile needs no quotes."""
     if " " in rule and "  " + rule in ufw("app", "list").splitlines():
         return [rule]
@@ -30,7 +32,7 @@ def split(rule):
         sys.exit(f"{error}: {rule}")
 
 
-def exists(action, words):
+def exists(action: str, words: list[str]) -> bool:
     # A dry run prints the rule as ufw would store it. It must be `allow`, since a dry run skips limits for IPv6.
     traffic = words[: words.index("comment")] if "comment" in words else words
     plan = ufw("--dry-run", "allow", *traffic, "comment", MARK)
@@ -40,11 +42,11 @@ def exists(action, words):
     return bool(wanted) and set(wanted) <= set(stored)
 
 
-def added():
+def added() -> set[str]:
     return set(re.findall("^ufw (.*)", ufw("show", "added"), re.M))
 
 
-def add(action, words, record):
+def add(action: str, words: list[str], record: Path) -> None:
     RECORDS.mkdir(parents=True, exist_ok=True)
     record.write_text("")
     before = added()
@@ -59,14 +61,14 @@ def add(action, words, record):
         sys.exit("ufw has not added the rule: " + answer)
 
 
-def undo(record):
+def undo(record: Path) -> None:
     if record.exists():
         for command in record.read_text().splitlines():
             ufw(*shlex.split(command))
         record.unlink()
 
 
-def main(task, entry):
+def main(task: str, entry: str) -> None:
     action, rule = entry.split(" ", 1)
     record = RECORDS / hashlib.sha256(entry.encode()).hexdigest()
     if task == "check":

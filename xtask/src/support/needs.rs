@@ -99,6 +99,8 @@ const NEEDS: &[(&str, Source)] = &[
     ("mkfs.ext4", Package("e2fsprogs")),
     ("mkswap", Package("util-linux")),
     ("mmdebstrap", Package("mmdebstrap")),
+    ("mypy", Package("mypy")),
+    ("pyflakes3", Package("pyflakes3")),
     ("shellcheck", Package("shellcheck")),
     ("strace", Package("strace")),
     ("/usr/bin/ar", Package("binutils")),
