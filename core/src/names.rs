@@ -114,6 +114,8 @@ pub enum Notice<'a> {
     Condition(&'a [u8]),
     /// A text is compared with a value of another type.
     Comparison(&'a str, &'a Value),
+    /// Two short texts that differ only in case are compared.
+    OtherCase,
     /// A key in brackets has given this text.
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
@@ -141,11 +143,16 @@ pub enum Usage {
 }
 
 impl<'a> Notice<'a> {
-    /// The notice for `left == right`, if one is a text and the other a boolean or a number.
+    /// The notice for `left == right`, if one is a text and the other a boolean, a number, or the same
+    /// text in another case.
     pub(crate) fn of_comparison(left: &'a Value, right: &'a Value) -> Option<Self> {
         let ((Value::Text(text), other) | (other, Value::Text(text))) = (left, right) else {
             return None;
         };
+        if let Value::Text(other) = other {
+            let is_near = text.len() <= 24 && text.eq_ignore_ascii_case(other) && text != other;
+            return is_near.then_some(Self::OtherCase);
+        }
         let is_typed = matches!(other, Value::Bool(_) | Value::Int(_) | Value::Float(_));
         is_typed.then_some(Self::Comparison(text, other))
     }

@@ -286,6 +286,7 @@ impl Env<'_> {
             Notice::Map => self.printed_map(site, &|error| error),
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
+            Notice::OtherCase => self.platform_in_other_case(site),
             Notice::Needed => return Err(self.needed(site)),
             Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
             Notice::Plain(text) => self.slip(Severity::Plain, Error::invalid(text).at(site)),
@@ -324,6 +325,14 @@ impl Env<'_> {
             "no, off and \"false\" are strings, so a condition treats them as true: {remedy}"
         );
         self.slip(severity, Error::invalid(text).at(site));
+    }
+
+    /// Ansible and Puppet write `Debian`, so a translated condition would never hold.
+    fn platform_in_other_case(&self, site: Site) {
+        if self.world.slips.may_examine() && nearby(site.line(), 0).contains("info.platform") {
+            let text = "the facts platform and platformFamily are in lower case, such as debian";
+            self.slip(Severity::Plain, Error::invalid(text).at(site));
+        }
     }
 
     fn text_in_comparison(&self, text: &str, other: &Value, site: Site) {
