@@ -14,6 +14,7 @@ use super::{Document, Item, Resources};
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Files};
 use crate::render::variable_of;
+use crate::render::without_texts;
 use crate::text::folder::Folder;
 use crate::text::functions::{Argument, Function};
 use crate::text::path;
@@ -118,6 +119,8 @@ pub(super) struct Search<'a> {
     /// The file paths found so far, such as arguments of file functions. `None` if this search does
     /// not collect paths.
     paths: Option<Vec<(String, Use)>>,
+    /// Whether the current file has its own delimiters, so that its plain text is searched too.
+    is_maybe_text: bool,
     /// The names in all code so far, if they are collected: see [`add_words`].
     pub(super) words: Option<NameSet>,
 }
@@ -131,6 +134,7 @@ impl<'a> Search<'a> {
             seen: NameSet::default(),
             waiting: Vec::new(),
             paths: None,
+            is_maybe_text: false,
             words: None,
         }
     }
@@ -147,8 +151,10 @@ impl<'a> Search<'a> {
     pub(super) fn take_paths(&mut self) -> Vec<(String, Use)> {
         let in_manifest = self.paths.as_ref().map_or(0, Vec::len);
         while let Some((path, code)) = self.waiting.pop() {
+            self.is_maybe_text = code == Code::Anywhere;
             self.file(&path, code);
         }
+        self.is_maybe_text = false;
         let mut paths = self.paths.replace(Vec::new()).unwrap_or_default();
         // Treat reads in template files as conditional, since the call may be inside an `if`.
         for (_, usage) in paths.iter_mut().skip(in_manifest) {
@@ -341,8 +347,8 @@ impl<'a> Search<'a> {
     /// Notes the path in the first argument of a function. `before` is the code before its name.
     fn path(&mut self, function: &Function, before: &str, arguments: &str) {
         let is_call = arguments.starts_with('(');
-        // A member, or a word in a string, must not send every file that the next string matches.
-        if function.argument == Argument::Pattern && before.ends_with(['.', '\'', '"', '$']) {
+        // Plain text must not send every file that it matches. A target refuses a missed pattern.
+        if function.argument == Argument::Pattern && (self.is_maybe_text || !may_call(before)) {
             return;
         }
         let piped = before.strip_suffix('|').filter(|rest| !rest.ends_with('|'));
@@ -448,6 +454,13 @@ impl<'a> Search<'a> {
         }
         arguments
     }
+}
+
+/// Whether a name after this code can be a function: it is not a member, nor in a string.
+fn may_call(before: &str) -> bool {
+    let openers = PAIRS.iter().filter_map(|(opener, _)| before.rfind(opener));
+    let action = &before[openers.max().unwrap_or(0)..];
+    !before.ends_with(['.', '$']) && without_texts(&[action, "("].concat()).ends_with('(')
 }
 
 /// Adds the names in `code`. A member of a variable is added only with that variable, as in

@@ -77,6 +77,7 @@ fn require_sent(folder: &str, pattern: &str, files: &dyn Files, fuel: &Fuel) -> 
         return Ok(());
     }
     Err(Error::invalid(
-        "the matches were not sent: start a computed pattern with a folder, as in 'files/' + name",
+        "the matches were not sent: start a computed pattern with a folder, as in 'files/' + name, \
+         or name the manifest manifest.yaml, which sends its whole folder",
     ))
 }

@@ -40,6 +40,7 @@ pub use nearest::Known;
 #[doc(hidden)]
 pub use nearest::meant_fact;
 pub(crate) use reboot::running_kernel;
+pub(crate) use scan::without_texts;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use scan::{is_plain, mistake_in};
 pub(crate) use slips::{Severity, Slip, Slips};

@@ -150,7 +150,7 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
 }
 
 /// An expression without the content of its quoted texts, which may hold a shell's `|` or `if`.
-fn without_texts(expression: &str) -> String {
+pub(crate) fn without_texts(expression: &str) -> String {
     let (mut bare, mut quote) = (String::new(), None);
     for letter in expression.chars() {
         if quote.is_none() {

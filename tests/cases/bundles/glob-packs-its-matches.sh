@@ -20,9 +20,14 @@ gives files/a.sh; [ "$(ls -A /srv/copy)" = "$(ls -A site/files)" ] || fail "the 
 packs 0 "concat(glob('files/a*'), glob(lower('files/b*')))"; says 'files/b.sh would not be sent'
 refuses 4 'the matches were not sent' site.ccm
 
+mkdir site/t; echo 'for name in glob("*"): print(<< 1 >>)' >site/t/a.py
+packs 0 "[\`in glob('*')\`]" '- scaffold: [/srv/t: {source: t, left_delimiter: "<<", right_delimiter: ">>"}]'
+exits 1 grep private site.ccm || fail "plain text has sent a file"
+
 echo b.sh >site/.ccmignore
 packs 0 "glob('files/*.sh')"; says 'files/b.sh is listed in .ccmignore'; gives files/a.sh
 packs 0 "glob('files/' + '*.sh')"; says 'files/b.sh would not be sent'
+packs 0 "glob('files/' + output('echo b') + '.sh')"; says 'files/b.sh is listed in .ccmignore'
 
 packs 1 "glob('fiels/*')"; says 'cannot send fiels'
 ln -s a.sh site/files/c.sh; packs 1 "glob('files/*.sh')"; says 'c.sh is a link'

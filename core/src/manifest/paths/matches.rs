@@ -6,7 +6,7 @@
 
 use alloc::format;
 
-use super::{Mention, Walk, is_relative, literal_start};
+use super::{Mention, Walk, folder_of, is_relative, literal_start};
 use crate::error::{Error, Result};
 use crate::host::FileKind;
 use crate::text::glob::PathPattern;
@@ -25,9 +25,10 @@ impl Walk<'_, '_> {
         if !is_relative(written) {
             return Ok(());
         }
-        if literal_start(written).is_some() {
-            // Only a check can find the matches that `.ccmignore` leaves out of the folder.
+        if let Some(start) = literal_start(written) {
+            // The sender's check then names the unsent matches that its own facts give.
             self.unsent.computed += 1;
+            self.warn_of_ignored(folder_of(start), path::name(written), at)?;
             return self.path(written, is_required, at).map(drop);
         }
         // The run reports a wrong pattern.
@@ -45,6 +46,29 @@ impl Walk<'_, '_> {
                 at,
             )
         })
+    }
+
+    /// Warns if a computed pattern with the last component `name` may match an ignored file.
+    fn warn_of_ignored(&mut self, folder: &str, name: &str, at: &Mention<'_>) -> Result<()> {
+        if folder.trim_matches(['.', '/']).is_empty() {
+            return Ok(());
+        }
+        let name = literal_start(name).map_or(name, |_| "*");
+        let (pattern, folder) = (
+            PathPattern { folder, name },
+            path::join(&[at.directory, folder]),
+        );
+        let ignored = self
+            .files
+            .list_ignored(&folder, &folder)
+            .unwrap_or_default();
+        match ignored
+            .iter()
+            .find(|below| pattern.matches(path::name(below)))
+        {
+            Some(below) => self.refuse(only_here(&path::join(&[&folder, below])), false, at),
+            None => Ok(()),
+        }
     }
 
     fn add_matches(&mut self, pattern: &PathPattern<'_>, at: &Mention<'_>) -> Result<()> {
@@ -67,8 +91,7 @@ impl Walk<'_, '_> {
             if !ignored.contains(&name) {
                 return Err(error);
             }
-            let text = format!("{full} is listed in .ccmignore, so glob() finds it only here");
-            self.refuse(Error::invalid(text).into_plain(), false, at)?;
+            self.refuse(only_here(&full), false, at)?;
         }
         if !self.has_all_of(&folder) {
             (self.add)(&[&folder, "/"].concat())?;
@@ -77,4 +100,9 @@ impl Walk<'_, '_> {
         }
         Ok(())
     }
+}
+
+fn only_here(path: &str) -> Error {
+    let text = format!("{path} is listed in .ccmignore, so glob() finds it only here");
+    Error::invalid(text).into_plain()
 }
