@@ -180,3 +180,16 @@ fn a_scaffold_with_its_own_data_calls_them_in_both_languages() {
         assert_eq!(host.text("/s/a"), Some("old"), "{:?}", told.notes);
     }
 }
+
+#[test]
+fn a_scaffold_that_data_has_chosen_runs_nothing() {
+    for (source, wanted) in [("/t", Some("old")), ("'{{ Data.from }}'", None)] {
+        let mut host = host().with_file("/t/a", r#"[[ output(slice("probe")) ]]"#);
+        let scaffold = format!("scaffold: {{name: /o, engine: jet, source: {source}}}");
+        let notes = run(&(manifest(&[&scaffold]) + "data: {from: /t}"), &mut host)
+            .notes
+            .concat();
+        assert_eq!(host.text("/o/a"), wanted, "{notes}");
+        assert_eq!(notes.contains("may be data"), probes(&host) == 0, "{notes}");
+    }
+}

@@ -171,7 +171,7 @@ const KEPT_ANSWERS: usize = 256;
 const KEPT_BYTES: usize = 1 << 20;
 
 const NO_COMMAND: &str = "needs a command: a text, or a list of a program and its arguments";
-const TOO_EARLY: &str = "cannot be called while the top manifest is loaded: move this into a \
-                         role, which is loaded at its turn";
+const TOO_EARLY: &str = "cannot be called while the top manifest is loaded: call it in a role, \
+                         which is loaded at its turn, and leave the resources that it needs here";
 const IN_DATA: &str = "cannot be called from text that may be data: an inline template, a \
                        computed path outside the manifest's folder, or printed resources";

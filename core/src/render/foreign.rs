@@ -70,7 +70,7 @@ pub(super) fn hint(outer: &str, kind: TextKind) -> Option<String> {
 /// shell, `{{.Names}}` from Go, `{{print $1}}` from awk.
 fn syntax(outer: &str) -> Option<&'static str> {
     if let Some(inner) = outer.strip_prefix("{{") {
-        let inner = inner.trim_start();
+        let inner = super::without_texts(inner.trim_start());
         let is_foreign = inner.starts_with('.') || (inner.contains('$') && !inner.contains("$env"));
         return is_foreign.then_some("plain text");
     }

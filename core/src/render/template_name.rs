@@ -41,11 +41,15 @@ impl<'a> Env<'a> {
 
     /// This environment, for the code of a template. `file` is its path, or `None` for inline text.
     pub(super) fn in_template(mut self, file: Option<&str>) -> Self {
-        // Data could name a file that any user of the machine has written.
-        let is_authored = |file: &str| {
-            (path::is_local(file) && !file.starts_with('~')) || self.caller.has_literal(file)
-        };
-        self.caller.may_be_data |= !file.is_some_and(is_authored);
+        self.caller.may_be_data |= file.is_none();
+        self.in_computed_path(file.filter(|file| !self.caller.has_literal(file)))
+    }
+
+    /// This environment, for templates whose path an expression has given, if there is such a path.
+    pub(crate) fn in_computed_path(mut self, path: Option<&str>) -> Self {
+        // Outside the manifest's folder, data could name a file that any user has written.
+        self.caller.may_be_data |=
+            path.is_some_and(|path| !path::is_local(path) || path.starts_with('~'));
         self
     }
 

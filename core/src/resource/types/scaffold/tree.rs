@@ -21,6 +21,8 @@ use crate::value::{NameMap, Text, Value};
 #[derive(Clone, Debug, Default)]
 pub struct Templates {
     directory: Text,
+    /// The directory as an expression has given it. `None` if it is written out.
+    computed: Option<Text>,
     /// The rendered files by their names in the target directory.
     files: NameMap<Vec<u8>>,
     directories: BTreeSet<Text>,
@@ -53,14 +55,17 @@ impl PropertyType for Templates {
     const SCHEMA: Schema = Schema::Form("a path");
     type Resolved = Self;
     fn read(at: &Input<'_>) -> Result<Self> {
+        let (directory, written) = (at.text()?, at.node().text());
         Ok(Self {
-            directory: at.text()?,
+            computed: (written != Some(&directory)).then(|| directory.clone()),
+            directory,
             ..Self::default()
         })
     }
     fn resolve(&self, _: &'static str, env: &Env<'_>) -> Result<Self> {
         Ok(Self {
             directory: locate_source(&self.directory, env)?,
+            computed: self.computed.clone(),
             ..Self::default()
         })
     }
@@ -142,6 +147,7 @@ fn render_source(
         }
         None => *env,
     };
+    let env = env.in_computed_path(scaffold.source.computed.as_deref());
     let language = match scaffold.engine {
         Engine::Jet => Language::Jet,
         Engine::Go => Language::Go,
