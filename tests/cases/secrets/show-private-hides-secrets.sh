@@ -19,6 +19,8 @@ exits 1 grep -r hush-new /var/lib/ccm || fail "the journal has the new secret"
 ends 0 ccm undo --noop --diff; shows '.*--show-private'
 exits 1 grep '^+old' out.txt || fail "shown without the flag"
 ends 0 ccm undo --diff --show-private; shows +old '.*may have secrets'
+applies --undoable m.yaml; echo hush-later >/srv/plain
+ends 0 ccm undo --noop --force --diff --show-private; shows '.*may have secrets'
 
 mkdir session; echo former >/srv/plain
 ends 0 ccm ensure file /srv/plain --content new --session session --diff --show-private; shows -former

@@ -13,7 +13,7 @@ use crate::resource::diff::{LARGEST, PRIVATE, Side, is_private_file};
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Map, NameSet, Value};
 
-const SECRET: &str = "(the content is not shown: it may have secrets of the run)\n";
+const SECRET: &str = "(the content is not shown: it may have secrets)\n";
 
 /// What the diff of an undo must not show.
 #[derive(Debug, Default)]
@@ -25,6 +25,8 @@ pub struct Redaction {
     hides_all: bool,
     /// The private files that may have secrets which the journal lacks.
     with_secrets: NameSet,
+    /// The files that have changed since the run, perhaps to the secrets of a later run.
+    changed: NameSet,
     shows_private: bool,
 }
 
@@ -104,9 +106,12 @@ impl Redaction {
         redaction
     }
 
-    /// Lets diffs show the private files that have no secret of the run.
+    /// Lets diffs show the private files that have no secret of the run, and have not `changed` since.
     #[doc(hidden)]
-    pub fn show_private(&mut self) {
+    pub fn show_private(&mut self, changed: &[&str]) {
+        for path in changed {
+            self.changed.add(path);
+        }
         self.shows_private = true;
     }
 
@@ -125,6 +130,9 @@ impl Redaction {
             let above = path.match_indices('/').map(|(end, _)| &path[..=end]);
             let mut paths = above.chain([path]);
             let is_private = is_private || paths.any(|path| self.private.contains(path));
+            if is_private && self.changed.contains(path) {
+                return Some(SECRET);
+            }
             (is_private && !self.shows_private).then_some(PRIVATE)
         };
         let diff = files::compare(entry, content, host).into_text_with(&placeholder);
