@@ -44,7 +44,8 @@ ccm:
     # An account other than root may not be allowed to create the folder. One that exists keeps its owner.
     - file:
         name: "{{ Item }}"
-        each: "{{ Data.git_user == 'root' || fileExists(Data.git_path) ? [] : [Data.git_path] }}"
+        each: "{{ Data.git_user == 'root' ? [] : [Data.git_path] }}"
+        control: {unless: fileExists(Data.git_path)}
         ensure: directory
         parents: true
         owner: "{{ Data.git_user }}"
