@@ -30,6 +30,11 @@ pub(super) fn expand(line: &str, pattern: &Pattern, old: &[u8]) -> Result<String
     let old = str::from_utf8(old).map_err(|_| fault("the line that matches is not UTF-8"))?;
     let groups = Groups::of(pattern).and_then(|groups| groups.find(old));
     let groups = groups.ok_or_else(|| fault("the line that matches is too long for `backrefs`"))?;
+    if line.split(r"\\").any(|piece| piece.contains(r"\g<")) {
+        return Err(fault(
+            r"write \1 for \g<1>, also before a digit, or \\g for that text",
+        ));
+    }
     let mut new = String::new();
     let mut letters = line.chars().peekable();
     while let Some(letter) = letters.next() {

@@ -351,6 +351,19 @@ mod tests {
     }
 
     #[test]
+    fn a_group_in_the_spelling_of_python_is_refused() {
+        let pattern = Pattern::new("^(port )80$").unwrap();
+        let port = |line| Edit {
+            pattern: Some(&pattern),
+            backrefs: true,
+            ..edit(line)
+        };
+        assert!(port(r"\g<1>81").apply(b"port 80\n").is_err());
+        assert_eq!(changed(&port(r"\181"), "port 80\n"), "port 81\n");
+        assert_eq!(changed(&port(r"\\g<1>"), "port 80\n"), "\\g<1>\n");
+    }
+
+    #[test]
     fn a_byte_order_mark_and_an_interpreter_stay_first() {
         let first = Edit {
             place: Insertion::Start,
