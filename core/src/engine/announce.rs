@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
-use super::child::{file_kind, is_pipe, read_ahead};
+use super::child::{file_kind, has_no_packages, is_pipe, read_ahead};
 use super::control::is_managed;
 use super::session::Names;
 use super::{Event, Loaded, Note, Plan, Run, Stage, limit};
@@ -359,6 +359,10 @@ fn read_manifest(
                     && child.mode.changes() == run.mode.changes(),
             };
             Content::Read(listed(&plan, &child, place.clone(), share, stage))
+        }
+        // A board is upgraded first, and formats the disk that such a role mounts much later.
+        Err(error) if error.is_failed_command() && has_no_packages(apply, &env, &run, stage) => {
+            Content::Unknown(Gap::WithoutPackages)
         }
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),
         Err(_) if !is_remote(name) && matches!(file_kind(name, &env, &*stage.host), Ok(None)) => {

@@ -18,9 +18,12 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
-use crate::manifest::{Call, Document, Given, GivenLists, Inputs, Manifest, is_all_data};
+use crate::manifest::{
+    Call, Document, Given, GivenLists, Inputs, Manifest, Resources, is_all_data,
+};
 use crate::render::{Env, World};
 use crate::resource::apply::{Apply, Lists};
+use crate::resource::system::sweep::may_have_packages;
 use crate::resource::{Common, Planned, Ready};
 use crate::text::address::{has_scheme, local_path};
 use crate::text::folder::Folder;
@@ -99,6 +102,24 @@ pub(super) fn read_ahead(
     let apply = apply.resolve(env)?;
     let enforce = &mut |own: &Resolved| if is_skipped { Ok(()) } else { own.enforce() };
     Child::read(&apply, env.world(), run, stage)?.plan(enforce, stage)
+}
+
+/// Whether the text of a child manifest shows that neither it nor a further child has a package.
+pub(super) fn has_no_packages(
+    apply: &Planned,
+    env: &Env<'_>,
+    run: &Run,
+    stage: &Stage<'_>,
+) -> bool {
+    let read = |apply| {
+        Ok(Child::read(&apply, env.world(), run, stage)?
+            .document
+            .resources)
+    };
+    let Ok(Resources::Inline(items)) = apply.resolve(env).and_then(read) else {
+        return false;
+    };
+    !items.list.iter().any(|item| may_have_packages(&item.kind))
 }
 
 /// Loads a child manifest, and derives its settings.

@@ -94,6 +94,8 @@ pub(crate) enum Content {
 pub(crate) enum Gap {
     /// The manifest is on a server or in a pipe.
     Unfetched,
+    /// As `Missing`, for the answer of a command. The manifest is known to have no packages.
+    WithoutPackages,
     /// The manifest or a file that it needs does not exist. Another resource may still write it.
     Missing,
     Unreadable,
@@ -241,6 +243,7 @@ impl Manifests {
     pub(crate) fn worst_gap(&self, sweep: Sweep, directory: &str) -> Option<(Gap, String)> {
         let children = self.gaps.iter().filter_map(|it| self.children.get(it));
         let gaps = children.filter_map(|child| match child.content {
+            Content::Unknown(Gap::WithoutPackages) if sweep == Sweep::Packages => None,
             Content::Unknown(gap) if !child.is_final => {
                 Some((sweep.later_gap(gap, child.is_in(directory)), &child.apply))
             }

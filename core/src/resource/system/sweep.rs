@@ -48,7 +48,7 @@ impl Sweep {
                     "cannot be read: correct the error of that `apply`",
                 )));
             }
-            Gap::Missing => (true, nothing("cannot be read yet")),
+            Gap::Missing | Gap::WithoutPackages => (true, nothing("cannot be read yet")),
             // Block the sweep after a failure, which may be the reason why the server is
             // unreachable.
             Gap::Unfetched if has_failure || self == Self::Sections => {
@@ -89,4 +89,9 @@ impl Sweep {
             Self::Packages => "no other package is upgraded or removed",
         }
     }
+}
+
+/// Whether a resource of this type can name a package that [`Sweep::Packages`] must spare.
+pub(crate) fn may_have_packages(kind: &str) -> bool {
+    matches!(kind, "package" | "apply")
 }
