@@ -13,13 +13,16 @@ pub(super) enum Guess<'a> {
     Whole(&'static str),
 }
 
-pub(super) fn guess(text: &str) -> Guess<'_> {
+/// `file` is the name of the file, without its folder.
+pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
     if PRIVATE_KEYS.iter().any(|mark| text.contains(mark)) {
         return Guess::Whole("it has a private key");
     } else if has_hash(text) {
         return Guess::Whole("it has a password hash");
     } else if has_url_password(text) {
         return Guess::Whole("a URL has a password");
+    } else if is_one_secret(file, text.trim()) {
+        return Guess::Whole("its name says so");
     }
     let (mut values, mut start) = (Vec::new(), 0);
     for line in text.split_inclusive(['\n', '\r']) {
@@ -32,7 +35,9 @@ pub(super) fn guess(text: &str) -> Guess<'_> {
                 let value = setting.value();
                 values.push((setting.name, start + value.start..start + value.end));
             }
-            _ if has_inner_secret(line) => return Guess::Whole("a secret is within a line"),
+            _ if has_inner_secret(line) || has_token(line) => {
+                return Guess::Whole("a secret is within a line");
+            }
             _ => {}
         }
         start = end;
@@ -119,9 +124,38 @@ fn has_open_quote(value: &str) -> bool {
     open.is_some() && value.starts_with(QUOTES)
 }
 
-/// Whether a line has a secret as `NAME=value`, or as a member of a JSON object.
+/// Whether a file such as `db_password.txt` holds a single word.
+fn is_one_secret(file: &str, text: &str) -> bool {
+    let name = file.trim_end_matches(".txt");
+    is_secret_name(name)
+        && text.bytes().all(|byte| byte.is_ascii_graphic())
+        && is_secret_value(name, text)
+}
+
+/// Whether a line has the token of an HTTP header, and not a variable for it.
+fn has_token(line: &str) -> bool {
+    let is_token = |after: &str| {
+        after
+            .trim_start_matches([' ', ':', '"', '\''])
+            .starts_with(char::is_alphanumeric)
+    };
+    let line = line.to_ascii_lowercase();
+    ["bearer ", "x-api-key"]
+        .iter()
+        .any(|mark| line.split(mark).skip(1).any(is_token))
+}
+
+/// Whether a line has a secret as `NAME=value`, as a member of a JSON object, as an XML element,
+/// or in PHP's `define`.
 fn has_inner_secret(line: &str) -> bool {
-    let mut signs = line.match_indices('=').chain(line.match_indices("\":"));
+    let signs: &[&str] = if line.contains("define(") {
+        &["=", "\":", ","]
+    } else if line.contains("</") {
+        &["=", "\":", ">"]
+    } else {
+        &["=", "\":"]
+    };
+    let mut signs = signs.iter().flat_map(|sign| line.match_indices(sign));
     signs.any(|(at, sign)| {
         let before = line[..at].trim_end_matches([' ', '\t', '"', '\'', ']']);
         let name = &before[before.trim_end_matches(is_of_name).len()..];
@@ -132,6 +166,7 @@ fn has_inner_secret(line: &str) -> bool {
         let after = after.trim_start_matches([' ', '\t', '>']);
         let value = match after.strip_prefix(QUOTES) {
             Some(quoted) => quoted.split(QUOTES).next(),
+            None if sign == ">" && !after.starts_with("<![CDATA[") => after.split('<').next(),
             None => after.split([' ', '\t', ',', '&', '=', '"', '\'']).next(),
         };
         is_secret_value(name, value.unwrap_or_default())
@@ -145,7 +180,8 @@ fn is_of_name(letter: char) -> bool {
 fn is_secret_name(name: &str) -> bool {
     let name = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
     let name = name.to_ascii_lowercase();
-    ENDINGS.iter().any(|ending| name.ends_with(ending))
+    let has = |endings: &[&str]| endings.iter().any(|ending| name.ends_with(ending));
+    has(&ENDINGS) && !has(&HARMLESS)
 }
 
 fn is_secret_value(name: &str, value: &str) -> bool {
@@ -195,7 +231,8 @@ fn has_url_password(text: &str) -> bool {
 }
 
 /// How the name of a secret setting ends, in any case and before any digits.
-const ENDINGS: [&str; 12] = [
+const ENDINGS: [&str; 13] = [
+    "_pwd",
     "pass",
     "passwd",
     "password",
@@ -208,6 +245,14 @@ const ENDINGS: [&str; 12] = [
     "pincode",
     "credential",
     "credentials",
+];
+/// Longer endings that mean no secret.
+const HARMLESS: [&str; 5] = [
+    "publickey",
+    "public_key",
+    "bindkey",
+    "cgi_pass",
+    "uwsgi_pass",
 ];
 /// Values that are not secret.
 const SWITCHES: &str = "0 1 yes no true false on off none null";

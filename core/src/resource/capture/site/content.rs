@@ -28,7 +28,7 @@ pub(super) fn store(
     let guess = if file.is_private && !text.is_empty() && !is_uci {
         Guess::Whole("not everybody can read it")
     } else {
-        guess(&text)
+        guess(path::name(path), &text)
     };
     let content = match guess {
         Guess::Values(values) if values.is_empty() => {
@@ -38,7 +38,14 @@ pub(super) fn store(
         Guess::Values(values) => template(path, &text, &values, draft),
         Guess::Whole(reason) => whole(path, &text, reason, draft),
     };
-    let content = content.inspect_err(|reason| draft.note(LEFT_OUT, path, reason));
+    let content = content.inspect_err(|reason| {
+        draft.note(LEFT_OUT, path, reason);
+        draft.warnings.push(format!(
+            "{} is left out, so another machine gets none of its settings and passwords: \
+             set them with `line` resources",
+            escape::shown(path)
+        ));
+    });
     Some(properties.template("content", &content.ok()?))
 }
 

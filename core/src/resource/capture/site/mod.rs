@@ -60,6 +60,7 @@ impl Site {
     pub fn of(answer: &[u8], names: &Names) -> Result<Self> {
         let snapshot = Snapshot::parse(answer, names)?;
         let mut draft = Draft {
+            warnings: warnings(&snapshot),
             copies: Copies::new(&snapshot),
             secrets: SecretData::default(),
             notes: BTreeSet::new(),
@@ -83,7 +84,7 @@ impl Site {
             files,
             resources,
             notes,
-            warnings: warnings(&snapshot),
+            warnings: draft.warnings,
         })
     }
 }
@@ -137,6 +138,7 @@ fn warnings(snapshot: &Snapshot) -> Vec<String> {
 
 /// What is collected while the resources are made.
 struct Draft {
+    warnings: Vec<String>,
     copies: Copies,
     secrets: SecretData,
     /// The label, subject and text of each note.
