@@ -44,7 +44,7 @@ ccm:
     # An account other than root may not be allowed to create the folder. One that exists keeps its owner.
     - file:
         name: "{{ Item }}"
-        each: "{{ Data.git_user == 'root' ? [] : [Data.git_path] }}"
+        each: "{{ Data.git_user == 'root' ? [] : [trimSuffix(Data.git_path, '/')] }}"
         control: {unless: fileExists(Data.git_path)}
         ensure: directory
         parents: true

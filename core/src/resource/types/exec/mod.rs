@@ -66,7 +66,8 @@ properties! {
     /// `{{ "${HOME}" }}`.
     ///
     /// It does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a standard
-    /// `PATH` and the locale `C`. Without a shell or `path`, the program itself is searched in
+    /// `PATH` with /usr/local last, and the locale `C`.
+    /// Without a shell or `path`, the program itself is searched in
     /// ccm's own `PATH`, and then in the [usual directories](environment.md).
     ///
     /// A `user` other than root also gets `XDG_RUNTIME_DIR` if /run/user/UID exists. So
