@@ -84,6 +84,7 @@ impl Visit<'_> {
     /// Fetches the result of the command, which runs once the trial is kept. Returns a failure.
     fn follow_command(&mut self) -> Option<Outcome> {
         self.trial = Trial::default();
+        self.notices.begin(WAITING, 1);
         self.destination = self
             .sender
             .settings
