@@ -1,5 +1,5 @@
 # Completes the unpacked system in the working directory: prepare.sh SYSTEM KERNEL
-# None of the system's own programs runs here.
+# No program of a supplied tarball runs here.
 test -f tree/key.pub
 version=${2##*/vmlinuz-}
 from=${2%/boot/*}/lib/modules/$version
@@ -20,6 +20,8 @@ modules() {
 }
 
 modules virtio_pci virtio_net
+cp "$from/kernel/drivers/block/virtio_blk.ko" tree
+touch etc/inittab
 sed -i -E '/askfirst|askconsole|getty/d' etc/inittab
 printf '\n%s\n' ttyS0::respawn:/tree/console >>etc/inittab
 . "tree/$1.sh"

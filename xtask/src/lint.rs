@@ -35,6 +35,7 @@ fn scripts() -> Outcome {
     let mut scripts = shell::files(&cases, "sh")?;
     scripts.extend(shell::files(&shell::root().join("tests/reduced"), "sh")?);
     scripts.extend(shell::files(&shell::root().join("tests/flash"), "sh")?);
+    scripts.extend(shell::files(&shell::root().join("tests/boards"), "sh")?);
     let others = [
         ".ci/audit",
         ".ci/release",

@@ -77,6 +77,8 @@ const USAGE: &str = "usage: cargo xtask TASK
                            services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
+  boards [--only SYSTEM[/CASE]]… [--ccm BIN] [--openwrt TAR]
+                           `reboots: true` with real boots: --host, trials, the agent, a first boot, power cuts
   flash [--only MACHINE]… [--ccm BIN]
                            undoes runs on a full JFFS2 or UBIFS, and cuts the power after runs on FAT
   lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]
@@ -136,6 +138,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         }
         "bench" => bench::run(flags::read(rest)?),
         "book" => docs::book::run(flags::read(rest)?),
+        "boards" => system::boards::run(flags::read(rest)?),
         "cases" => cases::run(flags::read(rest)?),
         "compare" => bench::compare::run(flags::read(rest)?),
         "compat" => flags::none(rest).and_then(|()| compat::run()),

@@ -1,5 +1,6 @@
 //! Tests on real systems: init systems, package managers, virtual machines and other processors.
 
+pub mod boards;
 pub mod disk;
 pub mod emulate;
 pub mod flash;

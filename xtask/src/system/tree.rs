@@ -1,4 +1,4 @@
-//! A virtual PC with a real OpenWrt or Alpine, made from a tarball of its root file system.
+//! A virtual PC with a real system, made from a tarball of its root file system.
 //!
 //! Unpack a [`Tree`], add the files of a test, and boot it. The [`Pc`] runs Debian's kernel and the
 //! system's own init, on a [`Lan`] with no route to anywhere else. `tests/trees` has the scripts that
@@ -34,11 +34,12 @@ pub struct Tree {
     initramfs: PathBuf,
     key: PathBuf,
     has_flash: bool,
+    second_disk: Option<PathBuf>,
 }
 
 impl Tree {
-    /// Unpacks `openwrt` or `alpine` below a directory, and gives it `/usr/bin/ccm`. `router` is
-    /// OpenWrt with its overlay on JFFS2.
+    /// Unpacks `openwrt`, `alpine`, `busybox` or `debian` below a directory, and gives it
+    /// `/usr/bin/ccm`. `router` is OpenWrt with its overlay on JFFS2.
     pub fn unpack(system: &str, tarball: &Path, ccm: &Path, folder: &Path) -> Result<Self> {
         fs::create_dir_all(folder)?;
         let has_flash = system == "router";
@@ -52,6 +53,7 @@ impl Tree {
             initramfs: disk::empty_initramfs(folder)?,
             key: folder.join("key"),
             has_flash,
+            second_disk: None,
         };
         machine::unpack(tarball, &tree.root)?;
         tree.add(&shell::root().join("tests/trees/."), "tree")?;
@@ -74,6 +76,12 @@ impl Tree {
     /// Removes the file at a relative path.
     pub fn remove(&self, path: &str) -> Outcome {
         Ok(fs::remove_file(self.root.join(path))?)
+    }
+
+    /// Adds a disk that appears as `/dev/vda` once `/tree/virtio_blk.ko` is loaded.
+    pub fn add_blank_disk(&mut self) -> Outcome {
+        let image = self.second_disk.insert(self.root.with_extension("vda"));
+        Ok(fs::File::create(image)?.set_len(32 << 20)?)
     }
 
     /// Switches the machine on for the first time, and waits for the end of its boot.
@@ -194,16 +202,19 @@ impl Pc {
             kernel: &self.tree.kernel,
             initramfs: &self.tree.initramfs,
         };
-        let mut words = format!("{} init=/tree/init loglevel=1", Disk::WORDS);
-        let options = self.disk.options();
-        let mut options = options.each_ref().map(String::as_str).to_vec();
+        let mut words = format!("{} {WORDS}", Disk::WORDS);
+        let mut options = self.disk.options().to_vec();
+        if let Some(image) = &self.tree.second_disk {
+            options.extend(disk::options(image, "vda", "virtio-blk,drive=vda".into()));
+        }
+        let mut options = Vec::from_iter(options.iter().map(String::as_str));
         let memory = format!(
             "memory-backend-file,id=flash,share=on,size={},mem-path={}",
             FLASH.next_power_of_two(),
             self.flash().display()
         );
         if self.tree.has_flash {
-            words += &format!(" no_timer_check cryptomgr.notests FLASH={FLASH}");
+            words += &format!(" FLASH={FLASH}");
             options.extend(["-object", &memory, "-device", "ivshmem-plain,memdev=flash"]);
         }
         self.running
@@ -234,6 +245,8 @@ const ERASE_BLOCK: usize = 64 << 10;
 /// The start of an empty block of JFFS2.
 const CLEAN_MARKER: &[u8] = b"\x85\x19\x03\x20\x0c\0\0\0\xb1\xb0\x1e\xe4";
 
+/// For the kernel's command line. Its self-tests are slow under emulation, and can fail under load.
+const WORDS: &str = "init=/tree/init loglevel=1 no_timer_check cryptomgr.notests";
 const BOOTED: &str = "== booted";
 const BOOT_LIMIT: Duration = Duration::from_secs(600);
 const SCRIPT_LIMIT: Duration = Duration::from_secs(300);

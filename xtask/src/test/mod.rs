@@ -22,7 +22,7 @@ use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, needs, passed};
 use crate::system::{
-    flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
+    boards, flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
     wireguard,
 };
 use crate::{Outcome, cases, compat, judge, powercut, regressions, scenarios, slips};
@@ -79,6 +79,7 @@ const SYSTEM: &[Part] = &[
     ("packaging", crate::system::packaging::NEEDS, crate::system::packaging::run),
     ("inits", &["mounts", ZIG, "mmdebstrap", "strace"], || inits::run(read(&[])?)),
     ("reboot", &["mounts", ZIG, "mmdebstrap", "strace", vm::PC.qemu], || reboot::run(read(&[])?)),
+    ("boards", &["mounts", ZIG, "mmdebstrap", vm::PC.qemu], || boards::run(read(&[])?)),
     ("lockouts", lockouts::NEEDS, || lockouts::run(read(&[])?)),
     ("rescue", &["mounts", ZIG, "mmdebstrap", "strace"], || rescue::run(read(&[])?)),
     ("selinux", selinux::NEEDS, || selinux::run(read(&[])?)),

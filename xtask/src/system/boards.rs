@@ -1,0 +1,144 @@
+//! `cargo xtask boards`: one command takes a board from blank to finished, through real reboots.
+//!
+//! Each script of `tests/boards/cases` gets a new [`Pc`] with a blank second disk, and plays the
+//! operator on its LAN. The script's line `# Systems:` names the systems that it is for.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail, ensure};
+
+use super::lan::Process;
+use super::tree::{self, Pc, Tree};
+use super::{packages, vm};
+use crate::Outcome;
+use crate::support::flags::choose;
+use crate::support::machine::wait_until;
+use crate::support::{debian, left_out, shell};
+
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    only: Vec<String>,
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    openwrt: Option<PathBuf>,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let cases = cases(&flags.only)?;
+    if !left_out::can_run("boards", &[tree::NEEDS, &["mmdebstrap", "script"]].concat()) {
+        return Ok(());
+    }
+    let ccm = flags.ccm.map_or_else(packages::build, Ok)?.canonicalize()?;
+    let mut failed = 0;
+    for case in cases {
+        let name = &case.name;
+        let Some(tarball) = tarball(&case.system, flags.openwrt.as_deref())? else {
+            ensure!(flags.only.is_empty(), "{name} needs --openwrt TAR");
+            println!("{name}: left out, needs --openwrt TAR");
+            continue;
+        };
+        let began = Instant::now();
+        match case.test(&tarball, &ccm) {
+            Ok(()) => println!("{name}: passed, {} s", began.elapsed().as_secs()),
+            Err(reason) => {
+                failed += 1;
+                let folder = case.folder();
+                println!("{name}: FAILED: {reason:#}\nSee {}", folder.display());
+            }
+        }
+    }
+    ensure!(failed == 0, "{failed} cases failed");
+    Ok(())
+}
+
+/// One script on one system.
+struct Case {
+    /// `SYSTEM/SCRIPT`, without the extension.
+    name: String,
+    system: String,
+    script: PathBuf,
+}
+
+/// The cases whose name or system is in `only`. If that is empty, all cases.
+fn cases(only: &[String]) -> Result<Vec<Case>> {
+    let mut cases = Vec::new();
+    for script in shell::files(&shell::root().join("tests/boards/cases"), "sh")? {
+        let text = fs::read_to_string(&script)?;
+        let stem = script.file_stem().unwrap_or_default().display();
+        let systems = (text.lines())
+            .find_map(|line| line.strip_prefix("# Systems: "))
+            .with_context(|| format!("{stem} names no systems"))?;
+        cases.extend(systems.split(' ').map(|system| Case {
+            name: format!("{system}/{stem}"),
+            system: system.to_owned(),
+            script: script.clone(),
+        }));
+    }
+    let mut names = Vec::from_iter(cases.iter().flat_map(|case| [&case.system, &case.name]));
+    names.sort();
+    names.dedup();
+    choose(&names, |name| name, only)?;
+    cases
+        .retain(|case| only.is_empty() || only.contains(&case.system) || only.contains(&case.name));
+    Ok(cases)
+}
+
+/// The root file system of a system. It is made once.
+fn tarball(system: &str, openwrt: Option<&Path>) -> Result<Option<PathBuf>> {
+    let (variant, packages) = match system {
+        "busybox" => ("extract", "busybox-static,dropbear-bin,e2fsprogs"),
+        "debian" => ("essential", DEBIAN),
+        "openwrt" => return Ok(openwrt.map(Path::to_owned)),
+        _ => bail!("unknown system {system}"),
+    };
+    let tarball = shell::target().join(format!("boards/{system}.tar"));
+    debian::bootstrap(vm::SUITE, variant, packages, &tarball)?;
+    Ok(Some(tarball))
+}
+
+impl Case {
+    /// The working directory of the script. It also gets the console output.
+    fn folder(&self) -> PathBuf {
+        shell::target().join("boards").join(&self.name)
+    }
+
+    fn test(&self, tarball: &Path, ccm: &Path) -> Outcome {
+        let folder = self.folder();
+        // The directory may not exist.
+        let _ = fs::remove_dir_all(&folder);
+        let mut tree = Tree::unpack(&self.system, tarball, ccm, &folder)?;
+        tree.add_blank_disk()?;
+        let pc = tree.boot()?;
+        let said = File::create(folder.join("said.txt"))?;
+        let mut bash = pc.lan.enter("bash");
+        bash.arg(&self.script).current_dir(&folder);
+        bash.env("CHECKOUT", shell::root()).env("BINARY", ccm);
+        bash.env("SYSTEM", &self.system);
+        let script = Process::start(bash.stdout(said.try_clone()?).stderr(said))?;
+        let code = self.await_exit(script, &pc)?;
+        let said = fs::read_to_string(folder.join("said.txt"))?;
+        ensure!(code == 0, "{said}");
+        Ok(())
+    }
+
+    /// Waits for the script's exit code. Cuts the power whenever the script creates the file `cut`.
+    fn await_exit(&self, mut script: Process, pc: &Pc) -> Result<i32> {
+        let request = self.folder().join("cut");
+        while wait_until(LIMIT, || request.exists() || script.code().is_some()) {
+            if let Some(code) = script.code() {
+                return Ok(code);
+            }
+            pc.cut_power()?;
+            fs::remove_file(&request)?;
+        }
+        bail!("the script does not end")
+    }
+}
+
+/// With logind, a scheduled shutdown denies logins, and a shutdown ends the sessions.
+const DEBIAN: &str = "systemd-sysv,udev,dbus,libpam-systemd,kmod,sudo,openssh-server,e2fsprogs";
+const LIMIT: Duration = Duration::from_secs(1800);
