@@ -31,6 +31,11 @@ impl<V> NameMap<V> {
         self.indices.keys()
     }
 
+    /// Whether the map has this name.
+    pub(crate) fn contains_key(&self, name: &str) -> bool {
+        self.index_of(name).is_some()
+    }
+
     /// The value of a name.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&V> {
@@ -94,6 +99,11 @@ impl<V> NameMap<V> {
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.values.is_empty()
+    }
+
+    /// The values, in the order of insertion.
+    pub(crate) fn values(&self) -> impl Iterator<Item = &V> {
+        self.values.iter()
     }
 
     /// The values, in the order of insertion.

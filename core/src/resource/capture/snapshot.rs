@@ -3,30 +3,30 @@
 //! The answer may come from a hostile machine. It can describe only what was named, and the
 //! directories above that. No error quotes it, since it has secrets.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use base64ct::{Base64, Encoding};
 
 use super::names::{Names, parents};
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::path;
-use crate::value::{Value, json};
+use crate::value::{NameMap, NameSet, Text, Value, json};
 
 #[derive(Default)]
 pub(super) struct Snapshot {
-    pub(super) directories: BTreeMap<String, Permissions>,
-    pub(super) files: BTreeMap<String, File>,
+    pub(super) directories: NameMap<Permissions>,
+    pub(super) files: NameMap<File>,
     /// The target of each symlink.
-    pub(super) links: BTreeMap<String, String>,
+    pub(super) links: NameMap<String>,
     /// Those of `directories` that are really symlinks above a name.
-    pub(super) linked_parents: BTreeSet<String>,
-    pub(super) packages: BTreeSet<String>,
-    pub(super) services: BTreeMap<String, Service>,
-    pub(super) users: BTreeMap<String, User>,
+    pub(super) linked_parents: NameSet,
+    pub(super) packages: NameSet,
+    pub(super) services: NameMap<Service>,
+    pub(super) users: NameMap<User>,
     /// The reason for each thing that is left out.
-    pub(super) left_out: BTreeMap<String, String>,
+    pub(super) left_out: NameMap<String>,
     pub(super) is_openwrt: bool,
     pub(super) has_firewall: bool,
 }
@@ -38,10 +38,9 @@ pub(super) struct Permissions {
 }
 
 /// A user or group.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Account {
     /// The name, or else the number.
-    pub(super) name: String,
+    pub(super) name: Text,
     pub(super) id: u32,
 }
 
@@ -61,14 +60,14 @@ pub(super) struct Service {
 pub(super) struct User {
     pub(super) uid: u32,
     pub(super) group: Account,
-    pub(super) groups: BTreeSet<Account>,
+    pub(super) groups: NameMap<Account>,
     pub(super) comment: String,
     pub(super) home: String,
     pub(super) has_home: bool,
     pub(super) shell: String,
     /// The field of `/etc/shadow`.
     pub(super) password: String,
-    pub(super) keys: BTreeSet<String>,
+    pub(super) keys: NameSet,
 }
 
 impl Snapshot {
@@ -85,14 +84,14 @@ impl Snapshot {
     }
 
     /// The paths of all directories, files and links.
-    pub(super) fn paths(&self) -> impl Iterator<Item = &String> {
+    pub(super) fn paths(&self) -> impl Iterator<Item = &Text> {
         let others = self.files.keys().chain(self.links.keys());
         self.directories.keys().chain(others)
     }
 
     fn add(&mut self, line: &str, latest_file: &mut String) -> Option<()> {
         let line = json::parse(line).ok()?;
-        let fields: Option<Vec<&str>> = line.as_list()?.iter().map(Value::as_text).collect();
+        let fields: Option<Vec<&str>> = line.as_list()?.iter().map(Value::as_text).collect_small();
         match fields?[..] {
             ["directory", path, ref rest @ ..] => {
                 self.directories
@@ -114,8 +113,8 @@ impl Snapshot {
             }
             ["user", name, ref rest @ ..] => _ = self.users.insert(name.into(), User::parse(rest)?),
             ["member", user, gid, group] => {
-                let user = self.users.get_mut(user)?;
-                user.groups.insert(Account::parse(gid, group)?);
+                let (user, group) = (self.users.get_mut(user)?, Account::parse(gid, group)?);
+                user.groups.insert(group.name.clone(), group);
             }
             ["key", user, key] => _ = self.users.get_mut(user)?.keys.insert(key.into()),
             ["left out", what, reason] => _ = self.left_out.insert(what.into(), reason.into()),
@@ -129,15 +128,18 @@ impl Snapshot {
 
     /// Whether all things were asked for, and the paths form a tree.
     fn is_within(&self, names: &Names) -> bool {
-        let above: BTreeSet<&str> = names.paths.iter().flat_map(|name| parents(name)).collect();
+        let mut above = NameSet::default();
+        for name in names.paths.iter() {
+            parents(name).for_each(|parent| above.add(parent));
+        }
         let is_leaf = |path: &str| self.files.contains_key(path) || self.links.contains_key(path);
-        let mut seen = BTreeSet::new();
+        let mut seen = NameSet::default();
         let is_tree = self.paths().all(|path| {
             path.len() < PATH_MAX
                 && path::is_clean(path)
-                && (names.has_path(path) || (above.contains(&**path) && !is_leaf(path)))
+                && (names.has_path(path) || (above.contains(path) && !is_leaf(path)))
                 && !parents(path).any(is_leaf)
-                && seen.insert(path)
+                && seen.insert(path.clone())
         });
         is_tree
             && self
@@ -221,13 +223,13 @@ impl User {
         Some(Self {
             uid: uid.parse().ok()?,
             group: Account::parse(gid, group)?,
-            groups: BTreeSet::new(),
+            groups: NameMap::default(),
             comment: comment.into(),
             home: home.into(),
             has_home: has_home.parse().ok()?,
             shell: shell.into(),
             password: password.into(),
-            keys: BTreeSet::new(),
+            keys: NameSet::default(),
         })
     }
 }

@@ -1,40 +1,50 @@
 //! The resources for users, and for the groups that users and files need.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::list::{List, Properties};
 use super::{Draft, SECRET};
+use crate::collect::CollectSmall;
 use crate::resource::capture::snapshot::{Account, Permissions, Snapshot};
 use crate::resource::system::accounts::check_name;
+use crate::value::{NameMap, Text};
 
 pub(super) fn groups(snapshot: &Snapshot) -> List {
     let of_paths = permissions(snapshot).map(|(_, permissions)| &permissions.group);
-    let mut groups: BTreeSet<_> = of_paths.filter(|group| group.is_regular()).collect();
+    let mut groups = NameMap::default();
+    let mut add = |group: &Account| {
+        if can_create(group) {
+            groups.insert(group.name.clone(), group.id);
+        }
+    };
+    of_paths
+        .filter(|group| group.is_regular())
+        .for_each(&mut add);
     for user in snapshot.users.values() {
-        groups.extend(user.groups.iter().chain([&user.group]));
+        user.groups.values().for_each(&mut add);
+        add(&user.group);
     }
     let mut list = List::new("group");
-    for group in groups.into_iter().filter(|group| can_create(group)) {
-        list.add(&group.name, numbered("gid", group.id));
+    for (name, gid) in groups.iter() {
+        list.add(name, numbered("gid", *gid));
     }
     list
 }
 
 pub(super) fn users(snapshot: &Snapshot, draft: &mut Draft) -> List {
     let mut list = List::new("user");
-    for (name, user) in &snapshot.users {
+    for (name, user) in snapshot.users.iter() {
         let properties = numbered("uid", user.uid)
             .text("group", &user.group.name)
-            .texts("groups", user.groups.iter().map(|group| &group.name))
+            .texts("groups", user.groups.keys())
             .text("comment", &user.comment)
             .text("home", &user.home)
             .value("create_home", (!user.has_home).then_some(false))
             .text("shell", &user.shell);
         let properties = with_password(properties, name, &user.password, draft);
-        list.add(name, properties.texts("authorized_keys", &user.keys));
+        list.add(name, properties.texts("authorized_keys", user.keys.iter()));
     }
     list
 }
@@ -52,19 +62,23 @@ fn with_password(properties: Properties, user: &str, field: &str, draft: &mut Dr
 
 /// A warning for each owner that neither the site nor a package would create.
 pub(super) fn missing_owners(snapshot: &Snapshot) -> Vec<String> {
-    let mut first_paths = BTreeMap::new();
+    let mut first_paths = NameMap::default();
     for (path, Permissions { owner, .. }) in permissions(snapshot) {
-        if owner.is_regular() && can_create(owner) && !snapshot.users.contains_key(&owner.name) {
-            first_paths.entry(&owner.name).or_insert(path);
+        if owner.is_regular()
+            && can_create(owner)
+            && !snapshot.users.contains_key(&owner.name)
+            && !first_paths.contains_key(&owner.name)
+        {
+            first_paths.insert(owner.name.clone(), path);
         }
     }
     let warning = |(name, path)| {
         format!("{path} belongs to {name}, who may not exist on another machine: add user#{name}")
     };
-    first_paths.into_iter().map(warning).collect()
+    first_paths.iter().map(warning).collect_small()
 }
 
-fn permissions(snapshot: &Snapshot) -> impl Iterator<Item = (&String, &Permissions)> {
+fn permissions(snapshot: &Snapshot) -> impl Iterator<Item = (&Text, &Permissions)> {
     let of_files = snapshot
         .files
         .iter()

@@ -1,6 +1,5 @@
 //! Stores the content of a file: as a copy, as a template without its secrets, or as one secret.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,11 +7,13 @@ use core::ops::Range;
 
 use super::list::Properties;
 use super::{Draft, LEFT_OUT, SECRET, escape};
+use crate::collect::CollectSmall;
 use crate::resource::capture::secrets::{Guess, guess};
 use crate::resource::capture::snapshot::{File, Snapshot};
 use crate::resource::system::uci;
 use crate::text::stand_in::StandIn;
 use crate::text::{path, sha256};
+use crate::value::NameSet;
 
 /// Stores a file, and adds the properties that give its content. `None` if it is left out.
 pub(super) fn store(
@@ -92,8 +93,9 @@ fn template(path: &str, text: &str, values: &[(&str, Range<usize>)], draft: &mut
         );
     }
     let template = fill(&mut |setting, value| draft.secrets.add(path::name(path), setting, value));
-    let settings: BTreeSet<&str> = values.iter().map(|(setting, _)| *setting).collect();
-    draft.note(SECRET, path, &Vec::from_iter(settings).join(", "));
+    let settings: NameSet = values.iter().map(|(name, _)| (*name).into()).collect();
+    let settings: Vec<&str> = settings.iter().map(|name| &**name).collect_small();
+    draft.note(SECRET, path, &settings.join(", "));
     let copy = draft.copies.add(path, ".templ", template.as_bytes());
     Ok(format!("{{{{ template({}) }}}}", escape::string(&copy)))
 }

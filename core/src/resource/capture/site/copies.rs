@@ -1,19 +1,20 @@
 //! The folder `files`. A copy has the path of its original, unless git or ccm would misread a name.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::SiteFile;
+use crate::collect::CollectSmall;
 use crate::resource::capture::snapshot::Snapshot;
+use crate::value::{NameMap, NameSet};
 
 pub(super) struct Copies {
     files: Vec<SiteFile>,
     /// The paths of the machine, and the same with the names that were given out.
-    taken: BTreeSet<String>,
+    taken: NameSet,
     /// The name in the site, for each path that has another one there.
-    renamed: BTreeMap<String, String>,
+    renamed: NameMap<String>,
 }
 
 impl Copies {
@@ -21,7 +22,7 @@ impl Copies {
         Self {
             files: Vec::new(),
             taken: snapshot.paths().cloned().collect(),
-            renamed: BTreeMap::new(),
+            renamed: NameMap::default(),
         }
     }
 
@@ -43,19 +44,20 @@ impl Copies {
         if stem == name && ending.is_empty() {
             return stem;
         }
-        let choose = || {
-            let stem: String = (stem.char_indices())
-                .map_while(|(at, letter)| (at < MAX_STEM).then_some(letter))
-                .collect();
-            let (mut new, mut number) = (format!("{stem}{ending}"), 1);
-            while !self.taken.insert(format!("{folder}/{new}")) {
-                number += 1;
-                new = format!("{stem}.{number}{ending}");
-            }
-            new
-        };
-        let known = self.renamed.entry(format!("{folder}/{name}"));
-        known.or_insert_with(choose).clone()
+        let path = format!("{folder}/{name}");
+        if let Some(known) = self.renamed.get(&path) {
+            return known.clone();
+        }
+        let stem: String = (stem.char_indices())
+            .map_while(|(at, letter)| (at < MAX_STEM).then_some(letter))
+            .collect_small();
+        let (mut new, mut number) = (format!("{stem}{ending}"), 1);
+        while !self.taken.insert(format!("{folder}/{new}").into()) {
+            number += 1;
+            new = format!("{stem}.{number}{ending}");
+        }
+        self.renamed.insert(path.into(), new.clone());
+        new
     }
 
     pub(super) fn into_files(mut self) -> Vec<SiteFile> {

@@ -1,10 +1,12 @@
 //! Writes resources as YAML, each on one line.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
+use core::fmt::Display;
 
 use super::escape;
+use crate::collect::CollectSmall;
 use crate::yaml::inline;
 
 /// Consecutive resources of one type.
@@ -77,7 +79,7 @@ impl Properties {
         let items: Vec<_> = texts
             .into_iter()
             .map(|text| scalar(text.as_ref()))
-            .collect();
+            .collect_small();
         self.value(
             key,
             (!items.is_empty()).then(|| format!("[{}]", items.join(", "))),
@@ -100,9 +102,10 @@ impl Properties {
     }
 
     /// Adds a boolean, a number or finished YAML, if there is one.
-    pub(super) fn value(mut self, key: &str, value: Option<impl ToString>) -> Self {
-        self.0
-            .extend(value.map(|value| [key, ": ", &value.to_string()].concat()));
+    pub(super) fn value(mut self, key: &str, value: Option<impl Display>) -> Self {
+        if let Some(value) = value {
+            self.0.push(format!("{key}: {value}"));
+        }
         self
     }
 

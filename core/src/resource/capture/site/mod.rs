@@ -13,7 +13,6 @@ mod paths;
 mod secret_data;
 mod services;
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -21,7 +20,9 @@ use alloc::vec::Vec;
 use super::exclusions::{Exclusion, IfNamed};
 use super::names::Names;
 use super::snapshot::Snapshot;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
+use crate::value::NameMap;
 use copies::Copies;
 use escape::shown;
 use list::{List, Properties};
@@ -63,14 +64,14 @@ impl Site {
             warnings: warnings(&snapshot),
             copies: Copies::new(&snapshot),
             secrets: SecretData::default(),
-            notes: BTreeSet::new(),
+            notes: NameMap::default(),
         };
-        for (what, reason) in &snapshot.left_out {
+        for (what, reason) in snapshot.left_out.iter() {
             draft.note(LEFT_OUT, what, reason);
         }
         let lists = resources(&snapshot, &mut draft);
         let resources = lists.iter().map(|list| list.names().count()).sum();
-        if let (0, Some((_, what, reason))) = (resources, draft.notes.first()) {
+        if let (0, Some((_, what, reason))) = (resources, draft.notes().next()) {
             return Err(Error::invalid(format!(
                 "everything is left out: {what} {reason}"
             )));
@@ -78,7 +79,7 @@ impl Site {
         let manifest = draft.manifest(&lists);
         let notes = draft.lines("", SECRET) + &draft.lines("", LEFT_OUT);
         let mut files = draft.secrets.into_files()?;
-        files.extend(draft.copies.into_files());
+        files.extend_small(draft.copies.into_files());
         files.push(SiteFile::public("manifest.yaml", manifest));
         Ok(Self {
             files,
@@ -103,17 +104,17 @@ impl SiteFile {
 fn resources(snapshot: &Snapshot, draft: &mut Draft) -> Vec<List> {
     let [of_package_managers, other_paths] = paths::lists(snapshot, draft);
     let mut packages = List::new("package");
-    for name in &snapshot.packages {
+    for name in snapshot.packages.iter() {
         packages.add(name, Properties::default().text("ensure", "present"));
     }
     let mut lists = Vec::from(of_package_managers);
-    lists.extend([
+    lists.extend_small([
         packages,
         accounts::groups(snapshot),
         accounts::users(snapshot, draft),
     ]);
-    lists.extend(other_paths);
-    lists.extend(services::lists(snapshot, &lists));
+    lists.extend_small(other_paths);
+    lists.extend_small(services::lists(snapshot, &lists));
     lists
 }
 
@@ -127,13 +128,13 @@ fn warnings(snapshot: &Snapshot) -> Vec<String> {
             ));
         }
     }
-    for path in &snapshot.linked_parents {
+    for path in snapshot.linked_parents.iter() {
         warnings.push(format!(
             "{path} is a symlink, but becomes a directory where it is missing: to keep it, name it \
              and the real paths instead"
         ));
     }
-    warnings.iter().map(|text| shown(text)).collect()
+    warnings.iter().map(|text| shown(text)).collect_small()
 }
 
 /// What is collected while the resources are made.
@@ -141,22 +142,28 @@ struct Draft {
     warnings: Vec<String>,
     copies: Copies,
     secrets: SecretData,
-    /// The label, subject and text of each note.
-    notes: BTreeSet<(&'static str, String, String)>,
+    /// The label, subject and text of each note, sorted by all three.
+    notes: NameMap<(&'static str, String, String)>,
 }
 
 impl Draft {
     fn note(&mut self, label: &'static str, subject: &str, text: &str) {
-        self.notes.insert((label, shown(subject), shown(text)));
+        let (subject, text) = (shown(subject), shown(text));
+        let key = [label, &subject, &text].join("\n");
+        self.notes.insert(key.into(), (label, subject, text));
+    }
+
+    fn notes(&self) -> impl Iterator<Item = &(&'static str, String, String)> {
+        self.notes.iter().map(|(_, note)| note)
     }
 
     /// The notes that have `label`. Comments are not aligned, so that one more changes no other.
     fn lines(&self, comment: &str, label: &str) -> String {
-        let widths = self.notes.iter().map(|(_, subject, _)| subject.len());
+        let widths = self.notes().map(|(_, subject, _)| subject.len());
         let aligned = widths.filter(|width| comment.is_empty() && *width <= 40);
         let width = aligned.max().unwrap_or(0);
         let mut lines = String::new();
-        for (_, subject, text) in self.notes.iter().filter(|(own, ..)| *own == label) {
+        for (_, subject, text) in self.notes().filter(|(own, ..)| *own == label) {
             lines += &format!("{comment}{label:8}  {subject:width$}  {text}\n");
         }
         lines
@@ -164,7 +171,7 @@ impl Draft {
 
     fn manifest(&self, lists: &[List]) -> String {
         let (data, secrets) = self.secrets.declarations();
-        let resources: String = lists.iter().map(List::to_yaml).collect();
+        let resources: String = lists.iter().map(List::to_yaml).collect_small();
         let notes = self.lines("# ", LEFT_OUT);
         format!("{notes}{data}ccm:\n  fail_on_error: true\n{secrets}  resources:\n{resources}")
     }

@@ -1,14 +1,14 @@
 //! The resources for directories, files and links, with all owners and modes, since git loses them.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 
 use super::list::{List, Properties};
 use super::{Draft, LEFT_OUT, content, escape};
 use crate::resource::capture::names::parents;
 use crate::resource::capture::snapshot::{Account, Permissions, Snapshot};
 use crate::resource::system::managed::with_parents;
+use crate::value::NameSet;
 
 /// The directories, files and links: first those that package managers need, then the others.
 pub(super) fn lists(snapshot: &Snapshot, draft: &mut Draft) -> [[List; 3]; 2] {
@@ -25,8 +25,8 @@ pub(super) fn lists(snapshot: &Snapshot, draft: &mut Draft) -> [[List; 3]; 2] {
             add_link(path, target, &mut links, draft);
         }
         let implied = implied_directories(snapshot, files.names().chain(links.names()));
-        for (path, permissions) in &snapshot.directories {
-            if is_due(path) && !implied.contains(&**path) {
+        for (path, permissions) in snapshot.directories.iter() {
+            if is_due(path) && !implied.contains(path) {
                 add_directory(path, permissions, &mut directories, draft);
             }
         }
@@ -62,7 +62,7 @@ fn owners(path: &str, permissions: &Permissions) -> Properties {
         if account.is_regular() && is_for_packages(path) {
             account.id.to_string()
         } else {
-            account.name.clone()
+            String::from(&*account.name)
         }
     };
     Properties::default()
@@ -75,27 +75,35 @@ fn owners(path: &str, permissions: &Permissions) -> Properties {
 fn implied_directories<'a>(
     snapshot: &'a Snapshot,
     leaves: impl Iterator<Item = &'a str>,
-) -> BTreeSet<&'a str> {
+) -> NameSet {
     let paths = leaves.chain(snapshot.directories.keys().map(|path| &**path));
-    let mut implied: BTreeSet<&str> = paths.flat_map(parents).collect();
+    let add_upwards = |path: &str, to: &mut NameSet| {
+        let captured = with_parents(path).filter(|above| snapshot.directories.contains_key(above));
+        captured.for_each(|above| to.add(above));
+    };
+    let (mut above, mut kept) = (NameSet::default(), NameSet::default());
+    for parent in paths.filter_map(|path| parents(path).next()) {
+        add_upwards(parent, &mut above);
+    }
     // New parents get the owner of what is below them, and also the mode of a directory.
-    let mut keep = |path| with_parents(path).for_each(|above| _ = implied.remove(above));
-    for (path, permissions) in &snapshot.directories {
+    let mut keep = |path: &str| add_upwards(path, &mut kept);
+    for (path, permissions) in snapshot.directories.iter() {
         let parent = parents(path)
             .next()
             .and_then(|parent| snapshot.directories.get(parent));
         let inherits_group = parent.is_some_and(|parent| parent.mode & SETGID != 0);
-        let is_home = snapshot.users.values().any(|user| user.home == *path);
+        let is_home = snapshot.users.values().any(|user| user.home == **path);
         if !permissions.is_of_root() || permissions.mode != 0o755 || inherits_group || is_home {
             keep(path);
         }
     }
-    for (path, file) in &snapshot.files {
+    for (path, file) in snapshot.files.iter() {
         if !file.permissions.is_of_root() {
             keep(path);
         }
     }
-    implied
+    let implied = above.iter().filter(|path| !kept.contains(path));
+    implied.cloned().collect()
 }
 
 fn add_directory(path: &str, permissions: &Permissions, list: &mut List, draft: &mut Draft) {

@@ -1,33 +1,33 @@
 //! `secrets.yaml`, and the keys by which the manifest and the templates refer to its values.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{SiteFile, escape};
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::value::Value;
+use crate::value::{NameMap, Value};
 use crate::yaml;
 
 #[derive(Default)]
 pub(super) struct SecretData {
-    values: BTreeMap<String, String>,
-    /// How often each key was asked for.
-    uses: BTreeMap<String, usize>,
+    values: NameMap<String>,
+    /// How often each key was taken already.
+    uses: NameMap<usize>,
 }
 
 impl SecretData {
     /// Stores a setting of a file or user, and returns the expression that reads it.
     pub(super) fn add(&mut self, owner: &str, setting: &str, value: &str) -> String {
         let stem = identifier(&format!("{owner:.40}_{setting:.40}"));
-        let (uses, mut key) = (self.uses.entry(stem.clone()).or_insert(1), stem.clone());
+        let (uses, mut key) = (self.uses.or_default(&stem), stem.clone());
         while self.values.contains_key(&key) {
             *uses += 1;
-            key = format!("{stem}_{uses}");
+            key = format!("{stem}_{}", *uses + 1);
         }
         let expression = format!("{{{{ Data.{key} }}}}");
-        self.values.insert(key, value.into());
+        self.values.insert(key.into(), value.into());
         expression
     }
 
@@ -57,7 +57,7 @@ impl SecretData {
             ));
         }
         let mut document = String::from("data:\n");
-        for (key, value) in &self.values {
+        for (key, value) in self.values.iter() {
             document += &entry(key, &escape::value(value))?;
         }
         let secrets = SiteFile {
@@ -84,7 +84,7 @@ fn entry(key: &str, value: &str) -> Result<String> {
 /// Makes a name that can follow `Data.`, and that YAML reads as text.
 fn identifier(text: &str) -> String {
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
-    let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect_small();
     if !matches!(words[..], [first, _, ..] if first.starts_with(char::is_alphabetic)) {
         words.insert(0, "file");
     }

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::list::{List, Properties};
+use crate::collect::CollectSmall;
 use crate::resource::capture::snapshot::Snapshot;
 use crate::text::wildcard;
 
@@ -17,11 +18,11 @@ pub(super) fn lists(snapshot: &Snapshot, earlier: &[List]) -> [List; 2] {
         let properties = Properties::default()
             .text("ensure", "unmanaged")
             .text("on_change", "reload");
-        services.add(FIREWALL, properties.texts("subscribe", rules));
+        services.add(FIREWALL, properties.texts("subscribe", &rules));
     }
     let all_paths = references("*", earlier);
-    for (name, service) in &snapshot.services {
-        let reloads = snapshot.has_firewall && name == FIREWALL;
+    for (name, service) in snapshot.services.iter() {
+        let reloads = snapshot.has_firewall && &**name == FIREWALL;
         let properties = Properties::default()
             .text("ensure", &service.ensure)
             .value("enable", service.enable)
@@ -38,7 +39,7 @@ fn commands(snapshot: &Snapshot, earlier: &[List]) -> List {
     if snapshot.is_openwrt && !settings.is_empty() {
         let properties = Properties::default()
             .value("refreshonly", Some(true))
-            .texts("subscribe", settings)
+            .texts("subscribe", &settings)
             .unless("lookup('facts.offline', false)");
         commands.add("reload_config", properties);
     }
@@ -55,7 +56,9 @@ fn references(pattern: &str, lists: &[List]) -> Vec<String> {
         names.any(|name| wildcard::matches(pattern, name))
     };
     let kinds = ["file", "link"].into_iter().filter(matches);
-    kinds.map(|kind| format!("{kind}#{pattern}")).collect()
+    kinds
+        .map(|kind| format!("{kind}#{pattern}"))
+        .collect_small()
 }
 
 const FIREWALL: &str = "firewall";
