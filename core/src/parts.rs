@@ -21,6 +21,15 @@ pub const WITHOUT: &str = match option_env!("CCM_WITHOUT") {
 /// Whether any part was left out of this build. False for both standard editions.
 pub const IS_REDUCED: bool = !WITHOUT.is_empty();
 
+/// Whether this is `ccm-mini`, which lacks what only serves the operator's machine. A build for one
+/// site is compiled with `cross/mini.toml` too, but its parts decide what it has.
+#[doc(hidden)]
+pub const IS_MINI: bool = option_env!("CCM_MINI").is_some() && !IS_REDUCED;
+
+/// Whether errors have hints for the words of other tools. Only wording may depend on this.
+#[doc(hidden)]
+pub const HAS_HINTS: bool = !IS_MINI && has("manual");
+
 /// The resource types that can be left out.
 pub const TYPES: &str = "archive cron exec file group hostname line link module mount package \
                          scaffold swap sysctl timezone uci user";

@@ -13,7 +13,6 @@ mod documents;
 mod ensure;
 mod errors;
 mod examples;
-#[cfg(feature = "hints")]
 mod guesses;
 mod help;
 mod hints;

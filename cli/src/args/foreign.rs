@@ -9,7 +9,7 @@
 /// Flags within backquotes belong to the command line that is quoted there.
 pub(super) type Row = (&'static str, &'static str, &'static str);
 
-/// The only row that a build without the feature `hints` has.
+/// The only row that a build without hints has.
 pub(super) const DRY_RUN: Row = (
     "",
     "-n -C --dry-run --dryrun --dry --check --test --plan --preview --simulate --what-if --why-run",

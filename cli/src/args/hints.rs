@@ -1,8 +1,10 @@
 //! The hints at the end of errors about a command line.
 //!
 //! The tables of [`super::foreign`] come before the nearest name, which may mean something else.
+//! A build without hints has only the nearest name and [`DRY_RUN`].
 
 use ccm_core::collect::CollectSmall;
+use ccm_core::parts::HAS_HINTS;
 use ccm_core::resource::{TYPES, Type};
 use ccm_core::text::nearest::{hint, nearest};
 
@@ -10,9 +12,6 @@ use super::foreign::{ARGUMENTS, COMMANDS, DRY_RUN, FLAGS, Row};
 use crate::flag::{Command, Flag};
 use crate::help::TOPICS;
 use crate::syntax::{self, CCM};
-
-/// Whether this build has more hints than the nearest name and [`DRY_RUN`].
-const HAS_TABLES: bool = cfg!(feature = "hints");
 
 /// The error for the flag `name`, after the commands in `path`. `word` is the whole argument, which
 /// may have several short flags, and `rest` are the arguments after it.
@@ -23,7 +22,7 @@ pub(super) fn unknown_flag(
     rest: &[String],
 ) -> String {
     let meant = meant_command(path, rest);
-    let table = if HAS_TABLES { FLAGS } else { &[DRY_RUN] };
+    let table = if HAS_HINTS { FLAGS } else { &[DRY_RUN] };
     let find = |name: &str| own_flag(&meant, name).or_else(|| advice(table, &meant, name));
     // Terraform writes long flags with one dash, and Puppet with underscores.
     let word = word.split_once('=').map_or(word, |(word, _)| word);
@@ -72,7 +71,7 @@ pub(super) fn for_command(parent: &'static Command, word: &str) -> String {
         .map(|below| below.name)
         .collect_small();
     let near = hint(word, names.iter().copied());
-    if !HAS_TABLES {
+    if !HAS_HINTS {
         return near;
     }
     let find = |word| advice(COMMANDS, &[parent], word);
@@ -91,7 +90,7 @@ pub(super) fn for_command(parent: &'static Command, word: &str) -> String {
 
 /// The hint for an unknown word after `ccm help`.
 pub(super) fn for_topic(word: &str) -> String {
-    if !HAS_TABLES {
+    if !HAS_HINTS {
         return for_command(&CCM, word);
     }
     let mut names: Vec<&str> = syntax::commands(&CCM)
@@ -116,7 +115,7 @@ fn or_list(hint: String, names: &[&str]) -> String {
 
 /// The hint for a missing argument, which one of `flags` may have taken as its value.
 pub(super) fn for_missing(path: &[&'static Command], flags: &[(&Flag, String)]) -> String {
-    if !HAS_TABLES {
+    if !HAS_HINTS {
         return String::new();
     }
     match flags.last() {
@@ -129,7 +128,7 @@ pub(super) fn for_missing(path: &[&'static Command], flags: &[(&Flag, String)]) 
 
 /// The hint for arguments that a command cannot use. The most telling shape among them decides.
 pub(super) fn for_arguments(path: &[&'static Command], arguments: &[String]) -> String {
-    if !HAS_TABLES {
+    if !HAS_HINTS {
         return String::new();
     }
     let mut shapes = ["<test>", "<pair>", "<host>", "<word>", "<manifest>"].into_iter();
@@ -187,7 +186,7 @@ fn ending(advice: &str) -> String {
     }
 }
 
-#[cfg(all(test, feature = "hints"))]
+#[cfg(test)]
 mod tests {
     use super::*;
     use crate::args::{Request, parse};

@@ -38,7 +38,7 @@ impl Capture {
         if received::request().is_some() {
             return read(&mut |line| console.out.text(line)).map(|()| exit::SUCCESS);
         }
-        if IS_MINI {
+        if parts::IS_MINI {
             return Err(Error::invalid(
                 "this edition of ccm cannot write a site: run `ccm capture --host` with the full \
                  edition on another machine",
@@ -120,6 +120,3 @@ fn summary(site: &Site, folder: &str) -> String {
     }
     text
 }
-
-/// `ccm-mini` only answers `--host`. A build for one site has the whole command, or none of it.
-const IS_MINI: bool = !cfg!(feature = "ssh") && !parts::IS_REDUCED;

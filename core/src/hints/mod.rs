@@ -23,16 +23,11 @@ use crate::text::wildcard::matches;
 /// A table of hints.
 pub(crate) struct Table(&'static str);
 
-pub(crate) static PROPERTIES: Table = Table::new(include_str!("properties.txt"));
-pub(crate) static VALUES: Table = Table::new(include_str!("values.txt"));
-pub(crate) static NAMES: Table = Table::new(include_str!("names.txt"));
+pub(crate) static PROPERTIES: Table = Table(include_str!("properties.txt"));
+pub(crate) static VALUES: Table = Table(include_str!("values.txt"));
+pub(crate) static NAMES: Table = Table(include_str!("names.txt"));
 
 impl Table {
-    /// A build without the manual has empty tables.
-    const fn new(rows: &'static str) -> Self {
-        Self(if parts::has("manual") { rows } else { "" })
-    }
-
     /// The advice for `word` in `scope`.
     pub(crate) fn advice(&self, scope: &str, word: &str) -> Option<&'static str> {
         self.find(word, &|scopes, _| is_listed(scopes, scope))
@@ -45,7 +40,10 @@ impl Table {
 
     /// The advice of the first row for `word` whose scopes and advice pass `fits`.
     fn find(&self, word: &str, fits: &dyn Fn(&str, &str) -> bool) -> Option<&'static str> {
-        let word = (word.len() <= LONGEST).then(|| word.to_ascii_lowercase())?;
+        if !parts::HAS_HINTS || word.len() > LONGEST {
+            return None;
+        }
+        let word = word.to_ascii_lowercase();
         self.0.lines().find_map(|row| {
             let (scopes, rest) = row.split_once('|')?;
             let (words, advice) = rest.split_once('|')?;

@@ -6,6 +6,7 @@ use alloc::string::String;
 use super::document::{CCM, Items, TOP};
 use crate::error::Error;
 use crate::hints::{self, NAMES, PROPERTIES};
+use crate::parts::HAS_HINTS;
 use crate::span::Source;
 use crate::text::nearest::{hint, is_one_edit};
 use crate::yaml::pitfalls::{odd_space, odd_space_hint};
@@ -18,10 +19,12 @@ const LAYOUT: &str = "ccm: {resources: [package: [nginx: {ensure: present}]]}";
 #[cold]
 pub(super) fn not_a_manifest(root: &Node, source: &Source) -> Error {
     let text = match root.items() {
-        Some([play, ..]) if play.get("hosts").or(play.get("tasks")).is_some() => format!(
-            "a manifest must be a map, not a playbook: name the machine with --host, and write \
+        Some([play, ..]) if HAS_HINTS && play.get("hosts").or(play.get("tasks")).is_some() => {
+            format!(
+                "a manifest must be a map, not a playbook: name the machine with --host, and write \
              the tasks as in {LAYOUT}"
-        ),
+            )
+        }
         Some(_) => {
             "a manifest must be a map, not a list: put the list under `resources:` inside `ccm:`"
                 .into()
@@ -39,7 +42,7 @@ pub(super) fn not_a_manifest(root: &Node, source: &Source) -> Error {
 #[cold]
 pub(super) fn foreign_type(item: &Node, source: &Source) -> Option<Error> {
     let entries = item.entries()?;
-    if type_of(item).or(item.entry("type")).is_some() {
+    if !HAS_HINTS || type_of(item).or(item.entry("type")).is_some() {
         return None;
     }
     entries.iter().find_map(|entry| {

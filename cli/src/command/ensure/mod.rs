@@ -97,7 +97,7 @@ impl Ensure {
 
     /// Adds a hint to an error about an argument that was not meant as a name or a state.
     fn with_hint(&self, kind: &Type, error: Error) -> Error {
-        if !cfg!(feature = "hints") {
+        if !ccm_core::parts::HAS_HINTS {
             return error;
         }
         let text = error.to_string();
