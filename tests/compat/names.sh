@@ -30,12 +30,12 @@ done
 # Properties and their words, configuration keys, variables, facts, exit codes and files.
 "$ccm" --help-reference | awk -F ' *[|] *' '
     /^\f/ { page = substr($0, 2); sub(/[.]md$/, "", page); section = "" }
-    /^## / { section = " (" substr($0, 4) ")" }
+    /^## / && page != "facts" { section = " (" substr($0, 4) ")" }
     # An item of a list is read like a row of a table.
     /^- `/ && page ~ /^(configuration|environment|exit-codes|facts|files)$/ { sub(/^-/, "|"); sub(/`: /, "` | ") }
     /^[|] `/ {
         if ($3 == "boolean") $3 = "true or false"
-        gsub(/`/, "", $2)
+        sub(/` [*]$/, "", $2); gsub(/`/, "", $2)
         print page section ": " $2
         # Names with one meaning share a row.
         if (page ~ /^(facts|files|environment)$/) for (i = split($2, words, ", "); i > 0; i--) print page section ": " words[i]

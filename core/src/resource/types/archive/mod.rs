@@ -51,6 +51,8 @@ properties! {
     ///             creates: /opt/app-1.2/bin/app
     /// ```
     ///
+    /// ## Paths
+    ///
     /// The name is the path where the download is stored. Its files go into `extract_parent`.
     ///
     /// ## Formats

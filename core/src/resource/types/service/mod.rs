@@ -79,6 +79,8 @@ properties! {
     ///             subscribe: ["file#/etc/chrony/chrony.conf"]
     /// ```
     ///
+    /// ## Defaults
+    ///
     /// Without `ensure`, the service is `running`, unless it has `enable: false` or `mask: true`.
     ///
     /// ## Init systems
