@@ -194,7 +194,7 @@ fn show(record: &Record, flags: &Undo, host: &Linux, console: &Console) {
     problem::print(console, &format!("{verb} run {number} of {manifest}:\n"));
     let mut redaction = Redaction::read(record.contents.entries());
     if flags.show_private {
-        redaction.show_private(&record.changed_since(false));
+        redaction.show_private(&record.changed_since(true));
     }
     for change in record.changes.all.iter().rev() {
         let action = match (&change.irreversible, change.action()) {
