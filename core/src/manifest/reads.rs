@@ -460,7 +460,9 @@ impl<'a> Search<'a> {
 fn may_call(before: &str) -> bool {
     let openers = PAIRS.iter().filter_map(|(opener, _)| before.rfind(opener));
     let action = &before[openers.max().unwrap_or(0)..];
-    !before.ends_with(['.', '$']) && without_texts(&[action, "("].concat()).ends_with('(')
+    let is_code = |start: &str| without_texts(&[start, "("].concat()).ends_with('(');
+    // The last opener starts a further action of the line, unless it is in a string itself.
+    !before.ends_with(['.', '$']) && (is_code(action) || is_code(before))
 }
 
 /// Adds the names in `code`. A member of a variable is added only with that variable, as in

@@ -152,12 +152,15 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
 /// An expression without the content of its quoted texts, which may hold a shell's `|` or `if`.
 pub(crate) fn without_texts(expression: &str) -> String {
     let (mut bare, mut quote) = (String::new(), None);
-    for letter in expression.chars() {
+    let mut letters = expression.chars();
+    while let Some(letter) = letters.next() {
         if quote.is_none() {
             bare.push(letter);
             quote = matches!(letter, '"' | '\'' | '`').then_some(letter);
         } else if quote == Some(letter) {
             quote = None;
+        } else if letter == '\\' && quote != Some('`') {
+            letters.next();
         }
     }
     bare

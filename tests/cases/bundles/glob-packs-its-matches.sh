@@ -20,6 +20,8 @@ gives files/a.sh; [ "$(ls -A /srv/copy)" = "$(ls -A site/files)" ] || fail "the 
 packs 0 "concat(glob('files/a*'), glob(lower('files/b*')))"; says 'files/b.sh would not be sent'
 refuses 4 'the matches were not sent' site.ccm
 
+packs 0 "concat(['[[', '\\\\''], glob('files/a*'))"; gives "[[ ' files/a.sh"
+
 mkdir site/t; echo 'for name in glob("*"): print(<< 1 >>)' >site/t/a.py
 packs 0 "[\`in glob('*')\`]" '- scaffold: [/srv/t: {source: t, left_delimiter: "<<", right_delimiter: ">>"}]'
 exits 1 grep private site.ccm || fail "plain text has sent a file"
