@@ -135,9 +135,12 @@ fn is_one_secret(file: &str, text: &str) -> bool {
 /// Whether a line has the token of an HTTP header, and not a variable for it.
 fn has_token(line: &str) -> bool {
     let is_token = |after: &str| {
-        after
-            .trim_start_matches([' ', ':', '"', '\''])
-            .starts_with(char::is_alphanumeric)
+        let start = after.trim_start_matches([' ', ':', '"', '\'']);
+        let word = start
+            .split(|letter| !is_of_name(letter))
+            .next()
+            .unwrap_or("");
+        word.len() >= 16 || word.contains(char::is_numeric)
     };
     let line = line.to_ascii_lowercase();
     ["bearer ", "x-api-key"]
@@ -148,7 +151,7 @@ fn has_token(line: &str) -> bool {
 /// Whether a line has a secret as `NAME=value`, as a member of a JSON object, as an XML element,
 /// or in PHP's `define`.
 fn has_inner_secret(line: &str) -> bool {
-    let signs: &[&str] = if line.contains("define(") {
+    let signs: &[&str] = if line.contains("define(") || line.contains("define (") {
         &["=", "\":", ","]
     } else if line.contains("</") {
         &["=", "\":", ">"]
@@ -247,13 +250,7 @@ const ENDINGS: [&str; 13] = [
     "credentials",
 ];
 /// Longer endings that mean no secret.
-const HARMLESS: [&str; 5] = [
-    "publickey",
-    "public_key",
-    "bindkey",
-    "cgi_pass",
-    "uwsgi_pass",
-];
+const HARMLESS: [&str; 4] = ["publickey", "public_key", "fastcgi_pass", "uwsgi_pass"];
 /// Values that are not secret.
 const SWITCHES: &str = "0 1 yes no true false on off none null";
 /// How a value starts that names a file. Base64 may start with a slash too.
