@@ -115,7 +115,7 @@ pub(super) const COMMANDS: &[Row] = &[
       state.apply state.highstate", "to apply a manifest, use `ccm apply FILE`"),
     ("ccm", "<host> push ssh remote bootstrap inventory hosts", "use `ccm apply --host NAME FILE`"),
     ("ccm", "render template compile cat execute-template",
-     "use `ccm apply --render FILE`, or `ccm apply --noop --diff FILE` for the content of files"),
+     "use `ccm apply --render MANIFEST`, or `ccm apply --noop --diff MANIFEST` for its files"),
     ("ccm", "init new create example examples edit config",
      "ccm needs only a manifest, and `ccm help manifest` has one to copy"),
     ("ccm", "install pkg apt pkg.install apt.packages", "use `ccm ensure package NAME`"),
@@ -125,7 +125,7 @@ pub(super) const COMMANDS: &[Row] = &[
      "set `ensure: absent` in the manifest, or use `ccm ensure package NAME absent`"),
     ("ccm", "start stop enable disable", "for a service, see `ccm ensure service --help`"),
     ("ccm", "restart reload", RESTART),
-    ("ccm", "shell command cmd cmd.run", "use `ccm ensure exec COMMAND`"),
+    ("ccm", "exec shell command cmd cmd.run", "use `ccm ensure exec COMMAND --logoutput`"),
     ("ccm", "rollback revert restore reset cancel abort", "use `ccm undo`"),
     ("ccm", "commit accept approve keep", "to keep a trial, use `ccm confirm`"),
     ("ccm", "log logs runs journal", "use `ccm history`"),
@@ -173,4 +173,4 @@ const HOSTS: &str = "give each machine with its own --host";
 const LATEST: &str = "`ccm undo` takes back the latest run, and `ccm history` lists the runs";
 const PREVIEW: &str = "to see what would change, use `ccm apply --noop --diff FILE`";
 const RESTART: &str = "a service restarts when a resource in its `subscribe` changes";
-const VALUES: &str = "set a fact with --fact K=V, or data with --hiera FILE";
+const VALUES: &str = "set data with --hiera FILE, below `data:`; --fact K=V sets only a fact";
