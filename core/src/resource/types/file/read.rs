@@ -47,6 +47,9 @@ impl File<Field<Text>> {
             let text = "`force` is only for `ensure: absent` and `ensure: directory`";
             return Err(block.fault("force", text).clashing_with(&["ensure"]));
         }
+        if self.ensure == Ensure::Present && (self.content.is_some() || self.source.is_some()) {
+            super::slips::warn_of_force(block);
+        }
         if self.validate.is_some() && self.ensure == Ensure::Directory && self.part.is_none() {
             let text = "`validate` is only for the content of a file";
             return Err(block.fault("validate", text).clashing_with(&["ensure"]));

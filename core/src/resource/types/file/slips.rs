@@ -1,4 +1,4 @@
-//! Warns if `source` and `content` are taken for each other.
+//! Warns if `source` and `content` are taken for each other, or `force` for `replace`.
 
 use alloc::format;
 use alloc::string::String;
@@ -64,5 +64,15 @@ pub(super) fn warn_of_file_name(text: &str, block: &Block<'_>) {
         block
             .reading()
             .warn(block.fault("content", text).into_warning());
+    }
+}
+
+/// Warns of `force: false` beside content, with which Ansible keeps an existing file.
+pub(super) fn warn_of_force(block: &Block<'_>) {
+    if block.node("force").is_some() && block.node("replace").is_none() {
+        let text = "`force: false` does not keep an existing file: write `replace: false`";
+        block
+            .reading()
+            .warn(block.fault("force", text).into_plain());
     }
 }
