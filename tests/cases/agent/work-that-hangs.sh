@@ -1,7 +1,7 @@
 # Work hangs on several boards, as on a dead network share: a later run, the first run, a health check, a trial, a second
 # manifest, a fetch, a run that waits for a lock, and a run before a reload or a pause.
 # Right: after three intervals, the fleet's status, the agent's status and the metrics say so. Nothing is ended, and all recover.
-# Tier: slow
+# Tier: system
 . "$LIB/many-agents.sh"
 need python3
 # An agent that waits to reload reports only once more, so it comes first.

@@ -1,6 +1,6 @@
 # A tarball and a bundle carry 260 MiB of container images to a machine without a network, which has room.
 # Right: they are applied as the folder is. A pipe has no size by which to tell a bomb, so its limit stays.
-# Tier: slow
+# Tier: system
 . "$LIB/packing.sh"
 mkdir site && truncate -s 260M site/images
 manifest site/manifest.yaml <<<'- file: [/srv/images: {ensure: present, source: images}]'
