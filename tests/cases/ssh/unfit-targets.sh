@@ -5,7 +5,8 @@
 target gate 2201
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
 one_line 1 'Connection refused' --host ssh://ann@127.0.0.1:2209 m.yaml; says 'ssh://ann@127.0.0.1:2209: not reached'
-one_line 1 'it must be NAME, USER@NAME, or an address such as ssh://NAME:PORT' --host gate,nas m.yaml
+one_line 1 'give each machine with its own --host' --host gate,nas m.yaml
+one_line 1 'it must be NAME, USER@NAME, or an address such as ssh://NAME:PORT' --host 'gate;nas' m.yaml
 one_line 1 'a port or brackets need the form ssh://root@[::1]' --host 'root@[::1]' m.yaml
 one_line 1 'need the form ssh://gate:2201' --host gate:2201 m.yaml
 echo 'Authorized use only' >/opt/banner; BANNER='echo Please login as the user debian; exit; ' target cloud 2202 'Banner /opt/banner'
