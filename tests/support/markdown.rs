@@ -55,7 +55,7 @@ pub fn between<'a>(line: &'a str, open: &'a str, close: &'a str) -> impl Iterato
     })
 }
 
-/// A line without what stands in backquotes.
+/// A line without its inline code.
 fn without_code(line: &str) -> String {
     line.split('`').step_by(2).collect()
 }

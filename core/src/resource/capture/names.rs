@@ -24,7 +24,7 @@ impl Names {
     /// Reads the arguments of the command.
     ///
     /// # Errors
-    /// If there is none, or one has another form.
+    /// If no name is given, or a name has an unknown form.
     pub fn parse(words: &[String]) -> Result<Self> {
         if words.is_empty() {
             return Err(Error::invalid(["nothing to capture: ", FORMS].concat()));
