@@ -143,3 +143,16 @@ fn glob_and_ipaddr_are_free_as_names_of_variables() {
         assert_eq!(result(code, &env).unwrap(), wanted);
     }
 }
+
+#[test]
+fn a_default_of_jet_can_be_indexed_sliced_and_called() {
+    let (world, host) = (World::sandbox(Value::Null), Memory::new());
+    let env = Env::new(&world, &host);
+    for (code, wanted) in [
+        (r#"[[ (map().a ?? slice("x"))[0] ]]"#, "x"),
+        (r#"[[ (map().a ?? "none")[:2] ]]"#, "no"),
+        (r#"[[ (map().a ?? upper)("a") ]]"#, "A"),
+    ] {
+        assert_eq!(result(code, &env).unwrap(), wanted);
+    }
+}

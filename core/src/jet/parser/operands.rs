@@ -5,7 +5,7 @@
 //! atom      = literal | NAME | FIELD | "_"
 //! literal   = NUMBER | CHARACTER | QUOTED | RAW | "true" | "false" | "nil"
 //! suffix    = FIELD+                                 not after white space or a literal
-//!           | "(" arguments ")"                      only after a name, field, call or index
+//!           | "(" arguments ")"                      only after a name, field, call, index or `??`
 //!           | "[" expression "]"                     likewise
 //!           | "[" expression? ":" expression? "]"    likewise
 //! arguments = (expression ",")* expression?          at most one is "_"
@@ -27,7 +27,7 @@ use crate::value::Text;
 
 impl Parser<'_> {
     pub(super) fn operand(&mut self) -> Result<Expr> {
-        use ExprKind::{Call, Chain, Field, Identifier, Index};
+        use ExprKind::{Call, Chain, Default, Field, Identifier, Index};
         let mut value = if self.eat(Operator("(")) {
             let inner = self.parse_expression()?;
             self.expect(Operator(")"), "a closing parenthesis")?;
@@ -45,7 +45,7 @@ impl Parser<'_> {
                 }
                 (
                     Operator("(" | "["),
-                    Identifier(_) | Field(_) | Chain(..) | Call(..) | Index(..),
+                    Identifier(_) | Field(_) | Chain(..) | Call(..) | Index(..) | Default(..),
                 ) => self.with_brackets(Box::new(value))?,
                 _ => return Ok(value),
             };
