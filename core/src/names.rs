@@ -114,8 +114,8 @@ pub enum Notice<'a> {
     Condition(&'a [u8]),
     /// A text is compared with a value of another type.
     Comparison(&'a str, &'a Value),
-    /// Two short texts that differ only in case are compared.
-    OtherCase,
+    /// A short text is compared with the same text in another case.
+    OtherCase(&'a str),
     /// A key in brackets has given this text.
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
@@ -151,7 +151,7 @@ impl<'a> Notice<'a> {
         };
         if let Value::Text(other) = other {
             let is_near = text.len() <= 24 && text.eq_ignore_ascii_case(other) && text != other;
-            return is_near.then_some(Self::OtherCase);
+            return is_near.then_some(Self::OtherCase(text));
         }
         let is_typed = matches!(other, Value::Bool(_) | Value::Int(_) | Value::Float(_));
         is_typed.then_some(Self::Comparison(text, other))

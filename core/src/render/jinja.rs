@@ -36,7 +36,13 @@ impl Env<'_> {
         if is_jinja(file.name()) && !file.text().contains(left) {
             let text = "jet() copies {{ }} as plain text: call template() instead, and write \
                         variables as {{ Data.NAME }}";
-            self.warn_at(file, file.text().find("{{"), text);
+            // `{{ .Name }}` and `{{ $labels }}` are Go's, as in the files of Docker and Prometheus.
+            let is_go = |at: usize| {
+                let code = file.text()[at + 2..].trim_start_matches(['-', ' ']);
+                code.starts_with(['.', '$'])
+            };
+            let mut braces = file.text().match_indices("{{").map(|(at, _)| at);
+            self.warn_at(file, braces.find(|at| !is_go(*at)), text);
         }
     }
 

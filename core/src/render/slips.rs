@@ -286,7 +286,7 @@ impl Env<'_> {
             Notice::Map => self.printed_map(site, &|error| error),
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
-            Notice::OtherCase => self.platform_in_other_case(site),
+            Notice::OtherCase(text) => self.platform_in_other_case(text, site),
             Notice::Needed => return Err(self.needed(site)),
             Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
             Notice::Plain(text) => self.slip(Severity::Plain, Error::invalid(text).at(site)),
@@ -328,8 +328,21 @@ impl Env<'_> {
     }
 
     /// Ansible and Puppet write `Debian`, so a translated condition would never hold.
-    fn platform_in_other_case(&self, site: Site) {
-        if self.world.slips.may_examine() && nearby(site.line(), 0).contains("info.platform") {
+    fn platform_in_other_case(&self, text: &str, site: Site) {
+        if !self.world.slips.may_examine() {
+            return;
+        }
+        let (line, lower) = (nearby(site.line(), 0), text.to_ascii_lowercase());
+        let is_fact = |name| {
+            let mut path = ["host", "info", name].into_iter();
+            let fact = path.try_fold(self.world.facts(), |facts, key| facts.as_map()?.get(key));
+            fact.and_then(Value::as_text) == Some(&lower)
+        };
+        // A line that has the text in lower case too allows for both spellings.
+        if line.contains("info.platform")
+            && (is_fact("platform") || is_fact("platformFamily"))
+            && !line.split(['"', '\'', '\\']).any(|quoted| quoted == lower)
+        {
             let text = "the facts platform and platformFamily are in lower case, such as debian";
             self.slip(Severity::Plain, Error::invalid(text).at(site));
         }

@@ -7,6 +7,7 @@ when() {
 }
 when 'Facts.host.info.platformFamily == "Debian"'
 grep -q 'lower case' out.txt || fail "no warning: $(cat out.txt)"
-for right in 'Facts.host.info.platformFamily == "debian"' '"a" != "A"'; do
+family=Facts.host.info.platformFamily
+for right in "$family"' == "debian"' "$family"' != "" && "Ab" != "AB"' "$family == \"Debian\" || $family == \"debian\""; do
     when "$right"; exits 1 grep 'lower case' out.txt || fail "a warning for $right"
 done
