@@ -320,3 +320,23 @@ pub(super) fn misspelt_defaults(items: &Items) -> Option<Error> {
         "this is the name of a resource: write `defaults` for shared properties, or quote the name";
     Some(Error::invalid(text).at(items.source.at(item.span)))
 }
+
+/// Warns of a list that has only `defaults`, which may be meant for the following lists. The warning
+/// is plain, since the resources of the list may be commented out.
+pub(super) fn lone_defaults(root: &Node, source: &Source) -> Option<Error> {
+    let lists = root.get("ccm")?.get("resources")?.items()?;
+    let defaults =
+        lists
+            .iter()
+            .find_map(|list| match list.entries()?.first()?.value.items()? {
+                [only] => only.entry("defaults"),
+                _ => None,
+            })?;
+    let text = "`defaults` count only for their own list, which has no resources: move the \
+                resources into this list";
+    Some(
+        Error::invalid(text)
+            .at(source.at(defaults.span))
+            .into_plain(),
+    )
+}

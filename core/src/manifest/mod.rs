@@ -163,6 +163,10 @@ impl Manifest {
         let unused = unused_keys::in_manifest(&document, &files, &keys.unwrap_or_default(), inputs);
         let mut warnings = core::mem::take(&mut document.warnings);
         warnings.extend(unused);
+        warnings.extend(mistakes::lone_defaults(
+            document.yaml.root(),
+            document.yaml.source(),
+        ));
         enforce(&resolved)?;
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
