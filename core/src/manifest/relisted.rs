@@ -4,6 +4,7 @@
 //! each file keeps its place among the layers, and is resolved again there if it reads a key that
 //! has changed since.
 
+use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,7 +13,7 @@ use super::reads::Reads;
 use super::shared::{Step, with_external};
 use super::suspects::{differ_at, differences, entries, find, insert};
 use super::{Inputs, slips};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Files;
 use crate::render::{Env, Layer, Severity, Shared, Suspect};
 use crate::value::{Map, NameSet, Value, merge};
@@ -20,8 +21,11 @@ use crate::yaml::{Document, Node};
 
 /// Returns the inherited values, with those of `steps` built from the current keys.
 ///
+/// A file that cannot be resolved with those keys keeps its values, which later files may have
+/// replaced. A resource that reads such an outdated value gets the error as a warning.
+///
 /// # Errors
-/// If a file cannot be resolved with those keys.
+/// If the values become too large.
 pub(super) fn build_again(
     inherited: &Rc<Shared>,
     steps: &[Step<'_>],
@@ -37,10 +41,20 @@ pub(super) fn build_again(
         let (source, host) = (step.file.source(), inputs.host);
         let world = slips::world_of_data(source, inputs.facts, inputs.environ)
             .with_earlier_data(seen.clone());
-        let mut data = slips::resolve_in(source, &Env::timed(&world, host), host)?.data;
+        let resolved = slips::resolve_in(source, &Env::timed(&world, host), host);
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
         let outdated = keys_reading(step.file, &|path| differ_at(&layer.seen, &seen, path), host);
+        let mut data = match resolved {
+            Ok(resolved) => resolved.data,
+            Err(error) => {
+                for (key, value) in layer.data.iter().filter(|(key, _)| outdated.contains(key)) {
+                    let error = error.copy().doing(format!("{key} keeps its earlier value"));
+                    add_outdated(&[String::from(&**key)], value, &error, &mut shared.suspects);
+                }
+                continue;
+            }
+        };
         for (key, value) in layer.data.iter().filter(|(key, _)| !outdated.contains(key)) {
             data.insert(key.clone(), value.clone());
         }
@@ -55,6 +69,24 @@ pub(super) fn build_again(
         keep_suspects(shared, inherited, steps, inputs);
     }
     Ok(shared)
+}
+
+/// Adds a suspect for each value in `value`, since a later file may replace only a part of a map.
+fn add_outdated(path: &[String], value: &Value, error: &Error, to: &mut Vec<Rc<Suspect>>) {
+    let Value::Map(map) = value else {
+        return to.push(Rc::new(Suspect {
+            path: path.to_vec(),
+            used: Some(value.clone()),
+            meant: None,
+            severity: Severity::Plain,
+            error: error.copy(),
+        }));
+    };
+    for (key, value) in map.iter() {
+        let mut path = path.to_vec();
+        path.push(String::from(&**key));
+        add_outdated(&path, value, error, to);
+    }
 }
 
 /// The `Data` that the file of `step` has seen as the layer `at`, with the changes since then.
