@@ -15,7 +15,7 @@ use crate::error::{Error, Result};
 use crate::render::Env;
 use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address, is_seed};
 use crate::resource::system::sweep::{Sweep, Verdict};
-use crate::resource::{Planned, Ready};
+use crate::resource::{Known, Planned, Ready};
 use crate::text::address::{has_scheme, is_remote};
 use crate::value::{NameMap, Text};
 
@@ -25,11 +25,36 @@ pub(super) struct ReadAhead {
     /// The remote manifests that were fetched early for a sweep such as `purge`, by address. Their
     /// `apply` resources later reuse the same bytes.
     pub(super) fetched: NameMap<Loaded>,
-    /// The number of times that the child manifests have been reread.
-    rereads: usize,
-    /// Whether a resource has changed the machine since the last sweep such as `purge`, so that the
-    /// child manifests must be reread.
-    pub(super) is_outdated: bool,
+    for_sweeps: Rereads,
+    /// For the guards against a lock-out, which must not use up the rereads of sweeps.
+    for_logins: Rereads,
+}
+
+impl ReadAhead {
+    /// Notes that a resource has changed the machine. It may have written a child manifest or a
+    /// file that one reads, or set up the network.
+    pub(super) fn note_change(&mut self) {
+        self.for_sweeps.is_due = true;
+        self.for_logins.is_due = true;
+    }
+}
+
+/// Decides when the child manifests are read again.
+#[derive(Debug, Default)]
+struct Rereads {
+    is_due: bool,
+    count: usize,
+}
+
+impl Rereads {
+    /// Marks the child manifests to be read again, if that is due.
+    fn mark(&mut self, known: &Known) {
+        if core::mem::take(&mut self.is_due) {
+            self.count += 1;
+            let mut manifests = known.run.manifests.borrow_mut();
+            manifests.reread(self.count <= MOST_REREADS);
+        }
+    }
 }
 
 /// How a manifest takes part in the run.
@@ -120,23 +145,21 @@ pub(super) fn prepare(
 ) -> Result<()> {
     let behaviour = &resource.kind.behaviour;
     let Some(sweep) = (behaviour.sweep)(resource) else {
-        if (behaviour.reads_ahead)(resource, &stage.session.known, &*stage.host) {
-            read_children(Fetch::None, run, stage)?;
+        let session = &mut *stage.session;
+        if (behaviour.reads_ahead)(resource, &session.known, &*stage.host) {
+            if behaviour.has_home {
+                session.read_ahead.for_logins.mark(&session.known);
+            }
+            read_later(run, stage)?;
         }
         return Ok(());
     };
     let known = stage.session.known.clone();
-    let (ahead, manifests) = (&mut stage.session.read_ahead, &known.run.manifests);
-    // Reread the child manifests, since earlier resources may have written one or set up the
-    // network.
-    if core::mem::take(&mut ahead.is_outdated) {
-        ahead.rereads += 1;
-        manifests.borrow_mut().reread(ahead.rereads <= MOST_REREADS);
-    }
+    stage.session.read_ahead.for_sweeps.mark(&known);
     read_children(Fetch::Running, run, stage)?;
     let mut verdict = gate(sweep, resource, stage)?;
     if !verdict.is_held && needs_skipped(sweep, resource, stage) {
-        manifests.borrow_mut().read_deferred();
+        known.run.manifests.borrow_mut().read_deferred();
         read_children(Fetch::All, run, stage)?;
         verdict = gate(sweep, resource, stage)?;
     }
@@ -232,6 +255,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
             .map(|(at, it)| (at, it.clone()))
             .collect_small(),
         size: plan.resources.len(),
+        is_discarded: false.into(),
     };
     for resource in &manifest.resources {
         (resource.kind.behaviour.on_read)(
@@ -327,7 +351,7 @@ fn read_manifest(
             return Content::Deferred;
         }
         let may_fetch = fetch != Fetch::None;
-        ahead.is_outdated |= !may_fetch;
+        ahead.for_sweeps.is_due |= !may_fetch;
         match may_fetch.then(|| (stage.load)(parent.world.directory(), name)) {
             Some(Ok(loaded)) => ahead.fetched.insert(name.clone(), loaded),
             // The server has answered with something that is not a manifest.

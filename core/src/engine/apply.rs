@@ -136,7 +136,9 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     if !event.outcome.skipped || !event.unmet.is_empty() {
         stage.session.watch_wildcards(resource, event.noop);
     }
-    stage.session.read_ahead.is_outdated |= event.outcome.changed && !event.noop;
+    if event.outcome.changed && !event.noop {
+        stage.session.read_ahead.note_change();
+    }
     if event.outcome.failed || select::has_refused(event, stage) {
         let title = event.without(&stage.private()).title();
         stage.session.known.run.managed.add_failure(title);

@@ -11,7 +11,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, Ref, RefCell};
 
-use super::manifests::Manifest;
+use super::manifests::{Manifest, is_seed};
 use super::{purge, real_path};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -155,7 +155,8 @@ impl Managed {
         let unlisted = core::mem::take(&mut known.run.manifests.borrow_mut().unlisted);
         for manifest in unlisted {
             for resource in manifest.present() {
-                if !self.listed.borrow().contains(&address(&resource.common)) {
+                let counts = !manifest.is_discarded.get() || is_seed(resource);
+                if counts && !self.listed.borrow().contains(&address(&resource.common)) {
                     let writes = resource.writes(&manifest.world, known, host);
                     let id = with_place(&resource.id(), &resource.common);
                     self.add(&id, &writes, &mut real, host);

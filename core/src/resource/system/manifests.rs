@@ -10,6 +10,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::cell::Cell;
 
 use super::managed::with_parents;
 use super::sweep::Sweep;
@@ -64,6 +65,8 @@ pub(crate) struct Manifest {
     pub(crate) applies: Vec<(usize, Planned)>,
     /// The total number of resources in the manifest.
     pub(crate) size: usize,
+    /// Whether this is an early reading that the turn of its `apply` has replaced.
+    pub(crate) is_discarded: Cell<bool>,
 }
 
 /// An `apply`, with its manifest if that has been read.
@@ -152,7 +155,7 @@ impl Manifests {
     /// Sets the content of the manifest at the index path `place`, discarding what was known about
     /// that manifest and its descendants.
     pub(crate) fn set(&mut self, place: &Text, content: Content, is_final: bool) {
-        self.forget(place);
+        self.forget(place, is_final);
         match &content {
             Content::None => {}
             Content::Deferred => _ = self.deferred.insert(place.clone()),
@@ -191,19 +194,20 @@ impl Manifests {
     }
 
     /// Discards what is known about a child manifest and its descendants. The nesting limit of
-    /// `apply` bounds the recursion.
-    fn forget(&mut self, place: &str) {
+    /// `apply` bounds the recursion. `is_turn` says that the run has reached the `apply`.
+    fn forget(&mut self, place: &str, is_turn: bool) {
         self.unread.remove(place);
         self.gaps.remove(place);
         self.deferred.remove(place);
         let Some(child) = self.children.get_mut(place) else {
             return;
         };
-        child.is_final = true;
+        let has_run = core::mem::replace(&mut child.is_final, true);
         if let Content::Read(old) = core::mem::replace(&mut child.content, Content::None) {
             self.size -= old.size;
+            old.is_discarded.set(is_turn && !has_run);
             for (index, _) in &old.applies {
-                self.forget(&old.place_of(*index));
+                self.forget(&old.place_of(*index), is_turn);
             }
         }
     }
@@ -233,7 +237,7 @@ impl Manifests {
     /// previous content.
     pub(crate) fn next_unread(&mut self) -> Option<(Text, Child)> {
         let place = self.unread.pop_first()?;
-        self.forget(&place);
+        self.forget(&place, false);
         let child = self.children.get(&place)?.clone();
         Some((place, child))
     }
