@@ -55,6 +55,10 @@ impl Index {
         for (written, extent) in effects.writes.iter() {
             if effects.freedom == Freedom::Files {
                 self.add_names(change, path::name(written));
+                // A service of runit has the name of its directory.
+                if let Some(service) = written.strip_suffix("/run") {
+                    self.add_names(change, path::name(service));
+                }
             }
             if let Some(target) = effects.links.get(written) {
                 let (directory, _) = self.resolve(&path::parent(written), host);

@@ -17,10 +17,10 @@ use super::Event;
 use super::event::Properties;
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::host::Host;
+use crate::host::{FileKind, Host};
 use crate::resource::effects::Effects;
 use crate::resource::system::managed::with_parents;
-use crate::resource::{Doubt, Known, REMOVAL_OF, Ready, Type};
+use crate::resource::{Doubt, Known, REMOVAL_OF, Ready, TYPES, Type};
 use crate::text::path;
 use crate::value::NameMap;
 
@@ -152,6 +152,15 @@ impl PredictedState {
     /// Whether a predicted change lists `path`, or a path below it.
     pub(super) fn writes(&self, path: &str, host: &dyn Host) -> bool {
         !self.is_rehearsal && !self.expected.is_empty() && self.index.touches(path, host)
+    }
+
+    /// Whether a predicted change creates, rewrites or removes `path` itself.
+    pub(super) fn changes(&self, path: &str, host: &dyn Host) -> bool {
+        let found = || Some(host.stat_target(path).ok()??.kind);
+        let removes =
+            |kind: &Type| kind.is_path && self.remover(&[kind.name, "#", path].concat()).is_some();
+        (self.writes(path, host) && found() != Some(FileKind::Directory))
+            || (!self.is_rehearsal && TYPES.iter().any(removes))
     }
 
     /// Whether the predicted changes so far rule out the uncertainty `doubt`.
