@@ -4,7 +4,6 @@
 //! end of the run, since a later subscriber may still handle the change. `pending` deals with a
 //! late change to a name that the subscriber has already seen.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,7 +15,7 @@ use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Observer, wildcard};
 use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 /// The wildcards of a run so far, and the changes that they have missed. Names are qualified by
 /// their manifest, with [`Session::journal_name`].
@@ -25,8 +24,8 @@ pub(super) struct LateChanges {
     subscribers: Vec<Planned>,
     /// The wildcards, by the text before their first `*`.
     wildcards: NameMap<Vec<Wildcard>>,
-    /// The lengths of the keys of `wildcards`.
-    lengths: BTreeSet<usize>,
+    /// The lengths of the keys of `wildcards`, each once.
+    lengths: Vec<usize>,
     /// In the order of their events.
     changes: Vec<Change>,
     /// The indices of the changes that a subscription to a name handles.
@@ -48,7 +47,7 @@ struct Change {
     event: EventId,
     resource: Planned,
     /// Indices into `subscribers`.
-    missed_by: BTreeSet<usize>,
+    missed_by: Vec<usize>,
 }
 
 impl Session {
@@ -68,7 +67,7 @@ impl Session {
                 count: self.history_at(depth).len(),
                 is_dry,
             };
-            self.late.lengths.insert(prefix.len());
+            add_once(&mut self.late.lengths, prefix.len());
             self.late.wildcards.or_default(&prefix).push(wildcard);
             has_any = true;
         }
@@ -85,7 +84,7 @@ impl Session {
         let mut names: Vec<String> = names(resource).collect_small();
         let contents = contents::name(resource.kind, &resource.common);
         names.extend_small(contents.as_deref().map(String::from));
-        let (mut missed_by, mut keys) = (BTreeSet::new(), Vec::new());
+        let (mut missed_by, mut keys) = (Vec::new(), Vec::new());
         for depth in 0..=self.depth() {
             for name in &names {
                 let past = self.history_at(depth).named(name);
@@ -93,7 +92,7 @@ impl Session {
                     let key = self.journal_name(name, depth);
                     for wildcard in self.late.candidates(&key) {
                         if wildcard.is_dry == event.noop && wildcard.misses(name, past.index) {
-                            missed_by.insert(wildcard.subscriber);
+                            add_once(&mut missed_by, wildcard.subscriber);
                         }
                     }
                     keys.push(key);
@@ -138,10 +137,11 @@ impl Session {
 
     /// Warns once for each subscriber that has missed a change.
     pub(in crate::engine) fn warn_of_late_changes(&self, observer: &mut dyn Observer) {
-        let mut missed = BTreeMap::<usize, Vec<&Planned>>::new();
+        let subscribers = self.late.subscribers.iter();
+        let mut missed: Vec<Vec<&Planned>> = subscribers.map(|_| Vec::new()).collect_small();
         for change in &self.late.changes {
             for at in &change.missed_by {
-                missed.entry(*at).or_default().push(&change.resource);
+                missed[*at].push(&change.resource);
             }
         }
         let title_of = |resource: &Planned| {
@@ -153,19 +153,26 @@ impl Session {
                 shown.title()
             }
         };
-        for (at, resources) in missed {
+        // A role that is applied several times would repeat its warning.
+        let mut given = NameSet::default();
+        for (subscriber, resources) in self.late.subscribers.iter().zip(&missed) {
+            if resources.is_empty() {
+                continue;
+            }
             let first = resources.iter().copied().take(LISTED);
             let mut list = first.map(title_of).collect_small::<Vec<_>>().join(", ");
             if resources.len() > LISTED {
                 list += &format!(" and {} more", resources.len() - LISTED);
             }
-            let title = &title_of(&self.late.subscribers[at]);
+            let title = &title_of(subscriber);
             let text = &format!(
                 "{title} is not refreshed for {list}, since a wildcard follows only earlier \
                  resources: move the subscriber down, and refresh it once yourself. If the order \
                  is meant, `require` the subscriber"
             );
-            observer.note(&Note::Warning { title, text });
+            if given.insert(text.as_str().into()) {
+                observer.note(&Note::Warning { title, text });
+            }
         }
     }
 }
@@ -173,7 +180,7 @@ impl Session {
 impl LateChanges {
     /// The wildcards whose text before the `*` is the start of `key`.
     fn candidates<'a>(&'a self, key: &'a str) -> impl Iterator<Item = &'a Wildcard> {
-        let lengths = self.lengths.range(..=key.len());
+        let lengths = self.lengths.iter();
         let groups = lengths.filter_map(|length| self.wildcards.get(key.get(..*length)?));
         groups.flat_map(|group| group.iter().rev().take(COMPARED))
     }
@@ -187,6 +194,12 @@ impl Wildcard {
         index >= self.count
             && (pattern.ends_with("/*") || !contents::is_name(name))
             && wildcard::matches(pattern, name)
+    }
+}
+
+fn add_once(numbers: &mut Vec<usize>, number: usize) {
+    if !numbers.contains(&number) {
+        numbers.push(number);
     }
 }
 
