@@ -106,16 +106,25 @@ pub(super) fn refused(errno: Errno) -> Error {
 fn follow(mut run: Child, first: &mut Child) -> std::io::Result<u8> {
     let signals: SigSet = STOPPING.into_iter().chain([Signal::SIGCHLD]).collect();
     signals.thread_block()?;
+    let signals = SignalFd::with_flags(&signals, SfdFlags::SFD_CLOEXEC)?;
     loop {
         if let Some(status) = run.try_wait()? {
             let code = status.code().or(status.signal().map(|number| 128 + number));
             return Ok(code.unwrap_or(1) as u8);
         }
-        let signal = signals.wait()?;
-        if let Some(pipe) = first.stdin.as_mut().filter(|_| signal != Signal::SIGCHLD) {
+        let signal = match signals.read_signal() {
+            Ok(Some(info)) => info.ssi_signo as u8,
+            Ok(None) | Err(Errno::EINTR) => continue,
+            Err(errno) => return Err(errno.into()),
+        };
+        if let Some(pipe) = first
+            .stdin
+            .as_mut()
+            .filter(|_| signal != Signal::SIGCHLD as u8)
+        {
             // Forward the signal through process 1. Ignore errors: that process may have exited
             // already.
-            let _ = pipe.write_all(&[signal as u8]);
+            let _ = pipe.write_all(&[signal]);
         }
     }
 }

@@ -237,7 +237,7 @@ impl Session {
         };
         let probe = format!("{directory}/.writable");
         files
-            .write(&probe, Content::Bytes(&[0; 4096]), &PRIVATE)
+            .write(&probe, Content::Bytes(&alloc::vec![0; 4096]), &PRIVATE)
             .and_then(|_| files.remove(&probe))
             .map_err(|error| error.doing(format!("session store {directory} cannot be written")))
     }
