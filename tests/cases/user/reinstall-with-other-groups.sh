@@ -18,6 +18,21 @@ for others in '' ', bob: {group: family}' ', bob: {group: family}, cy: {group: f
     site 'group: [family: {}, media: {gid: 2000}]' "user: [ann: {group: family}$others]"; chgrp media /home/ann; returns
 done
 
+# The manifest gives the homes to a group that is not the primary one.
+for users in ann 'ann, bob'; do for primary in '' 'group: family,'; do
+    site 'group: [web: {}, family: {}]' "user: {$primary name: '{{ Item }}', each: [$users]}" \
+        "file: {name: '/home/{{ Item }}', each: [$users], ensure: directory, group: web}"
+    old=$(stat -c %U:%G /home/*/.profile); returns; has_text <(stat -c %U:%G /home/*/.profile) "$old"
+done; done
+# So does only the manifest of the new installation.
+for group in users guests; do
+    site 'group: [family: {}]' 'user: [ann: {group: family}]'; reinstall
+    printf -- '- %s\n' 'group: [guests: {}, family: {}]' 'user: [ann: {group: family}]' "file: [/home/ann: {ensure: directory, group: $group}]" | manifest
+    applies; has_text <(stat -c %G /home/ann/.profile) family
+done
+# Otherwise the home itself decides.
+site 'group: [family: {}]' 'user: [ann: {group: family}, bob: {group: family}]'; chgrp users /home/ann/.profile; returns
+
 # A new common group gets neither of the two private homes.
 site 'user: [ann: {}, bob: {}]'; reinstall
 manifest <<<$'- group: [family: {}]\n- user: [ann: {group: family}, bob: {group: family}]'; applies

@@ -288,7 +288,7 @@ impl Group {
                 let leftovers = known
                     .run
                     .orphans
-                    .for_group(name, is_declared, &manifests, host)?;
+                    .for_group(name, is_declared, known, host)?;
                 let rules = Rules::read(host)?;
                 let gid = match rules.former_id(File::Group, self.system, tables, &leftovers) {
                     Some(gid) => gid,

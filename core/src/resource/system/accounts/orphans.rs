@@ -9,7 +9,7 @@ use core::cell::RefCell;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
-use crate::resource::known::Memo;
+use crate::resource::known::{Known, Memo};
 use crate::resource::system::manifests::Manifests;
 use crate::resource::system::optional::unless_refused;
 use crate::resource::system::processes;
@@ -41,7 +41,7 @@ pub(crate) struct DeclaredUser {
 /// A user who is yet to be created, and whose home exists.
 #[derive(Debug)]
 struct Returning {
-    /// The owner of the home.
+    /// The owner of the home, or of its dotfiles.
     ids: Ids,
     /// The primary group, if it may have had the gid of the home.
     group: Option<Text>,
@@ -115,13 +115,15 @@ impl Orphans {
         &self,
         name: &str,
         is_declared: &dyn Fn(u32) -> bool,
-        manifests: &Manifests,
+        known: &Known,
         host: &dyn Host,
     ) -> Result<Leftovers> {
+        let manifests = &*known.run.manifests.borrow();
         let (owners, mut cache) = (self.owners(host)?, self.returning.borrow_mut());
         cache.take_if(|(size, _)| *size != manifests.size);
         if cache.is_none() && self.has_homes(host)? {
-            let users = returning(&declared_users(manifests, host), &owners, host);
+            let groups = groups_of_directories(known, host);
+            let users = returning(&declared_users(manifests, host), &groups, &owners, host);
             *cache = Some((manifests.size, users));
         }
         let returning = cache.as_ref().map_or(&[][..], |(_, users)| users);
@@ -192,8 +194,30 @@ fn declared_users(manifests: &Manifests, host: &dyn Host) -> Vec<DeclaredUser> {
     users
 }
 
+/// The groups that the run gives to directories, by path.
+fn groups_of_directories(known: &Known, host: &dyn Host) -> NameMap<Text> {
+    let mut groups = NameMap::default();
+    for manifest in known.run.manifests.borrow().all() {
+        for resource in &manifest.resources {
+            if &*resource.common.ensure == "directory"
+                && resource.common.gives("group")
+                && let Some(top) = resource.writes(&manifest.world, known, host).owned.first()
+                && let Some(group) = &top.group
+            {
+                groups.insert(resource.common.name.clone(), group.clone());
+            }
+        }
+    }
+    groups
+}
+
 /// Those of the `declared` users who return to a home, sorted by uid.
-fn returning(declared: &[DeclaredUser], owners: &[Ids], host: &dyn Host) -> Vec<Returning> {
+fn returning(
+    declared: &[DeclaredUser],
+    groups: &NameMap<Text>,
+    owners: &[Ids],
+    host: &dyn Host,
+) -> Vec<Returning> {
     let homes = declared.iter().filter_map(|user| {
         let home = home_path(&user.name, user.home.as_deref());
         let ids = owner(&home, host)?;
@@ -204,7 +228,10 @@ fn returning(declared: &[DeclaredUser], owners: &[Ids], host: &dyn Host) -> Vec<
         let returns = user.uid.map_or(is_own, |uid| uid == ids[0])
             && host.user_name(ids[0]).is_none()
             && matches!(host.user(&user.name), Ok(None));
-        returns.then_some((ids, user))
+        // If the run gives the home to another group, only its content shows the primary group.
+        let other_group = groups.get(&home).filter(|group| **group != user.group);
+        let inner = other_group.and_then(|_| owner_of_dotfiles(ids[0], &home, host));
+        returns.then_some((inner.unwrap_or(ids), user))
     });
     let homes: Vec<(Ids, &DeclaredUser)> = homes.collect_small();
     let mut users: Vec<Returning> = Vec::new();
@@ -229,6 +256,16 @@ fn returning(declared: &[DeclaredUser], owners: &[Ids], host: &dyn Host) -> Vec<
         }
     }
     users
+}
+
+/// The owner of the files that came with an account. A file that root has added does not count.
+fn owner_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<Ids> {
+    [".profile", ".bashrc", ".ssh"]
+        .into_iter()
+        .find_map(|name| {
+            let found = host.stat(&path::join(&[home, name])).ok()??;
+            (found.uid == uid && found.gid != 0).then_some([uid, found.gid])
+        })
 }
 
 /// Whether two different users have the same gid.
