@@ -39,3 +39,18 @@ applies; has_text /srv/app.toml $'version = "1.5"\nport = ${PORT}'
 echo 'port = $PORT' >/srv/app.toml
 manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, values: {port: $PORT, key: $ECRET}}]'
 refuses 0 'key is written as a string'; has_text /srv/app.toml $'port = $PORT\nkey = "$ECRET"'
+
+printf '%s\n' 'port = $port' 'urls = [$A, $B]' >/srv/app.toml
+manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, values: {port: $port, urls: "[$A, $B]"}}]'; stable
+
+echo 'start = 07:30' >/srv/app.toml
+manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, values: {start: "07:30"}}]'
+refuses 0 'start is written as a string'
+
+printf '%s\n' 'script = ["""' 'echo' '"""]' '[table]' >/srv/app.toml
+manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, values: {table: {key: 1}}}]'
+applies; ends 0 python3 -c 'import tomllib; assert tomllib.load(open("/srv/app.toml", "rb"))["table"] == {"key": 1}'
+
+printf '%s\n' 'key = ["$a",' ' "b"]' >/srv/app.toml
+manifest <<<'- file: [/srv/app.toml: {ensure: present, into: ini, values: {key: "[$HOME]"}}]'
+applies; has_text /srv/app.toml 'key = "[$HOME]"'

@@ -53,9 +53,13 @@ fn check(file: &[u8]) -> Result<()> {
             }
             track_brackets(line, &mut open);
         }
-        is_in_string ^= ["'''", "\"\"\""]
-            .iter()
-            .any(|quotes| line.matches(quotes).count() == 1);
+        let mut triples = ["'''", "\"\"\""].into_iter();
+        if let Some(quotes) = triples.find(|quotes| line.matches(quotes).count() == 1) {
+            if is_in_string && let Some((_, after)) = line.rsplit_once(quotes) {
+                track_brackets(after, &mut open);
+            }
+            is_in_string = !is_in_string;
+        }
     }
     Ok(())
 }

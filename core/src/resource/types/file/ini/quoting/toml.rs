@@ -12,11 +12,11 @@ use super::{Spelled, imitate, is_remark, quote_of};
 
 /// Formats a value as typed or with the quotes of `example` if that is valid, and else as a string.
 pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
-    let is_variable = value
-        .strip_prefix('$')
-        .is_some_and(|name| is_name(name.as_bytes()) && !name.contains(char::is_lowercase));
+    let is_unchanged = value.as_bytes() == example;
+    let is_variable = is_reference(value) && (is_unchanged || !value.contains(char::is_lowercase));
+    let old = String::from_utf8_lossy(example);
     // A `$NAME` could also be a password, so only the file shows that its program replaces it.
-    if is_variable && example.starts_with(b"$") {
+    if (is_variable && old.starts_with('$')) || (lists_variable(value) && lists_variable(&old)) {
         return imitate(value, None, false);
     }
     let (accepts_bare, string) = (is_value(value), quoted(value));
@@ -32,13 +32,25 @@ pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
     let may_mean_other_type = match example {
         [b'"' | b'\'' | b'$', ..] => false,
         [] => is_variable || is_one_of(value, "True False TRUE FALSE"),
-        old => old == b"[" || is_value(&String::from_utf8_lossy(old)),
+        _ => is_unchanged || old == "[" || is_value(&old),
     };
     Spelled {
         text: string.into(),
         accepts_bare,
         doubt: may_mean_other_type.then_some(AS_STRING),
     }
+}
+
+/// Whether a text has the form `$NAME`.
+fn is_reference(text: &str) -> bool {
+    text.strip_prefix('$')
+        .is_some_and(|name| is_name(name.as_bytes()))
+}
+
+/// Whether a text is an array or inline table with an item `$NAME`.
+fn lists_variable(text: &str) -> bool {
+    let mut items = text.split(['[', ']', '}', ',', '=']).map(str::trim);
+    text.starts_with(['[', '{']) && items.any(is_reference) && !is_value(text)
 }
 
 /// Whether the only item of a list can take the place of `example`. Otherwise an array was meant.
