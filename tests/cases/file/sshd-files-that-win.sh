@@ -20,6 +20,9 @@ wins "$(writes $main "Include $main.d/*.conf\nAllowTcpForwarding no\n$no")" 'app
 # The site adds the `Include` later, or the machine has it in a block.
 site "$early" "line: [$main: {line: Include $main.d/1*.conf}]"; echo 'Port 22' >$main; warnings 0 ''; uses "$no"
 site "$early"; printf '%s\n' 'Port 22' 'Match all' "Include $main.d/*.conf" >$main; warnings 0 ''
+for pattern in "$main.d/[0-1][!a]?*.conf" '/etc/ssh/*.d/1*.conf'; do
+    site "$early"; printf '%s\n' 'Port 22' "Include $pattern" >$main; warnings 0 ''; uses "$no"
+done
 
 # The ignored line is not the site's, and sshd does not read a backup.
 site "$(writes $main 'MaxAuthTries 3' 'into: block')" "file: [$main: {ensure: present, mode: '0600'}]" "file: [$main.orig: {ensure: present, source: $main}]"

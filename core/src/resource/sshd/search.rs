@@ -8,7 +8,7 @@ use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::resource::system::text_file;
 use crate::text::ssh_config::{self, Setting};
-use crate::text::{lines, path, wildcard};
+use crate::text::{glob, lines, path};
 use crate::value::{NameSet, Text};
 
 /// A line with a setting.
@@ -128,20 +128,20 @@ impl<'a> Search<'a> {
 
     /// The files that an argument of `Include` names, in the order in which sshd reads them. The
     /// file at which the search ends counts even if it is yet to be created.
-    fn included(&self, pattern: &str) -> Vec<String> {
+    fn included(&self, pattern: &str) -> Vec<Text> {
         let pattern = path::resolve("/etc/ssh", pattern);
-        let directory = path::parent(&pattern);
-        let mut names = NameSet::default();
+        let (directory, pattern) = (path::parent(&pattern), pattern.replace("[!", "[^"));
+        let mut files = NameSet::default();
+        files.add(self.path);
         for name in self.host.list(&directory).unwrap_or_default() {
-            names.insert(name.into());
+            files.add(&path::join(&[&directory, &name]));
         }
-        if path::parent(self.path) == directory {
-            names.insert(path::name(self.path).into());
-        }
-        let visible = names.iter().filter(|name| !name.starts_with('.'));
+        let visible = files
+            .iter()
+            .filter(|file| !path::name(file).starts_with('.'));
         visible
-            .map(|name| path::join(&[&directory, name]))
-            .filter(|file| wildcard::matches(&pattern, file))
+            .filter(|file| glob::matches(&pattern, file))
+            .cloned()
             .collect_small()
     }
 }
