@@ -10,7 +10,7 @@ END
 applies --noop --diff m.yaml
 grep -q '^+option domain-search new.example' out.txt && grep -q "^+greeting: it's new" out.txt || fail "a value is hidden"
 
-for pair in '/opt/app/etc/config/haproxy.cfg option httplog' '/etc/config/app.ini ; list of ports' '/etc/config/app.hcl config {'; do
+for pair in '/opt/app/etc/config/haproxy.cfg option httplog' '/opt/app/etc/config/a.yaml list of users' '/etc/config/app.ini ; list of ports' '/etc/config/app.hcl config {'; do
     manifest <<<"- file: [${pair%% *}: {ensure: present, parents: true, content: \"${pair#* }\\nport 80\"}]"
     refuses 0 '+port 80' --noop --diff m.yaml
 done

@@ -24,7 +24,7 @@ impl SecretFile {
     pub(crate) fn named(file: &str) -> Option<Self> {
         let directory = path::parent(file);
         // Other programs have an `etc/config` too, and give their files these endings.
-        let is_foreign = [".cfg", ".conf", ".ini"]
+        let is_foreign = [".cfg", ".conf", ".ini", ".toml", ".yaml", ".yml"]
             .iter()
             .any(|ending| file.ends_with(ending));
         let is_in_tree = directory.ends_with(uci::DIRECTORY) && !is_foreign;
