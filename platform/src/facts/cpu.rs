@@ -105,11 +105,15 @@ fn parse(text: &str) -> Vec<Processor<'_>> {
     let (preface, body) =
         entries.split_at(entries.iter().position(is_heading).unwrap_or(entries.len()));
     let valid = body.split(is_malformed).next().unwrap_or_default();
-    // Old ARM kernels print one name for all processors.
-    let common_name = Section(preface).get(&["Processor"]);
+    // Old ARM kernels print one name for all following processors.
+    let mut common_name = Section(preface).get(&["Processor"]);
     let sections = valid.chunk_by(|_, next| !is_heading(next)).map(Section);
     sections
-        .map(|section| section.processor(common_name))
+        .map(|section| {
+            let processor = section.processor(common_name);
+            common_name = section.get(&["Processor"]).or(common_name);
+            processor
+        })
         .collect_small()
 }
 
@@ -144,10 +148,17 @@ impl<'a> Section<'_, 'a> {
         let text = |keys: &[&str]| self.get(keys).unwrap_or_default();
         let number = |keys: &[&str]| self.entry(keys).and_then(number_in).unwrap_or(0);
         let name = self.get(&["model name", "Model Name", "cpu", "uarch"]);
+        // Some vendors name their chip after the lines of its core.
+        let is_renamed = matches!(
+            self.entry(&["CPU part", "model name"]),
+            Some(("model name", _))
+        );
         // For IBM's POWER, the name is the only source of vendor, family and model.
         let power = name.filter(|name| name.contains("POWER"));
         let vendor = power.map_or_else(|| self.vendor(), |_| "IBM");
-        let arm_part = self.get(&["CPU part"]).filter(|_| vendor == "ARM");
+        let arm_part = self
+            .get(&["CPU part"])
+            .filter(|_| vendor == "ARM" && !is_renamed);
         let arm_name = arm_part.map(|part| known(ARM_PARTS, part).unwrap_or("Undefined"));
         let model = self.get(&["model", "CPU part", "mimpid"]);
         let mhz = text(&["cpu MHz", "cpu MHz dynamic", "clock"]);
@@ -326,6 +337,15 @@ mod tests {
         let found = parse("processor: 0\ncache size: 512 KB\nrevision: 2.1 (pvr 004b 0201)\n");
         assert_eq!((found[0].cache, found[0].stepping), (512, 2));
         assert_eq!(parse("processor: 0\nCPU revision: 5 & 3\n")[0].stepping, 0);
+    }
+
+    #[test]
+    fn a_later_name_replaces_an_earlier_one() {
+        let core = "processor: 0\nCPU implementer: 0x41\nCPU part: 0xd03\n";
+        assert_eq!(parse(core)[0].name, "Cortex-A53");
+        assert_eq!(parse(&format!("{core}model name: S905"))[0].name, "S905");
+        let found = parse("Processor: a\nprocessor: 0\nProcessor: b\nprocessor: 1\n");
+        assert_eq!((found[0].name, found[1].name), ("a", "b"));
     }
 
     #[test]
