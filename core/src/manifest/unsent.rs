@@ -25,8 +25,9 @@ pub struct Unsent {
     pub(super) fault: Option<Error>,
     /// The paths that every run needs in the folder that is sent whole.
     pub(super) needed: Vec<Needed>,
-    /// Whether a command starts in that folder, where it may create files.
-    pub(super) has_command: bool,
+    /// Whether a command starts in the site's folder, where it may create files.
+    #[doc(hidden)]
+    pub has_command: bool,
 }
 
 #[derive(Debug)]

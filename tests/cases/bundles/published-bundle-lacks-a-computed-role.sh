@@ -16,3 +16,13 @@ manifest nas.yaml <<<'- apply: ["roles/{{ Item }}": {each: [web]}]'
 for call in check 'publish FLEET --key key'; do ends 0 ccm mesh $call; exits 1 names_role || fail "$call: $(cat out.txt)"; done
 applies obj://FLEET/nas.ccm --node nas --key key.pub
 has_text /srv/web web
+
+# A command builds the folder on the machine, and the local copy is ignored.
+mkdir -p site/dist; touch site/dist/a; echo dist >site/.ccmignore
+echo 'machines: {nas: {manifest: site/manifest.yaml}}' >mesh.yaml
+manifest site/manifest.yaml <<'END'
+- exec: ["mkdir dist; echo new >dist/a": {provider: shell}]
+- file: [/srv/built: {ensure: directory, recurse: true, source: "{{ Item }}", each: [dist]}]
+END
+ends 0 ccm mesh publish BUILT --key key
+applies obj://BUILT/nas.ccm --node nas --key key.pub; has_text /srv/built/a new

@@ -163,8 +163,8 @@ impl<'a, 'b> Walk<'a, 'b> {
             Err(error) => {
                 // A child with zero bytes in it is an archive, and a command may fill an empty one.
                 let text = source.text();
-                let is_no_fault =
-                    text.contains('\0') || (text.is_empty() && self.unsent.has_command);
+                let is_no_fault = text.contains('\0')
+                    || (text.is_empty() && self.is_top_whole && self.unsent.has_command);
                 if always_runs && !is_no_fault {
                     self.unsent.fault.get_or_insert(error);
                 }
@@ -222,7 +222,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             at.site = items.source.at(item.span);
             at.always_runs = always_runs && !may_be_skipped && !may_be_absent;
             at.is_source = &*item.kind != "apply";
-            self.unsent.has_command |= &*item.kind == "exec" && self.is_in_top_folder(directory);
+            self.unsent.has_command |= &*item.kind == "exec" && is_in(directory, self.top);
             self.item(item, &at)?;
             search.item(item);
             self.arguments(&mut search, &at)?;
