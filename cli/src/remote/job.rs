@@ -91,8 +91,7 @@ fn refuse_local_paths(call: &Call) -> Result<()> {
             "a session and --host cannot be used together: put the resources into a manifest",
         ));
     }
-    let is_for_ssh =
-        |key: &str| key.starts_with("id_") || (key.contains("/.ssh/id_") && !key.ends_with(".pub"));
+    let is_for_ssh = |key: &str| matches!(path::name(key), "id_ecdsa" | "id_ed25519" | "id_rsa");
     if call.value("--key").is_some_and(is_for_ssh) {
         return Err(Error::invalid(
             "--key is for signed bundles: give an ssh key with --ssh 'ssh -i FILE'",
