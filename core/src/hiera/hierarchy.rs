@@ -134,6 +134,12 @@ impl Level<'_> {
         Some(self.suggest(&path, &near))
     }
 
+    /// Whether this level begins like `other`, and reads `fact` from `host.info`.
+    pub(super) fn corrects(&self, other: &Level<'_>, fact: &str) -> bool {
+        self.text.split('{').next() == other.text.split('{').next()
+            && self.text.contains(&["host.info.", fact].concat())
+    }
+
     /// The warning that the level reads the missing fact `path`, and probably means `near`.
     pub(super) fn suggest(&self, path: &str, near: &str) -> Error {
         let text = format!("level {}: fact {path} does not exist", self.text);

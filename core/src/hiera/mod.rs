@@ -272,6 +272,10 @@ impl Document {
                 && let Some((fact, meant)) = env.level_with_host_info(level.text, fuel)
                 && meant != name
                 && hierarchy.overrides.get(&meant).is_some()
+                && !hierarchy
+                    .order
+                    .iter()
+                    .any(|other| other.corrects(level, fact))
             {
                 resolved.warn_of_misplaced_fact(level, fact, env);
             }

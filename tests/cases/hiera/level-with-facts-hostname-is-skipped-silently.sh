@@ -21,3 +21,4 @@ done
 level "Facts['hostname'] ?? ''"; is silent ''
 level 'Facts.hostname ?? Facts.host.info.hostname'; is silent ''; wrote large
 level "Facts.hostname ?? ''"; is silent '' --fact hostname=other
+level "Facts.hostname ?? '' }}\", \"host:{{ Facts.host.info.hostname"; is silent ''; wrote large
