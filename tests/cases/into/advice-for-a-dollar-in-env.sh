@@ -6,3 +6,7 @@ echo PASSWORD= >/srv/.env
 sets 'pa$word'; warns 'single quotes'
 sets "'pa\$word'"; silent
 [ "$(sh -c '. /srv/.env; echo "$PASSWORD"')" = 'pa$word' ] || fail "cut: $(cat /srv/.env)"
+
+# The advised quotes cannot hold a value with an apostrophe.
+manifest <<<"- file: [/srv/other.env: {ensure: present, into: ini, values: {PASS: \"'it's'\"}}]"
+echo '  strict: true' >>m.yaml; refuses 0 'ends its single quotes early'

@@ -156,7 +156,13 @@ pub(super) fn spell<'v>(
         Syntax::Variable => {
             let is_likely = file.has_quotes || !key.contains(char::is_lowercase);
             let is_risky = shell::read(value, example) > Bare::Expanded;
-            return imitate(value, None, is_likely && is_risky);
+            let mut spelled = imitate(value, None, is_likely && is_risky);
+            // Compose accepts an escaped quote.
+            let has_inner = value.matches('\'').count() > 2 && !value.contains("\\'");
+            if is_risky && value.starts_with('\'') && has_inner {
+                spelled.doubt = Some(INNER_QUOTE);
+            }
+            return spelled;
         }
         Syntax::Unknown => return imitate(value, quote, file.has_quotes && value.contains(' ')),
     };
@@ -275,5 +281,7 @@ const AS_TEXT: &str = "is written as plain text, with quotes or escapes: to use 
 const PERCENT: &str = "has a % before a digit, so systemd ignores it: write %%";
 const DOLLAR: &str = "may need quotes, since a shell or Compose expands its $: to keep the $, \
      include single quotes in the value, as in \"'a$b'\"";
+const INNER_QUOTE: &str = "has a ' that ends its single quotes early: use double quotes, with the \
+     escapes of the file's program";
 const UNKNOWN: &str = "may need quotes or escapes, but ccm does not know this file's syntax: \
      include any that are needed in the value, as in '\"a b\"'";
