@@ -84,14 +84,43 @@ pub fn run(tier: Tier) -> Outcome {
 /// Runs `cargo test`, and counts its tests. Vectors and other inputs of a test do not count.
 fn run_and_count(cargo: &mut Command) -> Outcome {
     let summary = Regex::new(r"^test result: \w+\. (\d+) passed")?;
+    let mut failures = Failures::default();
     let status = shell::follow(cargo, |line| {
+        failures.read(line);
         let count = summary
             .captures(line)
             .and_then(|found| found[1].parse().ok());
         passed::add(count.unwrap_or(0));
     })?;
-    ensure!(status.success(), "some tests failed");
+    ensure!(status.success(), "some tests failed{}", failures.text);
     Ok(())
+}
+
+/// The start of the output of each failed test.
+#[derive(Default)]
+struct Failures {
+    text: String,
+    /// How many further lines are kept.
+    room: usize,
+}
+
+impl Failures {
+    fn read(&mut self, line: &str) {
+        if line.starts_with("---- ") {
+            self.room = 20;
+        } else if line.contains("FAILED:")
+            || (line.contains(" passed, ") && !line.contains(" 0 failed"))
+        {
+            // A test with its own `main`.
+            self.room = self.room.max(1);
+        } else if line == "failures:" {
+            self.room = 0;
+        }
+        if self.room > 0 {
+            self.room -= 1;
+            self.text.extend(["\n", line]);
+        }
+    }
 }
 
 /// The flags that make a test binary run all tests that can run here.
@@ -214,6 +243,15 @@ mod tests {
     use super::*;
 
     const MARKED: &str = "#[test]\n#[ignore = \"needs root, zip\"]\nfn packs() {}\n";
+
+    #[test]
+    fn only_the_output_of_failed_tests_is_kept() {
+        let mut failures = Failures::default();
+        for line in ["running", "---- a stdout ----", "why", "failures:", "    a"] {
+            failures.read(line);
+        }
+        assert_eq!(failures.text, "\n---- a stdout ----\nwhy");
+    }
 
     #[test]
     fn a_mark_names_what_its_test_needs() {

@@ -140,8 +140,8 @@ fn parts(flags: &Flags) -> Vec<Part> {
     parts
 }
 
-/// The name of a part, its verdict unless it has failed, and its time.
-type Row = (&'static str, Option<String>, Duration);
+/// The name of a part, its verdict or the reason of its failure, and its time.
+type Row = (&'static str, Result<String>, Duration);
 
 pub fn run(flags: Flags) -> Outcome {
     let parts = parts(&flags);
@@ -156,7 +156,7 @@ pub fn run(flags: Flags) -> Outcome {
         // Before any lane starts: the copies of the cases must not see an installation under way.
         if !left_out::can_run(&format!("the whole part {name}"), needs) {
             progress.announce(name);
-            rows.push((name, Some("left out".to_owned()), Duration::ZERO));
+            rows.push((name, Ok("left out".to_owned()), Duration::ZERO));
         } else if name == "build" {
             rows.push(progress.row(part));
         } else {
@@ -198,23 +198,24 @@ impl Progress {
         self.announce(name);
         let began = Instant::now();
         let verdict = play(run).inspect_err(|reason| eprintln!("{name} FAILED: {reason:#}"));
-        (name, verdict.ok(), began.elapsed())
+        (name, verdict, began.elapsed())
     }
 }
 
-/// Prints the table, and fails if a part has failed.
+/// Prints the table, and fails if a part has failed. The error repeats the reasons, since the start
+/// of a long log is often cut off.
 fn report(rows: &[Row], total: Duration) -> Outcome {
     let mut failed = Vec::new();
     println!();
     for (name, verdict, time) in rows {
-        let verdict = verdict.as_deref().unwrap_or_else(|| {
-            failed.push(*name);
+        let verdict = verdict.as_deref().unwrap_or_else(|reason| {
+            failed.push(format!("{name} FAILED: {reason:#}"));
             "FAILED"
         });
         println!("{name:<14}{:>5} s  {verdict}", time.as_secs());
     }
     println!("{:<14}{:>5} s", "total", total.as_secs());
-    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
+    ensure!(failed.is_empty(), "{}", failed.join("\n"));
     Ok(())
 }
 
