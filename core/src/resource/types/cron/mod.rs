@@ -60,6 +60,8 @@ properties! {
     /// line, ccm takes that line for the job. Before it replaces a command that it has no
     /// record of, it keeps the file in /var/lib/ccm/backups, and warns.
     ///
+    /// A name has only letters, digits, `_` and `-`.
+    ///
     /// With BusyBox, a line with the same schedule and command becomes the job. ccm edits no
     /// other crontab: it warns if one has the same job.
     ///
