@@ -95,11 +95,9 @@ fn a_reader_that_does_not_read_blocks_neither_the_run_nor_a_signal() {
 fn commands_succeed_if_ccm_was_started_with_chld_ignored() {
     let folder = Folder::new();
     manifest(&folder, &["exec: {name: /bin/true}"]);
-    let ccm = command(&folder, &["apply", "m.yaml"]);
     let run = Command::new("env")
         .arg("--ignore-signal=CHLD")
-        .arg(ccm.get_program())
-        .args(ccm.get_args())
+        .args([env!("CARGO_BIN_EXE_ccm"), "apply", "m.yaml"])
         .current_dir(folder.path(""))
         .output();
     let run = ended(run.unwrap());
