@@ -30,6 +30,13 @@ pub const IS_MINI: bool = option_env!("CCM_MINI").is_some() && !IS_REDUCED;
 #[doc(hidden)]
 pub const HAS_HINTS: bool = !IS_MINI && has("manual");
 
+/// Whether a type of this build examines or formats disks.
+#[doc(hidden)]
+pub const USES_DISKS: bool = has("mount") || has("swap");
+
+/// Whether a type of this build writes text of the author's choice.
+pub(crate) const WRITES_FILES: bool = has("file") || has("line") || has("link") || has("scaffold");
+
 /// The resource types that can be left out.
 pub const TYPES: &str = "archive cron exec file group hostname line link module mount package \
                          scaffold swap sysctl timezone uci user";

@@ -349,11 +349,11 @@ impl Files for Traced<'_> {
     }
 
     fn disks(&self) -> Option<&dyn Disks> {
-        Some(self)
+        ccm_core::parts::USES_DISKS.then_some(self)
     }
 
     fn disks_mut(&mut self) -> Option<&mut dyn Disks> {
-        Some(self)
+        ccm_core::parts::USES_DISKS.then_some(self)
     }
 
     forward_to_host! {

@@ -81,7 +81,9 @@ pub(super) fn make(
     if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
         deltas.explain(causes);
     }
-    warn_of_sshd(resource, &taken, event, run, stage)?;
+    if crate::parts::WRITES_FILES {
+        warn_of_sshd(resource, &taken, event, run, stage)?;
+    }
     Ok(taken)
 }
 

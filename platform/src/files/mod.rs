@@ -309,6 +309,7 @@ impl Files for Linux {
     }
 
     fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()> {
+        ccm_core::need!("file");
         self.reach(path)?;
         owners::set(self, path, owners)
     }
@@ -325,6 +326,7 @@ impl Files for Linux {
         attributes: &Attributes,
         fill: &Check<'_>,
     ) -> Result<()> {
+        ccm_core::need!("user");
         self.reach(path)?;
         self.save(path)?;
         staging::directory(self, path, attributes, fill).map(|()| self.label(path))
@@ -343,6 +345,7 @@ impl Files for Linux {
     }
 
     fn replace_directory_by_link(&mut self, path: &str, to: &str) -> Result<()> {
+        ccm_core::need!("link");
         self.reach(path)?;
         remove::check(&Target::of(path)?)?;
         self.save_tree(path)?;
@@ -366,6 +369,7 @@ impl Files for Linux {
     }
 
     fn change_all(&mut self, changes: &[PathChange], report: &OnChange<'_>) -> Result<()> {
+        ccm_core::need!("file");
         group::change_all(self, changes, report)
     }
 
@@ -399,11 +403,11 @@ impl Files for Linux {
     }
 
     fn disks(&self) -> Option<&dyn Disks> {
-        Some(self)
+        ccm_core::parts::USES_DISKS.then_some(self)
     }
 
     fn disks_mut(&mut self) -> Option<&mut dyn Disks> {
-        Some(self)
+        ccm_core::parts::USES_DISKS.then_some(self)
     }
 
     fn journal(&self) -> Option<Rc<dyn Journal>> {

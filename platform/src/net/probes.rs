@@ -22,6 +22,7 @@ use crate::{Linux, facts};
 
 impl Probes for Linux {
     fn connect(&self, place: &str, local: Option<IpAddr>, timeout: Duration) -> Result<()> {
+        ccm_core::need!("goss");
         if let Some(local) = local.filter(|local| UdpSocket::bind((*local, 0)).is_err()) {
             return Err(Error::invalid(format!(
                 "{local} is not an address of this machine"
@@ -45,6 +46,7 @@ impl Probes for Linux {
     }
 
     fn resolve(&self, name: &str, timeout: Duration) -> Result<Vec<String>> {
+        ccm_core::need!("goss");
         let wanted = name.to_owned();
         self.in_time("resolve", name, timeout, move || {
             let found = (wanted.as_str(), 0).to_socket_addrs()?;

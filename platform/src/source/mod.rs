@@ -378,6 +378,7 @@ impl Network for Linux {
         address: &str,
         headers: &[(String, String)],
     ) -> Result<bool> {
+        ccm_core::need!("file");
         copy::is_current(self, path, address, headers)
     }
 
