@@ -116,7 +116,7 @@ pub(super) fn instead_of_statement(expression: &str, text: &str) -> Option<&'sta
     let first = expression.split_whitespace().next()?;
     if matches!(first, "for" | "range") || text.contains("{% for ") {
         Some(
-            "for a loop write {{ join(map(Data.list, 'item ' + #), '\\n') }}, or use a .jet template",
+            "for a loop write {{ join(map(Data.list, 'item ' + #), '\\n') }} below `content: |`, or use a .jet template",
         )
     } else if (first == "if" && !expression.contains('{')) || text.contains("{% if ") {
         Some("for a condition write {{ Data.on ? 'yes' : 'no' }}, or use a .jet template")
