@@ -82,6 +82,7 @@ ends 4 ccm agent run
 for name in manifest_undone report_error; do soon is_measured "agent_$name"; done
 metrics | grep -E '^(# TYPE|choria)' | sed -E 's/="[^"]*"//g; s/ [0-9.e-]+$//' | sort -u >/printed/metrics-of-trials.txt
 ccm agent pause new modem
+soon says 'new modem' ccm agent status
 ccm agent status --json >/printed/agent-paused.json
 kill $! && wait $!
 

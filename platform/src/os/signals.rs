@@ -310,7 +310,8 @@ mod tests {
         assert_eq!(signals.wait(&readable, after(1), 0), Ok(Woken::TimedOut));
         nix::sys::signal::raise(Signal::SIGTERM).unwrap();
         assert_eq!(signals.wait(&readable, after(5000), 0), Ok(Woken::Stopped));
-        drop(writer);
+        // Closing is not enough: the child of another test may hold a copy of the pipe.
+        nix::unistd::write(&writer, b"x").unwrap();
         assert_eq!(signals.wait(&readable, after(5000), 0), Ok(Woken::Ready));
     }
 
