@@ -139,8 +139,9 @@ fn a_server_that_ends_every_connection_does_not_keep_the_client_busy() -> Test {
 
 #[test]
 fn a_missing_server_is_tried_again_until_the_deadline() -> Test {
-    let port = TcpListener::bind("127.0.0.1:0")?.local_addr()?.port();
-    let (options, start) = (Options::new(&format!("127.0.0.1:{port}"))?, Instant::now());
+    // On 127.0.0.1, the server of another test could take the port.
+    let closed = TcpListener::bind("127.0.0.2:0")?.local_addr()?;
+    let (options, start) = (Options::new(&closed.to_string())?, Instant::now());
     fails_at_its_deadline(&options, "Connection refused");
     assert!(start.elapsed() >= Duration::from_millis(300));
     Ok(())

@@ -88,7 +88,8 @@ fn without_any_leader_the_server_with_most_peers_is_read() -> Test {
 
 #[test]
 fn a_refused_connection_is_not_reported_as_a_timeout() -> Test {
-    let closed = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+    // On 127.0.0.1, the server of another test could take the port.
+    let closed = TcpListener::bind("127.0.0.2:0")?.local_addr()?;
     let mut client = Client::new(Options::new(&closed.to_string())?);
     let mut error = |limit| {
         client
