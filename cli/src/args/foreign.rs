@@ -124,6 +124,8 @@ pub(super) const COMMANDS: &[Row] = &[
     ("ccm", "destroy remove uninstall delete rm purge",
      "set `ensure: absent` in the manifest, or use `ccm ensure package NAME absent`"),
     ("ccm", "start stop enable disable", "for a service, see `ccm ensure service --help`"),
+    ("ccm", "service systemctl",
+     "start or stop it with `ccm ensure service NAME`, or restart it with `ccm ensure exec COMMAND`"),
     ("ccm", "restart reload", RESTART),
     ("ccm", "exec shell command cmd cmd.run", "use `ccm ensure exec COMMAND --logoutput`"),
     ("ccm", "rollback revert restore reset cancel abort", "use `ccm undo`"),
@@ -172,5 +174,6 @@ const AGENT: &str = "to apply a manifest at an interval, see `ccm help agent`";
 const HOSTS: &str = "give each machine with its own --host";
 const LATEST: &str = "`ccm undo` takes back the latest run, and `ccm history` lists the runs";
 const PREVIEW: &str = "to see what would change, use `ccm apply --noop --diff FILE`";
-const RESTART: &str = "a service restarts when a resource in its `subscribe` changes";
+const RESTART: &str = "to restart a service once, give its command to `ccm ensure exec COMMAND`; in a \
+                       manifest, use `subscribe`";
 const VALUES: &str = "set data with --hiera FILE, below `data:`; --fact K=V sets only a fact";
