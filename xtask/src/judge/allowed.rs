@@ -28,6 +28,7 @@ const RULES: &[Rule] = &[
     ("error-mark", has_error_marks),
     ("unclosed-lookup", is_unclosed_lookup),
     ("fractional-power", is_fractional_power),
+    ("subnormal-power", is_subnormal_power),
     ("last-transition", is_near_last_transition),
     ("year-beyond-32-bits", has_huge_year),
 ];
@@ -114,14 +115,23 @@ fn is_fractional_power(case: &Case) -> bool {
         ["expr", text] => text.contains("**") || text.contains('^'),
         _ => false,
     };
+    has_power && differs_in_last_digits(case)
+}
+
+/// 0.6.0 does not round a power below 2.3e-308 to the nearest float.
+fn is_subnormal_power(case: &Case) -> bool {
+    let power = case.new.trim_start_matches("ok ").parse();
+    case.input[0] == "pow" && power.is_ok_and(f64::is_subnormal) && differs_in_last_digits(case)
+}
+
+fn differs_in_last_digits(case: &Case) -> bool {
     let floats = |answer| {
         FLOAT
             .find_iter(answer)
             .flat_map(|float| float.as_str().parse::<f64>())
     };
     let is_close = |(old, new): (f64, f64)| old.to_bits().abs_diff(new.to_bits()) <= LAST_DIGITS;
-    has_power
-        && FLOAT.split(case.old).eq(FLOAT.split(case.new))
+    FLOAT.split(case.old).eq(FLOAT.split(case.new))
         && floats(case.old).zip(floats(case.new)).all(is_close)
 }
 
@@ -201,6 +211,7 @@ mod tests {
             ("pow 4 1.5", "ok 8.0", "ok 7.999999999999999", Allowed("fractional-power")),
             ("pow 4 1.5", "ok 8.0", "ok 7.9999", Wrong),
             ("pow 2 3", "ok 8.0", "ok 7.999999999999999", Wrong),
+            ("pow 4305 -85", "ok 1.295035751238573e-309", "ok 1.29503575123858e-309", Allowed("subnormal-power")),
             ("expr 2**3", "ok 8.0", "ok 8", Wrong),
             ("clock", &moscow(1_414_270_800), &moscow(1_414_267_200), Allowed("last-transition")),
             ("clock", &moscow(0), &moscow(3600), Wrong),
