@@ -231,6 +231,27 @@ pub(super) fn find(name: &str, provided: &[Signature]) -> Option<Function> {
     })
 }
 
+/// The arguments for a function of the scope. The required arguments must be text.
+///
+/// Not inlined, since `template()` makes the caller recursive.
+#[inline(never)]
+fn scope_arguments(signature: &Signature, given: &[Val]) -> Result<Vec<Value>> {
+    let mut arguments = Vec::with_capacity(given.len());
+    for (at, value) in given.iter().enumerate() {
+        if at < usize::from(signature.least) && !matches!(value, Val::Plain(Value::Text(_))) {
+            let what = format!(
+                "argument {} of {} must be text, not {}",
+                at + 1,
+                signature.name,
+                value.kind()
+            );
+            return Err(fault(JetFault::BadArguments(what)));
+        }
+        arguments.push(value.data().unwrap_or_default());
+    }
+    Ok(arguments)
+}
+
 impl<'t> Runtime<'t> {
     /// Calls a function. The piped value is the first argument, or replaces `_`.
     pub(super) fn call(
@@ -309,23 +330,10 @@ impl<'t> Runtime<'t> {
         Ok(value)
     }
 
-    /// Calls a function provided by the scope. Its required arguments must be text; optional
-    /// arguments can have any type.
+    /// Calls a function provided by the scope.
     fn provided(&mut self, signature: &Signature, given: &[Val], span: Span) -> Result<Val> {
         let site = |error: Error| error.at(self.template.source.at(span));
-        let mut arguments = Vec::with_capacity(given.len());
-        for (at, value) in given.iter().enumerate() {
-            if at < usize::from(signature.least) && !matches!(value, Val::Plain(Value::Text(_))) {
-                let what = format!(
-                    "argument {} of {} must be text, not {}",
-                    at + 1,
-                    signature.name,
-                    value.kind()
-                );
-                return Err(site(fault(JetFault::BadArguments(what))));
-            }
-            arguments.push(value.data().unwrap_or_default());
-        }
+        let arguments = scope_arguments(signature, given).map_err(site)?;
         let value = self
             .scope
             .functions

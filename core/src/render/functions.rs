@@ -226,6 +226,12 @@ impl Env<'_> {
         if extension(given) == ".jet" {
             return self.jet(&[Value::from(given)], fuel);
         }
+        self.template_of_expressions(given, fuel)
+    }
+
+    /// Not inlined, so that jet templates that call each other need less stack.
+    #[inline(never)]
+    fn template_of_expressions(&self, given: &str, fuel: &Fuel) -> Result<Value> {
         let _level = fuel.enter()?;
         let pass = Pass::of_other(fuel, Printed::Slip);
         let is_file = self.names_template(given, ".templ", fuel)?;
