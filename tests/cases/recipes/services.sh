@@ -21,6 +21,14 @@ holds test "$(curl -s --noproxy '*' http://127.0.0.1:8080/notes) $(systemctl is-
 edited /etc/systemd/system/app.service "-$(app 8000 | grep Exec)" "+$(app 8080 | grep Exec)"
 power_off; changed_only "$PENDING" 'added /etc/systemd/system/multi-user.target.wants?(/app.service)'
 
+recipe cookbook 'Give a password to a service'
+password='a$b c\d#e'\''f'; printf 'data:\n  password: |-\n    %s\n' "$password" >>m.yaml
+unit backup.service '[Service]' Type=oneshot EnvironmentFile=/etc/default/backup 'ExecStart=/bin/sh -c "printenv PASSWORD >/run/password"'
+watch; power_on
+follow
+quietly systemctl start backup; has_text <(inside cat /run/password) "$password"; has_modes 600 /etc/default/backup
+power_off; changed_only 'added /etc/default/backup'
+
 # methods: prints how the running sshd lets ann log in.
 methods() {
     ssh -F /dev/null -o UserKnownHostsFile=/dev/null -o StrictHostKeyChecking=no -o PreferredAuthentications=none ann@127.0.0.1 2>&1 |
