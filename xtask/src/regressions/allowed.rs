@@ -48,6 +48,12 @@ pub const ALLOWED: &[Rule] = &[
         covers: starts_tunnel,
         diverges: false,
     },
+    Rule {
+        name: "named subscriber",
+        reason: "the warning about a late change names its subscriber",
+        covers: names_subscriber,
+        diverges: false,
+    },
 ];
 
 /// A key of [`Run::results`] that differs in the last of these runs.
@@ -69,6 +75,17 @@ impl Difference<'_> {
         let ((old, was), (new, is)) = (was.split_first()?, is.split_first()?);
         (old.split_once(',')?.0 == new.split_once(',')?.0).then_some((was, is))
     }
+}
+
+/// The new run gives the same warning just as often, with the name of a subscriber in it.
+fn names_subscriber(found: &Difference<'_>) -> bool {
+    let Some((start, end)) = found.key.split_once("this subscriber") else {
+        return false;
+    };
+    let start = format!("{start}its subscriber ");
+    let all = last(found.new).results.iter();
+    let named = all.filter(|(key, _)| key.starts_with(&start) && key.ends_with(end));
+    named.map(|(_, times)| times.len()).sum::<usize>() == found.values().0.len()
 }
 
 /// Only numbers differ, and the new run has given out the gid of a returning user's folder. For the
