@@ -12,6 +12,7 @@ use super::session::Names;
 use super::{Event, Loaded, Note, Plan, Run, Stage, limit};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
+use crate::host::FileKind;
 use crate::render::Env;
 use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address, is_seed};
 use crate::resource::system::sweep::{Sweep, Verdict};
@@ -187,7 +188,7 @@ fn gate(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> Result<Verdict> {
     Ok(verdict)
 }
 
-/// Whether a sweep is about to change something that a skipped manifest on a server may protect.
+/// Whether a sweep is about to change something that a deferred manifest may protect.
 fn needs_skipped(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> bool {
     let (known, host) = (&stage.session.known, &*stage.host);
     if !known.run.manifests.borrow().has_deferred() {
@@ -317,10 +318,10 @@ fn read_child(
         return Content::None;
     }
     match read_manifest(place, child, fetch, is_skipped, run, stage) {
-        // Only warn: the server of a role that ran once may be gone for good.
-        Content::Unknown(_)
-            if is_skipped && fetch == Fetch::All && is_remote(&child.apply.common.name) =>
-        {
+        Content::Unknown(_) if is_skipped && !may_have_seeds(child, stage) => Content::None,
+        Content::Unknown(_) if is_skipped && fetch != Fetch::All => Content::Deferred,
+        // Only warn: a role that does not run need not be readable, and its server may be gone.
+        Content::Unknown(_) if is_skipped => {
             let title = &child.apply.without(&stage.private()).title();
             let text = &format!(
                 "{title} is skipped and cannot be read, so its files are not protected from \
@@ -329,10 +330,28 @@ fn read_child(
             stage.observer.note(&Note::Warning { title, text });
             Content::None
         }
-        // A manifest that does not run need not be readable.
-        Content::Unknown(_) if is_skipped => Content::None,
         content => content,
     }
+}
+
+/// Whether a child manifest that cannot be read may list a seed, or further manifests. Only its
+/// text can rule that out, since it may not even be YAML.
+fn may_have_seeds(Child { parent, apply, .. }: &Child, stage: &Stage<'_>) -> bool {
+    let (name, host) = (&apply.common.name, &*stage.host);
+    if is_remote(name) {
+        return true;
+    }
+    if let Ok(None | Some(FileKind::Special(_))) =
+        file_kind(name, &Env::new(&parent.world, host), host)
+    {
+        return false;
+    }
+    let Ok(loaded) = (stage.load)(parent.world.directory(), name) else {
+        return true;
+    };
+    ["replace", "apply", "resources_jet_file"]
+        .iter()
+        .any(|key| loaded.source.text().contains(key))
 }
 
 /// Reads a child manifest. Errors are reported later, when its `apply` runs.

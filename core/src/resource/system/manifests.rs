@@ -86,7 +86,8 @@ pub(crate) struct Child {
 pub(crate) enum Content {
     /// The `apply` is skipped, or nothing has asked for its manifest.
     None,
-    /// The `apply` is skipped for now, and no sweep has needed the manifest from its server yet.
+    /// The `apply` is skipped for now, and its manifest is on a server or cannot be read. No sweep
+    /// has needed the manifest yet.
     Deferred,
     Read(Rc<Manifest>),
     Unknown(Gap),
