@@ -1,6 +1,6 @@
 # A machine keeps its /home over a new installation. Its users are in a later role, have a common primary group, or share their homes.
 # Right: every entry of /home has its old owner and group.
-. "$LIB/reinstall.sh"
+. "$LIB/reinstall.sh"; . "$LIB/slips.sh"
 first_install
 owners() { stat -c %n=%U:%G /home/*; }
 site() { reinstall; find /home -mindepth 1 -delete; printf -- '- %s\n' "$@" | manifest; applies; }
@@ -12,7 +12,7 @@ for users in 'ann: {group: family}' 'ann: {group: family}, bob: {group: family}'
     site 'group: [family: {}]' "user: [$users]"; sed -i 's/group: \[/&guests: {}, /' m.yaml; returns
 done
 for primary in '' 'group: users'; do
-    site 'group: [family: {}]' "user: [ann: {$primary}, bob: {$primary}]"; chgrp family /home/*; returns
+    site 'group: [family: {}]' "user: [ann: {$primary}, bob: {$primary}]"; chgrp family /home/*; returns; lacks dotfiles
 done
 for others in '' ', bob: {group: family}' ', bob: {group: family}, cy: {group: family}'; do
     site 'group: [family: {}, media: {gid: 2000}]' "user: [ann: {group: family}$others]"; chgrp media /home/ann; returns
@@ -22,18 +22,21 @@ done
 for users in ann 'ann, bob'; do for primary in '' 'group: family,'; do
     site 'group: [web: {}, family: {}]' "user: {$primary name: '{{ Item }}', each: [$users]}" \
         "file: {name: '/home/{{ Item }}', each: [$users], ensure: directory, group: web}"
-    old=$(stat -c %U:%G /home/*/.profile); returns; has_text <(stat -c %U:%G /home/*/.profile) "$old"
+    old=$(stat -c %U:%G /home/*/.profile); returns; lacks dotfiles; has_text <(stat -c %U:%G /home/*/.profile) "$old"
 done; done
 # So does only the manifest of the new installation.
 for group in users guests; do
     site 'group: [family: {}]' 'user: [ann: {group: family}]'; reinstall
     printf -- '- %s\n' 'group: [guests: {}, family: {}]' 'user: [ann: {group: family}]' "file: [/home/ann: {ensure: directory, group: $group}]" | manifest
-    applies; has_text <(stat -c %G /home/ann/.profile) family
+    applies; lacks dotfiles; has_text <(stat -c %G /home/ann/.profile) family
 done
 # Otherwise the home itself decides.
 site 'group: [family: {}]' 'user: [ann: {group: family}, bob: {group: family}]'; chgrp users /home/ann/.profile; returns
+# A home that was given to another group by hand looks the same, so the run that creates the user warns.
+site 'group: [web: {}, family: {}]' 'user: [ann: {group: family}]'; chgrp web /home/ann; gid=$(stat -c %g /home/ann/.profile)
+reinstall; warns "the dotfiles in /home/ann have gid $gid"; silent
 
 # A new common group gets neither of the two private homes.
 site 'user: [ann: {}, bob: {}]'; reinstall
-manifest <<<$'- group: [family: {}]\n- user: [ann: {group: family}, bob: {group: family}]'; applies
+manifest <<<$'- group: [family: {}]\n- user: [ann: {group: family}, bob: {group: family}]'; applies; lacks dotfiles
 has_text <(find /home -group family) ''

@@ -37,7 +37,8 @@ properties! {
     /// If /home has survived a new installation, the primary group of a user of the run gets the
     /// number of that user's home, unless the homes of its users differ or another group names that
     /// `gid`. Other groups get their old numbers only if the accounts are created in the same order,
-    /// so give `gid` to a group that owns shared files.
+    /// so give `gid` to a group that owns shared files. A user whose home was given to another group
+    /// may get the number of that group; ccm warns if the home's dotfiles show this.
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,

@@ -23,7 +23,7 @@ mod rules;
 mod table;
 mod undo;
 
-pub(crate) use orphans::{DeclaredUser, Leftovers, Orphans};
+pub(crate) use orphans::{DeclaredUser, Leftovers, Orphans, other_gid_of_dotfiles};
 pub(crate) use rules::Rules;
 use table::Table;
 pub(crate) use undo::Lines;

@@ -258,6 +258,12 @@ fn returning(
     users
 }
 
+/// The gid of the dotfiles in the home of the user `uid`, if the home itself has another gid.
+pub(crate) fn other_gid_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<u32> {
+    let inner = owner_of_dotfiles(uid, home, host)?;
+    (owner(home, host)?[1] != inner[1]).then_some(inner[1])
+}
+
 /// The owner of the files that came with an account. A file that root has added does not count.
 fn owner_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<Ids> {
     [".profile", ".bashrc", ".ssh"]

@@ -4,10 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::User;
+use super::{State, User};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host};
-use crate::resource::system::accounts::{File, Rules, Tables};
+use crate::resource::system::accounts::{File, Rules, Tables, other_gid_of_dotfiles};
 use crate::resource::system::paths::make_parents;
 use crate::text::passwd::{GID, HOME, ID};
 
@@ -34,6 +34,21 @@ pub(super) fn owner_of(name: &str, tables: &Tables) -> Attributes {
         gid: entry.number(GID),
         mode: None,
     }
+}
+
+/// A warning if a new user returns to a home that shows two groups. Either may have been the
+/// primary group, so two groups may have swapped their numbers.
+pub(super) fn group_warning(name: &str, seen: &State, host: &dyn Host) -> Option<String> {
+    if seen.found.entry(File::Passwd, name).is_some() {
+        return None;
+    }
+    let (owner, home) = (owner_of(name, &seen.wanted), home_of(name, &seen.wanted));
+    let gid =
+        other_gid_of_dotfiles(owner.uid?, home, host).filter(|gid| owner.gid != Some(*gid))?;
+    Some(format!(
+        "the dotfiles in {home} have gid {gid}, unlike the home and the user: check that the \
+         groups have their old numbers, and give each a `gid`"
+    ))
 }
 
 /// The home directory that is removed with a user; `None` if it does not exist.

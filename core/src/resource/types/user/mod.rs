@@ -393,6 +393,7 @@ impl Resource for User {
                 let mut warnings = self.login_warnings(entry.unwrap_or_default().text(SHELL), host);
                 warnings.extend(self.last_key_warning(cx, seen, host));
                 warnings.extend(self.new_home_warning(cx, seen, host));
+                warnings.extend(home::group_warning(&cx.common.name, seen, host));
                 warnings
             }
             Ensure::Absent => Vec::from_iter(process_warning(cx, seen, host)),
