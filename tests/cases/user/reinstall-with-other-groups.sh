@@ -24,7 +24,17 @@ for users in ann 'ann, bob'; do for primary in '' 'group: family,'; do
         "file: {name: '/home/{{ Item }}', each: [$users], ensure: directory, group: web}"
     old=$(stat -c %U:%G /home/*/.profile); returns; lacks dotfiles; has_text <(stat -c %U:%G /home/*/.profile) "$old"
 done; done
-# So does only the manifest of the new installation.
+# The dotfiles do not show the primary group either: one has a third group, all have that of the home, or there are none.
+for primary in '' 'group: family'; do for groups in 'web: {}, family: {}' 'family: {}, web: {}'; do
+    for files in 'group: users}, /home/ann/.profile: {content: x, owner: ann, group: web' 'group: web, recurse: true' \
+        'group: web}, /home/ann/.profile: {ensure: absent}, /home/ann/.bashrc: {ensure: absent'; do
+        site "group: [$groups]" "user: [ann: {$primary}]" "file: [/home/ann: {ensure: directory, $files}]"
+        old=$(getent group web family ann); returns; lacks dotfiles; has_text <(getent group web family ann) "$old"
+    done
+done; done
+# A single dotfile with another group is no reason for a warning.
+site 'user: [ann: {}]' 'file: [/home/ann/.profile: {content: x, owner: ann, group: users}]'; returns; lacks dotfiles
+# Only the manifest of the new installation gives the home to another group.
 for group in users guests; do
     site 'group: [family: {}]' 'user: [ann: {group: family}]'; reinstall
     printf -- '- %s\n' 'group: [guests: {}, family: {}]' 'user: [ann: {group: family}]' "file: [/home/ann: {ensure: directory, group: $group}]" | manifest

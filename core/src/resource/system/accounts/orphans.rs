@@ -194,7 +194,8 @@ fn declared_users(manifests: &Manifests, host: &dyn Host) -> Vec<DeclaredUser> {
     users
 }
 
-/// The groups that the run gives to directories, by path.
+/// The groups that the run gives to directories, by path. With `recurse`, the path is also listed
+/// with a slash at its end.
 fn groups_of_directories(known: &Known, host: &dyn Host) -> NameMap<Text> {
     let mut groups = NameMap::default();
     for manifest in known.run.manifests.borrow().all() {
@@ -204,7 +205,11 @@ fn groups_of_directories(known: &Known, host: &dyn Host) -> NameMap<Text> {
                 && let Some(top) = resource.writes(&manifest.world, known, host).owned.first()
                 && let Some(group) = &top.group
             {
-                groups.insert(resource.common.name.clone(), group.clone());
+                let name = &resource.common.name;
+                groups.insert(name.clone(), group.clone());
+                if resource.common.gives("recurse") {
+                    groups.insert(format!("{name}/").into(), group.clone());
+                }
             }
         }
     }
@@ -228,10 +233,13 @@ fn returning(
         let returns = user.uid.map_or(is_own, |uid| uid == ids[0])
             && host.user_name(ids[0]).is_none()
             && matches!(host.user(&user.name), Ok(None));
-        // If the run gives the home to another group, only its content shows the primary group.
-        let other_group = groups.get(&home).filter(|group| **group != user.group);
-        let inner = other_group.and_then(|_| owner_of_dotfiles(ids[0], &home, host));
-        returns.then_some((inner.unwrap_or(ids), user))
+        // If the run gives the home to another group, only its content can show the primary group.
+        let gid = match groups.get(&home).filter(|group| **group != user.group) {
+            None => ids[1],
+            Some(_) if groups.get(&format!("{home}/")).is_some() => UNKNOWN_GID,
+            Some(_) => gid_of_dotfiles(ids[0], &home, host).unwrap_or(UNKNOWN_GID),
+        };
+        returns.then_some(([ids[0], gid], user))
     });
     let homes: Vec<(Ids, &DeclaredUser)> = homes.collect_small();
     let mut users: Vec<Returning> = Vec::new();
@@ -260,18 +268,24 @@ fn returning(
 
 /// The gid of the dotfiles in the home of the user `uid`, if the home itself has another gid.
 pub(crate) fn other_gid_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<u32> {
-    let inner = owner_of_dotfiles(uid, home, host)?;
-    (owner(home, host)?[1] != inner[1]).then_some(inner[1])
+    let gid = gid_of_dotfiles(uid, home, host)?;
+    (owner(home, host)?[1] != gid).then_some(gid)
 }
 
-/// The owner of the files that came with an account. A file that root has added does not count.
-fn owner_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<Ids> {
-    [".profile", ".bashrc", ".ssh"]
-        .into_iter()
-        .find_map(|name| {
-            let found = host.stat(&path::join(&[home, name])).ok()??;
-            (found.uid == uid && found.gid != 0).then_some([uid, found.gid])
-        })
+/// The gid of the files that came with an account, if they agree. A file that root has added does
+/// not count.
+fn gid_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<u32> {
+    let mut gid = None;
+    for name in [".profile", ".bashrc", ".ssh"] {
+        if let Ok(Some(found)) = host.stat(&path::join(&[home, name]))
+            && found.uid == uid
+            && found.gid != 0
+            && *gid.get_or_insert(found.gid) != found.gid
+        {
+            return None;
+        }
+    }
+    gid
 }
 
 /// Whether two different users have the same gid.
@@ -317,3 +331,5 @@ fn processes_by_uid(host: &dyn Host) -> Vec<(u32, u32)> {
 }
 
 const HOMES: &str = "/home";
+/// Stands for a primary group that the home does not show. No new group gets this number.
+const UNKNOWN_GID: u32 = 0;
