@@ -32,6 +32,12 @@ for primary in '' 'group: family'; do for groups in 'web: {}, family: {}' 'famil
         old=$(getent group web family ann); returns; lacks dotfiles; has_text <(getent group web family ann) "$old"
     done
 done; done
+# Another member's home still shows a common group, and a new group leaves the number of a private group free.
+site 'group: [family: {}, web: {}]' 'user: [ann: {group: family}, bob: {group: family}]' 'file: [/home/ann: {ensure: directory, group: web, recurse: true}]'; returns
+for rest in ', recurse: false' '}, /home/ann/.profile: {ensure: absent}, /home/ann/.bashrc: {ensure: absent'; do
+    site 'group: [family: {}]' 'user: [ann: {}]' "file: [/home/ann: {ensure: directory, group: www-data$rest}]"
+    install -o ann -g ann /dev/null /home/ann/doc; sed -i 's/group: \[/&guests: {}, /' m.yaml; returns; has_text <(stat -c %G /home/ann/doc) ann
+done
 # A single dotfile with another group is no reason for a warning.
 site 'user: [ann: {}]' 'file: [/home/ann/.profile: {content: x, owner: ann, group: users}]'; returns; lacks dotfiles
 # Only the manifest of the new installation gives the home to another group.

@@ -45,6 +45,8 @@ struct Returning {
     ids: Ids,
     /// The primary group, if it may have had the gid of the home.
     group: Option<Text>,
+    /// The gid that other groups avoid.
+    reserved: Option<u32>,
 }
 
 /// A uid and a gid.
@@ -139,8 +141,11 @@ impl Orphans {
             uid == gid || (has_left(uid) && !owners.iter().any(is_shared))
         };
         let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect_small();
-        let with_group = returning.iter().filter(|user| user.group.is_some());
-        avoided.extend(with_group.map(|user| [user.ids[1]; 2]));
+        avoided.extend(
+            returning
+                .iter()
+                .filter_map(|user| Some([user.reserved?; 2])),
+        );
         let of_name = owner(&home_path(name, None), host);
         let members = returning
             .iter()
@@ -207,7 +212,8 @@ fn groups_of_directories(known: &Known, host: &dyn Host) -> NameMap<Text> {
             {
                 let name = &resource.common.name;
                 groups.insert(name.clone(), group.clone());
-                if resource.common.gives("recurse") {
+                let recurse = resource.common.node("recurse");
+                if recurse.is_some_and(|node| node.text() != Some("false")) {
                     groups.insert(format!("{name}/").into(), group.clone());
                 }
             }
@@ -251,7 +257,13 @@ fn returning(
                 && matches!(host.group(group), Ok(None))
                 && sharers.all(|(_, other)| other.group == *group)
         };
-        let is_primary = !owners.iter().any(|other| shares_gid(ids, *other)) || is_common();
+        let is_primary = ids[1] != UNKNOWN_GID
+            && (!owners.iter().any(|other| shares_gid(ids, *other)) || is_common());
+        let reserved = match ids {
+            // A private group usually has the number of its user.
+            [uid, UNKNOWN_GID] => (group == name).then_some(uid),
+            [_, gid] => is_primary.then_some(gid),
+        };
         // A user can be declared twice, and the first resource creates the account.
         if let Err(at) = users.binary_search_by_key(&ids[0], |user| user.ids[0]) {
             users.insert(
@@ -259,6 +271,7 @@ fn returning(
                 Returning {
                     ids,
                     group: is_primary.then(|| group.clone()),
+                    reserved,
                 },
             );
         }
@@ -331,5 +344,5 @@ fn processes_by_uid(host: &dyn Host) -> Vec<(u32, u32)> {
 }
 
 const HOMES: &str = "/home";
-/// Stands for a primary group that the home does not show. No new group gets this number.
+/// Stands for a primary group that the home does not show. This is root's group, which shows none.
 const UNKNOWN_GID: u32 = 0;
