@@ -8,6 +8,8 @@ for n in 1 2 3; do
         --routes nats://127.0.0.1:6221,nats://127.0.0.1:6222,nats://127.0.0.1:6223
     pids[n]=$server
 done
+# Two servers are enough for a bucket without replicas, so wait until the leader has heard from the third too.
+within 40 nats kv add THREE --replicas 3 --timeout 2s >/dev/null 2>&1 || fail "set-up: no three servers"
 within 40 nats object add FLEET --max-bucket-size 50MB --timeout 2s >/dev/null 2>&1 || fail "set-up: no cluster"
 ccm bundle keygen -s fleet.key -p fleet.pub >/dev/null
 machines a b; runs true; publish --key fleet.key --replicas 3 || fail "$(cat out.txt)"
