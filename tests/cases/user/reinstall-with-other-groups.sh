@@ -1,6 +1,7 @@
 # A machine keeps its /home over a new installation. Its users are in a later role, have a common primary group, or share their homes.
 # Right: every entry of /home has its old owner and group.
-. "$LIB/reinstall.sh"; . "$LIB/slips.sh"
+. "$LIB/reinstall.sh"
+. "$LIB/slips.sh"
 first_install
 owners() { stat -c %n=%U:%G /home/*; }
 site() { reinstall; find /home -mindepth 1 -delete; printf -- '- %s\n' "$@" | manifest; applies; }
