@@ -1,5 +1,5 @@
 # A machine keeps its /home over a new installation. Its users are in a later role, have a common primary group, or share their homes.
-# Right: every entry of /home has its old owner and group.
+# Right: every entry of /home has its old owner and group. If a home and its dotfiles disagree, ccm may only warn.
 . "$LIB/reinstall.sh"
 . "$LIB/slips.sh"
 first_install
@@ -49,7 +49,7 @@ for group in users guests; do
 done
 # Otherwise the home itself decides.
 site 'group: [family: {}]' 'user: [ann: {group: family}, bob: {group: family}]'; chgrp users /home/ann/.profile; returns
-# A home that was given to another group by hand looks the same, so the run that creates the user warns.
+# ccm cannot tell whether the home or its dotfiles were changed by hand, so the run that creates the user warns.
 site 'group: [web: {}, family: {}]' 'user: [ann: {group: family}]'; chgrp web /home/ann; gid=$(stat -c %g /home/ann/.profile)
 reinstall; warns "the dotfiles in /home/ann have gid $gid"; silent
 
