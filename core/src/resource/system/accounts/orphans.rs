@@ -41,7 +41,7 @@ pub(crate) struct DeclaredUser {
 /// A user who is yet to be created, and whose home exists.
 #[derive(Debug)]
 struct Returning {
-    /// The owner of the home, or of its dotfiles.
+    /// The uid of the home, and the gid of the home or its dotfiles, or else [`UNKNOWN_GID`].
     ids: Ids,
     /// The primary group, if it may have had the gid of the home.
     group: Option<Text>,
@@ -344,5 +344,5 @@ fn processes_by_uid(host: &dyn Host) -> Vec<(u32, u32)> {
 }
 
 const HOMES: &str = "/home";
-/// Stands for a primary group that the home does not show. This is root's group, which shows none.
+/// Marks an unknown primary group. A home in root's group does not show the primary group either.
 const UNKNOWN_GID: u32 = 0;
