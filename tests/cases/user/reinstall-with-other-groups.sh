@@ -39,6 +39,19 @@ for rest in ', recurse: false' '}, /home/ann/.profile: {ensure: absent}, /home/a
     site 'group: [family: {}]' 'user: [ann: {}]' "file: [/home/ann: {ensure: directory, group: www-data$rest}]"
     install -o ann -g ann /dev/null /home/ann/doc; sed -i 's/group: \[/&guests: {}, /' m.yaml; returns; has_text <(stat -c %G /home/ann/doc) ann
 done
+# The home was given to another group by hand, and the new manifest begins with a new group.
+for gid in 33 2000; do for dotfiles in kept removed; do
+    site 'user: [ann: {}]' 'group: [media: {gid: 2000}]'; chgrp "$gid" /home/ann; install -o ann -g ann /dev/null /home/ann/doc
+    [ "$dotfiles" = kept ] || rm /home/ann/{.profile,.bashrc}
+    manifest <<<$'- group: [guests: {}, media: {gid: 2000}]\n- user: [ann: {}]'; returns; has_text <(stat -c %G /home/ann/doc) ann
+done; done
+# But a group that has had the number of a user gets it back.
+for step in 'chgrp www-data /home/ann' 'rm /home/*/{.profile,.bashrc}' 'rm /home/*/{.profile,.bashrc}; chgrp www-data /home/*'; do
+    site 'group: [family: {}]' 'user: [ann: {}, bob: {}]'; eval "$step"
+    old=$(getent group family ann bob); returns; has_text <(getent group family ann bob) "$old"
+done
+# One member's home was given to a group that follows the users.
+site 'group: [family: {}]' 'user: {name: "{{ Item }}", each: [ann, bob, cy], group: family}' 'group: [media: {}, web: {}]'; chgrp web /home/bob; returns
 # A single dotfile with another group is no reason for a warning.
 site 'user: [ann: {}]' 'file: [/home/ann/.profile: {content: x, owner: ann, group: users}]'; returns; lacks dotfiles
 # Only the manifest of the new installation gives the home to another group.

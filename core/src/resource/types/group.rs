@@ -34,11 +34,10 @@ properties! {
     ///
     /// ## Numbers
     ///
-    /// If /home has survived a new installation, the primary group of a user of the run gets the
-    /// number of that user's home, unless the homes of its users differ or another group names that
-    /// `gid`. Other groups get their old numbers only if the accounts are created in the same order,
-    /// so give `gid` to a group that owns shared files. A user whose home was given to another group
-    /// may get the number of that group; ccm warns if the home's dotfiles show this.
+    /// If /home has survived a new installation, a `group` that is the primary group of users of
+    /// the run gets the number of their homes, unless the homes differ or another group has that
+    /// `gid`. ccm warns if a home's dotfiles differ. Other numbers follow the order of accounts, so
+    /// give `gid` to a group that owns shared files, and list it first.
     pub struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,

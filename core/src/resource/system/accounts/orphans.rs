@@ -45,8 +45,8 @@ struct Returning {
     ids: Ids,
     /// The primary group, if it may have had the gid of the home.
     group: Option<Text>,
-    /// The gid that other groups avoid.
-    reserved: Option<u32>,
+    /// The gids that other groups avoid.
+    reserved: Option<Ids>,
 }
 
 /// A uid and a gid.
@@ -89,7 +89,7 @@ impl Orphans {
     /// Whether an entry of `/home` belongs to no user.
     pub(crate) fn has_homes(&self, host: &dyn Host) -> Result<bool> {
         let owners = self.owners(host)?;
-        Ok(owners.iter().any(|[uid, _]| host.user_name(*uid).is_none()))
+        Ok(owners.iter().any(|[uid, _]| is_orphan(*uid, host)))
     }
 
     /// The leftovers for a new user, whose `home` is by default `/home/NAME`.
@@ -125,12 +125,13 @@ impl Orphans {
         cache.take_if(|(size, _)| *size != manifests.size);
         if cache.is_none() && self.has_homes(host)? {
             let groups = groups_of_directories(known, host);
-            let users = returning(&declared_users(manifests, host), &groups, &owners, host);
+            let declared = declared_users(manifests, host);
+            let users = returning(&declared, &groups, &owners, is_declared, host);
             *cache = Some((manifests.size, users));
         }
         let returning = cache.as_ref().map_or(&[][..], |(_, users)| users);
         let has_left = |uid| {
-            host.user_name(uid).is_none()
+            is_orphan(uid, host)
                 && returning
                     .binary_search_by_key(&uid, |user| user.ids[0])
                     .is_err()
@@ -141,11 +142,9 @@ impl Orphans {
             uid == gid || (has_left(uid) && !owners.iter().any(is_shared))
         };
         let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect_small();
-        avoided.extend(
-            returning
-                .iter()
-                .filter_map(|user| Some([user.reserved?; 2])),
-        );
+        // A gid is reserved only until the run has created its user.
+        let awaited = returning.iter().filter(|user| is_orphan(user.ids[0], host));
+        avoided.extend(awaited.filter_map(|user| user.reserved));
         let of_name = owner(&home_path(name, None), host);
         let members = returning
             .iter()
@@ -227,6 +226,7 @@ fn returning(
     declared: &[DeclaredUser],
     groups: &NameMap<Text>,
     owners: &[Ids],
+    is_declared: &dyn Fn(u32) -> bool,
     host: &dyn Host,
 ) -> Vec<Returning> {
     let homes = declared.iter().filter_map(|user| {
@@ -237,7 +237,7 @@ fn returning(
         let is_own = path::name(&home) == &*user.name
             || entries() <= usize::from(path::parent(&home) == HOMES);
         let returns = user.uid.map_or(is_own, |uid| uid == ids[0])
-            && host.user_name(ids[0]).is_none()
+            && is_orphan(ids[0], host)
             && matches!(host.user(&user.name), Ok(None));
         // If the run gives the home to another group, only its content can show the primary group.
         let gid = match groups.get(&home).filter(|group| **group != user.group) {
@@ -249,7 +249,8 @@ fn returning(
     });
     let homes: Vec<(Ids, &DeclaredUser)> = homes.collect_small();
     let mut users: Vec<Returning> = Vec::new();
-    for &(ids, DeclaredUser { name, group, .. }) in &homes {
+    for &(ids @ [uid, gid], user) in &homes {
+        let (name, group) = (&user.name, &user.group);
         // A gid that others have too is only that of a common primary group which is still missing.
         let is_common = || {
             let mut sharers = homes.iter().filter(|(other, _)| shares_gid(ids, *other));
@@ -257,15 +258,21 @@ fn returning(
                 && matches!(host.group(group), Ok(None))
                 && sharers.all(|(_, other)| other.group == *group)
         };
-        let is_primary = ids[1] != UNKNOWN_GID
+        let is_primary = gid != UNKNOWN_GID
             && (!owners.iter().any(|other| shares_gid(ids, *other)) || is_common());
-        let reserved = match ids {
-            // A private group usually has the number of its user.
-            [uid, UNKNOWN_GID] => (group == name).then_some(uid),
-            [_, gid] => is_primary.then_some(gid),
+        // A private group usually has the number of its user, also if its home has another group.
+        let had_uid = || match gid_of_dotfiles(uid, &home_path(name, user.home.as_deref()), host) {
+            Some(inner) => inner == uid,
+            None => host.group_name(gid).is_some() || is_declared(gid),
+        };
+        let reserved = match gid {
+            UNKNOWN_GID => (group == name).then_some([uid; 2]),
+            _ if !is_primary => None,
+            _ if group == name && had_uid() => Some(ids),
+            _ => Some([gid; 2]),
         };
         // A user can be declared twice, and the first resource creates the account.
-        if let Err(at) = users.binary_search_by_key(&ids[0], |user| user.ids[0]) {
+        if let Err(at) = users.binary_search_by_key(&uid, |user| user.ids[0]) {
             users.insert(
                 at,
                 Returning {
@@ -299,6 +306,11 @@ fn gid_of_dotfiles(uid: u32, home: &str, host: &dyn Host) -> Option<u32> {
         }
     }
     gid
+}
+
+/// Whether no user has this uid.
+fn is_orphan(uid: u32, host: &dyn Host) -> bool {
+    host.user_name(uid).is_none()
 }
 
 /// Whether two different users have the same gid.
