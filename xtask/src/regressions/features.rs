@@ -1,7 +1,7 @@
 //! The parts of a strict site. Each is right, and lies close to a check of ccm.
 //!
 //! A new check needs a feature that meets it without being wrong. A feature has its own keys and
-//! files, so that it works beside all others. It writes only below /srv/fleet.
+//! files, so that it works beside all others. Its files are below /srv/fleet.
 
 use self::Line::{
     All, Apps, Before, Between, Checkout, File, Group, Hiera, Own, Resource, Setting, Shared, Top,
@@ -176,6 +176,21 @@ pub const FEATURES: &[Feature] = &[
     feature("an installed role has a temporary file", &[
         File("roles/policy.yaml", "ccm:\n  resources:\n  - file: [/srv/fleet/policy: {ensure: present}]\n  - exec: [mark command policy: {}]\n  - file: [/srv/fleet/policy: {ensure: absent}]"),
         Resource("apply: [/site/roles/policy.yaml: {}]"),
+    ]),
+    feature("a skipped role with a seed cannot be read beside a purge", &[
+        File("roles/vpn/manifest.yaml", "ccm: {resources: [file: [\"/srv/fleet/{{ file('/etc/vpn/name') }}.key\": {ensure: present, content: new, replace: false}]]}"),
+        File("hooks/start", "hook"),
+        Before("mkdir -p /srv/fleet/hooks; touch /srv/fleet/hooks/stray"),
+        Resource("apply: [roles/vpn: {control: {if: \"fileExists('/etc/vpn/name')\"}}]"),
+        Resource("file: [/srv/fleet/hooks: {ensure: directory, source: hooks, recurse: true, purge: true}]"),
+    ]),
+
+    // Accounts.
+    feature("the dotfiles of a returning user have another group", &[
+        Before("sed -i /^kim:/d /etc/passwd"),
+        Before("install -d -o 4001 -g 4001 /srv/fleet/kim; install -o 4001 -g 4002 /dev/null /srv/fleet/kim/.profile"),
+        Resource("group: [kim: {gid: 4001}]"),
+        Resource("user: [kim: {uid: 4001, group: kim, home: /srv/fleet/kim}]"),
     ]),
 
     // Printed lists, and text that looks like code.

@@ -253,6 +253,8 @@ mod tests {
             "a later file changes the key of a built value",
             "--hiera changes the key of a built value",
             "a role's own value beats the caller's own",
+            "a skipped role with a seed cannot be read beside a purge",
+            "the dotfiles of a returning user have another group",
             "a property prints a list with text",
             "a template prints a list with text",
             "jet prints a list with text",
