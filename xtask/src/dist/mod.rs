@@ -20,7 +20,7 @@ pub mod site;
 pub mod sizes;
 pub mod smoke;
 mod targets;
-mod zig;
+pub mod zig;
 
 use std::ffi::OsString;
 use std::fs;

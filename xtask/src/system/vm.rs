@@ -471,12 +471,9 @@ pub fn init(folder: &Path, machine: &Machine) -> Result<PathBuf> {
     if time(&init) > time(&source) {
         return Ok(init);
     }
-    let mut zig = Command::new("python-zig");
-    zig.args(["cc", "-target"]).args(machine.zig);
-    zig.args(["-O2", "-Wall", "-static", "-s", "-o"])
-        .arg(&init)
-        .arg(source);
-    shell::run(&mut zig)?;
+    let (output, source) = (init.to_string_lossy(), source.to_string_lossy());
+    let flags = ["-O2", "-Wall", "-static", "-s", "-o", &output, &source];
+    dist::zig::output(&[&["cc", "-target"], machine.zig, &flags].concat())?;
     Ok(init)
 }
 
