@@ -187,6 +187,7 @@ pub const FEATURES: &[Feature] = &[
 
     // Accounts.
     feature("the dotfiles of a returning user have another group", &[
+        // The machines of a fleet share /etc.
         Before("sed -i /^kim:/d /etc/passwd"),
         Before("install -d -o 4001 -g 4001 /srv/fleet/kim; install -o 4001 -g 4002 /dev/null /srv/fleet/kim/.profile"),
         Resource("group: [kim: {gid: 4001}]"),
