@@ -1,15 +1,17 @@
 # A trial moves sshd to another port and is undone. The init script fails to reload, and its restart checks nothing.
 # Right: sshd is restarted with its old file. If sshd rejects that file, the running server stays, and the undo fails.
 # Tier: slow
-need sshd ssh-keygen
+need sshd ssh-keygen ss
 ssh-keygen -q -t ed25519 -N '' -f host; mkdir -p /run/sshd
 # The machine has only SysV scripts.
 install -m 755 /dev/null /etc/init.d/rcS; rm -f /usr/bin/{systemctl,sv}
+# A child that sshd has just forked still holds the port, and a new sshd then ends without a pid file.
+# So `stop` waits until nothing listens.
 cat >/etc/init.d/ssh <<'END'
 #!/bin/sh
 case $1 in
     start) /usr/sbin/sshd && until [ -s /run/sshd.pid ]; do sleep 0.1; done ;;
-    stop) kill "$(cat /run/sshd.pid)" && while [ -e /run/sshd.pid ]; do sleep 0.1; done ;;
+    stop) kill "$(cat /run/sshd.pid)" && while [ -e /run/sshd.pid ] || [ -n "$(ss -Htl)" ]; do sleep 0.1; done ;;
     restart) $0 stop; $0 start ;;
     status) [ -s /run/sshd.pid ] || exit 3 ;;
     reload) rm /case/may-reload && $0 restart ;;
