@@ -299,7 +299,7 @@ mod tests {
     use super::*;
 
     /// The kinds of fault, if the same output goes on with `old` and with `new`.
-    pub(super) fn faults(start: &str, old: &str, new: &str) -> Vec<String> {
+    fn faults(start: &str, old: &str, new: &str) -> Vec<String> {
         let runs = |end| read_runs(&format!("run --version\n{start}\n{end}")).unwrap();
         Findings::of(runs(old), &runs(new))
             .faults

@@ -67,7 +67,7 @@ fn role(name: &str, site: &mut Site, dice: &mut Dice) -> Value {
 }
 
 /// Where `serve` of `machine.sh` offers the folder of the site.
-pub const SERVER: &str = "http://127.0.0.1:8080";
+const SERVER: &str = "http://127.0.0.1:8080";
 const ROLES: [&str; 3] = ["setup", "modem", "backup"];
 const SWEEPS: [&str; 3] = [
     "{name: /srv/purged, ensure: directory, recurse: true, source: empty, purge: true}",

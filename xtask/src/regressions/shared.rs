@@ -71,7 +71,7 @@ fn values(keys: &[&str], origin: &str) -> Value {
 }
 
 /// The folder in which each manifest writes a file of its name.
-pub const REPORTS: &str = "/srv/values/";
+const REPORTS: &str = "/srv/values/";
 /// The two keys of all.yaml, and the key that each of [`BUILDERS`] builds from an earlier one.
 const KEYS: [&str; 4] = ["domain", "region", "relay", "portal"];
 const BUILDERS: [&str; 2] = ["mail", "web"];

@@ -65,6 +65,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::THIRD.program, History(&tools::THIRD)),
     (tools::FOURTH.program, History(&tools::FOURTH)),
     (tools::FIFTH.program, History(&tools::FIFTH)),
+    (tools::SIXTH.program, History(&tools::SIXTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("i686-unknown-linux-gnu", RustTarget),
     ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),

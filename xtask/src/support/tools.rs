@@ -84,11 +84,17 @@ pub struct Release {
 }
 
 /// All releases, the oldest first.
-pub const RELEASES: [Release; 6] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, RELEASED];
+pub const RELEASES: [Release; 7] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, RELEASED];
 
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "c8f97fa5da690d50583fcff0601c0bda1c0fe7b1",
+};
+
+/// The sixth release.
+pub const SIXTH: Release = Release {
+    program: "ccm-0.6.0",
     commit: "b404bb96b11d15d6c008e5bd26c7afb3489e89ba",
 };
 

@@ -1,0 +1,4 @@
+# As large-bundle.sh, with the sixth release.
+# Tier: system
+released=ccm-0.6.0
+. "$DATA/large-bundle.sh"

@@ -1,0 +1,4 @@
+# As saved-firewall.sh, with the sixth release.
+# Tier: system
+released=ccm-0.6.0
+. "$DATA/saved-firewall.sh"
