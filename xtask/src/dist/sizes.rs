@@ -20,16 +20,15 @@ pub const ARMV7: &str = "armv7-unknown-linux-musleabihf";
 const MIPS: &str = "mips-unknown-linux-musl";
 pub const MIPSEL: &str = "mipsel-unknown-linux-musl";
 
-/// The most bytes that an edition may have for a target, also with `--record`.
-const CEILINGS: [(&str, &str, u64); 8] = [
-    (WHOLE.name, PC, 6_000_000),
-    (MINI.name, PC, 4_020_000),
-    (WHOLE.name, ARMV7, 3_950_000),
-    (MINI.name, ARMV7, 2_780_000),
-    (WHOLE.name, MIPS, 6_700_000),
-    (MINI.name, MIPS, 5_000_000),
-    (WHOLE.name, MIPSEL, 6_700_000),
-    (MINI.name, MIPSEL, 5_000_000),
+/// The most bytes that an edition may have for a target, also with `--record`. Two copies must fit
+/// into a router's 16 MB of flash, so a PC has no ceiling.
+const CEILINGS: [(&str, &str, u64); 6] = [
+    (WHOLE.name, ARMV7, 4_000_000),
+    (MINI.name, ARMV7, 2_830_000),
+    (WHOLE.name, MIPS, 6_800_000),
+    (MINI.name, MIPS, 5_100_000),
+    (WHOLE.name, MIPSEL, 6_800_000),
+    (MINI.name, MIPSEL, 5_100_000),
 ];
 
 /// Bytes by the names of edition and target.
@@ -48,6 +47,10 @@ pub fn check(sizes: &Sizes, record: bool) -> Outcome {
             .map(|((edition, target), size)| format!("{edition}\t{target}\t{size}\n"));
         return Ok(fs::write(&path, lines.collect::<String>())?);
     }
+    check_growth(sizes, &recorded)
+}
+
+fn check_growth(sizes: &Sizes, recorded: &Sizes) -> Outcome {
     let grown = sizes.iter().filter_map(|(name, size)| {
         // A size that was never recorded cannot have grown.
         let before = *recorded.get(name)?;
@@ -106,5 +109,14 @@ mod tests {
             check_ceilings(&sizes(most)).unwrap();
             check_ceilings(&sizes(most + 1)).unwrap_err();
         }
+    }
+
+    #[test]
+    fn only_its_growth_limits_a_binary_for_a_pc() {
+        let sizes = |size| Sizes::from([((MINI.name.to_owned(), PC.to_owned()), size)]);
+        let recorded = sizes(4_000_000);
+        check_ceilings(&sizes(u64::MAX)).unwrap();
+        check_growth(&sizes(4_030_000), &recorded).unwrap();
+        check_growth(&sizes(4_120_000), &recorded).unwrap_err();
     }
 }
