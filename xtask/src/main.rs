@@ -97,8 +97,8 @@ const USAGE: &str = "usage: cargo xtask TASK
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
                            damaged input, a million of each kind; 2,000 seeds of the target `combinations`
   judge [--only SUBJECT]… [--inputs N] [--seed S] | --ask
-                           generated inputs for the parsers and languages of 0.6.0 and of this tree;
-                           or the answers of 0.6.0 to the lines of the standard input
+                           generated inputs for the parsers and languages of the last release and of this
+                           tree; or the answers of that release to the lines of the standard input
   book [--source URL]      the manual as a site with search, in target/book/site; needs mdBook.
                            Links to files outside docs lead to URL
   pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`

@@ -1,5 +1,5 @@
-//! `cargo xtask judge`: gives generated inputs to the parsers and languages of 0.6.0 and of this
-//! tree, and compares the answers.
+//! `cargo xtask judge`: gives generated inputs to the parsers and languages of the last release
+//! and of this tree, and compares the answers.
 //!
 //! To add a subject, write its grammar in `tests/judge/grammars`, its operations in
 //! `tests/judge/probe.rs`, and a row in [`inputs::SUBJECTS`].
@@ -28,7 +28,7 @@ pub struct Flags {
     inputs: usize,
     #[argh(option, default = "0")]
     seed: u64,
-    /// print the answers of 0.6.0 to the lines of the standard input
+    /// print the answers of the last release to the lines of the standard input
     #[argh(switch)]
     ask: bool,
 }
@@ -107,7 +107,7 @@ impl Judge {
         let (old, new) = (self.old.answers(&inputs)?, self.new.answers(&inputs)?);
         for Case { input, old, new } in cases(&inputs, &old, &new) {
             let input = serde_json::to_string(input)?;
-            println!("  {input}\n    0.6.0: {old:.2000}\n    today: {new:.2000}");
+            println!("  {input}\n    released: {old:.2000}\n    today:    {new:.2000}");
         }
         Ok(())
     }

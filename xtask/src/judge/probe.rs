@@ -9,7 +9,7 @@ use anyhow::{Result, bail};
 use super::inputs::Input;
 use crate::Outcome;
 use crate::support::shell;
-use crate::support::tools::Release;
+use crate::support::tools::RELEASED;
 
 /// A built probe. Its folder also has its inputs and cached answers.
 pub struct Probe {
@@ -17,10 +17,11 @@ pub struct Probe {
 }
 
 impl Probe {
-    /// The probe of 0.6.0. It is only built again when its own source or data has changed.
+    /// The probe of the last release. It is only built again when that release, or its own source
+    /// or data, has changed.
     pub fn old() -> Result<Self> {
         let mut checksum = crc32fast::Hasher::new();
-        checksum.update(BASELINE.commit.as_bytes());
+        checksum.update(RELEASED.commit.as_bytes());
         for extension in ["rs", "json"] {
             for path in shell::files(&shell::root().join("tests/judge"), extension)? {
                 checksum.update(&fs::read(path)?);
@@ -28,7 +29,7 @@ impl Probe {
         }
         let probe = Self::in_folder(&format!("old-{:08x}", checksum.finalize()))?;
         if !probe.program().exists() {
-            let source = BASELINE.source()?;
+            let source = RELEASED.source()?;
             probe.build(&source, &source.join("target"))?;
         }
         Ok(probe)
@@ -118,10 +119,3 @@ fn json_lines(inputs: &[Input]) -> Result<String> {
     let line = |input| Ok(serde_json::to_string(input)? + "\n");
     inputs.iter().map(line).collect()
 }
-
-/// The release whose answers count. The allowed differences refer to it, so it does not move with
-/// each new release.
-const BASELINE: Release = Release {
-    program: "ccm-0.6.0",
-    commit: "b404bb96b11d15d6c008e5bd26c7afb3489e89ba",
-};
