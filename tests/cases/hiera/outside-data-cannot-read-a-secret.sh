@@ -1,0 +1,9 @@
+# External data, a shared file of the target and a fact each have an expression that names a secret.
+# Right: none of them gets it.
+echo 'data: {token: "only-for-this-test"}' >secret.yaml
+echo "data: {a: \"{{ Data.token ?? 'none' }}\"}" >h.yaml
+echo "data: {b: \"{{ Data.token ?? 'none' }}\"}" >/etc/local.yaml
+manifest <<<'- file: [/srv/out: {content: "{{ Data.a }} {{ Data.b }} {{ Data.c }}"}]'
+printf '%s\n' '  secrets: [secret.yaml]' '  shared_data: [/etc/local.yaml]' 'data: {c: "{{ Facts.note }}"}' >>m.yaml
+applies m.yaml --hiera h.yaml --fact 'note=x{{ Data.token }}'
+has_text /srv/out 'none none x{{ Data.token }}'
