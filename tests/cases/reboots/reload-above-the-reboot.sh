@@ -1,6 +1,6 @@
 # A trial over ssh reloads sshd above the reboot. Another refresh is written below the reboot.
 # Right: both parts are kept, and that refresh runs after the boot.
-# Tier: slow
+# Tier: system
 . "$LIB/ssh.sh"
 . "$LIB/boots.sh"
 need systemctl
