@@ -173,6 +173,11 @@ const NEEDS: &[(&str, Source)] = &[
     ("/var/cache/cases/slapd", ForSlowCases("slapd.deb")),
     ("chronyd", ForSlowCases("chrony")),
     ("cryptsetup", ForSlowCases("cryptsetup-bin")),
+    // The packages of Debian 13. Debian 12 lacks Compose 2.
+    (
+        "dockerd",
+        ForSlowCases("docker.io docker-cli docker-compose"),
+    ),
     ("haproxy", ForSlowCases("haproxy")),
     ("mosquitto", ForSlowCases("mosquitto")),
     ("unbound", ForSlowCases("unbound")),
