@@ -51,6 +51,10 @@ const NEEDS: &[(&str, Source)] = &[
     ("netns", Permission("unshare -n true")),
     ("overlay", Permission(OVERLAY)),
     ("tap", Permission("unshare -n ip tuntap add tap0 mode tap")),
+    (
+        "own-binfmt",
+        Permission("unshare -rm mount -t binfmt_misc none /mnt"),
+    ),
     ("fuse", Permission(": </dev/fuse")),
     (
         "kernel-settings",
