@@ -33,9 +33,11 @@ image() {
     secret_site
     [ "$1" = plain ] || export SOURCE_DATE_EPOCH=1700000000
     mkdir -p /disk/{bin,etc,srv} && cp /etc/{passwd,group} /disk/etc && cp /bin/busybox /disk/bin/sh
+    for library in $(ldd /bin/busybox 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "/disk$library"; done
     # --root needs a mount point at /, which a chroot lacks.
     mkdir /tmp/builder && mount --rbind / /tmp/builder
     ends 4 chroot /tmp/builder ccm apply --root /disk /srv/site
+    test -s /disk/srv/ran
     cp -R /disk/{srv,var} /
 }
 
