@@ -37,3 +37,27 @@ in_one_boot() (
     mount --bind /tmp/ns /proc/$own/ns
     PATH=/tmp/init exec /tools/ccm "$@"
 )
+# booted ID: the machine has just booted, and has this boot id. States are recorded with the id 0.
+booted() {
+    echo "$1" >/tmp/boot_id && mount --bind /tmp/boot_id /proc/sys/kernel/random/boot_id
+    echo '60.00 0.00' >/tmp/uptime && mount --bind /tmp/uptime /proc/uptime
+    rm -rf /run/ccm*
+}
+# large_file: makes /srv/large, which is too large to be recorded, with the same size and time in each call.
+large_file() { truncate -s 65M /srv/large && touch -d @1700000000.5 /srv/large; }
+# fake_compose: a stand-in for `docker compose` 5.5, whose two services run. Each start adds a line to /srv/ups.
+fake_compose() {
+    # The commands of `exec` do not inherit PATH.
+    mount -t tmpfs -o mode=755 none /usr/local/bin
+    cat >/usr/local/bin/docker <<'M' && chmod +x /usr/local/bin/docker
+#!/bin/sh
+case $* in
+    'compose config') cat compose.yaml ;;
+    'compose config --services') printf 'web\ndb\n' ;;
+    'compose ps --quiet --status running -- '*) echo "id-of-$7" ;;
+    'compose up -d') echo x >>/srv/ups ;;
+    *) echo "the stand-in lacks: $*" >&2; exit 1 ;;
+esac
+M
+    [ ! -e /usr/bin/docker ] || mount --bind /usr/local/bin/docker /usr/bin/docker
+}

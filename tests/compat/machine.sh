@@ -19,6 +19,7 @@ for name in usr bin sbin lib lib64; do [ ! -e /$name ] || lend /$name $name; don
 for name in null urandom; do lend /dev/$name dev/$name; done
 lend "$here" compat
 lend "$ccm" tools/ccm
+lend "$here/../../examples/roles" tools/roles
 [ -z "$server" ] || lend "$server" tools/nats-server
 mount -t proc proc proc
 ip link set lo up

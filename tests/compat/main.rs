@@ -14,6 +14,7 @@ mod since_0_3;
 mod since_0_4;
 mod since_0_5;
 mod since_0_6;
+mod since_0_7;
 mod states;
 mod stored;
 
@@ -25,7 +26,9 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 6] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
+const RELEASES: [&str; 7] = [
+    "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0",
+];
 
 /// Those of some releases that need a machine each. The quick tier tries only the latest.
 fn tried<'a>(releases: &'a [&'a str]) -> &'a [&'a str] {

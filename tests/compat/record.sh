@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# record.sh CCM VERSION: records what a released binary stores and prints, in the folder VERSION.
-# Needs root, age, busybox, debconf, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
+# record.sh CCM VERSION [COMMIT]: records what a released binary stores and prints, in the folder VERSION.
+# The example roles that keep records come from COMMIT, by default the tag of the version.
+# Needs root, age, busybox, debconf, git, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
 set -eu
 here=$(dirname "$(realpath "$0")")
 ccm=$(realpath "$1")
 to=$here/$2
+commit=$(git -C "$here" rev-parse --verify "${3:-v$2}")
 mkdir "$to" "$to/machine" "$to/states"
 # A trial refuses a state directory in RAM.
 top=$(mktemp -d -p /var/tmp)
@@ -12,6 +14,7 @@ trap 'rm -rf "$top"' EXIT
 # on NAME SCRIPT: runs a script on a machine, which is empty at first.
 on() { mkdir -p "$top/$1" && chmod 755 "$top/$1" && bash "$here/machine.sh" "$top/$1" "$ccm" "$2"; }
 
+git -C "$here/../.." archive "$commit:examples" roles/{compose,git,ufw} | tar -x --no-same-permissions -C "$to"
 bash "$here/names.sh" "$ccm" >"$to/names.txt"
 on machine '. /compat/store.sh'
 cp -R "$top"/machine/{etc,srv,var} "$to/machine"
@@ -20,8 +23,9 @@ cp -R "$top/machine/printed" "$to"
 for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,runit} agent-{undone,trial} archives job router fleet \
     network steps aborted refreshes-{all,last} answers runlevels roles-{all,last,skipped} etc-{undo,stays,cut} \
     cron owed secrets-{kept,killed} accounts commands script-{systemd,procd,busybox} repository \
-    redacted image-{plain,reproducible} fresh_start renamed wireguard submodule; do
-    on "$state" ". /compat/states.sh; . /compat/states_0_5.sh; . /compat/states_0_6.sh; ${state/-/ }"
+    redacted image-{plain,reproducible} fresh_start renamed wireguard submodule \
+    waiting-{ordered,owed} reboot_loop partial-{open,kept,closed} large captured patterns staged compose; do
+    on "$state" "release=$2; for file in /compat/states{,_*}.sh; do . \$file; done; ${state/-/ }"
     mkdir "$to/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"
 done

@@ -1,0 +1,56 @@
+# Opens ports in ufw, and then enables it. By default, ufw blocks all other incoming connections, except to the ports of Docker.
+# Other rules stay, and come first. So does a rule that leaves a list: remove it with `ufw delete allow RULE`.
+# Apply the role as a trial, once the package is installed. It fails with --root, since ufw asks the running kernel.
+data:
+  # What follows `ufw allow`: a port such as 443/tcp, a profile such as Nginx Full, or a rule such as
+  # "from 10.0.0.0/8 to any port 5432 proto tcp comment 'the shop'". Quotes group words, and nothing is expanded.
+  # An entry replaces a rule that has another action for the same traffic. A new comment alone changes nothing.
+  # @validate type(value) == "array"
+  ufw_allow: []
+
+  # The same for `ufw limit`, which rejects an address at its sixth connection in 30 seconds. An entry in both lists is limited.
+  # @validate type(value) == "array"
+  ufw_limit: []
+
+  # Whether ufw stays off if no rule opens a port of OpenSSH or Dropbear, or if none of their present clients could connect again.
+  # @validate value == true || value == false
+  ufw_check_ssh: true
+
+ccm:
+  # ufw must not be enabled after a rule has failed.
+  fail_on_error: true
+  resources:
+    - exec:
+        name: ufw needs a running system
+        each: "{{ lookup('facts.offline', false) ? [1] : [] }}"
+        provider: shell
+        command: echo 'skip the role if the fact offline is set, and apply it after the boot' >&2; exit 1
+
+    # No command of this call has run yet, so the wildcard means those of earlier calls.
+    - package: {name: "{{ Item }}", each: [ufw, iproute2], ensure: present, require: ["exec#ufw *"]}
+
+    # The first rule that matches wins, so limits come first. The script is passed as text, since an undo may not have this folder.
+    - exec:
+        name: "ufw {{ Item }}"
+        each: >-
+          {{ let limited = map(Data.ufw_limit, string(#));
+          let allowed = filter(map(Data.ufw_allow, string(#)), # not in limited);
+          uniq(concat(map(limited, 'limit ' + #), map(allowed, 'allow ' + #))) }}
+        unless: /usr/bin/python3 -Ic {{ shellQuote(file('rule.py')) }} check {{ shellQuote(Item) }}
+        command: /usr/bin/python3 -Ic {{ shellQuote(file('rule.py')) }} add {{ shellQuote(Item) }}
+        undo: /usr/bin/python3 -Ic {{ shellQuote(file('rule.py')) }} undo {{ shellQuote(Item) }}
+        pure: true
+        require: ["package#ufw"]
+
+    # ufw reports a failed start only if ENABLED was off. Such a start can block everything, until force-stop.
+    - exec:
+        name: ufw enable
+        provider: shell
+        unless: "grep -qix ENABLED=yes /etc/ufw/ufw.conf && ufw status | grep -qx 'Status: active'"
+        command: |
+          if {{ Data.ufw_check_ssh }}; then /usr/bin/python3 -Ic {{ shellQuote(file('check_ssh.py')) }} || exit; fi
+          ufw status >/dev/null && sed -i 's/^ENABLED=.*/ENABLED=no/' /etc/ufw/ufw.conf || exit
+          ufw --force enable || { /lib/ufw/ufw-init force-stop; exit 1; }
+        undo: ufw disable
+        pure: true
+        require: ["package#ufw"]
