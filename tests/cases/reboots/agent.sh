@@ -3,7 +3,7 @@
 # Tier: system
 . "$LIB/mesh.sh"
 . "$LIB/boots.sh"
-need ccm-released
+need ccm-0.6.0
 server; hostname pi; machines pi; program reboot
 offer() { { echo resources:; cat; } >modules/m/module.yaml; publish || fail "setup: $(cat out.txt)"; }
 says() { "${2:-ccm}" mesh status FLEET >status.txt 2>&1; grep -qE "$1" status.txt; }
@@ -13,11 +13,11 @@ restart() { kill $agent; wait $agent; boot; start; }
 printf '%s\n' 'manifests: [obj://FLEET/pi]' 'report: kv://FLEET_STATUS' >/etc/choria/ccm/agent.yaml
 
 offer < <(board one); start
-reaches has_calls reboot 1; reaches says 'pending.*waits for a reboot' ccm-released
+reaches has_calls reboot 1; reaches says 'pending.*waits for a reboot' ccm-0.6.0
 offer < <(board two); reaches grep -q two /srv/config; reaches says 'pending.*waits for a reboot'
 calls reboot 1; quietly test ! -e /srv/later
 ends 0 ccm agent status; shows 'State: waiting'
-manifest <<<'- file: [/srv/other: {ensure: present}]'; ends 0 ccm-released apply m.yaml
+manifest <<<'- file: [/srv/other: {ensure: present}]'; ends 0 ccm-0.6.0 apply m.yaml
 exits 1 grep -i 'pending' out.txt || fail "0.6.0 objects to the record"
 restart; reaches says 'pi +current'; has_text /srv/later two
 
