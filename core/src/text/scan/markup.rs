@@ -10,7 +10,8 @@
 //! comment  = open "/*" … "*/" close      "{*" … "*}"
 //! ```
 //!
-//! In jet, a `{*` after the last occurrence of the first character of `LEFT` is text.
+//! The original jet takes a `{*` for text after the last occurrence of the first character of `LEFT`,
+//! and scripts with `${*}` rely on that. So there, a comment needs white space inside both marks.
 //!
 //! The language reads the tokens, since a delimiter inside a token does not count. It calls
 //! [`Markup::text`], and in an action it tries [`Markup::close`] before each token.
@@ -25,8 +26,10 @@ pub(crate) struct Markup<'a> {
     dialect: Dialect,
     left: &'a str,
     right: &'a str,
-    /// A `{*` only starts a comment before this position.
-    comments_end: usize,
+    /// From this position on, a comment of jet needs white space inside its marks.
+    tail: usize,
+    /// The result of the last search for `*}`, so that each `{*` does not repeat the search.
+    next_end: usize,
     /// The result of the last search for `left`, so that comments do not repeat the search.
     next_left: usize,
 }
@@ -60,7 +63,8 @@ impl<'a> Markup<'a> {
             dialect,
             left,
             right,
-            comments_end: last_initial.map_or(0, |at| at + 1),
+            tail: last_initial.map_or(0, |at| at + 1),
+            next_end: 0,
             next_left: find(template, left).unwrap_or(template.len()),
         }
     }
@@ -73,11 +77,12 @@ impl<'a> Markup<'a> {
         }
         // The `*` of a comment may be the first character of the left delimiter.
         let before_left = rest.get(..self.next_left - start).unwrap_or_default();
+        let is_jet = self.dialect == Dialect::Jet;
         let comment = before_left
             .match_indices('{')
             .map(|(at, _)| start + at)
-            .take_while(|at| *at < self.comments_end)
-            .find(|at| cursor.text().as_bytes().get(at + 1) == Some(&b'*'));
+            .take_while(|_| is_jet)
+            .find(|at| self.starts_comment(cursor.text(), *at));
         cursor.seek(comment.unwrap_or(self.next_left));
         let mut text = cursor.since(start);
         let boundary = if comment.is_some() {
@@ -126,6 +131,35 @@ impl<'a> Markup<'a> {
         // Comparing the first byte saves a call of `memcmp` for most tokens.
         let right = self.right.as_bytes();
         rest.first() == right.first() && rest.starts_with(right)
+    }
+
+    /// The first `{*` that begins a line and is closed, but is text for lack of white space.
+    pub(crate) fn kept_comment(mut self, template: &str) -> Option<Span> {
+        let start = self.tail - usize::from(self.tail > 0);
+        let marks = template.get(start..)?.match_indices("{*");
+        let end = start + template.get(start..)?.rfind("*}")?;
+        let at = marks.map(|(at, _)| start + at).find(|at| {
+            let before = template[..*at].trim_end_matches([' ', '\t']);
+            (before.is_empty() || before.ends_with('\n'))
+                && at + MARK < end
+                && !self.starts_comment(template, *at)
+        })?;
+        Some(Span::new(at, at + MARK))
+    }
+
+    /// Whether a comment of jet starts at this position.
+    fn starts_comment(&mut self, template: &str, at: usize) -> bool {
+        let Some(body) = template.get(at..).and_then(|rest| rest.strip_prefix("{*")) else {
+            return false;
+        };
+        if at < self.tail {
+            return true;
+        }
+        if self.next_end < at + MARK {
+            self.next_end = at + MARK + body.find("*}").unwrap_or(body.len());
+        }
+        let inside = template.get(at + MARK..self.next_end).unwrap_or_default();
+        self.next_end < template.len() && inside.starts_with(is_space) && inside.ends_with(is_space)
     }
 
     fn is_trimming_close(&self, rest: &[u8]) -> bool {
