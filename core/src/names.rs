@@ -144,19 +144,51 @@ pub enum Usage {
 
 impl<'a> Notice<'a> {
     /// The notice for `left == right`, if one is a text and the other a boolean, a number, or the same
-    /// text in another case.
+    /// text in another case or with a final line break.
     pub(crate) fn of_comparison(left: &'a Value, right: &'a Value) -> Option<Self> {
         let ((Value::Text(text), other) | (other, Value::Text(text))) = (left, right) else {
             return None;
         };
         if let Value::Text(other) = other {
+            if is_line_of(text, other) || is_line_of(other, text) {
+                return Some(Self::Plain(FINAL_BREAK));
+            }
             let is_near = text.len() <= 24 && text.eq_ignore_ascii_case(other) && text != other;
             return is_near.then_some(Self::OtherCase(text));
         }
         let is_typed = matches!(other, Value::Bool(_) | Value::Int(_) | Value::Float(_));
         is_typed.then_some(Self::Comparison(text, other))
     }
+
+    /// The notice for `left < right` and the like, if both texts start with versions or numbers
+    /// that have the opposite order.
+    pub(crate) fn of_order(left: &str, right: &str) -> Option<Self> {
+        let mut pairs = numbers(left).zip(numbers(right));
+        let (one, other) = pairs.find(|(one, other)| one != other)?;
+        (one.cmp(&other) != left.cmp(right)).then_some(Self::Plain(TEXT_ORDER))
+    }
 }
+
+/// Whether `content` is the short text `line`, as a file or the device tree has it.
+fn is_line_of(line: &str, content: &str) -> bool {
+    content.len() == line.len() + 1
+        && (1..=SHORT).contains(&line.len())
+        && content.strip_suffix(['\n', '\0']) == Some(line)
+}
+
+/// The numbers at the start of a short text such as `v6.1.0-rpi7`.
+fn numbers(version: &str) -> impl Iterator<Item = u64> {
+    let short = if version.len() <= SHORT { version } else { "" };
+    let parts = short.trim_start_matches('v').split(['.', '-', '+']);
+    parts.map_while(|part| part.parse().ok())
+}
+
+/// The maximum length of the texts whose comparison is examined.
+const SHORT: usize = 64;
+const FINAL_BREAK: &str = "these texts differ only in a final line break or NUL byte, which file() \
+                           keeps: write trim(TEXT, \"\\n\\x00\")";
+const TEXT_ORDER: &str = "texts are ordered letter by letter, so \"10\" comes before \"9\": compare \
+                          numbers, such as int(split(VERSION, \".\")[0])";
 
 /// The name of a function and the number of its arguments.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

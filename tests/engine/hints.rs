@@ -128,7 +128,8 @@ fn each_hint_for_a_name_is_given_and_names_what_exists() {
         let message = match scope {
             "type" | "provider" => message_for(&format!("{word}: [a: {{}}]")),
             "section" => first_message(&format!("{word}: a")),
-            "name" => content(&word),
+            // Python has `None` and `True`, which in lower case are words of expressions.
+            "name" => content(&(word[..1].to_uppercase() + &word[1..])),
             "fact" => {
                 let facts = include_str!("../../docs/reference/facts.md");
                 assert!(facts.contains(&format!("`{advice}`")), "{advice}");

@@ -6,6 +6,7 @@ mod batches;
 mod capture;
 mod checks;
 mod commands;
+mod conditions;
 mod conflicts;
 #[path = "../support/dice.rs"]
 mod dice;

@@ -4,18 +4,19 @@
 //! anything else that evaluates a manifest runs nothing. Even then, text that may be data is refused.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 use core::panic::RefUnwindSafe;
 
-use super::Env;
 use super::functions::between;
 use super::shared::{as_integer, as_text};
+use super::{Env, Severity};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::names::Fuel;
+use crate::text::shell;
 use crate::value::{Text, Value, refused_lookup};
 
 /// The state of the two functions, which a top manifest shares with all its roles.
@@ -103,10 +104,16 @@ impl Env<'_> {
         crate::need!("commands");
         between("output", "1 or 2 arguments", arguments, &[1, 2])?;
         let error = match self.ask("output()", arguments, fuel) {
-            Ok(text) if text.is_empty() => {
-                Error::invalid("the command printed nothing").failed_command()
+            Ok(text) if text.is_empty() => Error::invalid("the command printed nothing")
+                .with_hint("to allow that, write output(COMMAND, \"\")")
+                .failed_command(),
+            Ok(text) => {
+                // The byte stays, since a list from `find -print0` would lose its only name.
+                if text.find('\0') == Some(text.len() - 1) {
+                    self.slip(Severity::Plain, Error::invalid(FINAL_NUL));
+                }
+                return fuel.text(text.len()).map(|()| Value::Text(text));
             }
-            Ok(text) => return fuel.text(text.len()).map(|()| Value::Text(text)),
             Err(error) if error.is_failed_command() => error,
             Err(error) => return Err(error),
         };
@@ -147,7 +154,19 @@ impl Env<'_> {
         let (Permission::Granted(runner), Some(host)) = (permission, self.machine) else {
             return Err(refusal(TOO_EARLY));
         };
-        commands.answer(words, runner, host)
+        if let Some(program) = relative_program(command, host)
+            && matches!(host.stat_target(&["/", program].concat()), Ok(None))
+        {
+            return Err(refusal(&format!(
+                "runs in /, where {program} does not exist: write an absolute path, or pass \
+                 file(\"{program}\") for a shell script of the site"
+            )));
+        }
+        commands.answer(words, runner, host).inspect_err(|error| {
+            if shell::is_misunderstood(&error.to_string()) {
+                self.slip(Severity::Plain, Error::invalid(shell::MISUNDERSTOOD));
+            }
+        })
     }
 }
 
@@ -164,6 +183,36 @@ fn words(command: &Value) -> Option<Vec<String>> {
     (!words.get(shell.len())?.trim().is_empty()).then_some(words)
 }
 
+/// The program of a command, or the script of `sh` or `bash`, if that is a relative path that no
+/// shell would expand.
+fn relative_program<'a>(command: &'a Value, host: &dyn Host) -> Option<&'a str> {
+    let words: Vec<&str> = match command {
+        Value::Text(line) => {
+            let line = line.trim_start().trim_start_matches("! ");
+            let first = line.split(['\n', ';', '&', '|', '<', '>']).next()?;
+            first.split_whitespace().take(2).collect_small()
+        }
+        _ => command
+            .as_list()?
+            .iter()
+            .map_while(Value::as_text)
+            .take(2)
+            .collect_small(),
+    };
+    let path = match words[..] {
+        // bash also searches the PATH for a script.
+        ["sh" | "bash" | "/bin/sh" | "/bin/bash", script]
+            if script.contains('/') || (script.ends_with(".sh") && host.find(script).is_none()) =>
+        {
+            script
+        }
+        [program, ..] if program.contains('/') => program,
+        _ => return None,
+    };
+    let is_plain = |letter: char| letter.is_alphanumeric() || "._-/".contains(letter);
+    (!path.starts_with('/') && path.chars().all(is_plain)).then_some(path)
+}
+
 /// The fuel for one call. It limits the number of processes that one evaluation starts.
 const STEPS: u64 = 1000;
 /// The cache starts anew at this many answers, or above this many bytes.
@@ -171,6 +220,8 @@ const KEPT_ANSWERS: usize = 256;
 const KEPT_BYTES: usize = 1 << 20;
 
 const NO_COMMAND: &str = "needs a command: a text, or a list of a program and its arguments";
+const FINAL_NUL: &str = "the result of output() ends with a NUL byte, which files and comparisons \
+                         keep: remove it, as in output(`tr -d '\\0' </proc/device-tree/model`)";
 const TOO_EARLY: &str = "cannot be called while the top manifest is loaded: call it in a role, \
                          which is loaded at its turn, and leave the resources that it needs here";
 const IN_DATA: &str = "cannot be called from text that may be data: an inline template, a \

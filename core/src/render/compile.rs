@@ -3,8 +3,9 @@
 use alloc::rc::Rc;
 use core::cell::RefCell;
 
-use super::foreign::{explain_early, explain_jinja};
-use super::{Env, expressions};
+use super::conditions::explain_invalid;
+use super::foreign::explain_early;
+use super::{Env, expressions, quoted_code};
 use crate::error::Result;
 use crate::expr::Program;
 use crate::names::Fuel;
@@ -47,7 +48,7 @@ impl Env<'_> {
         let compile = |source: &Source| Program::compile_bool(source, &self.scope(&Fuel::new()));
         cached(&self.compiled().conditions, expression, &compile)
             .map(drop)
-            .map_err(|fault| explain_jinja(fault, expression, expression))
+            .map_err(|fault| explain_invalid(fault, expression))
     }
 }
 
@@ -60,7 +61,9 @@ pub(super) fn cached(
     if let Some(program) = programs.borrow().get(text) {
         return Ok(program.clone());
     }
-    let program = Rc::new(compile(&Source::anonymous(text))?);
+    let source = Source::anonymous(text);
+    let program = Rc::new(compile(&source)?);
+    quoted_code::refuse_in_expression(&source)?;
     let mut kept = programs.borrow_mut();
     if kept.len() < KEPT_PROGRAMS {
         kept.insert(text.into(), program.clone());

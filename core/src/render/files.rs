@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use super::functions::{Offered, text};
-use super::{Env, sprig};
+use super::{Env, quoted_code, sprig};
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::gotmpl;
@@ -14,6 +14,7 @@ use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature};
 use crate::span::{Site, Source};
 use crate::text::path;
+use crate::text::scan::markup::Dialect;
 use crate::value::{Map, Value, refused_lookup};
 
 /// A template language.
@@ -106,6 +107,7 @@ impl<'a> FileTemplates<'a> {
             Language::Jet => {
                 crate::need!("jet");
                 let template = jet::Template::parse(source, &Delimiters::new(left, right))?;
+                self.env.examine_jet(source, self.delimiters)?;
                 let scope = Scope {
                     variables: self.env.variables(),
                     functions: self,
@@ -124,6 +126,7 @@ impl<'a> FileTemplates<'a> {
                     ..gotmpl::Options::default()
                 };
                 let template = gotmpl::Template::parse(source, &options)?;
+                quoted_code::refuse_in_template(source, self.delimiters, Dialect::Go)?;
                 match data {
                     Some(data) => template.render(data, self, fuel),
                     None => template.render(&self.variables(), self, fuel),

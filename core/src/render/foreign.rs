@@ -46,7 +46,7 @@ pub(super) fn explain_early(fault: Error, text: &str, expression: &Found) -> Err
 
 /// As [`explain`], for an expression without its braces.
 #[cold]
-pub(super) fn explain_jinja(fault: Error, expression: &str, text: &str) -> Error {
+fn explain_jinja(fault: Error, expression: &str, text: &str) -> Error {
     match instead_of_statement(expression, text) {
         Some(hint) => fault.with_hint(hint),
         None => fault,

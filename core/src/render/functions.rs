@@ -7,7 +7,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::template_name::extension;
-use super::{Env, Missing, Pass, Printed, ipaddr, jinja, printf, reboot, registrations, shared};
+use super::{
+    Env, Missing, Pass, Printed, Severity, ipaddr, jinja, printf, reboot, registrations, shared,
+};
 use crate::collect::CollectSmall;
 use crate::error::{Error, RenderFault, Result};
 use crate::jet::{self, Delimiters};
@@ -177,6 +179,11 @@ impl Env<'_> {
         let full = self.locate(path);
         self.require_readable(&full)?;
         let exists = files.stat_target(&full)?.is_some();
+        if !exists && (path.contains('*') || path.starts_with('$')) {
+            let text = "fileExists() takes * and $ literally: write len(glob(PATTERN)) > 0, ~ for \
+                        the home, or Environ.NAME + PATH";
+            self.slip(Severity::Plain, Error::invalid(text));
+        }
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.
         if !exists && full.contains(SENT) && path.contains("..") {
@@ -326,6 +333,7 @@ impl Env<'_> {
         // The box keeps this frame small, since templates can call each other.
         let parse = || jet::Template::parse(source, delimiters).map(Box::new);
         let template = parse()?;
+        self.examine_jet(source, delimiters.pair())?;
         let offered = self.in_code(source.text()).for_jet();
         let text = template.render(&Scope {
             variables: self.variables(),

@@ -28,7 +28,7 @@ impl Env<'_> {
         placed: &dyn Fn(Error) -> Error,
     ) {
         let (severity, slips) = (severity_of(items), &self.world.slips);
-        if self.allows_lists || severity == Severity::Silent || !slips.may_examine_list() {
+        if self.allows_lists || severity == Severity::Silent || !slips.may_examine_plain() {
             return;
         }
         let code = shown(&site);
@@ -48,7 +48,7 @@ impl Env<'_> {
 
     /// As [`Env::printed_list`], for a map.
     pub(super) fn printed_map(&self, site: Site, placed: &dyn Fn(Error) -> Error) {
-        if !self.allows_lists && self.world.slips.may_examine_list() {
+        if !self.allows_lists && self.world.slips.may_examine_plain() {
             let error = Error::invalid(format!(
                 "{} is a map, and is printed like map[a:b]: name one of its keys, or convert it \
                  with toJSON; to keep that form, use string, or toString in a Go template",

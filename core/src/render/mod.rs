@@ -39,6 +39,7 @@ pub(crate) use functions::is_function;
 pub use nearest::Known;
 #[doc(hidden)]
 pub use nearest::meant_fact;
+pub(crate) use quoted_code::warning_for_condition;
 pub(crate) use reboot::running_kernel;
 pub(crate) use scan::without_texts;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
@@ -70,8 +71,10 @@ mod absent;
 mod ciphertext;
 mod commands;
 mod compile;
+mod conditions;
 mod each;
 mod evaluated;
+mod fact_values;
 mod field;
 mod files;
 mod foreign;
@@ -82,6 +85,7 @@ mod jinja;
 mod lists;
 mod nearest;
 mod printf;
+mod quoted_code;
 mod reboot;
 mod registrations;
 mod scan;
@@ -314,10 +318,11 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(&fuel);
         let compile = |source: &Source| Program::compile_bool(source, &scope);
+        self.examine_fact_values(expression, &|span| Source::anonymous(expression).at(span));
         cached(&self.compiled().conditions, expression, &compile)
-            .map_err(|fault| foreign::explain_jinja(fault, expression, expression))?
+            .map_err(|fault| conditions::explain_invalid(fault, expression))?
             .evaluate_bool(&scope)
-            .map_err(|fault| self.suggest_path(fault))
+            .map_err(|fault| self.explain_failed(fault, expression))
             .inspect_err(|_| self.excuse_unknown_data(expression))
     }
 

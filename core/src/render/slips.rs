@@ -13,12 +13,13 @@ use core::panic::RefUnwindSafe;
 
 use super::ciphertext::Ciphertext;
 use super::unevaluated::{text_mistake, unclosed};
-use super::{Env, Watch};
+use super::{Env, Watch, quoted_code};
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
+use crate::text::scan::markup::{Dialect, Markup};
 use crate::value::{NameSet, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
@@ -103,8 +104,8 @@ pub(super) struct Collected {
     list: Vec<Slip>,
     /// The number of notices that were examined.
     examined: u32,
-    /// The same for printed lists, which must not use up the time for other notices.
-    lists: u32,
+    /// The same for plain warnings, which must not use up the time for other notices.
+    plain: u32,
 }
 
 // `World` must stay `UnwindSafe`. No invariant spans several cells.
@@ -233,9 +234,9 @@ impl Slips {
         count_notice(&mut self.current.borrow_mut().examined)
     }
 
-    /// As [`Slips::may_examine`], for a printed list or map.
-    pub(super) fn may_examine_list(&self) -> bool {
-        count_notice(&mut self.current.borrow_mut().lists)
+    /// As [`Slips::may_examine`], for a plain warning, such as that of a printed list.
+    pub(super) fn may_examine_plain(&self) -> bool {
+        count_notice(&mut self.current.borrow_mut().plain)
     }
 
     /// In `ccm check`: whether a value was missing that the target may have.
@@ -276,6 +277,20 @@ impl Env<'_> {
         }
     }
 
+    /// Looks for slips in a jet template that has been parsed.
+    #[inline(never)]
+    pub(super) fn examine_jet(&self, template: &Source, delimiters: (&str, &str)) -> Result<()> {
+        let (left, right) = delimiters;
+        let markup = Markup::new(template.text(), left, right, Dialect::Jet);
+        if let Some(span) = markup.kept_comment(template.text()) {
+            let text = "this comment is written into the result: below the last action, a comment \
+                        needs a space after {* and before *}";
+            self.slip(Severity::Plain, Error::invalid(text).at(template.at(span)));
+        }
+        self.examine_fact_values(template.text(), &|span| template.at(span));
+        quoted_code::refuse_in_template(template, delimiters, Dialect::Jet)
+    }
+
     /// Applies the rule for what a language has noticed.
     pub(super) fn examine(&self, notice: Notice<'_>, site: Site) -> Result<()> {
         match notice {
@@ -285,10 +300,12 @@ impl Env<'_> {
             Notice::List(items) => self.printed_list(items, site, &|error| error),
             Notice::Map => self.printed_map(site, &|error| error),
             Notice::Condition(text) => self.text_as_condition(text, site),
+            Notice::Comparison(_, Value::Null) => self.null_is_not_empty(site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
             Notice::OtherCase(text) => self.platform_in_other_case(text, site),
             Notice::Needed => return Err(self.needed(site)),
             Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
+            Notice::Plain(_) if !self.world.slips.may_examine_plain() => {}
             Notice::Plain(text) => self.slip(Severity::Plain, Error::invalid(text).at(site)),
             Notice::Warning(text) => self.slip(Severity::Warning, Error::invalid(text).at(site)),
             Notice::Mistake(text) => self.slip(Severity::Mistake, Error::invalid(text).at(site)),
@@ -333,17 +350,25 @@ impl Env<'_> {
             return;
         }
         let (line, lower) = (nearby(site.line(), 0), text.to_ascii_lowercase());
-        let is_fact = |name| {
-            let mut path = ["host", "info", name].into_iter();
-            let fact = path.try_fold(self.world.facts(), |facts, key| facts.as_map()?.get(key));
-            fact.and_then(Value::as_text) == Some(&lower)
-        };
+        let is_fact = |name| self.host_fact(name) == Some(&lower);
         // A line that has the text in lower case too allows for both spellings.
         if line.contains("info.platform")
             && (is_fact("platform") || is_fact("platformFamily"))
             && !line.split(['"', '\'', '\\']).any(|quoted| quoted == lower)
         {
             let text = "the facts platform and platformFamily are in lower case, such as debian";
+            self.slip(Severity::Plain, Error::invalid(text).at(site));
+        }
+    }
+
+    /// `Data.domain != ""` holds where the key is missing. A check may lack values of the target.
+    fn null_is_not_empty(&self, site: Site) {
+        if self.world.slips.may_examine_plain()
+            && !self.is_for_target()
+            && !nearby(site.source.text(), 0).contains("nil")
+        {
+            let text = "a missing value is not equal to \"\": write (VALUE ?? \"\") before the \
+                        comparison";
             self.slip(Severity::Plain, Error::invalid(text).at(site));
         }
     }

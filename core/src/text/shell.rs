@@ -30,6 +30,33 @@ pub fn word(text: &str) -> String {
     }
 }
 
+/// Whether the standard error of `/bin/sh -c` says that the shell has not understood its command.
+pub(crate) fn is_misunderstood(stderr: &str) -> bool {
+    const COMPLAINTS: [&str; 8] = [
+        "syntax error",
+        "bad substitution",
+        "illegal option",
+        "unexpected operator",
+        "[[: not found",
+        " source: not found",
+        // An expression of ccm is taken for a program.
+        "1: data.",
+        "1: facts.",
+    ];
+    let mut own = stderr
+        .lines()
+        .filter_map(|line| line.split_once("/bin/sh: "));
+    own.any(|(_, message)| {
+        let message = message.to_ascii_lowercase();
+        COMPLAINTS.iter().any(|words| message.contains(words))
+    })
+}
+
+/// The warning for a question that [`is_misunderstood`].
+pub(crate) const MISUNDERSTOOD: &str = "/bin/sh has not understood the command, which counts as \
+    \"no\": check its quotes, use bash -c for [[, ==, source and pipefail, and put an expression \
+    into `control`";
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -68,12 +68,7 @@ impl Evaluator<'_> {
             return Ok(left);
         }
         let right = self.eval(right)?;
-        if let (Binary::Equal | Binary::NotEqual, Val::Plain(left), Val::Plain(right)) =
-            (operator, &left, &right)
-            && let Some(notice) = Notice::of_comparison(left, right)
-        {
-            self.notice(id, notice)?;
-        }
+        self.examine(id, operator, &left, &right)?;
         if operator == Binary::In {
             self.asked(id, &right, &left)?;
         }
@@ -94,6 +89,28 @@ impl Evaluator<'_> {
             _ => operate(operator, &left, &right, self.scope.fuel)
                 .map_err(|error| self.site(id, error)),
         }
+    }
+
+    /// Reports a comparison whose result the author has probably not meant.
+    fn examine(&self, id: Id, operator: Binary, left: &Val, right: &Val) -> Result<()> {
+        let (Val::Plain(left), Val::Plain(right)) = (left, right) else {
+            return Ok(());
+        };
+        let is_literal = || {
+            matches!(self.ast.node(id), Node::Binary(_, _, right)
+                if matches!(self.ast.node(*right), Node::Text(_)))
+        };
+        let notice = match (operator, left, right) {
+            (Binary::Equal | Binary::NotEqual, Value::Null, Value::Text(text)) => {
+                (text.is_empty() && is_literal()).then_some(Notice::Comparison(text, left))
+            }
+            (Binary::Equal | Binary::NotEqual, ..) => Notice::of_comparison(left, right),
+            (_, Value::Text(left), Value::Text(right)) if operator.is_comparison() => {
+                Notice::of_order(left, right)
+            }
+            _ => None,
+        };
+        notice.map_or(Ok(()), |notice| self.notice(id, notice))
     }
 
     pub(super) fn add(&mut self, id: Id, left: &Val, right: &Val) -> Result<Val> {
@@ -130,6 +147,7 @@ impl Evaluator<'_> {
                 None => self.eval(left)?,
             };
             let right = self.eval(right)?;
+            self.examine(pair, operator, &left, &right)?;
             if !ops::compare(operator, &left, &right, self.scope.fuel)
                 .map_err(|error| self.site(pair, error))?
             {

@@ -12,7 +12,9 @@ use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::registration::Entry;
-use crate::render::{self, Env, has_expression, literal, literals, whole_expression};
+use crate::render::{
+    self, Env, has_expression, literal, literals, warning_for_condition, whole_expression,
+};
 use crate::resource::Type;
 use crate::span::Site;
 use crate::text::operators;
@@ -289,13 +291,21 @@ impl Condition {
             // The result of an expression is not evaluated again, so it must be true or false.
             control.flag(key)?;
         }
-        let Some(text) = control.literal(key)?.filter(|text| !text.is_empty()) else {
+        let written = control.literal(key).map_err(|error| match node.items() {
+            Some(_) => error.with_hint("join the conditions with `and`"),
+            None => error,
+        });
+        let Some(text) = written?.filter(|text| !text.is_empty()) else {
             control.warn_of_empty(key);
             return Ok(None);
         };
         let expression = whole_expression(&text).map_or_else(|| text.clone(), Text::from);
         if let Err(error) = control.reading().env.compile_condition(&expression) {
             control.warn_of_expression(key, node, error);
+        } else if let Some(warning) =
+            warning_for_condition(&expression, control.reading().entry.is_some())
+        {
+            control.reading().warn(warning.at(control.site(key)));
         }
         Ok(Some(Self {
             expression,

@@ -428,7 +428,7 @@ impl<'a> Block<'a> {
             .all(|letter| letter.is_ascii_lowercase())
         {
             self.reading.break_rule(at(format!(
-                "{key}: {} is not a resource type: use lower-case letters",
+                "{key}: {} is not a resource type: name one type, in lower-case letters",
                 reference.kind()
             )))?;
         }

@@ -21,21 +21,23 @@ use crate::resource::property::{
 use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Occasion, Offer, Provider, Resource, Undo,
-    member,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Resource, Undo, member,
 };
 use crate::text::operators;
 use crate::text::path;
+use crate::text::shell::MISUNDERSTOOD;
 use crate::value::{Text, Value};
 
 mod creates;
 mod empty_directory;
+mod guards;
 mod read;
 mod reboot;
 mod shell;
 mod tries;
 mod undo;
 
+use guards::{decide, observe};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
 pub use crate::resource::system::command::environment;
@@ -213,6 +215,7 @@ impl Resource for Exec {
 
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
         read::check(read, common)?;
+        read::warn_of_absent(read, common, block);
         reboot::check(read, common, block)?;
         tries::check(read, block)
     }
@@ -263,6 +266,10 @@ impl Resource for Exec {
         let warnings = warnings.map(|(_, text)| text);
         warnings
             .chain(creates::warning(self, cx, host))
+            .chain(
+                seen.has_broken_guard
+                    .then(|| ["in a guard: ", MISUNDERSTOOD].concat()),
+            )
             .collect_small()
     }
 
@@ -431,6 +438,9 @@ pub struct State {
     /// Whether the command would reboot a system that is not running.
     #[doc(hidden)]
     pub skips_reboot: bool,
+    /// Whether the shell has not understood a guard.
+    #[doc(hidden)]
+    pub has_broken_guard: bool,
 }
 
 /// What to run.
@@ -456,72 +466,6 @@ impl Action {
             Self::AskGuard => "would run guard",
         }
     }
-}
-
-/// Checks whether the `creates` path exists, then runs the guards if they are needed and allowed.
-///
-/// # Errors
-/// When a guard cannot start, is ended by a signal or takes too long.
-fn observe(
-    wanted: &Exec,
-    name: &str,
-    shell: &dyn Shell,
-    occasion: Occasion,
-    host: &dyn Host,
-) -> Result<State> {
-    let creates = match &wanted.creates {
-        Some(path) => host.stat_target(path)?.is_some(),
-        None => false,
-    };
-    let mut state = State {
-        creates,
-        ..State::default()
-    };
-    let is_decided = occasion.refresh || creates || wanted.refreshonly;
-    let may_run_guards = !occasion.noop || occasion.noop_guards || wanted.pure;
-    if is_decided || !may_run_guards {
-        return Ok(state);
-    }
-    let ask = |guard: &Option<Text>, step: &'static str| match guard {
-        Some(line) => ask(wanted, name, line, shell, host)
-            .map(Some)
-            .map_err(|error| error.doing(step)),
-        None => Ok(None),
-    };
-    state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
-    if state.onlyif != Some(false) {
-        state.unless = ask(&wanted.unless, "running unless")?;
-    }
-    Ok(state)
-}
-
-fn ask(wanted: &Exec, name: &str, line: &str, shell: &dyn Shell, host: &dyn Host) -> Result<bool> {
-    let output = host.ask(&command(wanted, name, line, shell, host)?)?;
-    match host.stop_requested() {
-        Some(_) => Err(Error::invalid("interrupted")),
-        None => Ok(output.code == 0),
-    }
-}
-
-/// Decides whether the command must run.
-fn decide(wanted: &Exec, seen: &State, occasion: Occasion) -> Option<Action> {
-    if seen.skips_reboot {
-        return None;
-    }
-    if occasion.refresh {
-        return Some(Action::Run { refresh: true });
-    }
-    if seen.creates || wanted.refreshonly || seen.onlyif == Some(false) || seen.unless == Some(true)
-    {
-        return None;
-    }
-    let has_open_guard = (wanted.onlyif.is_some() && seen.onlyif.is_none())
-        || (wanted.unless.is_some() && seen.unless.is_none());
-    Some(if has_open_guard {
-        Action::AskGuard
-    } else {
-        Action::Run { refresh: false }
-    })
 }
 
 /// Runs the command.

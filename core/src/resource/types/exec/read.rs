@@ -11,9 +11,9 @@ use super::shell::Shell;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Output};
-use crate::render::{Env, Field};
+use crate::render::{Env, Field, Severity};
 use crate::resource::Common;
-use crate::resource::property::read::Input;
+use crate::resource::property::read::{Block, Input};
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Path, PropertyType, Purpose, Schema, TextValue, ready};
 use crate::resource::system::words;
@@ -54,6 +54,16 @@ pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common) -> Result<()> {
         words::split(&common.name).map_err(|error| error.at(common.place("name")))?;
     }
     Ok(())
+}
+
+/// Warns that `absent` does not retire a command. A refresh is meant to run after a removal too.
+pub(super) fn warn_of_absent(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>) {
+    if &*exec.ensure.0 == "absent" && !exec.refreshonly {
+        let text = "`ensure: absent` does not stop a command: remove the resource, or skip it with \
+                    `control`. If it should run, remove `ensure`";
+        let warning = Error::invalid(text).at(common.place("ensure"));
+        block.reading().env.slip(Severity::Plain, warning);
+    }
 }
 
 /// The command line, or empty to use the resource name. Events include it even when it is empty, as

@@ -1,0 +1,109 @@
+//! Warns of a fact that is compared with another tool's word for it, as in `kernelArch == "amd64"`.
+//!
+//! Such a condition holds on no machine. The warning comes only on a machine that the word
+//! describes, since that is where the result is wrong.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::{Env, Severity};
+use crate::error::Error;
+use crate::span::{Site, Span};
+use crate::text::cursor::Cursor;
+use crate::text::scan::{self, is_space};
+use crate::value::Value;
+
+impl Env<'_> {
+    /// Examines the comparisons in a condition or a jet template. `site_of` places a part of it.
+    pub(super) fn examine_fact_values(&self, code: &str, site_of: &dyn Fn(Span) -> Site) {
+        for (at, _) in code.match_indices(PARENT).take(MOST) {
+            let mut cursor = Cursor::new(code);
+            cursor.seek(at + PARENT.len());
+            let fact = scan::word(&mut cursor);
+            let span = cursor.span(at + PARENT.len());
+            let (words, is_list) = compared_words(&mut cursor);
+            // `platform_in_other_case` has reported a single word already.
+            let is_reported = |word: &str| {
+                !is_list && fact.starts_with("platform") && self.is_host_fact(fact, word)
+            };
+            if let Some(word) = words.iter().find(|word| self.describes(fact, word))
+                && let Some(own) = self.host_fact(fact).filter(|_| !is_reported(word))
+                // Code that has the right word too allows for both spellings.
+                && !code.split(QUOTES).any(|quoted| quoted == own)
+            {
+                let advice = match fact {
+                    "platformVersion" | "kernelVersion" => "compare its start, as with hasPrefix()",
+                    _ => "write that, or find another fact with `ccm facts host.info`",
+                };
+                let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
+                self.slip(Severity::Plain, Error::invalid(text).at(site_of(span)));
+            }
+        }
+    }
+
+    /// Whether `word` describes this machine in the respect that `fact` is about.
+    fn describes(&self, fact: &str, word: &str) -> bool {
+        let is_any = |facts: &[&str]| facts.iter().any(|fact| self.is_host_fact(fact, word));
+        let is_synonym = |(theirs, ours): &(&str, &str)| {
+            word.eq_ignore_ascii_case(theirs) && self.is_host_fact(fact, ours)
+        };
+        match fact {
+            "platform" => is_any(&[fact]) || SYNONYMS.iter().any(is_synonym),
+            "platformFamily" => is_any(&[fact, "platform"]) || SYNONYMS.iter().any(is_synonym),
+            "os" => is_any(&[fact, "platform", "platformFamily"]),
+            "kernelArch" => is_any(&["packageArch", "releaseArch"]),
+            "platformVersion" | "kernelVersion" => {
+                let rest = self.host_fact(fact).and_then(|own| own.strip_prefix(word));
+                rest.is_some_and(|rest| rest.starts_with('.'))
+            }
+            _ => false,
+        }
+    }
+
+    fn is_host_fact(&self, fact: &str, word: &str) -> bool {
+        self.host_fact(fact)
+            .is_some_and(|own| !own.is_empty() && own.eq_ignore_ascii_case(word))
+    }
+
+    /// A text below `host.info`.
+    pub(super) fn host_fact(&self, name: &str) -> Option<&str> {
+        let mut path = ["host", "info", name].into_iter();
+        let fact = path.try_fold(self.world.facts(), |facts, key| facts.as_map()?.get(key));
+        fact.and_then(Value::as_text)
+    }
+}
+
+/// Reads the strings after `==`, `!=`, `in` or `not in`. Also returns whether they are a list.
+fn compared_words<'a>(cursor: &mut Cursor<'a>) -> (Vec<&'a str>, bool) {
+    // The fact may be the path of a `lookup`.
+    if cursor.eat_if(|next| QUOTES.contains(&next)).is_some() {
+        cursor.eat(')');
+    }
+    cursor.take_while(is_space);
+    cursor.eat_str("not ");
+    let is_list = cursor.eat_str("in [") || cursor.eat_str("in slice(");
+    let (mut words, mut has_more) = (
+        Vec::new(),
+        is_list || cursor.eat_str("==") || cursor.eat_str("!="),
+    );
+    while has_more
+        && cursor
+            .rest()
+            .trim_start_matches(is_space)
+            .starts_with(QUOTES)
+    {
+        cursor.take_while(is_space);
+        words.extend(scan::quoted(cursor));
+        has_more = is_list && cursor.eat(',');
+    }
+    (words, is_list)
+}
+
+const PARENT: &str = "host.info.";
+const QUOTES: [char; 3] = ['"', '\'', '`'];
+
+/// Ansible's names of distributions and families, each with ccm's name.
+const SYNONYMS: [(&str, &str); 2] = [("redhat", "rhel"), ("archlinux", "arch")];
+
+/// The maximum number of facts that are examined in one text.
+const MOST: usize = 32;

@@ -1,0 +1,85 @@
+//! Decides whether a command runs, from `creates`, `onlyif`, `unless` and `refreshonly`.
+
+use alloc::string::String;
+
+use super::{Action, Exec, Shell, State, command};
+use crate::error::{Error, Result};
+use crate::host::{Host, Output};
+use crate::resource::Occasion;
+use crate::text::shell::is_misunderstood;
+use crate::value::Text;
+
+/// Checks whether the `creates` path exists, then runs the guards if they are needed and allowed.
+///
+/// # Errors
+/// When a guard cannot start, is ended by a signal or takes too long.
+pub(super) fn observe(
+    wanted: &Exec,
+    name: &str,
+    shell: &dyn Shell,
+    occasion: Occasion,
+    host: &dyn Host,
+) -> Result<State> {
+    let creates = match &wanted.creates {
+        Some(path) => host.stat_target(path)?.is_some(),
+        None => false,
+    };
+    let mut state = State {
+        creates,
+        ..State::default()
+    };
+    let is_decided = occasion.refresh || creates || wanted.refreshonly;
+    let may_run_guards = !occasion.noop || occasion.noop_guards || wanted.pure;
+    if is_decided || !may_run_guards {
+        return Ok(state);
+    }
+    let mut ask = |guard: &Option<Text>, step: &'static str| -> Result<Option<bool>> {
+        let Some(line) = guard else {
+            return Ok(None);
+        };
+        let output = ask(wanted, name, line, shell, host).map_err(|error| error.doing(step))?;
+        state.has_broken_guard |=
+            output.code != 0 && is_misunderstood(&String::from_utf8_lossy(&output.stderr));
+        Ok(Some(output.code == 0))
+    };
+    state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
+    if state.onlyif != Some(false) {
+        state.unless = ask(&wanted.unless, "running unless")?;
+    }
+    Ok(state)
+}
+
+fn ask(
+    wanted: &Exec,
+    name: &str,
+    line: &str,
+    shell: &dyn Shell,
+    host: &dyn Host,
+) -> Result<Output> {
+    let output = host.ask(&command(wanted, name, line, shell, host)?)?;
+    match host.stop_requested() {
+        Some(_) => Err(Error::invalid("interrupted")),
+        None => Ok(output),
+    }
+}
+
+/// Decides whether the command must run.
+pub(super) fn decide(wanted: &Exec, seen: &State, occasion: Occasion) -> Option<Action> {
+    if seen.skips_reboot {
+        return None;
+    }
+    if occasion.refresh {
+        return Some(Action::Run { refresh: true });
+    }
+    if seen.creates || wanted.refreshonly || seen.onlyif == Some(false) || seen.unless == Some(true)
+    {
+        return None;
+    }
+    let has_open_guard = (wanted.onlyif.is_some() && seen.onlyif.is_none())
+        || (wanted.unless.is_some() && seen.unless.is_none());
+    Some(if has_open_guard {
+        Action::AskGuard
+    } else {
+        Action::Run { refresh: false }
+    })
+}

@@ -1,0 +1,23 @@
+# A guard or succeeds() has the syntax of bash, or an expression of ccm.
+# Right: a plain warning says that this counts as "no". A missing program and a check of another script are a plain "no".
+. "$LIB/slips.sh"
+need dash
+ln -sf dash /bin/sh; echo 'if' >/srv/script
+ask() {
+    manifest <<END
+- exec:
+    - touch /srv/ran:
+        provider: shell
+        $1
+END
+    printf '  strict: true\ndata:\n  question: |-\n    %s\n' "$2" >>m.yaml
+}
+for place in 'onlyif: "{{ Data.question }}"' 'control: {if: succeeds(Data.question)}'; do
+    for question in '[[ -d /srv ]]' '[ a == a ]' 'source /etc/profile' 'Data.on == true' 'fileExists("/srv")'; do
+        ask "$place" "$question"; warns 'has not understood'
+    done
+    for question in 'no-such-program' 'sh -n /srv/script'; do
+        ask "$place" "$question"; applies; lacks 'has not understood'
+    done
+done
+[ ! -e /srv/ran ] || fail "the command has run"
