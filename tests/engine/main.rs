@@ -21,6 +21,7 @@ mod glob;
 mod hints;
 mod late_changes;
 mod machine;
+mod missed_edits;
 mod needs;
 mod new_files;
 mod noise;

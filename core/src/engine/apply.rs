@@ -5,6 +5,7 @@ use alloc::string::ToString;
 use core::time::Duration;
 
 use super::batch::Batch;
+use super::session::warn_of_missed_edits;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
 use super::{announce, commands, control, ending, pending, reboot, references, select, step, undo};
@@ -33,6 +34,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         if at >= end {
             end = at + select::advance(at, plan, run, stage);
             if end == at {
+                warn_of_missed_edits(resource, None, run.mode.noop, plan, stage);
                 (left_out, stop) = (left_out + 1, StopCheck::DUE);
                 continue;
             }
@@ -61,6 +63,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         tally.failed += u64::from(is_refused);
         stage.session.end_step(resource, at, &event);
         references::warn_of_wildcards(resource, &event, stage);
+        warn_of_missed_edits(resource, Some(&event), event.noop, plan, stage);
         report_step(resource, &event, run, stage);
         if reboot::stops_after(at, &event, plan, run, stage) {
             break;
@@ -133,6 +136,7 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     let known = &stage.session.known;
     stage.session.predicted.add(event, known, &*stage.host);
     stage.session.note_late_change(resource, event);
+    stage.session.note_edit(resource, event, &*stage.host);
     if !event.outcome.skipped || !event.unmet.is_empty() {
         stage.session.watch_wildcards(resource, event.noop);
     }

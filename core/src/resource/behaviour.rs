@@ -21,6 +21,8 @@ pub(crate) trait Behaviour: Resource {
     const IS_FILE: bool = false;
     /// Whether the resource always manages a part of a file.
     const IS_PART: bool = false;
+    /// Whether users expect `file#DIRECTORY/*` to follow the resource, which is of another type.
+    const PASSES_FOR_FILE: bool = false;
     /// Whether the only files that the resource creates are a home directory and keys.
     const HAS_HOME: bool = false;
     /// Whether the type lists paths on purpose that a boot empties, such as a mount point, or
@@ -109,6 +111,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) is_command: bool,
     pub(crate) is_file: bool,
     pub(crate) is_part: bool,
+    pub(crate) passes_for_file: bool,
     pub(crate) has_home: bool,
     pub(crate) lists_volatile_paths: bool,
     pub(crate) restarts: bool,
@@ -134,6 +137,7 @@ impl BehaviourTable {
             is_command: R::IS_COMMAND,
             is_file: R::IS_FILE,
             is_part: R::IS_PART,
+            passes_for_file: R::PASSES_FOR_FILE,
             has_home: R::HAS_HOME,
             lists_volatile_paths: R::LISTS_VOLATILE_PATHS,
             restarts: R::RESTARTS,

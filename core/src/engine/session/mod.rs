@@ -4,6 +4,7 @@
 //! reference read and write the same files. A file that cannot be read is left as it is and
 //! reported. Since it may record a change, subscriptions then count as triggered.
 
+mod edits;
 mod follow;
 mod late;
 mod scope;
@@ -41,6 +42,7 @@ use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{NameSet, Value};
 
+pub(super) use edits::warn_of_missed_edits;
 pub(super) use follow::Refresh;
 pub(super) use scope::Names;
 
@@ -74,6 +76,7 @@ pub struct Session {
     /// `None` if the caller cannot reboot.
     pub(super) reboot_options: Option<reboot::Options>,
     late: late::LateChanges,
+    edits: edits::Edits,
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
@@ -363,7 +366,8 @@ impl Session {
         self.history.begin_run(self.last);
         self.pending = self.pending.unread_copy();
         self.reboots = Reboots::default();
-        (self.read_ahead, self.limit, self.warned, self.late) = Default::default();
+        (self.read_ahead, self.limit, self.warned) = Default::default();
+        (self.late, self.edits) = Default::default();
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {
             known.run = Default::default();

@@ -13,6 +13,7 @@ use super::Session;
 use crate::collect::ExtendSmall;
 use crate::engine::event::Record;
 use crate::engine::history::{History, Subscription};
+use crate::engine::id::EventId;
 use crate::engine::wildcard;
 use crate::resource::{Common, Identity, Ready, Reference, Type};
 use crate::roster::aliases_of;
@@ -162,15 +163,7 @@ impl Session {
         is_dry: bool,
     ) -> Option<String> {
         // An equal subscriber of another role may have been refreshed since the change.
-        let refreshed = || {
-            self.history.last_step(&Subscription {
-                kind: subscriber.kind.name,
-                name: &subscriber.common.name,
-                identity: Identity::of(subscriber).subscriber,
-                is_dry,
-                to: ANY_REFRESH,
-            })
-        };
+        let refreshed = || self.last_refresh(subscriber, is_dry);
         subscriber.common.subscribe.iter().find_map(|to| {
             let scope = self.scopes[..self.depth_of(to.as_str())].last()?;
             let is_own = match to.name() {
@@ -192,6 +185,17 @@ impl Session {
                 hide_credentials(name),
                 hide_credentials(to.as_str()),
             ))
+        })
+    }
+
+    /// The latest refresh of a subscriber, or of an equal subscriber in another role.
+    pub(super) fn last_refresh(&self, subscriber: &Ready, is_dry: bool) -> Option<EventId> {
+        self.history.last_step(&Subscription {
+            kind: subscriber.kind.name,
+            name: &subscriber.common.name,
+            identity: Identity::of(subscriber).subscriber,
+            is_dry,
+            to: ANY_REFRESH,
         })
     }
 

@@ -77,6 +77,8 @@ pub enum Action {
 }
 
 impl Behaviour for Link {
+    const PASSES_FOR_FILE: bool = true;
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         let path = &*path_key(&common.name);
         if self.ensure != Ensure::Present {

@@ -140,6 +140,7 @@ pub enum State {
 
 impl Behaviour for Line {
     const IS_PART: bool = true;
+    const PASSES_FOR_FILE: bool = true;
 
     fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, common, detail, to);

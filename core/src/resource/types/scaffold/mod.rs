@@ -103,6 +103,8 @@ keywords! {
 }
 
 impl Behaviour for Scaffold {
+    const PASSES_FOR_FILE: bool = true;
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, &path_key(&common.name), to);
     }

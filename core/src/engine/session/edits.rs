@@ -1,0 +1,124 @@
+//! Warns of a subscription to a path that misses an edit of that path.
+//!
+//! `file#/etc/app/*` does not match a line, link or scaffold in that folder, and `line#/PATH` does
+//! not match a line with a label. Right manifests rely on this, so the subscriber is not refreshed.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Session;
+use crate::collect::CollectSmall;
+use crate::engine::announce::{Outlook, outlook};
+use crate::engine::event::Properties;
+use crate::engine::id::EventId;
+use crate::engine::{Event, Note, Plan, Stage, wildcard};
+use crate::host::Host;
+use crate::resource::{Planned, Reference, Type};
+use crate::value::{NameMap, NameSet};
+
+/// The changes so far, by the references that seem to match them, but do not.
+#[derive(Debug, Default)]
+pub(super) struct Edits(NameMap<Vec<Edit>>);
+
+#[derive(Debug)]
+struct Edit {
+    /// The reference that does match.
+    name: String,
+    event: EventId,
+    is_dry: bool,
+}
+
+impl Session {
+    /// Remembers the change of a resource that passes for a file.
+    pub(in crate::engine) fn note_edit(
+        &mut self,
+        resource: &Planned,
+        event: &Event,
+        host: &dyn Host,
+    ) {
+        let (kind, name) = (resource.kind, &*resource.common.name);
+        if !event.outcome.changed || !kind.behaviour.passes_for_file {
+            return;
+        }
+        let is_folder = matches!(&event.properties, Some(Properties::Resolved(ready))
+            if (kind.behaviour.copied_directory)(ready).is_some());
+        let path = resource.entry_file(&self.known, host);
+        let path = path.unwrap_or_else(|| [name, if is_folder { "/" } else { "" }].concat());
+        let is_labelled = kind.behaviour.is_part && path != name;
+        let label = is_labelled.then(|| [kind.name, "#", &path].concat());
+        for key in [path].into_iter().chain(label) {
+            self.edits.0.or_default(&key).push(Edit {
+                name: resource.id(),
+                event: event.id,
+                is_dry: event.noop,
+            });
+        }
+    }
+
+    /// The edits that a reference seems to match.
+    fn edits_near<'a>(&'a self, to: &'a Reference) -> impl Iterator<Item = &'a Edit> {
+        let is_file = Type::from_name(to.kind()).is_some_and(|kind| kind.behaviour.is_file);
+        let is_folder = is_file && wildcard::is_in(to.name());
+        let pattern = if is_folder { to.name() } else { to.as_str() };
+        let keys = wildcard::matching_keys(&self.edits.0, pattern);
+        let edits = keys.filter_map(|key| self.edits.0.get(key));
+        let most = if to.name().starts_with('/') {
+            COMPARED
+        } else {
+            0
+        };
+        edits.flat_map(|edits| edits.iter().rev()).take(most)
+    }
+}
+
+/// Warns if a subscriber has missed an edit. `event` is `None` if the subscriber is not selected.
+pub(in crate::engine) fn warn_of_missed_edits(
+    subscriber: &Planned,
+    event: Option<&Event>,
+    is_dry: bool,
+    plan: &Plan,
+    stage: &mut Stage<'_>,
+) {
+    let session = &*stage.session;
+    if session.edits.0.is_empty() || subscriber.common.subscribe.is_empty() {
+        return;
+    }
+    let refreshed = match event.and_then(|event| Some((event, event.properties.as_ref()?))) {
+        Some((event, Properties::Resolved(ready))) => {
+            let mut actions = ready.deltas.0.iter().map(|delta| delta.action);
+            if event.outcome.refreshed || actions.any(|action| matches!(action, "start" | "run")) {
+                return;
+            }
+            session.last_refresh(ready, is_dry)
+        }
+        Some((_, Properties::Written(_))) | None => None,
+    };
+    let mut missed = NameSet::default();
+    for edit in (subscriber.common.subscribe.iter()).flat_map(|to| session.edits_near(to)) {
+        if edit.is_dry == is_dry && Some(edit.event) > refreshed {
+            missed.add(&edit.name);
+        }
+    }
+    let is_skipped = event.is_none_or(|event| event.outcome.skipped);
+    if missed.is_empty()
+        || (refreshed.is_none() && session.is_triggered(&subscriber.common))
+        || (is_skipped && outlook(subscriber, &plan.env(&*stage.host)) == Outlook::Never)
+    {
+        return;
+    }
+    let private = stage.private();
+    let title = &subscriber.without(&private).title();
+    let names: Vec<&str> = missed.iter().map(|name| &**name).collect_small();
+    let text = &format!(
+        "{title} is not refreshed, since a reference matches only its own type and name: add {} \
+         to `subscribe`, and refresh it once yourself",
+        private.hide(&names.join(", "))
+    );
+    if stage.session.warned.insert(text.as_str().into()) {
+        stage.observer.note(&Note::Warning { title, text });
+    }
+}
+
+/// The maximum number of edits that are examined for each subscription.
+const COMPARED: usize = 20;
