@@ -33,6 +33,8 @@ pub(in crate::run) struct OpenJournal {
     unread: Vec<String>,
     /// Warnings about changes that may not have been reloaded.
     doubts: Vec<String>,
+    /// Whether the run has stopped for a reboot, perhaps above a reload.
+    has_reboot: bool,
 }
 
 /// An observer that discards all events, used for the dry run before a trial.
@@ -149,6 +151,7 @@ impl Setup<'_> {
             max_runs,
             unread: Vec::new(),
             doubts: Vec::new(),
+            has_reboot: false,
         });
         if has_commands && let Err(error) = self.host.copy_etc() {
             return Err(Error::invalid(format!(
@@ -168,6 +171,7 @@ impl Setup<'_> {
             let run = run.filter(|it| it.state == State::Running);
             let record = run.and_then(|it| Record::read(it).ok());
             open_journal.unread = session.unread(record.as_ref().map(|it| &it.changes), &self.host);
+            open_journal.has_reboot = session.has_reboot();
             if let Some(record) = record {
                 open_journal.doubts = session.doubts(&record.changes);
             }
@@ -298,7 +302,8 @@ impl Setup<'_> {
         for text in &open_journal.doubts {
             console.diagnose(Level::Warn, &console.private.hide(text), &[]);
         }
-        unread::judge(&open_journal.unread, open_journal.policy, console)
+        let (policy, has_reboot) = (open_journal.policy, open_journal.has_reboot);
+        unread::judge(&open_journal.unread, policy, has_reboot, console)
     }
 
     /// Removes the journal of a run that has changed nothing.

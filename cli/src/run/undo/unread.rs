@@ -13,6 +13,7 @@ const PROBLEM: &str = "some changes are not active during the trial, so it canno
      the next boot";
 const ADVICE: &str = "Add a running service that subscribes to its configuration files, or use \
      --allow-irreversible";
+const BEFORE_REBOOT: &str = "Move the reload above the reboot, at which the run has stopped";
 
 /// Refuses a trial whose dry run has found changes that nothing reloads.
 pub(super) fn refuse(unread: &[String]) -> Result<()> {
@@ -26,13 +27,23 @@ pub(super) fn refuse(unread: &[String]) -> Result<()> {
 
 /// Handles the changes in `unread`, which no service reloaded during the trial. Returns the reason
 /// if they require an undo, and otherwise logs a warning for each.
-pub(super) fn judge(unread: &[String], policy: Policy, console: &Console) -> Option<Reason> {
+pub(super) fn judge(
+    unread: &[String],
+    policy: Policy,
+    has_reboot: bool,
+    console: &Console,
+) -> Option<Reason> {
     if is_refused(unread, policy) {
-        let text = format!("{PROBLEM}: {}. {ADVICE}", unread.join("; "));
+        let advice = if has_reboot { BEFORE_REBOOT } else { ADVICE };
+        let text = format!("{PROBLEM}: {}. {advice}", unread.join("; "));
         return Some(Reason::Other(text));
     }
     for change in unread {
-        console.diagnose(Level::Warn, &format!("{change}, so {PROBLEM}"), &[]);
+        let mut text = format!("{change}, so {PROBLEM}");
+        if has_reboot {
+            text = format!("{text}. {BEFORE_REBOOT}");
+        }
+        console.diagnose(Level::Warn, &text, &[]);
     }
     None
 }

@@ -26,7 +26,7 @@ use crate::error::{Error, Result};
 use crate::host::{Files, Host, Stop};
 use crate::resource::RebootCommand;
 use crate::resource::system::boot;
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 use crate::{need, parts};
 
 /// What the engine needs to know of a caller that can reboot.
@@ -91,6 +91,8 @@ pub(super) struct Reboots {
     record: Record,
     /// Whether this is the manifest's first run since a boot that the record knows of.
     is_first_of_boot: bool,
+    /// The positions of the reboots whose wait that boot has ended.
+    ended: NameSet,
     /// The positions of the reboots and unread roles that the run has gone past, and whether it
     /// had no failure until then.
     passed: NameMap<bool>,
@@ -104,6 +106,13 @@ impl Session {
     #[doc(hidden)]
     pub fn allow_reboots(&mut self, options: Options) {
         self.reboot_options = Some(options);
+    }
+
+    /// Whether the run has stopped for a reboot.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_reboot(&self) -> bool {
+        self.reboots.due.is_some()
     }
 
     /// The reboot at which the run has stopped. It must not start if the run has failed since.
@@ -141,6 +150,11 @@ fn load(run: &Run, stage: &mut Stage<'_>) -> Result<()> {
     let has_booted = !record.entries.is_empty() && !boot.is_empty() && boot != record.boot;
     let is_no_loop = revision(session).is_some_and(|new| *new != record.revision)
         || (has_booted && boot::uptime(host)? >= Some(LONG_UPTIME));
+    for (position, entry) in record.entries.iter() {
+        if has_booted && entry.wait != Wait::No {
+            session.reboots.ended.add(position);
+        }
+    }
     for entry in record.entries.values_mut() {
         if has_booted {
             entry.end_wait();

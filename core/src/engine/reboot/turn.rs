@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use super::record::{Entry, Wait};
 use super::{NO_BOOT_ID, Reboot, boot_id, has_failed, marker_path, marker_text, save};
 use crate::engine::session::Refresh;
-use crate::engine::{Event, Plan, Run, Session, Stage, pending};
+use crate::engine::{Event, Note, Plan, Run, Session, Stage, pending};
 use crate::error::{Error, Result};
 use crate::need;
 use crate::resource::{Common, Planned, Ready, Taken, short_digest};
@@ -216,7 +216,16 @@ pub(in crate::engine) fn stops_after(
     let is_blocked = resource.reboots() && (event.outcome.failed || !event.unmet.is_empty());
     if !run.mode.changes() || !(is_ordered || is_blocked) {
         let is_good = !has_failed(session);
+        let has_booted = session
+            .reboots
+            .ended
+            .starting_with(&position)
+            .next()
+            .is_some();
         session.reboots.passed.insert(position.into(), is_good);
+        if has_booted && !resource.reboots() && event.unmet.is_empty() {
+            warn_of_skipped_role(event, stage);
+        }
         return false;
     }
     session.reboots.has_stopped = true;
@@ -225,6 +234,17 @@ pub(in crate::engine) fn stops_after(
         stage.session.reboots.due = Some(new_reboot(title, run, stage));
     }
     true
+}
+
+/// Warns of a role that `control` skips after its reboot. Entering the role anyway would run its
+/// unguarded commands twice.
+fn warn_of_skipped_role(event: &Event, stage: &mut Stage<'_>) {
+    let title = &event.without(&stage.private()).title();
+    let text = &format!(
+        "{title} stopped for a reboot, and `control` skips it now. Any resources below that reboot \
+         have not run: let the condition test the role's last step"
+    );
+    stage.observer.note(&Note::Warning { title, text });
 }
 
 /// A reboot that has no command yet.
