@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
-use super::child::{file_kind, has_no_packages, is_pipe, read_ahead};
+use super::child::{file_kind, has_no_packages, is_mistyped, is_pipe, read_ahead};
 use super::control::is_managed;
 use super::session::Names;
 use super::{Event, Loaded, Note, Plan, Run, Stage, limit};
@@ -18,6 +18,8 @@ use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address,
 use crate::resource::system::sweep::{Sweep, Verdict};
 use crate::resource::{Known, Planned, Ready};
 use crate::text::address::{has_scheme, is_remote};
+use crate::text::nearest::is_one_edit;
+use crate::text::scan::is_word;
 use crate::value::{NameMap, Text};
 
 /// The state of reading child manifests ahead, for one run.
@@ -321,7 +323,7 @@ fn read_child(
         Content::Unknown(_) if is_skipped && !may_have_seeds(child, stage) => Content::None,
         Content::Unknown(_) if is_skipped && fetch != Fetch::All => Content::Deferred,
         // Only warn: a role that does not run need not be readable, and its server may be gone.
-        Content::Unknown(_) if is_skipped => {
+        Content::Unknown(gap) if is_skipped && gap != Gap::Mistyped => {
             let title = &child.apply.without(&stage.private()).title();
             let text = &format!(
                 "{title} is skipped and cannot be read, so its files are not protected from \
@@ -335,7 +337,7 @@ fn read_child(
 }
 
 /// Whether a child manifest that cannot be read may list a seed, or further manifests. Only its
-/// text can rule that out, since it may not even be YAML.
+/// text can rule that out, since it may not even be YAML. The mistake may be in the key itself.
 fn may_have_seeds(Child { parent, apply, .. }: &Child, stage: &Stage<'_>) -> bool {
     let (name, host) = (&apply.common.name, &*stage.host);
     if is_remote(name) {
@@ -349,9 +351,13 @@ fn may_have_seeds(Child { parent, apply, .. }: &Child, stage: &Stage<'_>) -> boo
     let Ok(loaded) = (stage.load)(parent.world.directory(), name) else {
         return true;
     };
+    let text = loaded.source.text();
+    let keys = text
+        .split(':')
+        .filter_map(|part| part.rsplit(|letter| !is_word(letter)).next());
     ["replace", "apply", "resources_jet_file"]
         .iter()
-        .any(|key| loaded.source.text().contains(key))
+        .any(|key| text.contains(key) || keys.clone().any(|word| is_one_edit(word, key)))
 }
 
 /// Reads a child manifest. Errors are reported later, when its `apply` runs.
@@ -408,6 +414,11 @@ fn read_manifest(
             Content::Unknown(Gap::WithoutPackages)
         }
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),
+        Err(error)
+            if is_skipped && !is_remote(name) && is_mistyped(name, &error, &env, &run, stage) =>
+        {
+            Content::Unknown(Gap::Mistyped)
+        }
         Err(_) if !is_remote(name) && matches!(file_kind(name, &env, &*stage.host), Ok(None)) => {
             Content::Unknown(Gap::Missing)
         }

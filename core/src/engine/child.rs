@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 
 use super::{Loaded, Mode, Plan, Run, Stage};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Kind, Result};
 use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
 use crate::manifest::{
@@ -24,7 +24,8 @@ use crate::manifest::{
 use crate::render::{Env, World};
 use crate::resource::apply::{Apply, Lists};
 use crate::resource::system::sweep::may_have_packages;
-use crate::resource::{Common, Planned, Ready};
+use crate::resource::{Common, Planned, Ready, Type};
+use crate::span::Span;
 use crate::text::address::{has_scheme, local_path};
 use crate::text::folder::Folder;
 use crate::text::secret::hide_credentials;
@@ -120,6 +121,49 @@ pub(super) fn has_no_packages(
         return false;
     };
     !items.list.iter().any(|item| may_have_packages(&item.kind))
+}
+
+/// Whether the child manifest `name`, which has failed with `error`, would fail on any machine and
+/// with any data: its YAML, a type or a property is invalid.
+pub(super) fn is_mistyped(
+    name: &str,
+    error: &Error,
+    env: &Env<'_>,
+    run: &Run,
+    stage: &Stage<'_>,
+) -> bool {
+    let Ok(Loaded { source, .. }) = (stage.load)(env.world().directory(), name) else {
+        return false;
+    };
+    let items = match Document::read(&source, run.unknown).map(|document| document.resources) {
+        Ok(Resources::Inline(items)) => items.list,
+        Ok(Resources::Jet { .. }) => return false,
+        Err(_) => return true,
+    };
+    let mut sites = error.sites().iter();
+    let site = sites.find(|site| site.source.name() == source.name());
+    let place = site
+        .filter(|_| matches!(error.kind(), Kind::Invalid(_)))
+        .map(|site| site.span);
+    // A path with `~` needs an account.
+    let is_literal = |span: Span| {
+        !["{{", "${", "~"]
+            .iter()
+            .any(|mark| span.of(source.text()).contains(mark))
+    };
+    items.iter().any(|item| {
+        let maps = [Some(&item.body), item.defaults.as_ref()]
+            .into_iter()
+            .flatten();
+        let mut maps = maps.map(|map| map.span);
+        match place.filter(|place| is_literal(*place)) {
+            _ if Type::from_name(&item.kind).is_none() => true,
+            // An error at the name may be about any property.
+            Some(place) if place == item.span => maps.all(is_literal),
+            Some(place) => maps.any(|map| (map.start..map.end).contains(&place.start)),
+            None => false,
+        }
+    })
 }
 
 /// Loads a child manifest, and derives its settings.

@@ -1,5 +1,6 @@
 # A role has seeded a file, and `control` skips it from then on. Now the role cannot be read. The manifest also has a purge.
-# Right: the purge goes on, but warns when it removes something. A role that is missing or has no seed gets no warning.
+# Right: a purge that would remove something warns. It goes on if the role lacks a program, but not if the role is invalid.
+# A role that is missing or has no seed gets no warning.
 . "$LIB/slips.sh"
 mkdir files; echo a >files/a
 ROLE="- apply: [setup.yaml: {control: {unless: \"fileExists('/srv')\"}}]"
@@ -13,11 +14,25 @@ for resources in "$ROLE"$'\n'"$PURGE" "$PURGE"$'\n'"$ROLE"; do
         for seed in "$SEED" '- apply: [inner.yaml: {}]'; do
             manifest setup.yaml <<<"$seed"$'\n'"$fault"
             rm -rf /srv/app; applies; lacks 'not protected'
-            touch /srv/app/key; warns 'apply#setup.yaml is skipped and cannot be read'
-            has_text <(ls /srv/app) a; has_text <(grep -c 'not protected' out.txt) 1
+            touch /srv/app/key
+            if [ "$fault" = "$FAILS" ]; then
+                warns 'apply#setup.yaml is skipped and cannot be read'
+                has_text <(ls /srv/app) a; has_text <(grep -c 'not protected' out.txt) 1
+            else
+                warns 'is invalid'; has_text <(ls /srv/app) $'a\nkey'
+            fi
         done
         manifest setup.yaml <<<"$fault"
         touch /srv/app/stray; applies; lacks 'not protected'; has_text <(ls /srv/app) a
     done
     rm setup.yaml; touch /srv/app/stray; applies; lacks 'not protected'; has_text <(ls /srv/app) a
+done
+for fault in '/srv/app/key: {content: x, replce: false}' '/srv/app/key: {content: "{{ 1 }}", replace: false, mode: rw}' \
+    'srv/app/key: {content: x, replace: false}' 'defaults: {ensure: presnt}, /srv/app/key: {replace: false}'; do
+    manifest setup.yaml <<<"- file: [$fault]"
+    touch /srv/app/key; warns 'is invalid'; has_text <(ls /srv/app) $'a\nkey'
+done
+for lack in '"{{ Data.folder ?? `` }}key": {content: x, replace: false}' '/srv/b: {replace: false, ensure: "{{ Data.state }}"}' '~nemo/b: {content: x, replace: false}'; do
+    manifest setup.yaml <<<"- file: [$lack]"
+    touch /srv/app/key; applies; has_text <(ls /srv/app) a
 done

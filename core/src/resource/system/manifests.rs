@@ -102,6 +102,8 @@ pub(crate) enum Gap {
     WithoutPackages,
     /// The manifest or a file that it needs does not exist. Another resource may still write it.
     Missing,
+    /// The `apply` is skipped, and the text of its local manifest is invalid. Only seeds are unknown.
+    Mistyped,
     Unreadable,
 }
 
@@ -249,6 +251,11 @@ impl Manifests {
         let children = self.gaps.iter().filter_map(|it| self.children.get(it));
         let gaps = children.filter_map(|child| match child.content {
             Content::Unknown(Gap::WithoutPackages) if sweep == Sweep::Packages => None,
+            Content::Unknown(Gap::Mistyped)
+                if matches!(sweep, Sweep::Sections | Sweep::Packages) =>
+            {
+                None
+            }
             Content::Unknown(gap) if !child.is_final => {
                 Some((sweep.later_gap(gap, child.is_in(directory)), &child.apply))
             }
@@ -259,9 +266,13 @@ impl Manifests {
         Some((gap, format!("{} at {}", apply.id(), apply.common.site)))
     }
 
-    /// Whether the resources of any child manifest are unknown.
+    /// Whether the resources of any child manifest that may run are unknown.
     pub(crate) fn has_gaps(&self) -> bool {
-        !self.gaps.is_empty()
+        let mut children = self
+            .gaps
+            .iter()
+            .filter_map(|place| self.children.get(place));
+        children.any(|child| !matches!(child.content, Content::Unknown(Gap::Mistyped)))
     }
 
     /// The resources that get their turn and write the file `path`, each with its world.

@@ -48,6 +48,13 @@ impl Sweep {
                     "cannot be read: correct the error of that `apply`",
                 )));
             }
+            Gap::Mistyped => {
+                let why = "is invalid, and may have files to keep: `ccm check` shows the mistake";
+                return Ok(Verdict {
+                    is_held: true,
+                    warning: Some(nothing(why)),
+                });
+            }
             Gap::Missing | Gap::WithoutPackages => (true, nothing("cannot be read yet")),
             // Block the sweep after a failure, which may be the reason why the server is
             // unreachable.
