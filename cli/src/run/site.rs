@@ -125,7 +125,7 @@ impl Collection {
 
     /// Returns an error for each file or folder that `check` has reached by a computed path, and
     /// that the site lacks. Nothing is said of the content of such a folder. A folder gets a plain
-    /// warning if the target may skip it, or a command may create it.
+    /// warning, since the target may choose another folder, or create it.
     pub(crate) fn lacking(
         &self,
         check: &Check,
@@ -136,10 +136,9 @@ impl Collection {
         // The paths are sorted, so a folder comes before its content.
         for file in check.files() {
             let (is_needed, is_optional) = match host.stat_target(file) {
-                Ok(Some(found)) if found.kind == FileKind::Directory => (
-                    check.is_source(file),
-                    !check.is_always_read(file) || unsent.has_command,
-                ),
+                Ok(Some(found)) if found.kind == FileKind::Directory => {
+                    (check.is_source(file), true)
+                }
                 Ok(Some(found)) => (found.kind == FileKind::Regular, false),
                 Ok(None) | Err(_) => continue,
             };

@@ -26,8 +26,7 @@ pub struct Unsent {
     /// The paths that every run needs in the folder that is sent whole.
     pub(super) needed: Vec<Needed>,
     /// Whether a command starts in the site's folder, where it may create files.
-    #[doc(hidden)]
-    pub has_command: bool,
+    pub(super) has_command: bool,
 }
 
 #[derive(Debug)]

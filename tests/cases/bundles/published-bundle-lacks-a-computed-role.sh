@@ -1,5 +1,5 @@
 # A machine's manifest applies a list of roles by their paths, so its bundle would lack them.
-# Right: `mesh publish` refuses and names the role, as it does for a file. `mesh check` warns. With a leading folder, both are silent.
+# Right: `mesh publish` and `mesh check` name the role, and only warn, since a machine may choose another folder. With a leading folder, both are silent.
 . "$LIB/nats-server.sh"
 server
 mkdir -p roles/web; manifest roles/web/manifest.yaml <<<'- file: [/srv/web: {ensure: present, content: web}]'
@@ -7,9 +7,9 @@ manifest nas.yaml <<<'- apply: ["{{ Item }}": {each: [roles/web]}]'
 echo 'machines: {nas: {manifest: nas.yaml}}' >mesh.yaml
 quietly ccm bundle keygen -s key -p key.pub
 names_role() { grep -qF 'roles/web would not be sent' out.txt; }
-ends 1 ccm mesh publish FLEET --key key; names_role || fail "publish: $(cat out.txt)"
+ends 0 ccm mesh publish FIRST --key key; grep -i warn out.txt | grep -qF roles/web && names_role || fail "publish: $(cat out.txt)"
 ends 0 ccm mesh check; names_role || fail "check: $(cat out.txt)"
-# The machine may skip a role under `control`, so that is only a warning.
+# A role under `control` gets the same warning.
 manifest nas.yaml <<<'- apply: ["{{ Item }}": {each: [roles/web], control: {if: Facts.host.info.os == "linux"}}]'
 ends 0 ccm mesh publish OTHER --key key; names_role || fail "under control: $(cat out.txt)"
 manifest nas.yaml <<<'- apply: ["roles/{{ Item }}": {each: [web]}]'

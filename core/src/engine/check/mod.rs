@@ -24,7 +24,7 @@ use super::{Loaded, Run, Session, control, each, health, limit, register};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, message};
-use crate::render::{Env, Evaluated, Known, Paths, Permission, Target, World, has_expression};
+use crate::render::{Env, Evaluated, Known, Permission, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
@@ -61,8 +61,6 @@ pub struct Check {
     beside: NameSet,
     /// See [`Check::is_source`].
     sources: NameSet,
-    /// See [`Check::is_always_read`].
-    always_read: NameSet,
     /// See [`Check::for_files`].
     skips_copies: bool,
 }
@@ -129,7 +127,7 @@ impl Check {
         (host, load): (&dyn Host, &Load<'_>),
         listener: &mut (dyn Listener + 'static),
     ) -> bool {
-        (self.is_strict, self.always_read) = (false, NameSet::default());
+        self.is_strict = false;
         let mut target = Target::new(has_sample_facts);
         target.skips_copies = self.skips_copies;
         target.has_unknown_data.set(self.has_unknown_data);
@@ -158,13 +156,6 @@ impl Check {
     #[must_use]
     pub fn is_source(&self, path: &str) -> bool {
         self.sources.contains(path)
-    }
-
-    /// Whether a resource that no `control` can skip reads this path of [`Check::files`].
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_always_read(&self, path: &str) -> bool {
-        self.always_read.contains(path)
     }
 
     /// Adds a mistake that concerns no machine in particular, such as a manifest that is missing.
@@ -311,15 +302,6 @@ impl<'a> Walk<'a> {
     /// checking nothing else.
     fn only_counts(&self) -> bool {
         !self.is_counted && self.size > limit::MANY
-    }
-
-    fn note_reads(&mut self, resource: &Planned, paths: &Paths) {
-        let mut around = self.callers.iter().map(|caller| &caller.common);
-        if resource.common.control.is_none() && around.all(|common| common.control.is_none()) {
-            for path in paths.iter() {
-                self.check.always_read.insert(path.into());
-            }
-        }
     }
 
     fn mistakes(&mut self, errors: Vec<Error>) {
@@ -558,7 +540,6 @@ impl<'a> Walk<'a> {
             self.excuse_locked_files(env);
             ready
         });
-        self.note_reads(resource, &ready.paths);
         self.follows_command |= resource.kind.behaviour.is_command;
         let ready = self.judge(ready, &common.site, env);
         let ready = self.step(resource, ready);
@@ -597,7 +578,6 @@ impl<'a> Walk<'a> {
             }
             child::open(name, wanted, env.world(), run, self.load)
         });
-        self.note_reads(resource, &child.paths);
         let child = fault::without_slips(child);
         self.note_child(common, run, child.is_ok());
         match self.step(resource, child) {
