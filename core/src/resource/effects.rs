@@ -19,6 +19,8 @@ pub(crate) struct Effects {
     pub(crate) links: NameMap<String>,
     /// Directories below which any path may appear.
     pub(crate) trees: Vec<String>,
+    /// A further tree, and a directory in it that is left out.
+    pub(crate) partial_tree: Option<[&'static str; 2]>,
     /// Objects other than paths, as [`crate::Error::missing`] names them.
     pub(crate) names: Vec<String>,
     pub(crate) freedom: Freedom,

@@ -25,6 +25,8 @@ pub(super) struct Index {
     edited: NameMap<usize>,
     /// The directories below which any path may appear.
     trees: NameMap<usize>,
+    /// Further trees, each with the directory that it leaves out.
+    partial_trees: NameMap<(usize, String)>,
     /// The symlinks, with their targets.
     links: NameMap<(usize, String)>,
     names: NameMap<usize>,
@@ -79,6 +81,10 @@ impl Index {
         for tree in &effects.trees {
             let (real, _) = self.resolve(tree, host);
             *self.trees.or_default(&real) = change;
+        }
+        if let Some(paths) = effects.partial_tree {
+            let [tree, left_out] = paths.map(|path| self.resolve(path, host).0);
+            self.partial_trees.insert(tree.into(), (change, left_out));
         }
         for name in &effects.names {
             *self.names.or_default(name) = change;
@@ -136,9 +142,7 @@ impl Index {
         let exists = || writer.is_some() || matches!(host.stat(&real), Ok(Some(_)));
         found.changes.extend(link.filter(|_| exists()));
         found.changes.extend(writer);
-        for directory in with_parents(&real) {
-            found.trees.extend(self.trees.get(directory));
-        }
+        self.find_trees(&real, found);
     }
 
     fn find_entry(&self, file: &str, host: &dyn Host, found: &mut Found) {
@@ -146,8 +150,17 @@ impl Index {
         found
             .changes
             .extend(self.edited.get(&real).copied().or(link));
-        for directory in with_parents(&real) {
+        self.find_trees(&real, found);
+    }
+
+    fn find_trees(&self, real: &str, found: &mut Found) {
+        for directory in with_parents(real) {
             found.trees.extend(self.trees.get(directory));
+            if let Some((change, left_out)) = self.partial_trees.get(directory)
+                && with_parents(real).all(|parent| parent != left_out)
+            {
+                found.trees.push(*change);
+            }
         }
     }
 

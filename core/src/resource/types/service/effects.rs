@@ -4,8 +4,14 @@ use crate::resource::effects::Effects;
 use crate::text::path;
 
 /// Adds the effects of a start, restart or reload.
-pub(super) fn add(to: &mut Effects) {
-    to.trees.extend(["/dev", "/run", "/var"].map(Into::into));
+pub(super) fn add(starts: bool, to: &mut Effects) {
+    to.trees.extend(["/dev", "/run"].map(Into::into));
+    if starts {
+        to.trees.push("/var".into());
+    } else {
+        // Most edits of a web server cause a reload, which would hide each forgotten folder.
+        to.partial_tree = Some(["/var", "/var/www"]);
+    }
     to.guess = Some(may_create);
 }
 

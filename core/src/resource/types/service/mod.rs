@@ -207,7 +207,7 @@ impl Behaviour for Service {
 
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
         if change.may(&["start", "restart", "reload"]) {
-            effects::add(to);
+            effects::add(change.may(&["start"]), to);
         }
     }
 }
