@@ -7,7 +7,7 @@
 data:
   service: chronyd
   config: /etc/chrony.conf
-  # @validate len(value) > 0
+  # @validate type(value) == "array"
   servers: [0.pool.ntp.org, 1.pool.ntp.org]
 
 hierarchy:

@@ -3,14 +3,15 @@
 #
 #     ccm apply --render examples/site/manifest.yaml    prints all resources
 #     ccm apply --noop examples/site/manifest.yaml      prints what would change
-#     ccm apply examples/site/manifest.yaml             changes it
+#
+# It is the load of a benchmark, so do not apply it to a real machine. It turns off passwords for ssh while its keys are
+# placeholders, and starts a DHCP server. The services' settings are incomplete, and nothing creates the backup's repository.
 #
 # This file has the data. resources.jet says what is made of it. site.sh does the same as a shell script, so that
 # `cargo xtask bench --site` can compare the two.
 data:
   domain: berlin.example.org
   telephone_server: 10.7.0.5
-  # @validate value.last >= value.first
   telephones: { first: 101, last: 280 }
   branches: [aachen, bremen, dresden, erfurt, essen, halle, kiel, mainz, ulm, worms]
 

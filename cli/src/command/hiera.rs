@@ -175,6 +175,7 @@ impl Parse {
         }
         let (overrides, origins) = self.overrides(&host, console)?;
         resolved.overlay(overrides);
+        resolved.warn_of_skipped_rules();
         for warning in &resolved.warnings {
             problem::warn(console, warning);
         }

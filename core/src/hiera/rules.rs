@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::{DATA, Resolved, checks};
 use crate::collect::{CollectSmall, ExtendSmall};
+use crate::error::Error;
 use crate::names::Fuel;
 use crate::span::Site;
 use crate::value::{Map, Text, Value, refused_lookup};
@@ -101,6 +102,29 @@ pub(super) fn failures(rules: &[Rule], data: &Map) -> Vec<Failure> {
         }
     }
     failures
+}
+
+impl Resolved {
+    /// Adds a plain warning for each `@validate` that is skipped, because its value is a list or a
+    /// map. A rule that asks for the type is there to refuse other values.
+    #[doc(hidden)]
+    pub fn warn_of_skipped_rules(&mut self) {
+        for rule in &self.rules {
+            if !rule.validation.is_empty()
+                && !rule.validation.contains("type(")
+                && let Some(value @ (Value::List(_) | Value::Map(_))) = rule.find(&self.data)
+            {
+                let text = format!(
+                    "the @validate of {} is skipped, since its value is a {}: put rules on single \
+                     values, or let a command `false` fail under a `control`",
+                    rule.key,
+                    value.kind()
+                );
+                let warning = Error::invalid(text).at(rule.site.clone());
+                self.warnings.push(warning.into_plain());
+            }
+        }
+    }
 }
 
 /// Copies `map` without null values, and without empty strings at the sorted `required` paths.

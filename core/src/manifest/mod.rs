@@ -168,6 +168,7 @@ impl Manifest {
             document.yaml.source(),
         ));
         enforce(&resolved)?;
+        resolved.warn_of_skipped_rules();
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
         if let Some(target) = target.as_ref().filter(|it| it.has_unknown_data.get()) {
