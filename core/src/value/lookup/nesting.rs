@@ -12,8 +12,6 @@ pub(super) enum Nesting {
     Multipath,
     /// Round and square brackets.
     Query,
-    Round,
-    Square,
 }
 
 impl Nesting {
@@ -55,8 +53,6 @@ impl Nesting {
         match self {
             Self::Json | Self::Multipath => true,
             Self::Query => !matches!(bracket, b'{' | b'}'),
-            Self::Round => matches!(bracket, b'(' | b')'),
-            Self::Square => matches!(bracket, b'[' | b']'),
         }
     }
 }

@@ -228,12 +228,8 @@ pub(super) fn index(name: &str) -> Option<usize> {
 /// Splits the path after `#.` or a query at `|`: into the path for each item, and the path for the
 /// whole result.
 pub(super) fn split_pipe(path: &str) -> (&str, Option<&str>) {
-    if !path.contains('|') {
-        return (path, None);
-    }
-    let (each, rest) = FOR_ITEMS.split(path).unwrap_or_default();
-    rest.strip_prefix('|')
-        .map_or((path, None), |pipe| (each, Some(pipe)))
+    let (each, rest) = Nesting::Multipath.split(path, |byte| byte == b'|');
+    (each, rest.strip_prefix('|'))
 }
 
 /// The text after a leading ASCII character.
@@ -253,7 +249,6 @@ fn is_constant(word: &str) -> bool {
 }
 
 pub(super) const SEPARATORS: [char; 2] = ['.', '|'];
-const BYTE: Rule = Not(&In(b""));
 const SEPARATOR: Rule = In(b".|");
 const CLOSE: Rule = Close(Nesting::Json);
 /// Only a bracket ends a literal string or number, so these usually take the rest of the path.
@@ -267,17 +262,6 @@ const PRODUCER: Rule = Any(&[
 const MODIFIER: Rule = Seq(&[In(b"@"), Word(b".|:", |name| modifier(name).is_some())]);
 const ARGUMENT: Rule = Any(&[Quoted, Seq(&[In(b"[{"), CLOSE]), BARE_ARGUMENT]);
 const BARE_ARGUMENT: Rule = Many(&[Quoted, Seq(&[In(b"([{"), CLOSE]), Not(&In(b"|"))]);
-/// The path for each item. After a leading `{`, the next byte counts as the opening bracket.
-const FOR_ITEMS: Rule = Any(&[
-    Seq(&[In(b"{"), Any(&[Quoted, Seq(&[BYTE, CLOSE])])]),
-    Many(&[
-        Seq(&[In(b"."), In(b"#"), In(b"("), Close(Nesting::Round)]),
-        Seq(&[In(b"."), In(b"#"), In(b"["), Close(Nesting::Square)]),
-        Seq(&[In(b"."), In(b"#"), BYTE]),
-        Seq(&[In(b"\\"), BYTE]),
-        Not(&In(b"|")),
-    ]),
-]);
 /// All names but the last. A separator after any `\` is part of a name.
 const PARENTS: Rule = Many(&[Seq(&[NAME, SEPARATOR])]);
 const NAME: Rule = Many(&[Seq(&[In(b"\\"), SEPARATOR]), Not(&SEPARATOR)]);
