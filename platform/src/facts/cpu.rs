@@ -250,7 +250,7 @@ const RISC_V_VENDORS: &[(u16, &str)] = &[
     (0x5b7, "T-Head"),
 ];
 
-/// Part numbers of ARM's own designs, as the kernel's `cputype.h` has them.
+/// Part numbers of ARM's own designs, with the names that gopsutil gives the reference.
 const ARM_PARTS: &[(u16, &str)] = &[
     (0x810, "ARM810"),
     (0x920, "ARM920"),

@@ -12,9 +12,9 @@ const BSD: &str = "BSD-3-Clause";
 /// The name, the part of ccm that it concerns, the licence, and the copyright.
 #[rustfmt::skip]
 const MODELS: [[&str; 4]; 6] = [
-    ["Go", "templates, printf and times", BSD, "2009 The Go Authors"],
+    ["Go", "templates, regular expressions, printf and times", BSD, "2009 The Go Authors"],
     ["expr", "expressions", "MIT", "2018 Anton Medvedev"],
-    ["gjson", "lookups", "MIT", "2016 Josh Baker"],
+    ["gjson and pretty", "lookups", "MIT", "2016, 2017 Josh Baker"],
     ["gopsutil", "facts", BSD, "2014 WAKAYAMA shirou"],
     ["jet", "templates", "Apache-2.0", "2016 José Santos"],
     ["saphyr", "YAML", "MIT", "2015 Chen Yuheng, 2023-2024 Ethiraric"],
