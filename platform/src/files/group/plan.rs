@@ -12,7 +12,7 @@ use rustix::fs::ioctl_getflags;
 use super::{Branch, Group};
 use crate::Linux;
 use crate::files::extended::{Attribute, Holder};
-use crate::files::overlay::OVERLAY;
+use crate::files::overlay::{self, OVERLAY};
 use crate::files::remove::{self, Mount};
 use crate::files::target::Target;
 use crate::open::split;
@@ -31,7 +31,7 @@ pub(super) fn first_group<'a>(machine: &Linux, changes: &'a [PathChange]) -> Opt
     let reports_errors = match (system.magic, is_linux_5_8()) {
         // An overlay does not pass on the errors of its upper layer. An old one may not even
         // flush that layer.
-        (OVERLAY, true) => false,
+        (OVERLAY, true) if has_suitable_upper_layer(split(first.path).0) => false,
         (magic, is_recent) if FILE_SYSTEMS.contains(&magic) => is_recent,
         _ => return None,
     };
@@ -61,6 +61,13 @@ pub(super) fn first_group<'a>(machine: &Linux, changes: &'a [PathChange]) -> Opt
         first,
         reports_errors,
     })
+}
+
+/// Whether an overlay stores its changes on one of the [`FILE_SYSTEMS`]. A container's upper layer is
+/// out of reach, and is taken to be on such a file system.
+fn has_suitable_upper_layer(directory: &str) -> bool {
+    let real = std::fs::canonicalize(directory).unwrap_or_default();
+    overlay::upper(&real).is_none_or(|upper| FILE_SYSTEMS.contains(&upper.magic))
 }
 
 /// Opens the directory of a path, and removes the leftovers of killed runs from it.
@@ -160,7 +167,8 @@ const DESCRIPTORS: u64 = 32;
 /// The flags of `lsattr` that only say how a directory is stored: indexed, in extents, inline.
 const LAYOUT_FLAGS: u32 = 0x1000 | 0x8_0000 | 0x1000_0000;
 /// The file systems on which `syncfs` can replace `fsync`: ext2 to ext4, XFS, btrfs, F2FS, UBIFS
-/// and tmpfs. FAT needs its flushes in order, and FUSE may ignore the call.
+/// and tmpfs. FAT needs its flushes in order, and FUSE may ignore the call. JFFS2 renames in two
+/// steps, so after a power cut a staged folder can have both names.
 const FILE_SYSTEMS: [u32; 6] = [
     0xef53,
     0x5846_5342,
