@@ -65,7 +65,8 @@ properties! {
     /// ## Accounts
     ///
     /// A new user gets its number, password ages, home mode and subordinate ids as
-    /// /etc/login.defs says. `absent` also removes the user's crontab, but only warns of processes.
+    /// /etc/login.defs says; without `HOME_MODE` there, the mode is 0700.
+    /// `absent` also removes the user's crontab, but only warns of processes.
     ///
     /// Without `uid`, a new user gets the free number that owns its home in /home. Otherwise it
     /// skips numbers that own entries of /home, and that of a user whom this run has removed while
