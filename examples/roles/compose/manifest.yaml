@@ -1,6 +1,8 @@
 # Runs `docker compose up -d` when a project's configuration has changed, or one of its containers does not run.
 # The configuration includes overrides, .env and each env_file, but not mounted files, a Dockerfile or a newer image with the same tag.
 # The container of a removed service stays, until `docker compose up -d --remove-orphans`.
+# Compose runs without the variables of your login, so put them into .env. `~` means /root: write volumes with full paths.
+# An unhealthy container passes, and so does one that crashes later. Compose may ignore a change of inline `configs`.
 # Install Docker with Compose 2 or later first. The role has no undo, and fails with --root, where no engine runs.
 data:
   # The folder that has compose.yaml or docker-compose.yml. Its last part names the project, unless the file has a `name`.

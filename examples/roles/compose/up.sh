@@ -43,6 +43,10 @@ if [ "$task" = check ]; then
     exit
 fi
 
+# Compose only warns of such a variable, and would move a volume at ${DATA}/db to an empty /db.
+missing=$(docker compose config 2>&1 >/dev/null | sed -n 's/.*The \(.*\) variable is not set.*/\1/p' | tr -d '\\"' | sort -u | xargs)
+[ -z "$missing" ] || fail "variables are not set: $missing. Set them in $path/.env, and write NAME= for an optional one"
+
 # A failure can leave a part of the new configuration running.
 rm -f "$record"
 docker compose up -d

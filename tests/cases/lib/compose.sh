@@ -1,6 +1,7 @@
 # A stand-in for `docker compose` 5.5, which follows its source. /run/engine/PROJECT/SERVICE has the id of a running container.
 # /run/ups lists the projects that were started. A service named `once` ends at once, and the image `missing` cannot be pulled.
 # It warns of a `version`, and of each ${NAME} that is not set.
+rm -f /usr/bin/docker
 install /dev/stdin /usr/local/bin/docker <<'END'
 #!/bin/bash
 project=/run/engine/${PWD##*/}
