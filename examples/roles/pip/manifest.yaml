@@ -1,5 +1,5 @@
 # Keeps Python packages in a virtual environment, which belongs to root. Their programs are in PATH/bin.
-# `subscribe: ["exec#pip PATH"]` refreshes a resource when pip has installed something, or has failed.
+# `subscribe: ["exec#pip PATH"]` refreshes a resource when the environment has changed, or pip has failed.
 # It has no undo: to go back, name the old versions. Another index or a folder of wheels belongs in /etc/pip.conf.
 data:
   # The folder of the environment. It must be missing, empty or a virtual environment.
@@ -13,6 +13,11 @@ data:
   # @validate type(value) == "array"
   pip_packages: []
 
+  # Whether the environment also sees the packages of apt, such as python3-lgpio, which gpiozero needs on a Raspberry Pi.
+  # Without a value, a new environment does not, and an existing one keeps its setting.
+  # @validate value == true || value == false
+  pip_system_packages:
+
 ccm:
   resources:
     - package: {name: python3-venv, ensure: present}
@@ -21,10 +26,12 @@ ccm:
         name: "pip {{ Data.pip_path }}"
         unless: >-
           sh -c {{ shellQuote(file('install.sh')) }} pip check
-          {{ shellQuote(Data.pip_path) }} {{ join(map(Data.pip_packages, shellQuote(#)), ' ') }}
+          {{ shellQuote(Data.pip_path) }} {{ Data.pip_system_packages ?? 'keep' }}
+          {{ join(map(Data.pip_packages, shellQuote(#)), ' ') }}
         command: >-
           sh -c {{ shellQuote(file('install.sh')) }} pip update
-          {{ shellQuote(Data.pip_path) }} {{ join(map(Data.pip_packages, shellQuote(#)), ' ') }}
+          {{ shellQuote(Data.pip_path) }} {{ Data.pip_system_packages ?? 'keep' }}
+          {{ join(map(Data.pip_packages, shellQuote(#)), ' ') }}
         pure: true
         unchanged_if: 100
         require: ["package#python3-venv"]

@@ -26,7 +26,7 @@ refuses 1 'has no `undo`' --confirm-within 10m m.yaml
 umask 077; settles; has demo-1; has_modes 755 "$VENV"; umask 022
 wants "'demo >=2, <3', 'other; python_version >= \"3\"'"; settles; has demo-2; has other-1
 wants ''; stable; has demo-2
-wants --help; refuses 4 'Invalid requirement'
+for option in --help '-r /etc/pip.conf'; do wants "$option"; refuses 4 'cannot have options'; done
 
 disk; wants demo==3; applies --root disk/root m.yaml
 has demo-2; VENV=disk/root$VENV has demo-3
