@@ -1,6 +1,6 @@
-# Opens ports in ufw, and then enables it. By default, ufw blocks all other incoming connections, except to the ports of Docker.
+# Opens ports in ufw, and then enables it. By default, ufw blocks all other incoming and routed connections, except those of Docker.
 # Other rules stay, and come first. So does a rule that leaves a list: remove it with `ufw delete allow RULE`.
-# Apply the role as a trial, once the package is installed. It fails with --root, since ufw asks the running kernel.
+# Apply the role as a trial, once the package is installed. It fails with --root or in a chroot, since ufw asks the running kernel.
 data:
   # What follows `ufw allow`: a port such as 443/tcp, a profile such as Nginx Full, or a rule such as
   # "from 10.0.0.0/8 to any port 5432 proto tcp comment 'the shop'". Quotes group words, and nothing is expanded.
@@ -12,7 +12,13 @@ data:
   # @validate type(value) == "array"
   ufw_limit: []
 
+  # The same for `ufw route allow`, such as "in on wg0 out on eth0". Without such a rule, a gateway or VPN server cuts off
+  # its clients, and a trial does not notice. Remove a rule with `ufw route delete allow RULE`.
+  # @validate type(value) == "array"
+  ufw_route: []
+
   # Whether ufw stays off if no rule opens a port of OpenSSH or Dropbear, or if none of their present clients could connect again.
+  # Nothing is checked once ufw is on: open a new port before you move the server there.
   # @validate value == true || value == false
   ufw_check_ssh: true
 
@@ -26,7 +32,16 @@ ccm:
         provider: shell
         command: echo 'skip the role if the fact offline is set, and apply it after the boot' >&2; exit 1
 
-    # No command of this call has run yet, so the wildcard means those of earlier calls.
+    # In a chroot, ufw would close the firewall of the machine around it. There, / is not a mount point, or not the root of process 1.
+    - exec:
+        name: no chroot for ufw
+        provider: shell
+        unless: findmnt --mountpoint / && { [ ! -e /proc/1/root ] || [ / -ef /proc/1/root ]; }
+        command: echo 'ufw needs a running system, and this is a chroot. Apply the role after the boot' >&2; exit 1
+        undo: "true"
+        pure: true
+
+    # No such command of this call has run yet, so the wildcard means those of earlier calls.
     - package: {name: "{{ Item }}", each: [ufw, iproute2], ensure: present, require: ["exec#ufw *"]}
 
     # The first rule that matches wins, so limits come first. The script is passed as text, since an undo may not have this folder.
@@ -35,7 +50,8 @@ ccm:
         each: >-
           {{ let limited = map(Data.ufw_limit, string(#));
           let allowed = filter(map(Data.ufw_allow, string(#)), # not in limited);
-          uniq(concat(map(limited, 'limit ' + #), map(allowed, 'allow ' + #))) }}
+          let routes = map(Data.ufw_route, 'route allow ' + string(#));
+          uniq(concat(map(limited, 'limit ' + #), map(allowed, 'allow ' + #), routes)) }}
         unless: /usr/bin/python3 -Ic {{ shellQuote(file('rule.py')) }} check {{ shellQuote(Item) }}
         command: /usr/bin/python3 -Ic {{ shellQuote(file('rule.py')) }} add {{ shellQuote(Item) }}
         undo: /usr/bin/python3 -Ic {{ shellQuote(file('rule.py')) }} undo {{ shellQuote(Item) }}
