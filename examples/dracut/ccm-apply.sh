@@ -5,6 +5,12 @@
 ccm_site=/etc/ccm/early.yaml
 [ -e /etc/ccm/early.ccm ] && ccm_site=/etc/ccm/early.ccm
 
+# After a boot with `rw`, the system expects a writable root.
+ccm_access=ro
+while read -r _ ccm_point _ ccm_options _; do
+    [ "$ccm_point" != "$NEWROOT" ] || ccm_access=${ccm_options%%,*}
+done </proc/mounts
+
 mount -o remount,rw "$NEWROOT"
 ccm apply --no-report --root "$NEWROOT" "$ccm_site" || echo "ccm: $ccm_site was not applied as a whole" >&2
-mount -o remount,ro "$NEWROOT"
+mount -o "remount,$ccm_access" "$NEWROOT"

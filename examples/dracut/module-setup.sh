@@ -1,5 +1,5 @@
 #!/bin/bash
-# /usr/lib/dracut/modules.d/90ccm/module-setup.sh, with ccm-apply.sh beside it: puts ccm, /etc/ccm and its keys into the
+# /usr/lib/dracut/modules.d/90ccm/module-setup.sh, with ccm-apply.sh beside it: puts ccm, /etc/ccm and its public keys into the
 # initramfs. Then: dracut --force
 
 check() {
@@ -15,7 +15,8 @@ depends() {
 install() {
     local file
     inst_multiple ccm mount
-    find "${dracutsysrootdir:-}/etc/ccm" "${dracutsysrootdir:-}/etc/choria/ccm" -type f 2>/dev/null | while read -r file; do
+    # The key of the secrets stays out of /boot, which is seldom encrypted.
+    find "${dracutsysrootdir:-}/etc/ccm" "${dracutsysrootdir:-}/etc/choria/ccm" -type f ! -path '*/choria/ccm/identity' 2>/dev/null | while read -r file; do
         inst_simple "$file" "${file#"${dracutsysrootdir:-}"}"
     done
     inst_hook pre-pivot 50 "$moddir/ccm-apply.sh"

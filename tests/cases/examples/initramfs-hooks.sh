@@ -1,0 +1,25 @@
+# The examples for an initramfs pack a machine that has a key for secrets, and then get a root from a boot with `ro` or `rw`.
+# The functions of the three builders are stand-ins; `cargo xtask initramfs` has real ones.
+# Right: the private key stays out of the initramfs. The root has the site's file, and is as writable as before.
+examples=/checkout/examples
+install -D $examples/early/early.yaml /etc/ccm/early.yaml
+for tool in initramfs-tools/init-bottom dracut/ccm-apply.sh; do
+    for boot in ro:y rw:n; do
+        root=$(mktemp -d /case/root.XXXXXX); mount -t tmpfs none "$root"; mkdir "$root/etc"; mount -o "remount,${boot%:*}" "$root"
+        ends 0 env "readonly=${boot#*:}" "rootmnt=$root" "NEWROOT=$root" sh $examples/$tool
+        grep -q Prepared "$root/etc/motd" && findmnt -O "${boot%:*}" "$root" >/dev/null || fail "$tool after ${boot%:*}: $(findmnt -n "$root")"
+    done
+done
+
+mkdir -p /etc/choria/ccm/keys; touch /etc/choria/ccm/{identity,keys/site.pub}
+install -D /dev/stdin /usr/share/initramfs-tools/hook-functions <<'END'
+for name in copy_exec inst_multiple inst_hook add_binary add_runscript; do eval "$name() { :; }"; done
+add_file() { cp --parents "$1" "$DESTDIR"; }
+inst_simple() { add_file "$1"; }
+END
+for call in initramfs-tools/hook 'dracut/module-setup.sh; install' 'mkinitcpio/install; build'; do
+    image=$(mktemp -d)
+    DESTDIR=$image ends 0 bash -c ". /usr/share/initramfs-tools/hook-functions; . $examples/$call"
+    find "$image" -type f -printf '%f\n' | sort | xargs >packed.txt
+    has_text packed.txt 'early.yaml site.pub'
+done
