@@ -6,6 +6,8 @@
 #     ccm apply --hiera key.yaml --confirm-within 2m --reboot-if-needed examples/guest-network
 #     ccm confirm    # from a new login
 #
+# The radio must be on, which it may not be on a new router. Give the open Wi-Fi "OpenWrt" a key before you enable it.
+#
 # Consecutive sections of a file are one write to the flash. The services
 # are reloaded: a restart of `network` would take all interfaces down.
 data:
@@ -70,5 +72,7 @@ ccm:
     - service:
         - defaults: { on_change: reload }
         - firewall: { subscribe: ["uci#firewall.*"] }
-        - network: { subscribe: ["uci#network.*", "uci#wireless.*"] }
+        - network:
+            subscribe: ["uci#network.*", "uci#wireless.*"]
+            require: ["uci#firewall.*", "service#firewall"]
         - dnsmasq: { subscribe: ["uci#dhcp.*"] }

@@ -1,4 +1,8 @@
 # nginx on Debian, with a virtual host for each entry of a list. A site that leaves the list leaves nginx; its files stay.
+#
+#     ccm apply --undo-on-failure examples/nginx
+#
+# Without that flag, a virtual host that nginx refuses stays in place, and nginx cannot start at the next boot.
 data:
   sites:
     - name: www.example.org

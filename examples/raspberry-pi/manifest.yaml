@@ -9,9 +9,10 @@
 data:
   name: greenhouse
   zone: Europe/Berlin
+  # Name the account from the Imager, and enable ssh there. A new account cannot use sudo.
   admin: ann
-  keys:
-    - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA replace-me
+  # Public keys, each as in ~/.ssh/id_ed25519.pub.
+  keys: []
   # Before Debian 12 it is /boot.
   boot: /boot/firmware
   swap: 256M

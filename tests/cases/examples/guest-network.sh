@@ -31,3 +31,10 @@ rm calls; echo 'data: {leases: {radio: {mac: "02:00:00:00:00:12", host: 12}}}' >
 applies $site --hiera more.yaml
 has dhcp "option ip '192.168.3.12'"
 [ "$(cat calls)" = dnsmasq ] || fail "calls after a new lease: $(cat calls)"
+
+# The network waits for a firewall that cannot be reloaded.
+rm calls; : >/etc/config/firewall; echo 'data: {ssid: Visitors}' >more.yaml
+echo 'reload() { test -e /case/repaired; }' >>/etc/init.d/firewall
+refuses 4 service#firewall $site --hiera more.yaml
+[ ! -e calls ] || fail "reloaded without the firewall: $(cat calls)"
+touch repaired; applies $site --hiera more.yaml; has_text calls network

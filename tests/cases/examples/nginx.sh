@@ -1,5 +1,5 @@
 # examples/nginx is applied, and then a site takes the place of another one in its list.
-# Right: nginx serves each site under its names, forgets the old one, and is reloaded, not restarted.
+# Right: nginx serves each site under its names, forgets the old one, and is reloaded, not restarted. A wrong entry does not stop its next start.
 need nginx curl busybox
 install /dev/null /etc/init.d/rcS; mkfifo /run/initctl
 cp -r /checkout/examples/nginx site
@@ -19,3 +19,7 @@ applies site/manifest.yaml
 within 5 shows new.example.org '<h1>new.example.org' && within 5 gone www.example.org || fail "nginx has the old list"
 [ "$(cat /run/nginx.pid)" = "$master" ] || fail "nginx was restarted"
 stable site/manifest.yaml
+
+sed -i 's,proxy: http://,proxy: ,' site/manifest.yaml
+ends 4 sh -c "$(sed -n 's,^# *\(ccm apply .*\)examples/nginx,\1site,p' site/manifest.yaml)"
+ends 0 nginx -t; shows app.example.org "from the app" || fail "a wrong entry has taken the site down"

@@ -1,6 +1,7 @@
 # Applies examples/raspberry-pi to a machine with systemd and a config.txt, with a read-only card. Then a copy of it gets swap instead.
-# Right: each program has its setting, the other lines stay, and a second run changes nothing.
+# Right: the user logs in, each program has its setting, the other lines stay, and a second run changes nothing.
 [ -e /usr/share/zoneinfo/UTC ] || need /usr/share/zoneinfo/UTC
+need sshd ssh
 . "$LIB/systemd.sh"
 # Stand-ins for the kernel's module and for the daemon of the journal.
 mount -t tmpfs none /sys/module; mkdir /sys/module/i2c_dev
@@ -15,7 +16,8 @@ line='console=serial0,115200 console=tty1 root=PARTUUID=0a-02 rootwait'
 echo "$line" >/boot/firmware/cmdline.txt
 printf '%s\n' 'PARTUUID=0a-01  /boot/firmware  vfat  defaults  0  2' 'PARTUUID=0a-02  /  ext4  defaults,noatime  0  1' >/etc/fstab
 example=/checkout/examples/raspberry-pi
-echo 'data: {read_only: true}' >read-only.yaml
+for key in host key; do quietly ssh-keygen -t ed25519 -N '' -f $key; done
+echo "data: {read_only: true, keys: ['$(cat key.pub)']}" >read-only.yaml
 export CCM_HIERA_DATA=$PWD/read-only.yaml
 # Swap belongs to the kernel of the real machine, so the case must neither see nor change it.
 rm -f /sbin/swap{on,off}; : >swaps; [ ! -e /proc/swaps ] || inside mount --bind swaps /proc/swaps
@@ -26,7 +28,9 @@ printf '%s\n' '# buses' '#dtparam=i2c_arm=on' dtparam=i2c_arm=on '#dtparam=spi=o
     '[cm4]' otg_mode=1 '' '[all]' '' '[pi4]' '' '[all]' dtoverlay=disable-bt gpu_mem=16 dtoverlay=w1-gpio,gpiopin=4 | diff - /boot/firmware/config.txt || fail "config.txt"
 [ "$(hostname)" = greenhouse ] && grep -q '^127.0.1.1.greenhouse$' /etc/hosts || fail "the name is not set"
 [ "$(env -u TZ date -d 2024-01-01 +%Z)" = CET ] || fail "the zone is not set"
-id -nG ann | grep -qw i2c && grep -q ssh-ed25519 ~ann/.ssh/authorized_keys || fail "the user is not complete"
+mkdir -p /run/sshd; quietly /usr/sbin/sshd -f /dev/null -h "$PWD/host" -o ListenAddress=127.0.0.1; listens 22
+ends 0 ssh -F /dev/null -i key -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null ann@127.0.0.1 id -nG
+grep -qw i2c out.txt || fail "the user cannot use the bus"
 grep -rqx 'i2c.dev' /etc/modules* || fail "the module is not loaded at boot"
 grep -A1 -x '#Storage=auto' /etc/systemd/journald.conf | grep -qx Storage=volatile || fail "journald.conf"
 [ "$(systemctl show -P MainPID systemd-journald)" != "$journal" ] || fail "the journal was not restarted"

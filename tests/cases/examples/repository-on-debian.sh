@@ -2,7 +2,7 @@
 # Right: the trial is kept, a second run changes nothing, and only the file of wpa_supplicant has the key.
 # Tier: slow
 . "$LIB/systemd.sh"
-need age age-keygen sshd ssh ssh-keygen
+need age age-keygen git sshd ssh ssh-keygen
 cp -r /checkout/examples/repository/. .; touch began
 ends 0 ccm mesh check
 ends 0 sh -ec "$(sed -n '/^```sh/,/^```/{/^```/!p}' README.md)"
@@ -21,3 +21,11 @@ inside /usr/sbin/sshd -T | grep -qx 'maxauthtries 6' || fail "sshd has not the s
 key=$(age -d -i ~/.config/choria/ccm/identity secrets/common.age | cut -d "'" -f 2)
 found=$(inside find /case /dev /etc /root/.config /run /srv /tmp /var -type f -newer began -exec grep -slF -- "$key" {} +)
 [ "$found" = /etc/wpa_supplicant/wpa_supplicant.conf ] || fail "the key is in: $found"
+
+# The tarball and the bundle bring the same key to a machine that decrypts it itself.
+quietly git init; git add ./*.yaml data files roles secrets; git -c user.name=a -c user.email=a@b commit -qm first; git archive -o repo.tgz HEAD
+mkdir -p /etc/choria/ccm; mv ~/.config/choria/ccm/identity /etc/choria/ccm
+for way in 'repo.tgz --manifest nas.yaml' 'nas.ccm --key site.pub'; do
+    rm "$found"; applies $way
+    grep -qF -- "$key" "$found" || fail "$way has not brought the key"
+done

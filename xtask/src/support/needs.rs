@@ -175,6 +175,7 @@ const NEEDS: &[(&str, Source)] = &[
     ),
     ("/var/cache/cases/postfix", ForSlowCases("postfix.deb")),
     ("/var/cache/cases/slapd", ForSlowCases("slapd.deb")),
+    ("/etc/init.d/dnsmasq", ForSlowCases("dnsmasq")),
     ("chronyd", ForSlowCases("chrony")),
     ("cryptsetup", ForSlowCases("cryptsetup-bin")),
     // The packages of Debian 13. Debian 12 lacks Compose 2.

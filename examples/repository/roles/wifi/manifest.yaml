@@ -1,4 +1,7 @@
 # The Wi-Fi of the site: an access point on OpenWrt, or a client with wpa_supplicant.
+# The router's radio must be on. Give its open Wi-Fi "OpenWrt" a key before you enable it.
+# The client needs `wpa-conf /etc/wpa_supplicant/wpa_supplicant.conf` for wlan0 in /etc/network/interfaces.
+# NetworkManager does not read that file.
 data:
   # @validate value in ["access-point", "client"]
   wifi_mode: client
