@@ -36,6 +36,7 @@ fn scripts() -> Outcome {
     scripts.extend(shell::files(&shell::root().join("tests/reduced"), "sh")?);
     scripts.extend(shell::files(&shell::root().join("tests/flash"), "sh")?);
     scripts.extend(shell::files(&shell::root().join("tests/boards"), "sh")?);
+    scripts.extend(shell::files(&shell::root().join("tests/docker"), "sh")?);
     let others = [
         ".ci/audit",
         ".ci/release",

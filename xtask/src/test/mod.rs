@@ -20,7 +20,7 @@ use self::crates::Tier;
 use crate::bench::linear;
 use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
-use crate::support::{left_out, needs, passed};
+use crate::support::{left_out, needs, passed, shell};
 use crate::system::{
     boards, flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
     wireguard,
@@ -68,6 +68,7 @@ const SYSTEM: &[Part] = &[
     ("crates", &[], || crates::run(Tier::System)),
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("cases-trixie", cases::NEEDS, || cases::run(read(&["--on", "trixie"])?)),
+    ("docker", cases::NEEDS, docker),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
     ("judge", &[], || judge::run(read(&[])?)),
     ("compat", &[], compat::run),
@@ -100,6 +101,12 @@ const ZIG: &str = "cargo-zigbuild";
 fn quick_cases() -> Outcome {
     crates::get_needs()?;
     cases::run(read(&[])?)
+}
+
+/// Runs the cases with a real Docker engine. They need Compose 2, which Debian 12 lacks.
+fn docker() -> Outcome {
+    let folder = shell::root().join("tests/docker");
+    cases::run(read(&["--on", "trixie", &folder.to_string_lossy()])?)
 }
 
 /// Parts that run one after another. The lanes run at the same time, after the build.
