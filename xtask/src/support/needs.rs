@@ -131,6 +131,7 @@ const NEEDS: &[(&str, Source)] = &[
         ForCases("python3-fusepy"),
     ),
     ("brctl", ForCases("bridge-utils")),
+    ("buildah", ForSlowCases("buildah")),
     ("createrepo_c", ForCases("createrepo-c")),
     ("cron", ForCases("cron")),
     ("curl", ForCases("curl")),
