@@ -57,9 +57,9 @@ pub fn run_directory() -> Option<String> {
 /// [`Cause::TimedOut`] if the lock is still held then; [`Cause::Stopped`] if this process is asked
 /// to stop while it waits.
 pub fn acquire(machine: &Linux, directory: Option<&str>, wait: Duration) -> Result<RunLock> {
-    // With `--root`, lock the root directory itself: such runs share the disk, but not their run
+    // In an image, lock the root directory itself: such runs share the disk, but not their run
     // directories.
-    if root::is_entered() {
+    if root::is_offline() {
         return wait_for(machine, File::open("/"), "/".to_owned(), wait);
     }
     let Some(directory) = directory else {

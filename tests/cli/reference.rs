@@ -15,7 +15,7 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 15] = [
+const WRITTEN_BY_HAND: [&str; 16] = [
     "README.md",
     "checks.md",
     "data.md",
@@ -28,6 +28,7 @@ const WRITTEN_BY_HAND: [&str; 15] = [
     "retiring.md",
     "roles.md",
     "root.md",
+    "builders.md",
     "slips.md",
     "ssh.md",
     "undo.md",

@@ -103,6 +103,9 @@ apply_command! {
         /// kv://FLEET_STATUS
         #[argh(option, arg_name = "BUCKET")]
         report_to: Option<String>,
+        /// this chroot or container is an image: only prepare its next boot, as --root does
+        #[argh(switch)]
+        not_booted: bool,
         /// the manifest
         #[argh(positional)]
         manifest: String,
@@ -126,6 +129,14 @@ pub(super) struct Request {
 impl Apply {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         inputs::require_one_stdin(self.hiera.iter().chain([&self.manifest]))?;
+        if self.not_booted {
+            if self.monitor_only || self.report_to.is_some() || self.confirm_within.is_some() {
+                return Err(Error::invalid(
+                    "--not-booted cannot be used with --monitor-only, --report-to or --confirm-within",
+                ));
+            }
+            ccm_platform::root::assume_not_booted()?;
+        }
         let mut request = self.request();
         request.chosen = self.chosen;
         if let Some(address) = &self.report_to {

@@ -26,7 +26,7 @@ pub(super) const GROUPS: [(&str, &str); 6] = [
     (
         "Options for special cases",
         "--noop-guards --detailed-exitcodes --remount --lock-timeout --no-sync --monitor-only \
-         --no-report",
+         --no-report --not-booted",
     ),
 ];
 

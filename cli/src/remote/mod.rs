@@ -88,6 +88,11 @@ impl Call {
             };
             return Err(Error::invalid(format!("{flag} needs --host{hint}")));
         }
+        if self.has("--not-booted") {
+            return Err(Error::invalid(
+                "--not-booted and --host cannot be used together",
+            ));
+        }
         let mut known = ccm_core::value::NameSet::default();
         let mut destinations = Vec::new();
         for host in hosts {

@@ -25,6 +25,15 @@ use crate::console::problem;
 /// The facts of a run, with `--facts` and then each `--fact` merged over them. Each group of facts
 /// is gathered at its first use.
 pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Result<Value> {
+    Ok(facts_and_supplied(options, host, console)?.0.into())
+}
+
+/// Returns the [`facts`], and those of them that the user has supplied.
+pub(super) fn facts_and_supplied(
+    options: &Options,
+    host: &Linux,
+    console: &Console,
+) -> Result<(Map, Map)> {
     let skipped = &options.skip_facts;
     let mut facts = match &options.gathered {
         Some(known) => known.clone().into(),
@@ -46,6 +55,7 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
         }
         facts.merge_file(file, given);
     }
+    let mut supplied = facts.supplied().clone();
     for fact in &options.fact {
         let (key, value) = pair(fact)?;
         if options.flat_facts {
@@ -53,9 +63,10 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
         } else {
             let top = key.split_once('.').map_or(key, |(top, _)| top);
             nest(facts.for_change_of(top), key, value);
+            nest(&mut supplied, key, value);
         }
     }
-    Ok(Value::Map(facts.into_map()))
+    Ok((facts.into_map(), supplied))
 }
 
 /// The facts of the machine, with the administrator's files merged over them.

@@ -158,7 +158,8 @@ impl<'a> Setup<'a> {
     fn run(&self, loaded: &Loaded) -> Result<Run> {
         parts::require_for_manifest(loaded, &self.host)?;
         let options = &self.options;
-        let facts = misleading::track_facts(inputs::facts(options, &self.host, self.console)?);
+        let (facts, supplied) = inputs::facts_and_supplied(options, &self.host, self.console)?;
+        let facts = misleading::track_facts(facts, &supplied, &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
@@ -440,6 +441,7 @@ impl<'a> Setup<'a> {
         self.run_steps(plan, run, loader, &mut session, observer);
         misleading::warn_of_references(&run.environ, self.console);
         misleading::warn_of_old_name(&run.facts, &session, self.console);
+        misleading::warn_of_builder(&run.facts, &self.host, self.console);
         self.find_unread(&session);
         let reboot = session.take_reboot();
         let summary = session.finish(&self.host);

@@ -4,7 +4,7 @@ use ccm_core::value::{Map, Member, Value};
 use nix::sys::sysinfo::sysinfo;
 use nix::sys::utsname::uname;
 
-use super::{Roots, fqdn, int, map, packages, platform, record, text, virtualization};
+use super::{Roots, board, fqdn, int, map, packages, platform, record, text, virtualization};
 use crate::root;
 
 pub(super) const INFO: &[Member] = &[
@@ -34,7 +34,15 @@ pub(super) fn facts(roots: &Roots, wanted: bool) -> Value {
     } else {
         Value::Map(Map::new())
     };
-    Value::Map(map(vec![("info", info)]))
+    let mut host = map(vec![("info", info)]);
+    // An image may be for any board.
+    if wanted
+        && !root::is_offline()
+        && let Some(board) = board::facts(roots)
+    {
+        host.insert("board", board);
+    }
+    host.into()
 }
 
 fn info(roots: &Roots) -> Value {
@@ -46,10 +54,14 @@ fn info(roots: &Roots) -> Value {
     let uptime = uptime(roots);
     let distribution = platform::detect(roots);
     let packages = packages::detect(roots, &distribution.family);
-    let installed = root::is_entered()
+    let installed = root::is_offline()
         .then(|| packages::kernel_arch(roots))
         .flatten();
-    let name = said(kernel.as_ref().map(|kernel| kernel.nodename()));
+    let name = if root::is_offline() && !root::is_entered() {
+        root::name_at_boot().into()
+    } else {
+        said(kernel.as_ref().map(|kernel| kernel.nodename()))
+    };
     let full_name = fqdn::detect(roots, name.as_text().unwrap_or_default());
     let mut members = vec![
         ("bootTime", int(boot_time(roots, guest.system, uptime))),
@@ -130,7 +142,7 @@ fn host_id(roots: &Roots) -> String {
     let plain =
         |text: String| Some(text.trim().to_ascii_lowercase()).filter(|text| !text.is_empty());
     let installation = || roots.etc("machine-id").and_then(|id| dashed(id.trim()));
-    if root::is_entered() {
+    if root::is_offline() {
         return installation().unwrap_or_default();
     }
     roots

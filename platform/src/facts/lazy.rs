@@ -13,7 +13,7 @@ use std::time::Instant;
 use ccm_core::render::has_ciphertext;
 use ccm_core::value::{LazyMap, Map, Value, merge};
 
-use super::{Family, Options, Roots, gather};
+use super::{Family, Options, Roots, board, gather};
 use crate::root;
 
 /// A builder for a run's facts, which merges facts from files and flags over the system's.
@@ -22,6 +22,8 @@ use crate::root;
 pub struct Lazy {
     /// The facts supplied by the user, merged with the system families that they override.
     known: Map,
+    /// The facts of the user alone.
+    supplied: Map,
     /// The source of the other families.
     system: Option<Arc<System>>,
     /// The first file of facts that is broken or was refused.
@@ -44,7 +46,7 @@ impl Lazy {
     #[must_use]
     pub fn without(skipped: &[Family]) -> Self {
         // Gather all facts now: with `--root`, the process switches between two root directories.
-        if root::is_entered() {
+        if root::is_offline() {
             return Self::gathered_without(skipped);
         }
         complete();
@@ -57,6 +59,7 @@ impl Lazy {
         Self {
             known: Map::new(),
             system: Some(system),
+            supplied: Map::new(),
             unread: None,
             encrypted: Vec::new(),
             skipped: skipped.to_vec(),
@@ -82,6 +85,10 @@ impl Lazy {
     /// Deep-merges `over` into these facts. Values in `over` win.
     pub fn merge(&mut self, over: Map) {
         over.iter().for_each(|(key, _)| self.include(key));
+        if board::has_compatible(&over) && !board::has_compatible(&self.supplied) {
+            board::remove_compatible(&mut self.known);
+        }
+        self.supplied = merge::deep_maps(std::mem::take(&mut self.supplied), over.clone());
         self.known = merge::deep_maps(std::mem::take(&mut self.known), over);
     }
 
@@ -91,6 +98,12 @@ impl Lazy {
             self.encrypted.push((name.into(), over.clone()));
         }
         self.merge(over);
+    }
+
+    /// All that has been merged over the facts of the system.
+    #[must_use]
+    pub fn supplied(&self) -> &Map {
+        &self.supplied
     }
 
     /// Gathers the family `key` if needed, and returns the map so that the caller can modify that
@@ -132,6 +145,7 @@ impl Lazy {
 impl From<Map> for Lazy {
     fn from(known: Map) -> Self {
         Self {
+            supplied: Map::new(),
             unread: known.unread_source().map(Into::into),
             encrypted: known.encrypted_files().to_vec(),
             known,

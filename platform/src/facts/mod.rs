@@ -17,6 +17,7 @@ use nix::libc::{O_NOCTTY, O_NONBLOCK};
 use crate::environment::{self, Variable};
 use crate::{read_up_to, root};
 
+mod board;
 mod cpu;
 mod described;
 pub mod files;
@@ -123,7 +124,7 @@ pub fn gather(options: &Options<'_>) -> Map {
         (family.key().into(), family.gather(&roots, wanted, until))
     };
     let mut facts = Map::from_entries(Family::ALL.into_iter().map(family).collect_small());
-    if root::is_entered() {
+    if root::is_offline() {
         facts.insert("offline", true);
     }
     facts

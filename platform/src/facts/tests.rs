@@ -155,7 +155,10 @@ fn every_fact_is_described() {
     assert!(found.insert("offline".to_owned()), "it is only for --root");
     let is_found = |path: &str| {
         let mut lists = path.match_indices("[]").map(|(at, _)| &path[..at]);
-        found.contains(path) || lists.any(|list| found.contains(list))
+        // Not every machine names its board.
+        path.starts_with("host.board.")
+            || found.contains(path)
+            || lists.any(|list| found.contains(list))
     };
     let gone: Vec<_> = FACTS.iter().filter(|(path, _)| !is_found(path)).collect();
     assert!(gone.is_empty(), "no longer facts: {gone:?}");

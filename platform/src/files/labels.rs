@@ -32,7 +32,7 @@ impl Linux {
     pub(super) fn has_labels(&self) -> bool {
         let exists = |path: &str| Path::new(path).exists();
         let is_enabled = || exists("/sys/fs/selinux/enforce") && exists("/etc/selinux/config");
-        !root::is_entered() && *self.labels.is_enabled.get_or_init(is_enabled)
+        !root::is_offline() && *self.labels.is_enabled.get_or_init(is_enabled)
     }
 
     /// Labels a new path, and everything below it.

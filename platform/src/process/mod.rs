@@ -64,7 +64,7 @@ impl Processes for Linux {
     }
 
     fn is_offline(&self) -> bool {
-        root::is_entered()
+        root::is_offline()
     }
 
     fn build_time(&self) -> Option<i64> {

@@ -42,11 +42,17 @@ struct Entered {
     partitions: Value,
     /// A directory in RAM that disappears when the run ends.
     scratch: Option<&'static str>,
+}
+
+static ENTERED: OnceLock<Entered> = OnceLock::new();
+
+/// What the run knows of a system that is not running.
+struct Offline {
     /// The value of `SOURCE_DATE_EPOCH`.
     build_time: Option<i64>,
 }
 
-static ENTERED: OnceLock<Entered> = OnceLock::new();
+static OFFLINE: OnceLock<Offline> = OnceLock::new();
 
 /// Re-executes this program with `directory` as its root. Returns the child's exit code in the
 /// parent, and `None` in the child. Call this before other threads start.
@@ -67,9 +73,8 @@ pub fn enter(directory: &str) -> Result<Option<u8>> {
     if let (Some(scratch), Some(name_servers)) = (scratch, name_servers) {
         resolver::prepare(scratch, &name_servers)?;
     }
-    let name = ccm_core::resource::hostname::at_boot(&Linux::new());
     // Fall back to `localhost`: a name that the kernel rejects would not be set at boot either.
-    sethostname(name.as_deref().unwrap_or("localhost"))
+    sethostname(name_at_boot())
         .or_else(|_| sethostname("localhost"))
         .map_err(|errno| fault("set", "the host name", errno))?;
     drop_capabilities().map_err(|errno| io_fault("drop", "capabilities", &errno.into()))?;
@@ -77,20 +82,42 @@ pub fn enter(directory: &str) -> Result<Option<u8>> {
         outer,
         partitions,
         scratch,
-        build_time,
     });
+    OFFLINE.get_or_init(|| Offline { build_time });
     Ok(None)
 }
 
-/// Whether this process works on a system that is not running.
+/// `--not-booted`: treats the system of this process as not running, without namespaces.
+///
+/// # Errors
+/// If `SOURCE_DATE_EPOCH` is not a time.
+#[doc(hidden)]
+pub fn assume_not_booted() -> Result<()> {
+    let build_time = environment::build_time()?;
+    OFFLINE.get_or_init(|| Offline { build_time });
+    Ok(())
+}
+
+/// Whether this process works on a system that is not running, with `--root` or `--not-booted`.
+pub(crate) fn is_offline() -> bool {
+    OFFLINE.get().is_some()
+}
+
+/// The host name that a system which is not running will have.
+pub(crate) fn name_at_boot() -> String {
+    let name = ccm_core::resource::hostname::at_boot(&Linux::new());
+    name.as_deref().unwrap_or("localhost").to_owned()
+}
+
+/// Whether this process has [entered](enter) a system that is not running.
 #[must_use]
 pub fn is_entered() -> bool {
     ENTERED.get().is_some()
 }
 
-/// The time of a reproducible build; `None` without [`enter`].
+/// The time of a reproducible build; `None` on a running system.
 pub(crate) fn build_time() -> Option<i64> {
-    ENTERED.get()?.build_time
+    OFFLINE.get()?.build_time
 }
 
 /// The facts about the file systems of the running machine; `None` without [`enter`].

@@ -23,13 +23,15 @@ const COPY: &str = "ccm-resolv.conf";
 const LINKS: usize = 8;
 
 /// Copies the running machine's `resolv.conf` into `scratch`. If the disk's `resolv.conf` is a
-/// symlink into `scratch`, the copy is written to its target and applies for the whole run.
+/// symlink into `scratch`, its target gets a copy too, which all commands see.
 pub(super) fn prepare(scratch: &str, content: &[u8]) -> Result<()> {
     let linked = Some(target()).filter(|target| target.starts_with(scratch));
-    let copy = linked.unwrap_or_else(|| Path::new(scratch).join(COPY));
-    fs::create_dir_all(copy.parent().unwrap_or(&copy))
-        .and_then(|()| fs::write(&copy, content))
-        .map_err(|error| io_fault("write", copy.to_string_lossy(), &error))
+    for copy in linked.into_iter().chain([Path::new(scratch).join(COPY)]) {
+        fs::create_dir_all(copy.parent().unwrap_or(&copy))
+            .and_then(|()| fs::write(&copy, content))
+            .map_err(|error| io_fault("write", copy.to_string_lossy(), &error))?;
+    }
+    Ok(())
 }
 
 /// Resolves the symlinks of `/etc/resolv.conf`. The resulting path may not exist.
@@ -61,8 +63,14 @@ impl Cover {
     /// mount is unnecessary or fails. The package manager then reports the names that it cannot
     /// resolve.
     pub(crate) fn put() -> Option<Self> {
-        let copy = format!("{}/{COPY}", super::scratch()?);
-        fs::metadata(&copy).ok()?;
+        let scratch = super::scratch()?;
+        let copy = format!("{scratch}/{COPY}");
+        let content = fs::read(&copy).ok()?;
+        if target().starts_with(scratch) {
+            // This run may have made the link, or a resolver's package may have emptied its target.
+            prepare(scratch, &content).ok()?;
+            return None;
+        }
         let path = target().into_os_string().into_string().ok()?;
         let mut new = fs::File::options();
         new.write(true).create_new(true).mode(FILE_MODE);

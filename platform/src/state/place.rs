@@ -129,8 +129,8 @@ fn is_writable(directory: &str) -> bool {
 /// `None` if the path cannot be examined.
 pub(crate) fn is_lost_at_boot(path: &str) -> Option<bool> {
     let real = nearest_existing(path)?;
-    // With `--root`, treat RAM as persistent, since an image may be built there.
-    let is_ram = is_in_ram(&real)? && !root::is_entered();
+    // An image may be built in RAM, and still keeps its files.
+    let is_ram = is_in_ram(&real)? && !root::is_offline();
     Some(real.starts_with("/tmp") || is_ram)
 }
 

@@ -45,8 +45,8 @@ impl Writable {
     /// writable.
     #[must_use]
     pub fn begin() -> Self {
-        // Never remount with `--root`, where the user decides how the disk is mounted.
-        if !geteuid().is_root() || root::is_entered() {
+        // Never remount an image, since the user decides how the disk is mounted.
+        if !geteuid().is_root() || root::is_offline() {
             return Self::default();
         }
         let mut writable = Self::join();

@@ -100,7 +100,7 @@ impl Contents {
 
     fn set_in_kernel(&self, saved: Saved<'_>, machine: &mut Linux) -> Result<()> {
         // Skip a parameter that disappeared when its module or interface was removed.
-        if root::is_entered() || machine.stat(saved.path)?.is_none() {
+        if root::is_offline() || machine.stat(saved.path)?.is_none() {
             return Ok(());
         }
         let value = self.bytes(saved.place, saved.path)?;
