@@ -15,17 +15,24 @@ use crate::value::NameMap;
 pub(super) type Test = fn(&Output, Scope<'_>, &dyn Host) -> bool;
 
 /// apt prints lines such as `Get:3 ADDRESS`. The last line with a number says what became of it.
+/// Under a late clock, apt 2 gets a Release file and then rejects it.
 pub(super) fn by_apt(output: &Output, _: Scope<'_>, _: &dyn Host) -> bool {
-    let mut has_arrived = NameMap::default();
-    for line in String::from_utf8_lossy(&output.stdout).lines() {
+    let (listing, mut latest) = (String::from_utf8_lossy(&output.stdout), NameMap::default());
+    for line in listing.lines() {
         let first = line.split(' ').next().unwrap_or_default();
-        if let Some((state @ ("Get" | "Hit" | "Ign" | "Err"), number)) = first.split_once(':') {
-            // A list of mirrors is often a local file, and has no packages.
-            let is_list = matches!(state, "Get" | "Hit") && !line.contains(" Mirrorlist");
-            has_arrived.insert(number.into(), is_list);
+        if let Some(("Get" | "Hit" | "Ign" | "Err", number)) = first.split_once(':') {
+            latest.insert(number.into(), line);
         }
     }
-    call::says(output, &["Err:"]) && !has_arrived.iter().any(|(_, is_there)| *is_there)
+    // A list of mirrors is often a local file, and has no packages.
+    let has_arrived = |line: &&str| line.starts_with(['G', 'H']) && !line.contains(" Mirrorlist");
+    let arrived = latest.iter().map(|(_, line)| *line).filter(has_arrived);
+    let rejected = String::from_utf8_lossy(&output.stderr)
+        .matches(" is not valid yet")
+        .count();
+    let is_signature = |line: &&str| line.contains(" Release.gpg");
+    (rejected > 0 || call::says(output, &["Err:"]))
+        && arrived.filter(|line| !is_signature(line)).count() <= rejected
 }
 
 /// apk prints `DESCRIPTION [ADDRESS]` for each list that it has, and warns of those that are old.
