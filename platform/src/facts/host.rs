@@ -57,7 +57,7 @@ fn info(roots: &Roots) -> Value {
     let installed = root::is_offline()
         .then(|| packages::kernel_arch(roots))
         .flatten();
-    let name = if root::is_offline() && !root::is_entered() {
+    let name = if root::is_assumed_not_booted() {
         root::name_at_boot().into()
     } else {
         said(kernel.as_ref().map(|kernel| kernel.nodename()))

@@ -17,12 +17,15 @@ use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::temporary::{self, Temporary};
 use super::{MAX_KEPT, contents, extended, kind, overwrite, remove, unfinished};
-use crate::Linux;
 use crate::open::open_regular;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::newer::renameat_with;
 use crate::os::wide::fstat;
 use crate::source::copy;
+use crate::{Linux, root};
+
+const NOT_IN_THE_IMAGE: &str = "the builder has mounted its own file there, so the image would lack the \
+                                change: use --root from outside";
 
 /// Where the content of a new file comes from.
 pub(super) enum NewContent<'a> {
@@ -101,6 +104,10 @@ pub(super) fn file(
     let (directory, name) = (&target.directory, temporary.name.as_str());
     match renameat(directory, name, directory, target.name) {
         Ok(()) => temporary.keep(),
+        // With `--not-booted`, such a file belongs to the build machine or to its container engine.
+        Err(Errno::EBUSY) if root::is_assumed_not_booted() => {
+            return Err(refusal("write", target.path, Cause::Busy, NOT_IN_THE_IMAGE));
+        }
         Err(Errno::EBUSY | Errno::EXDEV) if is_regular => {
             let mut new = remove_name(machine, target, temporary)?;
             new.rewind()

@@ -103,6 +103,11 @@ pub(crate) fn is_offline() -> bool {
     OFFLINE.get().is_some()
 }
 
+/// Whether only `--not-booted` says so. The process then shares its namespaces with the builder.
+pub(crate) fn is_assumed_not_booted() -> bool {
+    is_offline() && !is_entered()
+}
+
 /// The host name that a system which is not running will have.
 pub(crate) fn name_at_boot() -> String {
     let name = ccm_core::resource::hostname::at_boot(&Linux::new());
