@@ -52,7 +52,6 @@ ccm:
     - file:
         # `sshd -t` needs this directory, which the first start of the server creates.
         - /run/sshd:
-            control: {unless: "lookup('facts.offline', false)"}
             ensure: directory
 
         # sshd takes the first value of a setting, so this comes before files such as 50-cloud-init.conf.
