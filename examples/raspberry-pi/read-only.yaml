@@ -1,4 +1,5 @@
 # Makes the SD card read-only from the next boot on, so that a power cut cannot damage it.
+# In a chroot, apply it last: afterwards, there may be no name servers until the boot.
 data:
   # The mount point of the partition with the firmware.
   # @require
@@ -39,4 +40,12 @@ ccm:
         - /etc/resolv.conf:
             target: /run/NetworkManager/resolv.conf
             force: true
-            control: { if: "fileExists('/run/NetworkManager/resolv.conf')" }
+            control:
+              # A card that is not booted has an empty /run. There it counts whether NetworkManager is enabled.
+              if: >-
+                lookup('facts.offline', false)
+                ? fileExists('/etc/systemd/system/multi-user.target.wants/NetworkManager.service')
+                : fileExists('/run/NetworkManager/resolv.conf')
+              unless: >-
+                let masked = '/etc/systemd/system/NetworkManager.service';
+                fileExists(masked) && succeeds(['test', '-c', masked])

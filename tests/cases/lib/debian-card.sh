@@ -15,6 +15,13 @@ offer() {
     deb built "$1" 1; publish built; cp -r /srv/built card/srv/packages
     echo 'deb [trusted=yes] file:/srv/packages ./' >card/etc/apt/sources.list
 }
+# network_manager: NetworkManager is enabled on the card.
+network_manager() {
+    mkdir -p card/etc/NetworkManager card/etc/systemd/system/multi-user.target.wants
+    install /bin/true card/usr/sbin/NetworkManager
+    printf '[Service]\nExecStart=/usr/sbin/NetworkManager\n[Install]\nWantedBy=multi-user.target\n' >card/lib/systemd/system/NetworkManager.service
+    ln -sf /lib/systemd/system/NetworkManager.service card/etc/systemd/system/multi-user.target.wants/
+}
 # read_only_pi: the card has the fstab of a Raspberry Pi, and m.yaml applies the example that makes it read-only.
 read_only_pi() {
     cp /checkout/examples/raspberry-pi/read-only.yaml .

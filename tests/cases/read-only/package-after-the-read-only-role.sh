@@ -3,10 +3,7 @@
 # Tier: slow
 . "$LIB/debian-card.sh"
 read_only_pi
-mkdir -p card/etc/NetworkManager card/etc/systemd/system/multi-user.target.wants
-install /bin/true card/usr/sbin/NetworkManager
-printf '[Service]\nExecStart=/usr/sbin/NetworkManager\n[Install]\nWantedBy=multi-user.target\n' >card/lib/systemd/system/NetworkManager.service
-ln -sf /lib/systemd/system/NetworkManager.service card/etc/systemd/system/multi-user.target.wants/
+network_manager
 offer pump <<<'cat /etc/resolv.conf >/seen || true'
 echo '    - package: [{pump: {ensure: present}}]' >>m.yaml
 applies --root card m.yaml
