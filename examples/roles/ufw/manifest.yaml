@@ -1,6 +1,6 @@
 # Opens ports in ufw, and then enables it. By default, ufw blocks all other incoming and routed connections, except those of Docker.
 # Other rules stay, and come first. So does a rule that leaves a list: remove it with `ufw delete allow RULE`.
-# Apply the role as a trial, once the package is installed. It fails with --root or in a chroot, since ufw asks the running kernel.
+# Apply the role as a trial, once you have installed ufw and iproute2. It fails with --root or in a chroot, since ufw asks the running kernel.
 data:
   # What follows `ufw allow`: a port such as 443/tcp, a profile such as Nginx Full, or a rule such as
   # "from 10.0.0.0/8 to any port 5432 proto tcp comment 'the shop'". Quotes group words, and nothing is expanded.

@@ -10,7 +10,7 @@ for port in 443 5432; do quietly nsenter --net=/run/netns/gate busybox httpd -p 
 reaches() { timeout 3 busybox wget -qO/dev/null "http://192.0.2.2:$1/"; }
 within 10 reaches 5432 || fail "setup: no server"
 recipe cookbook 'A firewall with ufw'
-cp -r /case/roles .
+cp -r /case/roles .; rm -rf /var/lib/apt/lists/*; quietly sh -c "$(quoted apt-get)"
 applies --host gate --sudo --noop m.yaml
 applies --host gate --sudo --confirm-within 10m m.yaml
 grep -q 'is kept' out.txt || fail "not kept: $(tail -n 2 out.txt)"

@@ -52,7 +52,7 @@ install_machine() {
 }
 install_machine gw fleet; install_machine nas nas
 on nas cp fleet.pub /etc/fleet.pub
-ends 0 on nas sh -c "$(block 'text /etc/cron.d/ccm' | cut -d' ' -f7-)"
+ends 0 on nas env PATH=/usr/bin:/bin sh -c "$(block 'text /etc/cron.d/ccm' | cut -d' ' -f7-)"
 status; shows '^nas +current'
 for name in gw nas; do on $name ccm agent 2>$name.log & done
 

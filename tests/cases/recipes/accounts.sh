@@ -2,7 +2,7 @@
 # Right: the account gets what the recipe names, loses its old key, and keeps the rest.
 # Tier: slow
 . "$LIB/recipes.sh"
-need sudo visudo
+need sudo visudo sshd ssh
 used_machine
 hash='$6$salt$new'
 has_hash() { [ "$(getent shadow "$1" | cut -d: -f2)" = "$2" ]; }
@@ -14,6 +14,19 @@ holds test "$(ssh-keygen -lf ~ann/.ssh/authorized_keys | cut -d' ' -f3 | xargs)"
 edited ~ann/.ssh/authorized_keys '-# laptop' "-$(grep ^ssh- $BEFORE/home/ann/.ssh/authorized_keys)" "+$(grep -o 'ssh-ed25519 .*' m.yaml)"
 old=$(grep ^ann: $BEFORE/etc/passwd); edited /etc/passwd "-$old" "+${old%:*}:/bin/bash"
 changed_only 'added /etc/sudoers.d/ann'
+
+# A new administrator logs in, becomes root, and later leaves.
+recipe cookbook 'An administrator with a key and sudo'
+for key in host bea; do quietly ssh-keygen -t ed25519 -N '' -f $key; done
+sed -i "/ssh-ed25519/d; s|authorized_keys:|$(quoted authorized_keys:)|; s/ann/bea/g" m.yaml
+as_bea() { ssh -F /dev/null -i bea -o BatchMode=yes -o UserKnownHostsFile=/dev/null -o StrictHostKeyChecking=no bea@127.0.0.1 "$@" 2>ssh.txt; }
+follow
+mkdir /run/sshd; quietly /usr/sbin/sshd -f /dev/null -h "$PWD/host" -o ListenAddress=127.0.0.1; listens 22
+holds test "$(as_bea sudo -n id -u)" = 0
+sed -i 's/ensure: present/ensure: absent/; /- bea:/a\            ensure: absent' m.yaml
+follow
+holds exits 255 as_bea true; holds grep -q 'Permission denied' ssh.txt
+kill "$(cat /run/sshd.pid)"; changed_only 'added /home/bea?(/*)' 'content /etc/*-' 'content /var/log/btmp' "$PENDING"
 
 recipe cookbook "Set a user's password"
 manifest <<<"- user: [ann: {password: '$hash'}]"

@@ -23,11 +23,16 @@ build main git 1; quietly dpkg -i /srv/main/git_1-1_all.deb
 mkdir roles; cp -r /checkout/examples/roles/git roles
 git init -q app; printf '#!/bin/sh\nid -un >>/srv/app/built\n' | install /dev/stdin app/build
 git -C app add build; git -C app -c user.name=a -c user.email=a@b commit -qm first; git -C app tag v1.2
+git -C app -c user.name=a -c user.email=a@b commit -q --allow-empty -m second; git -C app tag v1.3
 git clone -q --bare app /srv/main/app.git; git -C /srv/main/app.git update-server-info
 follow
 has_text /srv/app/built ann
 has_modes '755 755' /srv/app /srv/app/build
 holds test -z "$(find /srv/app ! -user ann)"
+# The build of the next version fails once. The next run builds again, although the commit stays.
+sed -i s/v1.2/v1.3/ m.yaml
+chmod -w /srv/app/built; refuses 4 'Permission denied'; chmod u+w /srv/app/built
+applies; has_text /srv/app/built $'ann\nann'
 changed_only 'added /srv/app' 'added /srv/app/*' "$PENDING"
 
 recipe cookbook "Use a command's output as a value"

@@ -8,7 +8,7 @@ used_machine
 recipe cookbook 'Set the host name'
 old=$(hostname); rm -f /etc/hostname; echo "$old" >/etc/hostname; printf '\n127.0.1.1 %s\n' "$old" >>/etc/hosts
 follow
-holds test "$(hostname)" = sensor1
+holds test "$(hostname)" = sensor1; holds eval 'getent hosts sensor1 | grep -q ^127.0.1.1'
 edited /etc/hostname "-$old" +sensor1
 edited /etc/hosts "-127.0.1.1 $old" $'+127.0.1.1\tsensor1'
 hostname "$old"; changed_only

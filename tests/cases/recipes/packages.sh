@@ -4,7 +4,7 @@
 . "$LIB/recipes.sh"
 need gpg gpg-agent
 used_machine
-stand_in shutdown
+stand_in reboot
 # packages_are 'NAME VERSION'...: these are all installed packages.
 packages_are() { holds test "$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Version}\n' | sed -n 's/^installed //p')" = "$(printf '%s-1\n' "$@")"; }
 
@@ -33,7 +33,7 @@ find /var/lib/apt /var/cache/apt -exec touch -d '2 hours ago' {} +
 # The watched copy is in RAM, where ccm cannot count reboots.
 mkdir -m 700 /opt/state; watch; mkdir -p /var/lib/ccm; mount --bind /run/outside/opt/state /var/lib/ccm
 ends 8 ccm apply m.yaml
-has_text /run/calls 'shutdown -r +1'
+has_text /run/calls reboot
 cat /proc/sys/kernel/random/uuid >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
 rm /run/reboot-required; second_run "${commands[@]}"; umount /var/lib/ccm
 packages_are 'editor 2' 'kernel 1' 'less 2'

@@ -1,5 +1,5 @@
 # The user's key is where docs/sites.md puts it, and the user pastes that page's commands that edit a secret.
-# Right: the secret is changed, and no plain copy stays.
+# Right: the secret is changed, and no plain copy stays. If a step fails, the encrypted file stays as it is.
 . "$LIB/recipes.sh"
 need age
 recipe sites 'View, edit or re-key a secret'
@@ -13,3 +13,10 @@ awk '/^```/ { if (fences++) exit; next } fences' page.txt | sed 's/^\$ //' >edit
 EDITOR='sed -i s/s3cret/changed/' ends 0 bash edit.sh
 applies nas.yaml; has_text /srv/token changed
 exits 1 grep -r web_token /run || fail "a plain copy stays"
+
+cp nas.age before.age
+for needed in "$identity" recipients.txt; do
+    mv "$needed" away; bash edit.sh 2>out.txt; mv away "$needed"
+    grep -q 'age: error' out.txt && cmp nas.age before.age || fail "without $needed, the secrets are lost: $(cat out.txt)"
+    [ ! -e /run/plain.yaml ] || fail "without $needed, a plain copy stays"
+done
