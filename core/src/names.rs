@@ -188,7 +188,7 @@ const SHORT: usize = 64;
 const FINAL_BREAK: &str = "these texts differ only in a final line break or NUL byte, which file() \
                            keeps: write trim(TEXT, \"\\n\\x00\")";
 const TEXT_ORDER: &str = "texts are ordered letter by letter, so \"10\" comes before \"9\": compare \
-                          numbers, such as int(split(VERSION, \".\")[0])";
+                          each number of a version by itself, or ask dpkg --compare-versions";
 
 /// The name of a function and the number of its arguments.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -123,7 +123,7 @@ fn every_property_in_a_text_exists() {
     let keys = read("docs/reference/configuration.md") + &read("docs/reference/files.md");
     // Keys of meshes, of goss, of the example roles, and of the tools that people come from.
     let others = "shared hub listening skip lookup_options state become \
-                  git_force git_submodules pip_path pip_packages";
+                  git_force git_submodules pip_path pip_packages ufw_route";
     for (path, text) in documents() {
         for code in prose(&text).flat_map(|line| between(line, "`", "`")) {
             let is_name =

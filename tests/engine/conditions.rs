@@ -115,6 +115,8 @@ fn a_refused_condition_names_its_fix() {
         ("Data.on = 1", "write =="),
         ("Data.on is defined", "write Data.port != nil"),
         (r"Data.disk matches '\d'", "backquotes"),
+        ("not Data.disk contains 'a'", "parentheses"),
+        ("Data.disk < 1", "int()"),
         ("type == 'ap'", "Data.NAME"),
         ("which openssl", "succeeds('COMMAND')"),
         ("int(Facts.host.info.platformVersion) > 8", "split("),
@@ -133,6 +135,12 @@ fn a_condition_with_the_wrong_answer_warns() {
         ("'{{ Data.disk }}' == 'sda'", "not filled in"),
         ("fileExists('/{{ disk }}')", "not filled in"),
         ("fileExists('/${Item}')", "not filled in"),
+        ("succeeds(['ls', '{{ .Data.disk }}'])", "not filled in"),
+        ("succeeds(['blkid -p', Data.disk])", "its own item"),
+        (
+            "lookup('facts.host.info.releaseArch', '') == 'x86_64'",
+            "amd64",
+        ),
         ("fileExists('/sd*')", "glob("),
         ("Facts.host.info.platformFamily == 'RedHat'", "rhel"),
         ("Facts.host.info.platform in ['Debian', 'Rocky']", "rocky"),
@@ -155,7 +163,7 @@ fn a_condition_with_the_wrong_answer_warns() {
 fn the_nearest_right_conditions_hold_without_a_word() {
     for condition in [
         "succeeds(['blkid', Data.disk])",
-        "!succeeds(['docker', '{{.State}} {{ .Data.key }} {{end}} [[Item]] {{ Database }}'])",
+        "!succeeds(['docker', '{{.State}} {{ .data.key }} {{end}} [[Item]] {{ Database }}'])",
         "fileExists(template('/{{ Data.disk }}'))",
         "fileExists('/' + replace(file('/sda'), '{{ Data.disk }}', Item))",
         "!succeeds(['grep', '{' + '{ Data.disk }}', file('/sda')])",
@@ -177,17 +185,41 @@ fn the_nearest_right_conditions_hold_without_a_word() {
 }
 
 #[test]
-fn a_comment_that_jet_writes_warns() {
-    for (template, warns) in [
-        ("[[ 1 ]]\n{*port = 1*}\n", true),
-        ("{*port = 1*}\n[[ 1 ]]\n{* port = 2 *}", false),
-        ("rm a/{*,.*}", false),
+fn the_content_of_a_file_gets_the_same_warnings() {
+    for (code, warning) in [
+        ("fileExists('/{{ disk }}') ? 'a' : 'b'", "not filled in"),
+        (
+            "Facts.host.info.kernelArch == 'amd64' ? 'a' : 'b'",
+            "x86_64",
+        ),
+    ] {
+        let (outcome, notes) = run(
+            &format!("file: {{name: /a, content: \"{{{{ {code} }}}}\"}}"),
+            "",
+        );
+        assert!(
+            outcome == "changed" && notes.contains(warning),
+            "{code}: {notes}"
+        );
+    }
+}
+
+#[test]
+fn a_comment_that_jet_misreads_warns() {
+    for (template, warning) in [
+        ("[[ 1 ]]\n{*port = 1*}\n", "this comment is written"),
+        ("{# note #}\n[[ 1 ]]", "copies {# #}"),
+        ("echo ${*} ${f%.*} [[ 1 ]]", "drops all from here"),
+        ("{* note *}\n#!/bin/sh", "above #!"),
+        ("{*port = 1*}\n[[ 1 ]]\n{* port = 2 *}", ""),
+        ("[[ \"${*}\" ]] rm [[ 1 ]]{*,.*} ${#list}", ""),
+        ("{# note #}{% if on %}", ""),
     ] {
         let (outcome, notes) = rendering("jet", template);
-        assert_eq!(
-            (&*outcome, notes.contains("this comment is written")),
-            ("changed", warns),
-            "{template}"
+        assert_eq!(outcome, "changed", "{template}");
+        assert!(
+            notes.contains(warning) && notes.is_empty() == warning.is_empty(),
+            "{template}: {notes}"
         );
     }
 }

@@ -48,6 +48,14 @@ fn each_kind_of_missed_edit_warns() {
     ] {
         assert!(warns(edit, &following("'file#/d/*'")), "{edit}");
     }
+    assert!(warns(
+        "scaffold: {name: /d, source: /t}",
+        &following("'file#/d/*b'")
+    ));
+    assert!(warns(
+        "file: {name: /t/b, ensure: absent}",
+        &following("'link#/t/*'")
+    ));
     for to in ["'line#/d/a'", "'line#/d/*'"] {
         assert!(warns(LABELLED, &following(to)), "{to}");
     }

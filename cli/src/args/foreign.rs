@@ -77,7 +77,7 @@ pub(super) const FLAGS: &[Row] = &[
     ("", "--tags --tag --skip-tags --skip --include --exclude --start-at-task --resource --role",
      "name the roles or resources to run with --select"),
     ("", "--chroot --sysroot --rootfs --prefix --destination --destdir --image",
-     "for a mounted system, use --root DIR; inside a chroot, `ccm apply --not-booted`"),
+     "for a mounted system, use --root DIR; inside a chroot, `ccm apply --not-booted FILE`"),
     // Other machines.
     ("", "-i", "give each machine with --host, and an ssh key with --ssh 'ssh -i FILE'"),
     ("", "-H -l -L --inventory --limit --hosts --hosts-file --hostname --target --targets --remote \

@@ -15,6 +15,7 @@ use alloc::vec::Vec;
 
 use super::{Loaded, Mode, Plan, Run, Stage};
 use crate::collect::CollectSmall;
+use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
 use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
@@ -31,6 +32,7 @@ use crate::text::folder::Folder;
 use crate::text::secret::hide_credentials;
 use crate::text::sha256;
 use crate::value::Text;
+use crate::yaml::Node;
 
 /// A child manifest that is parsed, but not evaluated yet.
 pub(super) struct Child<'a> {
@@ -140,11 +142,20 @@ pub(super) fn is_mistyped(
         Ok(Resources::Jet { .. }) => return false,
         Err(_) => return true,
     };
+    let text = match error.kind() {
+        Kind::Expr(ExprFault::UnknownName(..)) => return true,
+        Kind::Expr(fault) => return fault.code().starts_with("syntax"),
+        Kind::Invalid(text) => text,
+        _ => return false,
+    };
+    let lacking = text
+        .split_once(" is required")
+        .map(|(property, _)| property);
     let mut sites = error.sites().iter();
     let site = sites.find(|site| site.source.name() == source.name());
-    let place = site
-        .filter(|_| matches!(error.kind(), Kind::Invalid(_)))
-        .map(|site| site.span);
+    let Some(place) = site.map(|site| site.span) else {
+        return false;
+    };
     // A path with `~` needs an account.
     let is_literal = |span: Span| {
         !["{{", "${", "~"]
@@ -152,16 +163,16 @@ pub(super) fn is_mistyped(
             .any(|mark| span.of(source.text()).contains(mark))
     };
     items.iter().any(|item| {
-        let maps = [Some(&item.body), item.defaults.as_ref()]
-            .into_iter()
-            .flatten();
-        let mut maps = maps.map(|map| map.span);
-        match place.filter(|place| is_literal(*place)) {
+        let mut maps = [&item.body].into_iter().chain(&item.defaults);
+        let is_here = |map: &Node| (map.span.start..=map.span.end).contains(&place.start);
+        match lacking {
             _ if Type::from_name(&item.kind).is_none() => true,
+            _ if place != item.span && !maps.clone().any(is_here) => false,
+            Some(property) if !property.contains(' ') => {
+                maps.all(|map| map.get(property).is_none())
+            }
             // An error at the name may be about any property.
-            Some(place) if place == item.span => maps.all(is_literal),
-            Some(place) => maps.any(|map| (map.start..map.end).contains(&place.start)),
-            None => false,
+            _ => is_literal(place) && (place != item.span || maps.all(|map| is_literal(map.span))),
         }
     })
 }

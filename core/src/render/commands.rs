@@ -105,7 +105,7 @@ impl Env<'_> {
         between("output", "1 or 2 arguments", arguments, &[1, 2])?;
         let error = match self.ask("output()", arguments, fuel) {
             Ok(text) if text.is_empty() => Error::invalid("the command printed nothing")
-                .with_hint("to allow that, write output(COMMAND, \"\")")
+                .with_hint(NOTHING_PRINTED)
                 .failed_command(),
             Ok(text) => {
                 // The byte stays, since a list from `find -print0` would lose its only name.
@@ -162,12 +162,25 @@ impl Env<'_> {
                  file(\"{program}\") for a shell script of the site"
             )));
         }
-        commands.answer(words, runner, host).inspect_err(|error| {
-            if shell::is_misunderstood(&error.to_string()) {
-                self.slip(Severity::Plain, Error::invalid(shell::MISUNDERSTOOD));
-            }
-        })
+        words.iter().for_each(|word| self.warn_of_quoted_name(word));
+        let answer = commands.answer(words, runner, host);
+        if let Some(text) = warning(command, &answer, host) {
+            self.slip(Severity::Plain, Error::invalid(text));
+        }
+        answer
     }
+}
+
+/// Warns of an answer that says nothing about the machine, because the command is mistyped.
+fn warning(command: &Value, answer: &Result<Text>, host: &dyn Host) -> Option<&'static str> {
+    let Value::Text(line) = command else {
+        let program = command.as_list()?.first()?.as_text()?;
+        return (program.contains(' ') && !program.starts_with('/')).then_some(JOINED_WORDS);
+    };
+    let complains = |error: &Error| shell::is_misunderstood(&error.to_string());
+    (answer.as_ref().is_err_and(complains)
+        || shell::needs_bash(line, &|| host.read_link("/bin/sh").ok()))
+    .then_some(shell::MISUNDERSTOOD)
 }
 
 /// The program and the arguments of a command. `None` if the value is not a command.
@@ -183,7 +196,7 @@ fn words(command: &Value) -> Option<Vec<String>> {
     (!words.get(shell.len())?.trim().is_empty()).then_some(words)
 }
 
-/// The program of a command, or the script of `sh` or `bash`, if that is a relative path that no
+/// The program of a command, or the script of an interpreter, if that is a relative path that no
 /// shell would expand.
 fn relative_program<'a>(command: &'a Value, host: &dyn Host) -> Option<&'a str> {
     let words: Vec<&str> = match command {
@@ -206,6 +219,7 @@ fn relative_program<'a>(command: &'a Value, host: &dyn Host) -> Option<&'a str> 
         {
             script
         }
+        ["python3", script] if script.ends_with(".py") => script,
         [program, ..] if program.contains('/') => program,
         _ => return None,
     };
@@ -220,6 +234,10 @@ const KEPT_ANSWERS: usize = 256;
 const KEPT_BYTES: usize = 1 << 20;
 
 const NO_COMMAND: &str = "needs a command: a text, or a list of a program and its arguments";
+const JOINED_WORDS: &str =
+    "a list runs without a shell: give each word of the command its own item";
+const NOTHING_PRINTED: &str = "if it prints to standard error, add 2>&1. To allow no output, write \
+                               output(COMMAND, \"\")";
 const FINAL_NUL: &str = "the result of output() ends with a NUL byte, which files and comparisons \
                          keep: remove it, as in output(`tr -d '\\0' </proc/device-tree/model`)";
 const TOO_EARLY: &str = "cannot be called while the top manifest is loaded: call it in a role, \

@@ -48,6 +48,11 @@ fn hint(error: &Error, condition: &str) -> Option<&'static str> {
             match (*operator, &**left, &**right) {
                 ("in", _, "text") => "to search a text, write TEXT contains PART",
                 ("in", "a boolean", _) => "write VALUE not in LIST",
+                ("contains" | "matches", "a boolean", _) => {
+                    "put parentheses around what follows `not`"
+                }
+                ("+", "text", "an integer") => "convert the number with string()",
+                ("<" | "<=" | ">" | ">=", "text", "an integer") => "convert the text with int()",
                 ("or" | "||", "a boolean", "text") => "write VALUE in ['a', 'b']",
                 (_, "a function", _) => "data is written as Data.NAME",
                 _ => return None,

@@ -14,7 +14,8 @@ use crate::text::scan::{self, is_space};
 use crate::value::Value;
 
 impl Env<'_> {
-    /// Examines the comparisons in a condition or a jet template. `site_of` places a part of it.
+    /// Examines the comparisons in an expression or a jet template. `site_of` places a part of it.
+    #[inline(never)]
     pub(super) fn examine_fact_values(&self, code: &str, site_of: &dyn Fn(Span) -> Site) {
         for (at, _) in code.match_indices(PARENT).take(MOST) {
             let mut cursor = Cursor::new(code);
@@ -29,10 +30,10 @@ impl Env<'_> {
             if let Some(word) = words.iter().find(|word| self.describes(fact, word))
                 && let Some(own) = self.host_fact(fact).filter(|_| !is_reported(word))
                 // Code that has the right word too allows for both spellings.
-                && !code.split(QUOTES).any(|quoted| quoted == own)
+                && !code.split(QUOTES).any(|quoted| quoted == own || quoted.strip_suffix('.') == Some(word))
             {
                 let advice = match fact {
-                    "platformVersion" | "kernelVersion" => "compare its start, as with hasPrefix()",
+                    "platformVersion" => "compare its start, as with hasPrefix()",
                     _ => "write that, or find another fact with `ccm facts host.info`",
                 };
                 let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
@@ -51,8 +52,9 @@ impl Env<'_> {
             "platform" => is_any(&[fact]) || SYNONYMS.iter().any(is_synonym),
             "platformFamily" => is_any(&[fact, "platform"]) || SYNONYMS.iter().any(is_synonym),
             "os" => is_any(&[fact, "platform", "platformFamily"]),
+            "packageArch" | "releaseArch" => is_any(&["kernelArch"]),
             "kernelArch" => is_any(&["packageArch", "releaseArch"]),
-            "platformVersion" | "kernelVersion" => {
+            "platformVersion" => {
                 let rest = self.host_fact(fact).and_then(|own| own.strip_prefix(word));
                 rest.is_some_and(|rest| rest.starts_with('.'))
             }
@@ -77,6 +79,7 @@ impl Env<'_> {
 fn compared_words<'a>(cursor: &mut Cursor<'a>) -> (Vec<&'a str>, bool) {
     // The fact may be the path of a `lookup`.
     if cursor.eat_if(|next| QUOTES.contains(&next)).is_some() {
+        cursor.take_while(|next| !matches!(next, ')' | '\n'));
         cursor.eat(')');
     }
     cursor.take_while(is_space);

@@ -179,6 +179,7 @@ impl Env<'_> {
         let full = self.locate(path);
         self.require_readable(&full)?;
         let exists = files.stat_target(&full)?.is_some();
+        self.warn_of_quoted_name(path);
         if !exists && (path.contains('*') || path.starts_with('$')) {
             let text = "fileExists() takes * and $ literally: write len(glob(PATTERN)) > 0, ~ for \
                         the home, or Environ.NAME + PATH";

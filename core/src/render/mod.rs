@@ -63,7 +63,7 @@ use crate::expr::Program;
 use crate::host::{Accounts, Clock, Files, Host, Network};
 use crate::names::{Fuel, Scope};
 use crate::span::{Source, Span};
-use crate::text::path;
+use crate::text::{bytes, path};
 use crate::value::show::{append_bounded, reserve};
 use crate::value::{Value, refused_lookup};
 
@@ -81,6 +81,7 @@ mod foreign;
 mod functions;
 mod glob;
 mod ipaddr;
+mod jet_comments;
 mod jinja;
 mod lists;
 mod nearest;
@@ -338,6 +339,9 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
+        if bytes::has(expression, b'?') {
+            self.examine_fact_values(expression, &|span| Source::anonymous(expression).at(span));
+        }
         cached(&self.compiled().programs, expression, &compile)?
             .evaluate_value(&scope)
             .map_err(|fault| self.suggest_path(fault))

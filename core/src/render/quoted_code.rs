@@ -9,6 +9,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::{Env, Severity};
 use crate::error::{Error, Result};
 use crate::span::{Source, Span};
 use crate::text::cursor::Cursor;
@@ -35,14 +36,24 @@ pub(crate) fn warning_for_condition(expression: &str, has_item: bool) -> Option<
         {
             return None;
         }
-        None if has_name_of_jinja(expression) || (has_item && expression.contains("${Item}")) => {
-            Error::invalid(
-                "a variable is not filled in between quotes: write \"TEXT\" + Data.NAME, or + Item",
-            )
+        None if has_name_of_jinja(expression)
+            || expression.contains("{{ .Data.")
+            || (has_item && expression.contains("${Item}")) =>
+        {
+            Error::invalid(QUOTED_NAME)
         }
         None => return None,
     };
     Some(warning.into_plain())
+}
+
+impl Env<'_> {
+    /// Warns of a variable of Ansible in the argument of a question, in the `content` of a file.
+    pub(super) fn warn_of_quoted_name(&self, argument: &str) {
+        if self.caller.is_in_content && has_name_of_jinja(argument) {
+            self.slip(Severity::Plain, Error::invalid(QUOTED_NAME));
+        }
+    }
 }
 
 /// Whether a text has a variable of Ansible, such as `{{ disk }}` or `{{ item.path | quote }}`.
@@ -250,7 +261,7 @@ fn message(function: &str, found: Span, code: &Source, dialect: Option<Dialect>)
     let advice = match (function, dialect) {
         (_, Some(Dialect::Go)) => format!("(print \"TEXT\" .{name})"),
         ("output" | "succeeds", None) => {
-            format!("['PROGRAM', {name}], or 'COMMAND ' + shellQuote({name})")
+            format!("'COMMAND ' + shellQuote({name}), or without a shell ['PROGRAM', {name}]")
         }
         ("output" | "succeeds", _) => format!("\"COMMAND \" + shellQuote({name})"),
         _ => format!("\"TEXT\" + {name}"),
@@ -261,6 +272,9 @@ fn message(function: &str, found: Span, code: &Source, dialect: Option<Dialect>)
     );
     Error::invalid(text).at(code.at(found))
 }
+
+const QUOTED_NAME: &str =
+    "a variable is not filled in between quotes: write \"TEXT\" + Data.NAME, or + Item";
 
 /// The functions that answer "no", or give nothing, for a wrong argument.
 const QUESTIONS: [&str; 4] = ["output", "succeeds", "fileExists", "glob"];

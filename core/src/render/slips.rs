@@ -13,13 +13,14 @@ use core::panic::RefUnwindSafe;
 
 use super::ciphertext::Ciphertext;
 use super::unevaluated::{text_mistake, unclosed};
-use super::{Env, Watch, quoted_code};
+use super::{Env, Watch, jet_comments, quoted_code};
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
-use crate::text::scan::markup::{Dialect, Markup};
+use crate::text::scan::is_word;
+use crate::text::scan::markup::Dialect;
 use crate::value::{NameSet, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
@@ -280,12 +281,8 @@ impl Env<'_> {
     /// Looks for slips in a jet template that has been parsed.
     #[inline(never)]
     pub(super) fn examine_jet(&self, template: &Source, delimiters: (&str, &str)) -> Result<()> {
-        let (left, right) = delimiters;
-        let markup = Markup::new(template.text(), left, right, Dialect::Jet);
-        if let Some(span) = markup.kept_comment(template.text()) {
-            let text = "this comment is written into the result: below the last action, a comment \
-                        needs a space after {* and before *}";
-            self.slip(Severity::Plain, Error::invalid(text).at(template.at(span)));
+        if let Some(warning) = jet_comments::warning(template, delimiters) {
+            self.slip(Severity::Plain, warning);
         }
         self.examine_fact_values(template.text(), &|span| template.at(span));
         quoted_code::refuse_in_template(template, delimiters, Dialect::Jet)
@@ -365,7 +362,9 @@ impl Env<'_> {
     fn null_is_not_empty(&self, site: Site) {
         if self.world.slips.may_examine_plain()
             && !self.is_for_target()
-            && !nearby(site.source.text(), 0).contains("nil")
+            && !nearby(site.source.text(), 0)
+                .split(|letter| !is_word(letter))
+                .any(|word| word == "nil")
         {
             let text = "a missing value is not equal to \"\": write (VALUE ?? \"\") before the \
                         comparison";

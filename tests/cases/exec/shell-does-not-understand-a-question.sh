@@ -1,5 +1,5 @@
 # A guard or succeeds() has the syntax of bash, or an expression of ccm.
-# Right: a plain warning says that this counts as "no". A missing program and a check of another script are a plain "no".
+# Right: a plain warning says that the answer may be wrong. A missing program and a check of another script are a plain "no".
 . "$LIB/slips.sh"
 need dash
 ln -sf dash /bin/sh; echo 'if' >/srv/script
@@ -16,8 +16,9 @@ for place in 'onlyif: "{{ Data.question }}"' 'control: {if: succeeds(Data.questi
     for question in '[[ -d /srv ]]' '[ a == a ]' 'source /etc/profile' 'Data.on == true' 'fileExists("/srv")'; do
         ask "$place" "$question"; warns 'has not understood'
     done
-    for question in 'no-such-program' 'sh -n /srv/script'; do
+    for question in 'no-such-program' 'sh -n /srv/script' 'bash -c "false &>/dev/null"'; do
         ask "$place" "$question"; applies; lacks 'has not understood'
     done
+    [ ! -e /srv/ran ] || fail "the command has run"
+    ask "$place" 'false &>/dev/null'; warns 'has not understood'; rm /srv/ran
 done
-[ ! -e /srv/ran ] || fail "the command has run"

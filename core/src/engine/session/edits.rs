@@ -14,7 +14,8 @@ use crate::engine::event::Properties;
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Plan, Stage, wildcard};
 use crate::host::Host;
-use crate::resource::{Planned, Reference, Type};
+use crate::resource::{Planned, Reference, TYPES, Type};
+use crate::text::path;
 use crate::value::{NameMap, NameSet};
 
 /// The changes so far, by the references that seem to match them, but do not.
@@ -30,29 +31,50 @@ struct Edit {
 }
 
 impl Session {
-    /// Remembers the change of a resource that passes for a file.
+    /// Remembers a change that a subscription may miss.
     pub(in crate::engine) fn note_edit(
         &mut self,
         resource: &Planned,
         event: &Event,
         host: &dyn Host,
     ) {
-        let (kind, name) = (resource.kind, &*resource.common.name);
-        if !event.outcome.changed || !kind.behaviour.passes_for_file {
+        if !event.outcome.changed {
             return;
         }
-        let is_folder = matches!(&event.properties, Some(Properties::Resolved(ready))
-            if (kind.behaviour.copied_directory)(ready).is_some());
-        let path = resource.entry_file(&self.known, host);
-        let path = path.unwrap_or_else(|| [name, if is_folder { "/" } else { "" }].concat());
-        let is_labelled = kind.behaviour.is_part && path != name;
-        let label = is_labelled.then(|| [kind.name, "#", &path].concat());
-        for key in [path].into_iter().chain(label) {
+        for key in self.keys_of(resource, event, host) {
             self.edits.0.or_default(&key).push(Edit {
                 name: resource.id(),
                 event: event.id,
                 is_dry: event.noop,
             });
+        }
+    }
+
+    /// The references that seem to match a change. A bare path stands for that of a `file`.
+    fn keys_of(&self, resource: &Planned, event: &Event, host: &dyn Host) -> Vec<String> {
+        let (kind, name) = (resource.kind, &*resource.common.name);
+        if kind.behaviour.is_file && &*resource.common.ensure == "absent" {
+            // A `file` also removes links.
+            let is_whole = |kind: &&Type| kind.behaviour.passes_for_file && !kind.behaviour.is_part;
+            let kinds = TYPES.iter().filter(is_whole);
+            return kinds
+                .map(|kind| [kind.name, "#", name].concat())
+                .collect_small();
+        }
+        match &event.properties {
+            _ if !kind.behaviour.passes_for_file => Vec::new(),
+            Some(Properties::Resolved(ready))
+                if (kind.behaviour.copied_directory)(ready).is_some() =>
+            {
+                let files = ready.deltas.0.iter();
+                files
+                    .map(|file| path::resolve(name, &file.what))
+                    .collect_small()
+            }
+            _ => match resource.entry_file(&self.known, host) {
+                Some(path) if path != name => [[kind.name, "#", &path].concat(), path].into(),
+                _ => [name.into()].into(),
+            },
         }
     }
 

@@ -133,20 +133,6 @@ impl<'a> Markup<'a> {
         rest.first() == right.first() && rest.starts_with(right)
     }
 
-    /// The first `{*` that begins a line and is closed, but is text for lack of white space.
-    pub(crate) fn kept_comment(mut self, template: &str) -> Option<Span> {
-        let start = self.tail - usize::from(self.tail > 0);
-        let marks = template.get(start..)?.match_indices("{*");
-        let end = start + template.get(start..)?.rfind("*}")?;
-        let at = marks.map(|(at, _)| start + at).find(|at| {
-            let before = template[..*at].trim_end_matches([' ', '\t']);
-            (before.is_empty() || before.ends_with('\n'))
-                && at + MARK < end
-                && !self.starts_comment(template, *at)
-        })?;
-        Some(Span::new(at, at + MARK))
-    }
-
     /// Whether a comment of jet starts at this position.
     fn starts_comment(&mut self, template: &str, at: usize) -> bool {
         let Some(body) = template.get(at..).and_then(|rest| rest.strip_prefix("{*")) else {

@@ -6,7 +6,7 @@ use super::{Action, Exec, Shell, State, command};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::resource::Occasion;
-use crate::text::shell::is_misunderstood;
+use crate::text::shell::{is_misunderstood, needs_bash};
 use crate::value::Text;
 
 /// Checks whether the `creates` path exists, then runs the guards if they are needed and allowed.
@@ -40,6 +40,8 @@ pub(super) fn observe(
         let output = ask(wanted, name, line, shell, host).map_err(|error| error.doing(step))?;
         state.has_broken_guard |=
             output.code != 0 && is_misunderstood(&String::from_utf8_lossy(&output.stderr));
+        state.has_broken_guard |= (shell.name() == "shell" || line.starts_with("sh -c"))
+            && needs_bash(line, &|| host.read_link("/bin/sh").ok());
         Ok(Some(output.code == 0))
     };
     state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
