@@ -1,20 +1,26 @@
-# The recipe of docs/rescue.md for host keys is applied to an image that has the keys of its builder, and then to the running board.
-# Right: the image has no keys. The board makes its own, and keeps them.
+# The recipe of docs/rescue.md for images is applied to one that has the keys and the id of its builder.
+# Right: the image loses only these, and the commands of its ssh.service make new keys. examples/sd-card has the same resources.
 # Tier: slow
 . "$LIB/recipes.sh"
 need sshd
 used_machine; unplug
 ssh-keygen -A >/dev/null
+id=0123456789abcdef0123456789abcdef
+mkdir -p /var/lib/dbus; rm -f /{etc,var/lib/dbus}/machine-id; echo $id | tee /etc/machine-id >/var/lib/dbus/machine-id
 
 recipe rescue 'Prepare an SD card or an image'
+holds diff excerpt.yaml <(sed '1,/# Each board makes/d; s/^    //' /checkout/examples/sd-card/image/manifest.yaml)
 commands=('ccm apply --root /srv/card m.yaml')
 watch_disk /srv/card
 follow
 holds test -z "$(find /srv/card/etc/ssh -name 'ssh_host_*')"
-changed_only 'removed /srv/card/etc/ssh/ssh_host_*'
+edited /srv/card/etc/machine-id -$id
+changed_only 'removed /srv/card/@(etc/ssh/ssh_host_*|var/lib/dbus/machine-id)' 'added /srv/card/etc/systemd/system/ssh.service.d?(/host-keys.conf)'
 
 recipe rescue 'Prepare an SD card or an image'
 rm /etc/ssh/ssh_host_*
 follow
-holds test -s /etc/ssh/ssh_host_ed25519_key
-changed_only 'added /etc/ssh/ssh_host_*'
+mkdir -p /run/sshd
+ends 0 sh -ec "$(sed -n 's/^ExecStartPre=//p' /etc/systemd/system/ssh.service.d/host-keys.conf)"
+ends 0 sshd -t
+changed_only 'added /etc/ssh/ssh_host_*' 'added /etc/systemd/system/ssh.service.d?(/host-keys.conf)'
