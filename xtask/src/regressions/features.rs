@@ -345,6 +345,25 @@ pub const FEATURES: &[Feature] = &[
         File("script.jet", "[[ \"[[\" ]] -b ${disks[n]} ]] || exit"),
         Writes("script", "{{ jet('script.jet') }}"),
     ]),
+    // Conditions and subscriptions.
+    feature("a command has the braces of other programs", &[
+        Writes("braces", "{{ output('for Item in a; do echo ${Item} {{.State}}; done') }}"),
+    ]),
+    feature("right conditions look mistyped", &[
+        Before("mkdir -p /srv/fleet && echo on >/srv/fleet/switch"),
+        Resource("file: [/srv/fleet/asked: {content: x, control: {unless: \"file('/srv/fleet/switch') contains '{{ Data.left }}' || fileExists('/srv/fleet/*') || '0.5' < '0.25'\"}}]"),
+    ]),
+    feature("a line needs no refresh beside a wildcard", &[
+        Before("mkdir -p /srv/fleet/stamps && touch /srv/fleet/stamps/log"),
+        Resource("file: [/srv/fleet/stamps/log: {ensure: present}]"),
+        Resource("line: [/srv/fleet/stamps/log: {line: applied}]"),
+        Resource("exec: [mark refresh-by-wildcard stamps: {refreshonly: true, subscribe: ['file#/srv/fleet/stamps/*']}]"),
+    ]),
+    feature("a command is absent, and jet ends with the stars of a shell", &[
+        File("stars.jet", "cd [[ 1 ]]; rm {*,.*}; echo ${*}"),
+        Writes("stars", "{{ jet('stars.jet') }}"),
+        Resource("exec: [touch /srv/fleet/retired: {ensure: absent, creates: /srv/fleet/retired}]"),
+    ]),
 ];
 
 /// The last release refuses these, although they are right. They join [`FEATURES`] after a release

@@ -267,6 +267,9 @@ mod tests {
             "text in a loop of jet looks like its variable",
             "text in a template looks like an unclosed expression",
             "literal text has the tag of Ansible",
+            "right conditions look mistyped",
+            "a line needs no refresh beside a wildcard",
+            "a command is absent, and jet ends with the stars of a shell",
         ] {
             assert!(is_met(name, |machine| !machine.has_tarball), "{name}");
             assert!(is_met(name, |machine| machine.has_tarball), "{name}");

@@ -63,7 +63,7 @@ fn multipaths_literals_and_modifiers_keep_their_order() {
 }
 
 #[test]
-fn a_bar_ends_the_path_for_each_item_except_in_some_places() {
+fn a_bar_ends_the_path_for_each_item_outside_of_brackets() {
     let document = r#"[{"a":["|"],"a|b":1},{"a":[]}]"#;
     for (path, wanted) in [
         ("#.a|#", "2"),
@@ -71,9 +71,9 @@ fn a_bar_ends_the_path_for_each_item_except_in_some_places() {
         ("#.a\\|b", "[1]"),
         (r#"#.a.#(="|")"#, r#"["|"]"#),
         (r#"#.a.#[="|"]"#, r#"["|"]"#),
-        ("#.a.#|@tostr", r#"["1","0"]"#),
-        ("#.{a}.a|#", "[1,0]"),
-        (r#"#.{"x":a}|x.#"#, "[1,0]"),
+        ("#.a.#|@tostr", r#""[1,0]""#),
+        ("#.{a}.a|#", "2"),
+        (r#"#.{"x":a}|0.x.#"#, "1"),
     ] {
         assert_eq!(found(document, path), wanted, "{path}");
     }
