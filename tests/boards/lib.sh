@@ -49,7 +49,10 @@ enable_first_boot() {
     esac
 }
 enable_unit() { holds "cat >/etc/systemd/system/${1##*/} && systemctl enable --no-reload ${1##*/}" <"$1"; }
+# enable_cloud_init FILE: the next boot runs cloud-init with this user data, which has the unit of examples/first-boot.
+enable_cloud_init() { holds 'cat >/var/lib/cloud/seed/nocloud/user-data && rm /etc/cloud/cloud-init.disabled' <"$1"; DONE=/var/lib/ccm-first-boot.done; }
 # switch_on: boots the board as a freshly written image.
 switch_on() { holds ': >/tree/boots; sync'; cut_power; }
 
-awaits true
+# A case for ARM starts its boards itself.
+[ "$SYSTEM" = arm ] || awaits true

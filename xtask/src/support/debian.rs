@@ -76,12 +76,23 @@ impl Suite {
 /// Makes a tarball of a system, unless it exists. The variant is that of mmdebstrap, and commas
 /// separate the packages.
 pub fn bootstrap(suite: &str, variant: &str, packages: &str, tarball: &Path) -> Result<()> {
+    let make = Command::new("mmdebstrap");
+    bootstrap_with(make, suite, variant, packages, tarball)
+}
+
+/// As [`bootstrap`], with the caller's own call of mmdebstrap.
+pub fn bootstrap_with(
+    mut make: Command,
+    suite: &str,
+    variant: &str,
+    packages: &str,
+    tarball: &Path,
+) -> Result<()> {
     if tarball.exists() {
         return Ok(());
     }
     fs::create_dir_all(tarball.with_file_name(""))?;
     let partial = tarball.with_extension("partial.tar");
-    let mut make = Command::new("mmdebstrap");
     make.args(["--quiet", "--dpkgopt=force-unsafe-io"]);
     make.args(["--variant", variant, "--include", packages, suite]);
     shell::run(make.arg(&partial).arg(archive()?))?;

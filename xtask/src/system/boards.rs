@@ -2,6 +2,7 @@
 //!
 //! Each script of `tests/boards/cases` gets a new [`Pc`] with a blank second disk, and plays the
 //! operator on its LAN. The script's line `# Systems:` names the systems that it is for.
+//! A script for `arm` gets the image of [`card`] and an empty LAN, and starts qemu itself.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -9,13 +10,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
 
-use super::lan::Process;
+use super::lan::{Lan, Process};
 use super::tree::{self, Pc, Tree};
-use super::{packages, vm};
-use crate::Outcome;
+use super::{card, packages, vm};
 use crate::support::flags::choose;
 use crate::support::machine::wait_until;
 use crate::support::{debian, left_out, shell};
+use crate::{Outcome, dist};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -23,6 +24,8 @@ pub struct Flags {
     only: Vec<String>,
     #[argh(option)]
     ccm: Option<PathBuf>,
+    #[argh(option)]
+    arm_ccm: Option<PathBuf>,
     #[argh(option)]
     openwrt: Option<PathBuf>,
 }
@@ -36,13 +39,20 @@ pub fn run(flags: Flags) -> Outcome {
     let mut failed = 0;
     for case in cases {
         let name = &case.name;
-        let Some(tarball) = tarball(&case.system, flags.openwrt.as_deref())? else {
+        let began = Instant::now();
+        let outcome = if case.system == "arm" {
+            if !left_out::can_run(name, card::NEEDS) {
+                continue;
+            }
+            case.test_card(&ccm, flags.arm_ccm.clone())
+        } else if let Some(tarball) = tarball(&case.system, flags.openwrt.as_deref())? {
+            case.test_pc(&tarball, &ccm)
+        } else {
             ensure!(flags.only.is_empty(), "{name} needs --openwrt TAR");
             println!("{name}: left out, needs --openwrt TAR");
             continue;
         };
-        let began = Instant::now();
-        match case.test(&tarball, &ccm) {
+        match outcome {
             Ok(()) => println!("{name}: passed, {} s", began.elapsed().as_secs()),
             Err(reason) => {
                 failed += 1;
@@ -91,6 +101,7 @@ fn cases(only: &[String]) -> Result<Vec<Case>> {
 fn tarball(system: &str, openwrt: Option<&Path>) -> Result<Option<PathBuf>> {
     let (variant, packages) = match system {
         "busybox" => ("extract", "busybox-static,dropbear-bin,e2fsprogs"),
+        "cloud" => ("apt", CLOUD),
         "debian" => ("essential", DEBIAN),
         "openwrt" => return Ok(openwrt.map(Path::to_owned)),
         _ => bail!("unknown system {system}"),
@@ -106,33 +117,50 @@ impl Case {
         shell::target().join("boards").join(&self.name)
     }
 
-    fn test(&self, tarball: &Path, ccm: &Path) -> Outcome {
+    fn empty_folder(&self) -> Result<PathBuf> {
         let folder = self.folder();
         // The directory may not exist.
         let _ = fs::remove_dir_all(&folder);
-        let mut tree = Tree::unpack(&self.system, tarball, ccm, &folder)?;
+        fs::create_dir_all(&folder)?;
+        Ok(folder)
+    }
+
+    fn test_card(&self, ccm: &Path, board_ccm: Option<PathBuf>) -> Outcome {
+        let build = || dist::build(dist::target(vm::ARM.triple)?, &dist::WHOLE);
+        let board_ccm = board_ccm.map_or_else(build, Ok)?.canonicalize()?;
+        card::prepare(&self.empty_folder()?, ccm, &board_ccm)?;
+        self.run_script(ccm, &Lan::new(1)?, None)
+    }
+
+    fn test_pc(&self, tarball: &Path, ccm: &Path) -> Outcome {
+        let mut tree = Tree::unpack(&self.system, tarball, ccm, &self.empty_folder()?)?;
         tree.add_blank_disk()?;
         let pc = tree.boot()?;
+        self.run_script(ccm, &pc.lan, Some(&pc))
+    }
+
+    fn run_script(&self, ccm: &Path, lan: &Lan, pc: Option<&Pc>) -> Outcome {
+        let folder = self.folder();
         let said = File::create(folder.join("said.txt"))?;
-        let mut bash = pc.lan.enter("bash");
+        let mut bash = lan.enter("bash");
         bash.arg(&self.script).current_dir(&folder);
         bash.env("CHECKOUT", shell::root()).env("BINARY", ccm);
         bash.env("SYSTEM", &self.system);
         let script = Process::start(bash.stdout(said.try_clone()?).stderr(said))?;
-        let code = self.await_exit(script, &pc)?;
+        let code = self.await_exit(script, pc)?;
         let said = fs::read_to_string(folder.join("said.txt"))?;
         ensure!(code == 0, "{said}");
         Ok(())
     }
 
     /// Waits for the script's exit code. Cuts the power whenever the script creates the file `cut`.
-    fn await_exit(&self, mut script: Process, pc: &Pc) -> Result<i32> {
+    fn await_exit(&self, mut script: Process, pc: Option<&Pc>) -> Result<i32> {
         let request = self.folder().join("cut");
         while wait_until(LIMIT, || request.exists() || script.code().is_some()) {
             if let Some(code) = script.code() {
                 return Ok(code);
             }
-            pc.cut_power()?;
+            pc.context("only a PC has a power switch")?.cut_power()?;
             fs::remove_file(&request)?;
         }
         bail!("the script does not end")
@@ -141,4 +169,5 @@ impl Case {
 
 /// With logind, a scheduled shutdown denies logins, and a shutdown ends the sessions.
 const DEBIAN: &str = "systemd-sysv,udev,dbus,libpam-systemd,kmod,sudo,openssh-server,e2fsprogs";
-const LIMIT: Duration = Duration::from_secs(1800);
+const CLOUD: &str = "systemd-sysv,udev,dbus,kmod,openssh-server,e2fsprogs,cloud-init";
+const LIMIT: Duration = Duration::from_secs(3600);

@@ -1,6 +1,7 @@
 //! Tests on real systems: init systems, package managers, virtual machines and other processors.
 
 pub mod boards;
+mod card;
 pub mod disk;
 pub mod emulate;
 pub mod flash;

@@ -38,7 +38,7 @@ pub struct Tree {
 }
 
 impl Tree {
-    /// Unpacks `openwrt`, `alpine`, `busybox` or `debian` below a directory, and gives it
+    /// Unpacks `openwrt`, `alpine`, `busybox`, `debian` or `cloud` below a directory, and gives it
     /// `/usr/bin/ccm`. `router` is OpenWrt with its overlay on JFFS2.
     pub fn unpack(system: &str, tarball: &Path, ccm: &Path, folder: &Path) -> Result<Self> {
         fs::create_dir_all(folder)?;
@@ -208,6 +208,8 @@ impl Pc {
             options.extend(disk::options(image, "vda", "virtio-blk,drive=vda".into()));
         }
         let mut options = Vec::from_iter(options.iter().map(String::as_str));
+        // With room for only one processor, qemu 7.2 drops the memory barriers that NVMe needs.
+        options.extend(["-smp", "1,maxcpus=2"]);
         let memory = format!(
             "memory-backend-file,id=flash,share=on,size={},mem-path={}",
             FLASH.next_power_of_two(),

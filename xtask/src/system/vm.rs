@@ -31,7 +31,7 @@ pub struct Machine {
     options: &'static [&'static str],
     append: &'static str,
     /// Debian's names of the architecture and of the kernel package.
-    architecture: &'static str,
+    pub architecture: &'static str,
     kernel: &'static str,
 }
 
@@ -64,7 +64,7 @@ const MALTA: &Machine = &Machine {
     kernel: "linux-image-4kc-malta",
 };
 
-const ARM: &Machine = &Machine {
+pub const ARM: &Machine = &Machine {
     triple: "armv7-unknown-linux-musleabihf",
     zig: &["arm-linux-musleabihf"],
     qemu: "qemu-system-arm",
