@@ -134,6 +134,9 @@ impl Linux {
         let Some(program) = find(shown, command.search.as_deref()) else {
             return Err(missing(command));
         };
+        if let Some(scratch) = root::scratch() {
+            root::resolver::fill_link(scratch);
+        }
         // With `--root`, give package managers working name servers. They are the only commands
         // that are uninterruptible.
         let _name_servers = command.uninterruptible.then(Cover::put);

@@ -178,7 +178,7 @@ fn new(kind: &str, point: &str, options: Option<&str>) -> Result<bool> {
         Err(Errno::EPERM) if kind == "proc" => Err(Error::invalid(
             "--root cannot mount /proc: the kernel refuses that while parts of the present /proc \
              are covered, as in most containers. Use a privileged container, or copy ccm into the \
-             directory, and run it with chroot",
+             directory, and run it with chroot and --not-booted",
         )),
         Err(errno) => Err(refused(errno).doing(format!("mounting {point}"))),
     }

@@ -22,16 +22,26 @@ const COPY: &str = "ccm-resolv.conf";
 /// Maximum number of symlinks that lead to the file.
 const LINKS: usize = 8;
 
-/// Copies the running machine's `resolv.conf` into `scratch`. If the disk's `resolv.conf` is a
-/// symlink into `scratch`, its target gets a copy too, which all commands see.
+/// Copies the running machine's `resolv.conf` into `scratch`.
 pub(super) fn prepare(scratch: &str, content: &[u8]) -> Result<()> {
-    let linked = Some(target()).filter(|target| target.starts_with(scratch));
-    for copy in linked.into_iter().chain([Path::new(scratch).join(COPY)]) {
-        fs::create_dir_all(copy.parent().unwrap_or(&copy))
-            .and_then(|()| fs::write(&copy, content))
-            .map_err(|error| io_fault("write", copy.to_string_lossy(), &error))?;
-    }
+    let copy = format!("{scratch}/{COPY}");
+    fs::write(&copy, content).map_err(|error| io_fault("write", &copy, &error))?;
+    fill_link(scratch);
     Ok(())
+}
+
+/// If the disk's `resolv.conf` is a symlink into `scratch` without name servers, gives its target
+/// those of the running machine. The run itself may have made the link, and a resolver's package may
+/// have emptied the target. After an error, commands report the names that they cannot resolve.
+pub(crate) fn fill_link(scratch: &str) -> Option<()> {
+    let target = Some(target()).filter(|target| target.starts_with(scratch))?;
+    let own = fs::read_to_string(&target).unwrap_or_default();
+    if own.lines().any(|line| line.starts_with("nameserver")) {
+        return None;
+    }
+    let content = fs::read(Path::new(scratch).join(COPY)).ok()?;
+    fs::create_dir_all(target.parent()?).ok()?;
+    fs::write(target, content).ok()
 }
 
 /// Resolves the symlinks of `/etc/resolv.conf`. The resulting path may not exist.
@@ -65,13 +75,9 @@ impl Cover {
     pub(crate) fn put() -> Option<Self> {
         let scratch = super::scratch()?;
         let copy = format!("{scratch}/{COPY}");
-        let content = fs::read(&copy).ok()?;
-        if target().starts_with(scratch) {
-            // This run may have made the link, or a resolver's package may have emptied its target.
-            prepare(scratch, &content).ok()?;
-            return None;
-        }
-        let path = target().into_os_string().into_string().ok()?;
+        fs::metadata(&copy).ok()?;
+        let target = Some(target()).filter(|target| !target.starts_with(scratch))?;
+        let path = target.into_os_string().into_string().ok()?;
         let mut new = fs::File::options();
         new.write(true).create_new(true).mode(FILE_MODE);
         let cover = Self {

@@ -84,7 +84,10 @@ fn require_system(directory: &str) -> Result<PathBuf> {
         .map_err(|error| io_fault("open", directory, &error).doing("--root"))?;
     let identity = |path: &Path| path.metadata().ok().map(|it| (it.dev(), it.ino()));
     if identity(&root) == identity(Path::new("/")) {
-        return wrong("this is the running system; leave --root out to configure it");
+        return wrong(
+            "this is the running system; leave --root out to configure it. In the chroot \
+             of an image, use --not-booted",
+        );
     }
     match root.join("etc").symlink_metadata() {
         Ok(etc) if etc.is_dir() || etc.is_symlink() => Ok(root),
@@ -97,7 +100,7 @@ pub(super) fn refused(errno: Errno) -> Error {
     Error::invalid(format!(
         "--root needs private namespaces and mounts, and the kernel refuses them ({}): run ccm \
          with sudo, or in a privileged container. `unshare -r --map-auto` is enough for a folder \
-         of your own. Otherwise copy ccm into the directory, and run it with chroot",
+         of your own. Otherwise copy ccm into the directory, and run it with chroot and --not-booted",
         errno.desc()
     ))
 }
