@@ -213,6 +213,7 @@ fn a_comment_that_jet_misreads_warns() {
         ("{* note *}\n#!/bin/sh", "above #!"),
         ("{*port = 1*}\n[[ 1 ]]\n{* port = 2 *}", ""),
         ("[[ \"${*}\" ]] rm [[ 1 ]]{*,.*} ${#list}", ""),
+        ("{*.conf*} server {# main [[ 1 ]]{*~,#*}", ""),
         ("{# note #}{% if on %}", ""),
     ] {
         let (outcome, notes) = rendering("jet", template);

@@ -142,15 +142,19 @@ pub(super) fn is_mistyped(
         Ok(Resources::Jet { .. }) => return false,
         Err(_) => return true,
     };
+    if items
+        .iter()
+        .any(|item| Type::from_name(&item.kind).is_none())
+    {
+        return true;
+    }
     let text = match error.kind() {
         Kind::Expr(ExprFault::UnknownName(..)) => return true,
         Kind::Expr(fault) => return fault.code().starts_with("syntax"),
         Kind::Invalid(text) => text,
         _ => return false,
     };
-    let lacking = text
-        .split_once(" is required")
-        .map(|(property, _)| property);
+    let lacks_ensure = text.starts_with("ensure is required");
     let mut sites = error.sites().iter();
     let site = sites.find(|site| site.source.name() == source.name());
     let Some(place) = site.map(|site| site.span) else {
@@ -165,14 +169,19 @@ pub(super) fn is_mistyped(
     items.iter().any(|item| {
         let mut maps = [&item.body].into_iter().chain(&item.defaults);
         let is_here = |map: &Node| (map.span.start..=map.span.end).contains(&place.start);
-        match lacking {
-            _ if Type::from_name(&item.kind).is_none() => true,
-            _ if place != item.span && !maps.clone().any(is_here) => false,
-            Some(property) if !property.contains(' ') => {
-                maps.all(|map| map.get(property).is_none())
+        if place != item.span && !maps.clone().any(is_here) {
+            false
+        } else if lacks_ensure {
+            maps.all(|map| map.get("ensure").is_none())
+        } else {
+            // An error about the whole resource may come from its name or any property.
+            let is_general = place == item.span || place == item.body.span;
+            let mut parts = maps.map(|map| map.span).chain([item.span]);
+            if is_general {
+                parts.all(is_literal)
+            } else {
+                is_literal(place)
             }
-            // An error at the name may be about any property.
-            _ => is_literal(place) && (place != item.span || maps.all(|map| is_literal(map.span))),
         }
     })
 }

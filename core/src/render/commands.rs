@@ -178,9 +178,20 @@ fn warning(command: &Value, answer: &Result<Text>, host: &dyn Host) -> Option<&'
         return (program.contains(' ') && !program.starts_with('/')).then_some(JOINED_WORDS);
     };
     let complains = |error: &Error| shell::is_misunderstood(&error.to_string());
-    (answer.as_ref().is_err_and(complains)
-        || shell::needs_bash(line, &|| host.read_link("/bin/sh").ok()))
-    .then_some(shell::MISUNDERSTOOD)
+    (answer.as_ref().is_err_and(complains) || needs_bash(line, host))
+        .then_some(shell::MISUNDERSTOOD)
+}
+
+/// Whether /bin/sh is dash, and may misread a script without failing: after `&>`, dash always
+/// succeeds. Quoted text and here-documents may be meant for bash.
+pub(crate) fn needs_bash(script: &str, host: &dyn Host) -> bool {
+    let bare = super::without_texts(script);
+    let lines = bare.split("<<").take(1).flat_map(str::lines);
+    let mut code = lines.filter_map(|line| line.split('#').next());
+    code.any(|code| code.contains(" &>") || code.contains("[[ "))
+        && host
+            .read_link("/bin/sh")
+            .is_ok_and(|shell| shell.ends_with("dash"))
 }
 
 /// The program and the arguments of a command. `None` if the value is not a command.

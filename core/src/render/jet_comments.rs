@@ -10,7 +10,8 @@ use crate::text::scan::quoted;
 pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<Error> {
     let all = template.text();
     // A file for a program that reads Jinja has more of it than comments.
-    let has_stray_jinja = all.contains("{# ") && !all.contains("{%") && !all.contains("{{");
+    let has_stray_jinja =
+        all.contains("{# ") && all.contains("#}") && !all.contains("{%") && !all.contains("{{");
     if !has_stray_jinja && !all.contains("{*") {
         return None;
     }
@@ -25,8 +26,8 @@ pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<
         let start = cursor.at();
         let (span, boundary) = markup.text(&mut cursor);
         let text = span.of(all);
-        if let Some(mark) = kept_comment(text) {
-            return at(start + mark, KEPT);
+        if let Some(mark) = kept_comment(all, span) {
+            return at(mark, KEPT);
         }
         if has_stray_jinja && let Some(mark) = text.find("{# ") {
             return at(start + mark, OF_JINJA);
@@ -34,8 +35,10 @@ pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<
         let end = start + text.len();
         match boundary {
             Boundary::Action(_) => skip_action(&markup, &mut cursor),
-            Boundary::Comment if is_of_shell(cursor.since(end)) => return at(end, OF_SHELL),
-            Boundary::Comment if end == 0 && cursor.looking_at("\n#!") => {
+            Boundary::Comment if is_of_shell(cursor.since(end)) && !begins_line(all, end) => {
+                return at(end, OF_SHELL);
+            }
+            Boundary::Comment if end == 0 && cursor.looking_at("\n#!/") => {
                 return at(0, ABOVE_SHEBANG);
             }
             Boundary::Comment
@@ -48,12 +51,20 @@ pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<
 }
 
 /// The position of the first `{*` in plain text that begins a line, and is closed.
-fn kept_comment(text: &str) -> Option<usize> {
-    let (closed, _) = text.rsplit_once("*}")?;
-    closed.match_indices("{*").map(|(at, _)| at).find(|at| {
-        let before = closed[..*at].trim_end_matches([' ', '\t']);
-        (before.is_empty() || before.ends_with('\n')) && !is_of_shell(&text[*at..])
-    })
+fn kept_comment(all: &str, text: Span) -> Option<usize> {
+    let (closed, _) = text.of(all).rsplit_once("*}")?;
+    let mut marks = closed
+        .match_indices("{*")
+        .map(|(at, _)| text.start as usize + at);
+    marks.find(|at| begins_line(all, *at))
+}
+
+fn begins_line(text: &str, at: usize) -> bool {
+    let before = text
+        .get(..at)
+        .unwrap_or_default()
+        .trim_end_matches([' ', '\t']);
+    before.is_empty() || before.ends_with('\n')
 }
 
 /// Whether a text starts like the shell's `${*}`, `${*:2}`, `{*,.*}` or `{*.log,*.gz}`.

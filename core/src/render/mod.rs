@@ -28,7 +28,7 @@ pub(crate) use absent::variable_of;
 pub(crate) use ciphertext::Ciphertext;
 #[doc(hidden)]
 pub use ciphertext::has_ciphertext;
-pub(crate) use commands::{Commands, Permission, Permit};
+pub(crate) use commands::{Commands, Permission, Permit, needs_bash};
 pub(crate) use each::Entry;
 pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};

@@ -52,15 +52,7 @@ pub(crate) fn is_misunderstood(stderr: &str) -> bool {
     })
 }
 
-/// Whether a command has syntax that dash misreads, perhaps without failing: after `&>`, it always
-/// succeeds. `target` gives the target of the symlink /bin/sh.
-pub(crate) fn needs_bash(line: &str, target: &dyn Fn() -> Option<String>) -> bool {
-    (line.contains(" &>") || line.contains("[[ "))
-        && !line.contains("bash -")
-        && target().is_some_and(|shell| shell.ends_with("dash"))
-}
-
-/// The warning for a question that [`needs_bash`] or [`is_misunderstood`].
+/// The warning for a question that [`is_misunderstood`].
 pub(crate) const MISUNDERSTOOD: &str = "/bin/sh has not understood the command, so its answer may \
     be wrong: check its quotes, use bash -c for &>, [[, ==, source and pipefail, and put an \
     expression into `control`";

@@ -16,7 +16,7 @@ for place in 'onlyif: "{{ Data.question }}"' 'control: {if: succeeds(Data.questi
     for question in '[[ -d /srv ]]' '[ a == a ]' 'source /etc/profile' 'Data.on == true' 'fileExists("/srv")'; do
         ask "$place" "$question"; warns 'has not understood'
     done
-    for question in 'no-such-program' 'sh -n /srv/script' 'bash -c "false &>/dev/null"'; do
+    for question in 'no-such-program' 'grep "ls &>" /srv/script # or [[ ' 'sh -n /srv/script' 'bash -c "false &>/dev/null"'; do
         ask "$place" "$question"; applies; lacks 'has not understood'
     done
     [ ! -e /srv/ran ] || fail "the command has run"

@@ -33,7 +33,8 @@ for fault in '/srv/app/key: {content: x, replce: false}' '/srv/app/key: {content
     manifest setup.yaml <<<"- file: [$fault]"
     touch /srv/app/key; warns 'is invalid'; has_text <(ls /srv/app) $'a\nkey'
 done
-for lack in '"{{ Data.folder ?? `` }}key": {content: x, replace: false}' '/srv/b: {replace: false, ensure: "{{ Data.state }}"}' '~nemo/b: {content: x, replace: false}'; do
+for lack in '"{{ Data.path ?? `` }}": {content: x, replace: false}' \
+    '"{{ Data.folder ?? `` }}key": {content: x, replace: false}' '/srv/b: {replace: false, ensure: "{{ Data.state }}"}' '~nemo/b: {content: x, replace: false}'; do
     manifest setup.yaml <<<"- file: [$lack]"
     touch /srv/app/key; applies; has_text <(ls /srv/app) a
 done

@@ -362,7 +362,7 @@ pub const FEATURES: &[Feature] = &[
     feature("a command is absent, and jet ends with the stars of a shell", &[
         File("stars.jet", "cd [[ 1 ]]; rm {*,.*}; echo ${*}"),
         Writes("stars", "{{ jet('stars.jet') }}"),
-        Resource("exec: [touch /srv/fleet/retired: {ensure: absent, creates: /srv/fleet/retired}]"),
+        Resource("exec: [mark retired: {ensure: absent}]"),
     ]),
 ];
 

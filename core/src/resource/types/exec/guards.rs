@@ -5,8 +5,10 @@ use alloc::string::String;
 use super::{Action, Exec, Shell, State, command};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
+use crate::render::needs_bash;
 use crate::resource::Occasion;
-use crate::text::shell::{is_misunderstood, needs_bash};
+use crate::text::path;
+use crate::text::shell::is_misunderstood;
 use crate::value::Text;
 
 /// Checks whether the `creates` path exists, then runs the guards if they are needed and allowed.
@@ -40,8 +42,10 @@ pub(super) fn observe(
         let output = ask(wanted, name, line, shell, host).map_err(|error| error.doing(step))?;
         state.has_broken_guard |=
             output.code != 0 && is_misunderstood(&String::from_utf8_lossy(&output.stderr));
-        state.has_broken_guard |= (shell.name() == "shell" || line.starts_with("sh -c"))
-            && needs_bash(line, &|| host.read_link("/bin/sh").ok());
+        if let [program, flag, script, ..] = &shell.words(line)?[..] {
+            state.has_broken_guard |=
+                path::name(program) == "sh" && flag == "-c" && needs_bash(script, host);
+        }
         Ok(Some(output.code == 0))
     };
     state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
