@@ -12,5 +12,6 @@ while read -r _ ccm_point _ ccm_options _; do
 done </proc/mounts
 
 mount -o remount,rw "$NEWROOT"
-ccm apply --no-report --root "$NEWROOT" "$ccm_site" || echo "ccm: $ccm_site was not applied as a whole" >&2
+CCM_IDENTITY="${CCM_IDENTITY:-$NEWROOT/etc/choria/ccm/identity}" \
+    ccm apply --no-report --root "$NEWROOT" "$ccm_site" || echo "ccm: $ccm_site was not applied as a whole" >&2
 mount -o "remount,$ccm_access" "$NEWROOT"

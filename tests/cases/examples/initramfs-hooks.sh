@@ -23,3 +23,10 @@ for call in initramfs-tools/hook 'dracut/module-setup.sh; install' 'mkinitcpio/i
     find "$image" -type f -printf '%f\n' | sort | xargs >packed.txt
     has_text packed.txt 'early.yaml site.pub'
 done
+
+# Secrets are decrypted with the key on the root.
+need age age-keygen
+mkdir -p "$root/etc/choria/ccm"; quietly age-keygen -o "$root/etc/choria/ccm/identity"
+echo 'data: {word: hidden}' | age -r "$(age-keygen -y "$root/etc/choria/ccm/identity")" -o /etc/ccm/early.age
+manifest /etc/ccm/early.yaml <<<'- file: [/word: {content: "{{ Data.word }}", mode: "0600"}]'; echo '  secrets: [early.age]' >>/etc/ccm/early.yaml
+ends 0 env "rootmnt=$root" sh $examples/initramfs-tools/init-bottom; has_text "$root/word" hidden
