@@ -27,6 +27,7 @@ ccm:
         - defaults: { ensure: present, recommends: false }
         - openssh-server: {}
         - systemd-resolved: {}
+        # Leave this out with examples/roles/time, since it replaces chrony.
         - systemd-timesyncd: {}
 
     - file:

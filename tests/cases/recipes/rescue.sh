@@ -22,12 +22,17 @@ applies --root /srv/disk --undoable repair.yaml
 succeeds "$(quoted 'ccm undo')" 'services are only enabled and disabled'
 changed_only 'added /srv/disk/var/lib/ccm?(/journal|/journal/*)'
 
+# A disk that allows all users still does.
+recipe rescue 'Repair a machine that has locked you out'
+watch_disk /srv/disk
+echo 'Port 22' >/srv/disk/etc/ssh/sshd_config
+applies --root /srv/disk repair.yaml; has_text /srv/disk/etc/ssh/sshd_config 'Port 22'
+changed_only '* /srv/disk/@(etc/ssh/sshd_config|etc/systemd/system/*|home/ann/.ssh/authorized_keys)'
+
 recipe rescue 'Without root or namespaces'
 watch_disk /srv/disk
 cp "$(command -v ccm)" /srv/disk/ccm; manifest /srv/disk/site.yaml <<<'- file: [/etc/motd: {ensure: present, content: "New\n"}]'
 commands=("$(quoted chroot | sed 's,DIR,/srv/disk,')")
 follow '/proc is not mounted'
 edited /srv/disk/etc/motd '-Old news' +New
-# Without namespaces, /run is not a temporary mount.
-has_text /srv/disk/run/ccm.lock ''
-changed_only 'added /srv/disk/@(ccm|site.yaml|run/ccm.lock)'
+changed_only 'added /srv/disk/@(ccm|site.yaml)'

@@ -208,7 +208,7 @@ impl Pc {
             options.extend(disk::options(image, "vda", "virtio-blk,drive=vda".into()));
         }
         let mut options = Vec::from_iter(options.iter().map(String::as_str));
-        // With room for only one processor, qemu 7.2 drops the memory barriers that NVMe needs.
+        // NVMe can time out under qemu 7.2, probably since a single processor gets no memory barriers.
         options.extend(["-smp", "1,maxcpus=2"]);
         let memory = format!(
             "memory-backend-file,id=flash,share=on,size={},mem-path={}",
