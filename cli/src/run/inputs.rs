@@ -28,7 +28,7 @@ pub(crate) fn facts(options: &Options, host: &Linux, console: &Console) -> Resul
     Ok(facts_and_supplied(options, host, console)?.0.into())
 }
 
-/// Returns the [`facts`], and those of them that the user has supplied.
+/// Returns the [`facts()`], and those of them that the user has supplied.
 pub(super) fn facts_and_supplied(
     options: &Options,
     host: &Linux,
