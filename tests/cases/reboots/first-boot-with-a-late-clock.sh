@@ -8,7 +8,7 @@ release main 2 '+60 days'
 refuses 4 'not valid yet' /etc/ccm/site.yaml
 has_version 1; has_text /etc/motd Blank
 # If no source is left, the upgrade fails by itself.
-sed '/- check the clock:/,+2c\        - /bin/true: {}' /etc/ccm/site.yaml >m.yaml
+sed '/- check the clock:/,+3c\        - /bin/true: {}' /etc/ccm/site.yaml >m.yaml
 refuses 4 'upgrades may be missing'
 release main 2 '-1 hour'; release security 2 '-1 hour'
 applies /etc/ccm/site.yaml
