@@ -6,11 +6,14 @@ use std::process::Command;
 
 use anyhow::ensure;
 
-use crate::support::{left_out, rust_src, shell};
+use crate::support::{left_out, rust_src, shell, venv};
 use crate::{Outcome, tidy};
 
 /// A target without std. `ccm-core` must compile for it.
 const BARE: &str = "x86_64-unknown-none";
+
+/// The linter of Python, and the library whose types mypy needs for the translator of Jinja.
+const PYTHON_PACKAGES: &[(&str, &str)] = &[("ruff", "0.17.8"), ("Jinja2", "3.1.6")];
 
 pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
@@ -59,15 +62,25 @@ fn scripts() -> Outcome {
     Ok(())
 }
 
-/// Checks the Python of the example roles with Pyflakes and mypy.
+/// Checks the Python of the examples with ruff, and all but its tests with mypy.
 fn python() -> Outcome {
-    if !left_out::can_run("the lint of Python", &["pyflakes3", "mypy"]) {
+    if !left_out::can_run("the lint of Python", &["pip3", "mypy"]) {
         return Ok(());
     }
-    let scripts = shell::files(&shell::root().join("examples/roles"), "py")?;
-    shell::run(Command::new("pyflakes3").args(&scripts))?;
-    let options = ["--strict", "--cache-dir=/dev/null"];
-    shell::run(Command::new("mypy").args(options).args(&scripts))
+    let python = venv::install(&shell::target().join("lint"), PYTHON_PACKAGES)?;
+    let ruff = |task: &[&str], folder: &str| {
+        let mut command = Command::new(&python);
+        command.args(["-m", "ruff"]).args(task).arg("--no-cache");
+        shell::run(command.arg(shell::root().join(folder)))
+    };
+    ruff(&["check", "--select=F"], "examples/roles")?;
+    ruff(&["check"], "examples/from-ansible")?;
+    ruff(&["format", "--check"], "examples/from-ansible")?;
+    let mut scripts = shell::files(&shell::root().join("examples/roles"), "py")?;
+    scripts.push(shell::root().join("examples/from-ansible/j2jet.py"));
+    let mut mypy = Command::new("mypy");
+    mypy.args(["--strict", "--cache-dir=/dev/null", "--python-executable"]);
+    shell::run(mypy.arg(&python).args(scripts))
 }
 
 /// A task of cargo in the profile of xtask itself, whose macros are compiled already.

@@ -3,10 +3,11 @@
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 
 use crate::Outcome;
-use crate::support::{compilers, shell};
+use crate::support::shell::{self, works};
+use crate::support::{compilers, venv};
 
 /// The command `cargo-zigbuild`. It is installed first if it or zig is missing.
 pub fn zigbuild() -> Result<Command> {
@@ -32,26 +33,11 @@ fn command(program: &str) -> Result<Command> {
     Ok(command)
 }
 
-fn works(program: impl AsRef<Path>, arguments: &[&str]) -> bool {
-    shell::output(Command::new(program.as_ref()).args(arguments)).is_ok()
-}
-
-/// Installs both into a virtual environment of Python. A second call needs no network.
 fn install(folder: &Path) -> Outcome {
-    let (python, name) = (folder.join("bin/python3"), folder.to_string_lossy());
-    let has_pip = || works(&python, &["-m", "pip", "--version"]);
-    let create = |flags: &[&str]| works("python3", &[&["-m", "venv", &name], flags].concat());
-    // Without python3-venv, Debian cannot put pip into an environment, but may have its own pip.
-    let with_system_pip = ["--without-pip", "--system-site-packages"];
-    ensure!(
-        has_pip() || create(&[]) || (create(&with_system_pip) && has_pip()),
-        "needs Python 3 with venv or pip, to get zig; on Debian: apt install python3-venv"
-    );
-    let mut pip = Command::new(&python);
-    pip.args(["-m", "pip", "install", "-q", "--disable-pip-version-check"]);
-    for (package, key) in [("ziglang", "zig"), ("cargo-zigbuild", "zigbuild")] {
-        let version = compilers::version(key, compilers::PINNED)?;
-        pip.arg(format!("{package}=={version}"));
-    }
-    shell::run(&mut pip)
+    let pinned = |key| compilers::version(key, compilers::PINNED);
+    let packages = [
+        ("ziglang", pinned("zig")?),
+        ("cargo-zigbuild", pinned("zigbuild")?),
+    ];
+    venv::install(folder, &packages).map(drop)
 }

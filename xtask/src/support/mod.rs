@@ -12,3 +12,4 @@ pub mod rust_src;
 pub mod servers;
 pub mod shell;
 pub mod tools;
+pub mod venv;

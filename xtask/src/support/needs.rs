@@ -105,7 +105,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("mkswap", Package("util-linux")),
     ("mmdebstrap", Package("mmdebstrap")),
     ("mypy", Package("mypy")),
-    ("pyflakes3", Package("pyflakes3")),
+    ("pip3", Package("python3-pip")),
     ("shellcheck", Package("shellcheck")),
     ("strace", Package("strace")),
     ("/usr/bin/ar", Package("binutils")),
@@ -129,6 +129,10 @@ const NEEDS: &[(&str, Source)] = &[
     (
         "/usr/lib/python3/dist-packages/fusepy.py",
         ForCases("python3-fusepy"),
+    ),
+    (
+        "/usr/lib/python3/dist-packages/jinja2/__init__.py",
+        ForCases("python3-jinja2"),
     ),
     ("brctl", ForCases("bridge-utils")),
     ("buildah", ForSlowCases("buildah")),

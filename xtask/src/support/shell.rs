@@ -57,6 +57,11 @@ pub fn output(command: &mut Command) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
+/// Whether a program exists, and succeeds with these arguments.
+pub fn works(program: impl AsRef<Path>, arguments: &[&str]) -> bool {
+    output(Command::new(program.as_ref()).args(arguments)).is_ok()
+}
+
 /// Runs a command, and prints each line of its output after `inspect` has seen the line.
 pub fn follow(command: &mut Command, mut inspect: impl FnMut(&str)) -> Result<ExitStatus> {
     let mut child = command.stdout(Stdio::piped()).spawn()?;
