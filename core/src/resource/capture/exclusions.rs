@@ -27,6 +27,9 @@ impl Exclusion {
     }
 }
 
+/// How a database of SQLite starts.
+pub(super) const SQLITE: &[u8] = b"SQLite format 3\0";
+
 static ALL: [Exclusion; 7] = [
     Exclusion {
         patterns: "/etc/passwd /etc/passwd- /etc/passwd.* /etc/passwd~ /etc/shadow /etc/shadow- \

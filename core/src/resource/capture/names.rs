@@ -2,10 +2,12 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::resource::system::managed::with_parents;
-use crate::text::path;
+use crate::text::{path, shell};
 use crate::value::NameSet;
 
 /// The things to capture.
@@ -68,6 +70,27 @@ impl Names {
         }
         self.paths.insert(path.into());
         Ok(())
+    }
+
+    /// The names as sorted arguments for a shell, with which the capture can be repeated.
+    pub(super) fn words(&self) -> String {
+        let mut words = Vec::new();
+        for path in self.paths.iter() {
+            let kind = if self.trees.contains(path) {
+                ""
+            } else {
+                "file#"
+            };
+            words.push(shell::word(&[kind, path].concat()));
+        }
+        for (kind, names) in [
+            ("package#", &self.packages),
+            ("service#", &self.services),
+            ("user#", &self.users),
+        ] {
+            words.extend_small(names.iter().map(|name| shell::word(&[kind, name].concat())));
+        }
+        words.join(" ")
     }
 
     /// Whether `path` and everything below it are named.

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::answer::{Answer, flag};
-use super::exclusions::{Exclusion, IfNamed};
+use super::exclusions::{Exclusion, IfNamed, SQLITE};
 use super::names::{Names, parents, refusal};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Stat};
@@ -170,6 +170,12 @@ impl Walk<'_, '_> {
                 self.answer
                     .add(&["link", path, &self.host.read_link(path)?]);
             }
+            FileKind::Regular if !self.names.paths.contains(path) && self.is_of_database(path) => {
+                self.answer.leave_out(
+                    path,
+                    "belongs to a database, which each run would roll back",
+                );
+            }
             FileKind::Regular if found.size <= MAX_FILE => {
                 let content = self.host.read_unfollowed(path, MAX_FILE)?;
                 self.files += 1;
@@ -186,6 +192,18 @@ impl Walk<'_, '_> {
             FileKind::Special(_) => self.answer.leave_out(path, "is a special file"),
         }
         Ok(Vec::new())
+    }
+
+    /// Whether a file is an SQLite database, or a journal beside one.
+    fn is_of_database(&self, path: &str) -> bool {
+        let is_database = |path: &str| {
+            matches!(self.host.stat(path), Ok(Some(found)) if found.kind == FileKind::Regular)
+                && (self.host.read_start(path, SQLITE.len())).is_ok_and(|start| start == SQLITE)
+        };
+        let endings = ["", "-wal", "-shm", "-journal"].iter();
+        endings
+            .filter_map(|ending| path.strip_suffix(ending))
+            .any(is_database)
     }
 
     fn describe(&mut self, kind: &str, path: &str, found: &Stat) {

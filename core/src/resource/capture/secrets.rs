@@ -6,6 +6,10 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use crate::collect::CollectSmall;
+use crate::text::scan::is_word;
+use crate::value::NameSet;
+
 pub(super) enum Guess<'a> {
     /// The names of the secret settings, if any, with the positions of their values.
     Values(Vec<(&'a str, Range<usize>)>),
@@ -15,13 +19,14 @@ pub(super) enum Guess<'a> {
 
 /// `file` is the name of the file, without its folder.
 pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
+    let references = &References::of(text);
     if PRIVATE_KEYS.iter().any(|mark| text.contains(mark)) {
         return Guess::Whole("it has a private key");
     } else if has_hash(text) {
         return Guess::Whole("it has a password hash");
-    } else if has_url_password(text) {
+    } else if has_url_password(text, references) {
         return Guess::Whole("a URL has a password");
-    } else if is_one_secret(file, text.trim()) {
+    } else if is_one_secret(file, text.trim()) || is_list_of_secrets(file, text) {
         return Guess::Whole("its name says so");
     }
     let (mut values, mut start) = (Vec::new(), 0);
@@ -31,11 +36,14 @@ pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
             Some(setting) if setting.continues(&text[end..]) => {
                 return Guess::Whole("a secret has several lines");
             }
-            Some(setting) if is_secret_value(setting.name, &line[setting.value()]) => {
+            Some(setting) if references.is_secret(setting.name, &line[setting.value()]) => {
                 let value = setting.value();
                 values.push((setting.name, start + value.start..start + value.end));
             }
-            _ if has_inner_secret(line) || has_token(line) => {
+            _ if has_inner_secret(line, references)
+                || has_token(line)
+                || has_secret_flag(line, &text[end..]) =>
+            {
                 return Guess::Whole("a secret is within a line");
             }
             _ => {}
@@ -43,6 +51,46 @@ pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
         start = end;
     }
     Guess::Values(values)
+}
+
+/// Recognises the values that only refer to a secret which is kept elsewhere.
+struct References {
+    /// The variables that have a default in the file, as in `${NAME:-text}`.
+    with_default: NameSet,
+}
+
+impl References {
+    fn of(text: &str) -> Self {
+        let mut with_default = NameSet::default();
+        for rest in text.split("${").skip(1) {
+            let after = rest.trim_start_matches(is_word);
+            if after.trim_start_matches(':').starts_with(['-', '=']) {
+                with_default.add(&rest[..rest.len() - after.len()]);
+            }
+        }
+        Self { with_default }
+    }
+
+    /// Whether a value is exactly `!secret NAME` or `${NAME}`. A variable must have a secret's name,
+    /// or the guess would miss the line that sets it.
+    fn has(&self, value: &str) -> bool {
+        let is_name = |name: &str| name.chars().all(is_word);
+        // As in `- "PASSWORD=${PASSWORD}"`.
+        let value = value.trim_end_matches(QUOTES);
+        match value
+            .strip_prefix("${")
+            .and_then(|rest| rest.strip_suffix('}'))
+        {
+            Some(name) => {
+                is_name(name) && is_secret_name(name) && !self.with_default.contains(name)
+            }
+            None => value.strip_prefix("!secret ").is_some_and(is_name),
+        }
+    }
+
+    fn is_secret(&self, name: &str, value: &str) -> bool {
+        is_secret_value(name, value) && !self.has(value)
+    }
 }
 
 /// A line that sets a name, possibly in a comment.
@@ -132,6 +180,39 @@ fn is_one_secret(file: &str, text: &str) -> bool {
         && is_secret_value(name, text)
 }
 
+/// Whether this is a `secrets.yaml` with more than comments, as Home Assistant and ESPHome have.
+fn is_list_of_secrets(file: &str, text: &str) -> bool {
+    let has_value = |line: &str| !matches!(line, "" | "---") && !line.starts_with('#');
+    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    matches!(file, "secrets.yaml" | "secrets.yml") && lines.any(has_value)
+}
+
+/// Whether a line has a secret as `--FLAG VALUE`, with one dash or two. After a backslash and in a
+/// list of YAML, the value may be in the text `below`.
+fn has_secret_flag(line: &str, below: &str) -> bool {
+    let is_continued = line.trim_end().ends_with('\\') || line.trim_start().starts_with("- ");
+    let next = is_continued.then(|| below.trim_start().split(['\n', '\r']).next());
+    let texts = [line].into_iter().chain(next.flatten());
+    let words = texts.flat_map(|text| text.split([' ', '\t', '\n', '\r', ',']));
+    let words: Vec<&str> = words
+        .filter(|word| !matches!(*word, "" | "-" | "\\"))
+        .collect_small();
+    words.windows(2).any(|pair| {
+        // The flag may follow a quote, as in `OPTIONS="--token x"`.
+        let word = pair[0].trim_end_matches(QUOTES);
+        let flag = &word[word.trim_end_matches(is_of_name).len()..];
+        let value = pair[1].trim_matches(['"', '\'', ']']);
+        let is_variable =
+            pair[1].trim_start_matches('"').starts_with(['$', '`']) && !value.contains(":-");
+        flag.starts_with('-')
+            && is_secret_name(flag)
+            && is_secret_value(flag, value)
+            && !(is_variable
+                || value.starts_with('-')
+                || pair[1].starts_with(['|', '&', '<', '>', '#']))
+    })
+}
+
 /// Whether a line has the token of an HTTP header, and not a variable for it.
 fn has_token(line: &str) -> bool {
     let is_token = |after: &str| {
@@ -143,14 +224,19 @@ fn has_token(line: &str) -> bool {
         word.len() >= 16 || word.contains(char::is_numeric)
     };
     let line = line.to_ascii_lowercase();
+    let header = line
+        .split_once("authorization")
+        .map_or("", |(_, rest)| rest);
+    let is_login = |after: &str| after.starts_with(is_word);
     ["bearer ", "x-api-key"]
         .iter()
         .any(|mark| line.split(mark).skip(1).any(is_token))
+        || header.split("basic ").skip(1).any(is_login)
 }
 
 /// Whether a line has a secret as `NAME=value`, as a member of a JSON object, as an XML element,
 /// or in PHP's `define`.
-fn has_inner_secret(line: &str) -> bool {
+fn has_inner_secret(line: &str, references: &References) -> bool {
     let signs: &[&str] = if line.contains("define(") || line.contains("define (") {
         &["=", "\":", ","]
     } else if line.contains("</") {
@@ -172,7 +258,7 @@ fn has_inner_secret(line: &str) -> bool {
             None if sign == ">" && !after.starts_with("<![CDATA[") => after.split('<').next(),
             None => after.split([' ', '\t', ',', '&', '=', '"', '\'']).next(),
         };
-        is_secret_value(name, value.unwrap_or_default())
+        references.is_secret(name, value.unwrap_or_default().trim_end())
     })
 }
 
@@ -216,7 +302,7 @@ fn has_hash(text: &str) -> bool {
         || (text.contains('$') && text.split(|letter| !is_of_hash(letter)).any(is_hash))
 }
 
-fn has_url_password(text: &str) -> bool {
+fn has_url_password(text: &str, references: &References) -> bool {
     let has_password = |address: &str| {
         let (login, _) = address
             .split(char::is_whitespace)
@@ -226,7 +312,7 @@ fn has_url_password(text: &str) -> bool {
         let is_port = password
             .split_once('/')
             .is_some_and(|(port, _)| port.parse::<u16>().is_ok());
-        Some(!user.contains('/') && !is_port)
+        Some(!user.contains('/') && !is_port && !references.has(password))
     };
     text.split("://")
         .skip(1)
@@ -234,7 +320,8 @@ fn has_url_password(text: &str) -> bool {
 }
 
 /// How the name of a secret setting ends, in any case and before any digits.
-const ENDINGS: [&str; 13] = [
+const ENDINGS: [&str; 14] = [
+    "_pw",
     "_pwd",
     "pass",
     "passwd",

@@ -53,7 +53,7 @@ fn with_password(properties: Properties, user: &str, field: &str, draft: &mut Dr
     let locked = (!field.is_empty()).then(|| field.starts_with('!'));
     let properties = if field.contains('$') {
         draft.note(SECRET, &format!("user#{user}"), "password");
-        properties.template("password", &draft.secrets.add(user, "password", field))
+        properties.template("password", &draft.secrets.add(user, "password", "", field))
     } else {
         properties.text("password", field)
     };
@@ -64,7 +64,9 @@ fn with_password(properties: Properties, user: &str, field: &str, draft: &mut Dr
 pub(super) fn missing_owners(snapshot: &Snapshot) -> Vec<String> {
     let mut first_paths = NameMap::default();
     for (path, Permissions { owner, .. }) in permissions(snapshot) {
-        if owner.is_regular()
+        // Packages seldom use these folders, so a system account there was probably made by hand.
+        let is_local = path.starts_with("/opt/") || path.starts_with("/srv/");
+        if (owner.is_regular() || (is_local && (100..1000).contains(&owner.id)))
             && can_create(owner)
             && !snapshot.users.contains_key(&owner.name)
             && !first_paths.contains_key(&owner.name)

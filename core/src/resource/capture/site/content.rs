@@ -13,7 +13,7 @@ use crate::resource::capture::snapshot::{File, Snapshot};
 use crate::resource::system::uci;
 use crate::text::stand_in::StandIn;
 use crate::text::{path, sha256};
-use crate::value::NameSet;
+use crate::value::NameMap;
 
 /// Stores a file, and adds the properties that give its content. `None` if it is left out.
 pub(super) fn store(
@@ -43,7 +43,7 @@ pub(super) fn store(
         draft.note(LEFT_OUT, path, reason);
         draft.warnings.push(format!(
             "{} is left out, so another machine gets none of its settings and passwords: \
-             set them with `line` resources",
+             set them with `line` resources, or generate the file with an `exec`",
             escape::shown(path)
         ));
     });
@@ -92,9 +92,19 @@ fn template(path: &str, text: &str, values: &[(&str, Range<usize>)], draft: &mut
             draft,
         );
     }
-    let template = fill(&mut |setting, value| draft.secrets.add(path::name(path), setting, value));
-    let settings: NameSet = values.iter().map(|(name, _)| (*name).into()).collect();
-    let settings: Vec<&str> = settings.iter().map(|name| &**name).collect_small();
+    let (mut totals, mut counts) = (NameMap::<usize>::default(), NameMap::<usize>::default());
+    for (setting, _) in values {
+        *totals.or_default(setting) += 1;
+    }
+    let template = fill(&mut |setting, value| {
+        let count = counts.or_default(setting);
+        *count += 1;
+        // With the total in each key, an older `secrets.yaml` cannot shift the values.
+        let total = totals.get(setting).filter(|total| **total > 1);
+        let number = total.map_or_else(String::new, |total| format!("_{count}_of_{total}"));
+        draft.secrets.add(path, setting, &number, value)
+    });
+    let settings: Vec<&str> = totals.keys().map(|name| &**name).collect_small();
     draft.note(SECRET, path, &settings.join(", "));
     let copy = draft.copies.add(path, ".templ", template.as_bytes());
     Ok(format!("{{{{ template({}) }}}}", escape::string(&copy)))
@@ -105,5 +115,5 @@ fn whole(path: &str, text: &str, reason: &str, draft: &mut Draft) -> Content {
         return Err("is secret, and larger than 64 KiB");
     }
     draft.note(SECRET, path, &format!("the whole file: {reason}"));
-    Ok(draft.secrets.add(path::name(path), "content", text))
+    Ok(draft.secrets.add(path, "content", "", text))
 }

@@ -17,7 +17,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::exclusions::{Exclusion, IfNamed};
+use super::exclusions::{Exclusion, IfNamed, SQLITE};
 use super::names::Names;
 use super::snapshot::Snapshot;
 use crate::collect::{CollectSmall, ExtendSmall};
@@ -76,7 +76,8 @@ impl Site {
                 "everything is left out: {what} {reason}"
             )));
         }
-        let manifest = draft.manifest(&lists);
+        let manifest =
+            format!("# ccm capture {}\n", shown(&names.words())) + &draft.manifest(&lists);
         let notes = draft.lines("", SECRET) + &draft.lines("", LEFT_OUT);
         let mut files = draft.secrets.into_files()?;
         files.extend_small(draft.copies.into_files());
@@ -120,7 +121,13 @@ fn resources(snapshot: &Snapshot, draft: &mut Draft) -> Vec<List> {
 
 fn warnings(snapshot: &Snapshot) -> Vec<String> {
     let mut warnings = accounts::missing_owners(snapshot);
-    for path in snapshot.files.keys() {
+    for (path, file) in snapshot.files.iter() {
+        if file.content.starts_with(SQLITE) && !file.is_private {
+            warnings.push(format!(
+                "{path} is a database, and each run puts this copy back: to keep new rows, add \
+                 `replace: false`"
+            ));
+        }
         if let Some(kind) = Exclusion::of(path).filter(|kind| kind.if_named == IfNamed::Warn) {
             warnings.push(format!(
                 "{path} {}: another machine may not boot with it",

@@ -7,24 +7,27 @@ use alloc::vec::Vec;
 use super::{SiteFile, escape};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
+use crate::text::sha256;
 use crate::value::{NameMap, Value};
 use crate::yaml;
 
 #[derive(Default)]
 pub(super) struct SecretData {
     values: NameMap<String>,
-    /// How often each key was taken already.
-    uses: NameMap<usize>,
 }
 
 impl SecretData {
-    /// Stores a setting of a file or user, and returns the expression that reads it.
-    pub(super) fn add(&mut self, owner: &str, setting: &str, value: &str) -> String {
-        let stem = identifier(&format!("{owner:.40}_{setting:.40}"));
-        let (uses, mut key) = (self.uses.or_default(&stem), stem.clone());
-        while self.values.contains_key(&key) {
-            *uses += 1;
-            key = format!("{stem}_{}", *uses + 1);
+    /// Stores a setting of a path or user, and returns the expression that reads it. `number` ends
+    /// the key of a repeated setting.
+    ///
+    /// The key depends on nothing else, so that two captures can be merged. Its digest keeps paths
+    /// apart that differ only in case or punctuation.
+    pub(super) fn add(&mut self, owner: &str, setting: &str, number: &str, value: &str) -> String {
+        let stem = identifier(&format!("{owner:.100}_{setting:.40}"));
+        let digest = sha256([owner, setting].join("\0").as_bytes());
+        let mut key = format!("{stem}_{digest:.4}{number}");
+        if self.values.contains_key(&key) {
+            key = format!("{stem}_{digest}{number}");
         }
         let expression = format!("{{{{ Data.{key} }}}}");
         self.values.insert(key.into(), value.into());
@@ -43,10 +46,14 @@ impl SecretData {
         (data, format!("  secrets: [{FILE}]\n"))
     }
 
-    /// The file of secrets, after the files that keep it out of git and bundles.
+    /// The file of secrets, after the files that keep it out of git and bundles. These are always
+    /// written, since the user may add secrets later.
     pub(super) fn into_files(self) -> Result<Vec<SiteFile>> {
+        // The slash spares a captured file of the same name.
+        let ignoring = |list| SiteFile::public(list, format!("/{FILE}\n"));
+        let mut files = Vec::from([".gitignore", ".ccmignore"].map(ignoring));
         if self.values.is_empty() {
-            return Ok(Vec::new());
+            return Ok(files);
         }
         if self.values.values().map(String::len).sum::<usize>() > 1 << 20
             || self.values.len() > 10_000
@@ -60,14 +67,12 @@ impl SecretData {
         for (key, value) in self.values.iter() {
             document += &entry(key, &escape::value(value))?;
         }
-        let secrets = SiteFile {
+        files.push(SiteFile {
             path: FILE.into(),
             content: document.into(),
             is_secret: true,
-        };
-        // The slash spares a captured file of the same name.
-        let ignoring = |list| SiteFile::public(list, format!("/{FILE}\n"));
-        Ok([ignoring(".gitignore"), ignoring(".ccmignore"), secrets].into())
+        });
+        Ok(files)
     }
 }
 
