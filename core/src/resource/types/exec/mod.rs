@@ -489,25 +489,33 @@ fn carry_out(
     if let Some(Unchanged::Output(_)) = wanted.unchanged_if {
         command.keep = SEARCHED;
     }
-    let output = tries::run(wanted, &command, host)?;
+    let advised = |error| with_shell_hint(error, line, shell);
+    let output = tries::run(wanted, &command, host).map_err(advised)?;
     let had_no_effect = wanted
         .unchanged_if
         .as_ref()
         .is_some_and(|unchanged| unchanged.fits(&output));
-    let for_shell = operators::warning(line).filter(|_| shell.name() != "shell");
     if !wanted.accepts(output.code) {
-        let fault = bad_exit(&output, wanted.allowed());
-        return Err(match for_shell {
-            Some(hint) => fault.with_hint(&hint),
-            None => fault,
-        });
+        return Err(advised(bad_exit(&output, wanted.allowed())));
     }
     Ok(Done {
-        warnings: for_shell.into_iter().collect_small(),
+        warnings: shell_hint(line, shell).into_iter().collect_small(),
         exit_code: Some(output.code),
         had_no_effect,
         ..Done::default()
     })
+}
+
+/// The advice for a command that has the operators of a shell, but runs without one.
+fn shell_hint(line: &str, shell: &dyn Shell) -> Option<String> {
+    operators::warning(line).filter(|_| shell.name() != "shell")
+}
+
+fn with_shell_hint(error: Error, line: &str, shell: &dyn Shell) -> Error {
+    match shell_hint(line, shell) {
+        Some(hint) => error.with_hint(&hint),
+        None => error,
+    }
 }
 
 /// Checks in a dry run that the working directory and the program exist.
@@ -548,6 +556,7 @@ fn foresee(
         return Ok(());
     }
     let fault = Error::invalid(format!("program {program} not found"));
+    let fault = with_shell_hint(fault, wanted.command.or(name), shell);
     let fault = paths
         .iter()
         .fold(fault, |fault, path| fault.or_missing(path));
