@@ -31,6 +31,7 @@ use std::time::Duration;
 use ccm_core::engine::check::Check;
 use ccm_core::engine::reboot::Reboot;
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
+use ccm_core::error::Kind;
 use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
 use ccm_core::remote::MAY_CHANGE;
@@ -203,7 +204,10 @@ impl<'a> Setup<'a> {
         for warning in run.overlay.iter().flat_map(|overlay| &overlay.warnings) {
             problem::warn(self.console, warning);
         }
-        let plan = plan?;
+        let plan = plan.map_err(|error| match loader {
+            Some(loader) => self.suggest_check(error, loaded, run, loader),
+            None => error,
+        })?;
         let mut shown = NameSet::default();
         for warning in &plan.warnings {
             // The check does not see what depends on the files of the machine.
@@ -216,6 +220,21 @@ impl<'a> Setup<'a> {
         }
         describe_plan(self.console, loaded.source.name(), &plan);
         Ok(plan)
+    }
+
+    /// Adds to the first mistake of a manifest that a check finds more.
+    #[cold]
+    fn suggest_check(&self, error: Error, loaded: &Loaded, run: &Run, loader: &Loader) -> Error {
+        let load =
+            |directory: &str, name: &str| loader.load(&self.host, self.console, directory, name);
+        let session = Session::memory(&self.host);
+        let count = || Check::before_run(loaded, &session, run, &self.host, &load).len();
+        match error.kind() {
+            Kind::Invalid(_) | Kind::Expr(_) | Kind::Render(_) if count() > 1 => {
+                error.with_hint("`ccm check` lists more mistakes")
+            }
+            _ => error,
+        }
     }
 
     /// Does what `ccm check` does, and fails with the last mistake after showing the others.
