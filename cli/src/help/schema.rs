@@ -205,6 +205,12 @@ const ENSURE_OF_FILE: &str = r#"
     },
     "else": {"required": ["ensure"]},"#;
 
+/// The members of a schema that also allow a name alone.
+const ITEM_OF_PACKAGE: &str = r#"
+    "type": ["object", "string"],
+    "pattern": "^[^:]+$",
+    "not": {"enum": ["defaults", "absent", "purged", "present", "latest"]}"#;
+
 /// Builds a schema that accepts both ways to declare resources: the properties of one resource, or
 /// a list of names with their properties.
 ///
@@ -227,6 +233,11 @@ fn styles(kind: &Type) -> Value {
     } else {
         ""
     };
+    let item = if kind.name == "package" {
+        ITEM_OF_PACKAGE
+    } else {
+        r#""type": "object""#
+    };
     let summary = kind.summary();
     let kind = format!(r##"{{"$ref": "#/definitions/{}"}}"##, kind.name);
     let mut schema = object(&format!(
@@ -235,7 +246,7 @@ fn styles(kind: &Type) -> Value {
             "if": {{"type": "array"}},
             "then": {{
                 "minItems": 1,
-                "items": {{"type": "object", "minProperties": 1, "maxProperties": 1, "additionalProperties": {kind}}},
+                "items": {{{item}, "minProperties": 1, "maxProperties": 1, "additionalProperties": {kind}}},
                 "if": {{"contains": {{"required": ["defaults"]}}}},
                 "else": {{"items": {{"additionalProperties": {{{rule}"required": [{required}]}}}}}}
             }},

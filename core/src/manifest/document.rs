@@ -355,8 +355,13 @@ impl Items {
             );
         }
         let mut defaults: Option<&Entry> = None;
+        let mut entries = Vec::with_capacity(named.len());
         for node in named {
             let [entry] = node.entries().unwrap_or_default() else {
+                if let Some(entry) = name_alone(&of.key, node) {
+                    entries.push(entry);
+                    continue;
+                }
                 return Err(mistakes::not_one_name(&of.key, node, &self.source));
             };
             if let Some(mistake) = mistakes::each_as_name(entry, &self.source) {
@@ -374,25 +379,42 @@ impl Items {
                         entry.span,
                     );
                 }
-                _ => {}
+                _ => entries.push(entry.clone()),
             }
         }
         let defaults = defaults
             .map(|entry| entry.value.clone())
             .filter(|node| !node.is_null());
-        let entries = named.iter().filter_map(|node| node.entries()?.first());
-        let entries = entries.filter(|entry| &*entry.key != "defaults");
-        self.list.extend_small(entries.map(|entry| Item {
-            number,
-            kind: of.key.clone(),
-            span: entry.span,
-            name: Some(entry.key.clone()),
-            body: entry.value.clone(),
-            defaults: defaults.clone(),
-        }));
+        self.list
+            .extend_small(entries.into_iter().map(|entry| Item {
+                number,
+                kind: of.key.clone(),
+                span: entry.span,
+                name: Some(entry.key),
+                body: entry.value,
+                defaults: defaults.clone(),
+            }));
         Ok(())
     }
 }
+
+/// Reads `NAME` in a list of packages as `NAME: {}`. Other types need the braces, since a slip such
+/// as `user: [bob, absent]` would create two resources.
+fn name_alone(kind: &str, node: &Node) -> Option<Entry> {
+    let name = node.shared_text().filter(|_| kind == "package")?;
+    let is_name = matches!(node.to_value(), Value::Text(_))
+        && !name.is_empty()
+        && !name.contains(':')
+        && !NOT_NAMES.contains(&&**name);
+    is_name.then(|| Entry {
+        key: name.clone(),
+        span: node.span,
+        value: Node::null(node.span),
+    })
+}
+
+/// The words that are more likely a slip than the name of a package.
+pub(super) const NOT_NAMES: [&str; 5] = ["defaults", "absent", "purged", "present", "latest"];
 
 /// The maximum number of malformed resources that are reported.
 const MOST_FAULTS: usize = 100;

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::document::{CCM, Items, TOP};
+use super::document::{CCM, Items, NOT_NAMES, TOP};
 use crate::error::Error;
 use crate::hints::{self, NAMES, PROPERTIES};
 use crate::parts::HAS_HINTS;
@@ -172,9 +172,19 @@ pub(super) fn not_one_name(kind: &str, node: &Node, source: &Source) -> Error {
                 .filter(|name| !name.is_empty())
                 .unwrap_or("NAME");
             let body = if kind == "file" { "ensure: …" } else { "" };
-            let text = format!(
-                "each {kind} in a list needs a name and properties: write \"- {name}: {{{body}}}\""
-            );
+            let is_property = NOT_NAMES.contains(&name) || name.contains("ensure:");
+            let text = match kind {
+                "package" if is_property => format!(
+                    "{name} is not a package: write \"- NAME: {{ensure: …}}\", or \"- defaults: \
+                     {{ensure: …}}\" for the whole list"
+                ),
+                "package" if name.contains(':') => {
+                    format!("a name with a colon needs braces: write - {name:?}: {{}}")
+                }
+                _ => format!(
+                    "each {kind} in a list needs a name and properties: write \"- {name}: {{{body}}}\""
+                ),
+            };
             (text, node.span)
         }
     };

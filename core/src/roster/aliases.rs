@@ -92,6 +92,9 @@ impl<'m> Declared<'m> {
                     add(name, value);
                 }
                 for item in items.iter().filter(|item| item.get("defaults").is_none()) {
+                    if let Some(name) = item.text() {
+                        add(name, item);
+                    }
                     for entry in item.entries().unwrap_or_default() {
                         add(&entry.key, &entry.value);
                     }

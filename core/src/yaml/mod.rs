@@ -174,6 +174,16 @@ pub struct Entry {
 }
 
 impl Node {
+    /// A value that is left out at `span`.
+    pub(crate) fn null(span: Span) -> Self {
+        let content = Content::Scalar {
+            text: "".into(),
+            style: Style::Plain,
+            tag: Tag::None,
+        };
+        Self { span, content }
+    }
+
     /// Wraps an expression's result in a node. The node and all its children use `span`.
     pub(crate) fn result(value: &Value, span: Span) -> Self {
         let part = |value| Self::result(value, span);
