@@ -169,7 +169,7 @@ impl Check {
         {
             return self.compare(old, check, console).map(Some);
         }
-        let host = Linux::new();
+        let host = Linux::new().with_private(console.private.shared());
         let mut site = self.open(manifest, &host, console)?;
         self.add_data(&mut site, hiera, check, &host, console)?;
         let load = |directory: &str, name: &str| site.loader.load(&host, console, directory, name);

@@ -3,9 +3,9 @@
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
-use ccm_core::hiera::{Document, Options, Origins};
+use ccm_core::hiera::{Document, Origins};
 use ccm_core::host::Files;
-use ccm_core::manifest::{Inputs, SharedFiles};
+use ccm_core::manifest::{Inputs, SecretFile, SharedFiles};
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::text::address::{NO_DIRECTORY, is_remote};
@@ -122,7 +122,9 @@ impl Parse {
                 "--explain cannot be used with --yaml or --env",
             ));
         }
-        let host = Linux::new().with_nats_context(self.context.clone());
+        let host = Linux::new()
+            .with_private(console.private.shared())
+            .with_nats_context(self.context.clone());
         console.follow(&host);
         let (input, facts) = (input(&self.input)?, self.input.get(1..).unwrap_or_default());
         let facts = [facts, &self.fact].concat();
@@ -137,17 +139,14 @@ impl Parse {
         let document = Document::read(&document)?;
         let shared = load_shared(document.source(), &host)?;
         let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect_small();
-        let secrets = sources.len();
+        // On the target of `--host`, the secrets are the first files of `--hiera`.
+        let secrets = SecretFile::all_of(document.source())?.len();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);
         let facts = self.facts(facts, &host, console)?;
         let environ = inputs::environ(true, console)?;
         let overlay = inputs::resolve_overlay(&sources, secrets, &facts, &environ, &host, console)?;
         let world = World::sandbox(facts.clone()).with_environ(environ.clone());
         let env = Env::timed(&world, &host);
-        let mut resolved = document.resolve(&env, &Options::default())?;
-        if document.source().is_private() {
-            console.private.add(&resolved.data);
-        }
         let mut explained = Origins::default();
         let machine = Inputs {
             facts: &facts,
@@ -158,17 +157,8 @@ impl Parse {
             overlay: overlay.as_ref(),
             host: &host,
         };
-        let manifest = document.source();
-        shared.merge_layers(manifest, &mut resolved, &machine, &mut |source, env| {
-            if self.explain {
-                explained.replace(Origins::of_document(
-                    source,
-                    env,
-                    &console.private.secrets(),
-                )?);
-            }
-            Ok(())
-        })?;
+        let origins = self.explain.then_some(&mut explained);
+        let mut resolved = shared.resolve_top(&document, &machine, origins)?;
         if let Some(overlay) = overlay {
             resolved.levels.extend(overlay.levels);
             resolved.warnings.extend(overlay.warnings);
@@ -187,7 +177,6 @@ impl Parse {
             for source in &sources {
                 external = external.overlay(of(source)?);
             }
-            explained.replace(of(manifest)?);
             let all = explained.overlay(external).overlay(origins);
             return all.lines(self.query.as_deref());
         }

@@ -7,7 +7,7 @@ use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, misspelt_keys};
 use ccm_core::span::Source;
-use ccm_core::value::{LazyMap, Map, Text, Value, json};
+use ccm_core::value::{LazyMap, Map, Text, Value, json, merge};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
 use ccm_platform::facts::{Family, Lazy};
@@ -188,34 +188,38 @@ pub(crate) fn resolve_overlay(
     console: &Console,
 ) -> Result<Option<hiera::Resolved>> {
     let mut all = hiera::Resolved::default();
-    let mut of_secrets = None;
+    let (mut of_secrets, mut private) = (Map::new(), Map::new());
     for (number, source) in (1..).zip(sources) {
         let resolved = resolve(source, facts, environ, host)?;
         if source.is_private() {
             console.private.add(&resolved.data);
+            private = merge::deep_maps(private, resolved.data.clone());
             all.warnings.extend(SecretFile::unquoted(source));
         }
         all.merge(&resolved);
         all.levels.extend(resolved.levels);
         all.warnings.extend(resolved.warnings);
         if number == secrets {
-            of_secrets = Some(all.data.clone());
+            of_secrets = all.data.clone();
         }
     }
-    if let Some(secrets) = of_secrets {
+    if !(of_secrets.is_empty() && private.is_empty()) {
         all.data = Map::lazy(Arc::new(WithSecrets {
             all: all.data,
-            secrets,
+            secrets: of_secrets,
+            private,
         }));
     }
     Ok((!sources.is_empty()).then_some(all))
 }
 
-/// External data that can tell which of its values the manifest's `secrets` give.
+/// External data that can tell which of its values the manifest's `secrets` give, and which
+/// are private.
 #[derive(Debug)]
 struct WithSecrets {
     all: Map,
     secrets: Map,
+    private: Map,
 }
 
 impl LazyMap for WithSecrets {
@@ -229,6 +233,10 @@ impl LazyMap for WithSecrets {
 
     fn secrets(&self) -> Option<&Map> {
         Some(&self.secrets)
+    }
+
+    fn private(&self) -> Option<&Map> {
+        Some(&self.private)
     }
 }
 

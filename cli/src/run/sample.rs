@@ -77,7 +77,8 @@ impl<'a> Sample<'a> {
         given: MachineInputs,
         check: &mut Check,
     ) -> Result<()> {
-        let (host, console) = (self.host, self.console);
+        let console = self.console;
+        let host = &self.host.companion().with_private(console.private.shared());
         let (secrets, data) = (given.secrets.len(), [given.secrets, given.hiera].concat());
         let options = Options {
             gathered: Some(self.facts.clone()),

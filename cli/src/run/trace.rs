@@ -555,6 +555,7 @@ impl Network for Traced<'_> {
             &self, request: &NetlinkRequest, keep: &NetlinkFilter<'_>
         ) -> Result<Option<Vec<Vec<u8>>>>;
         fn private_values(&self) -> Secrets;
+        fn add_private(&self, value: &Value) -> ();
     }
 
     forward_to_host! {

@@ -44,6 +44,42 @@ impl Resolved {
         }
     }
 
+    /// Adds a warning about one value, unless the document has many already.
+    pub(crate) fn warn_of_value(&mut self, mistake: String, part: Part<'_>) {
+        if self.warnings.len() < MOST {
+            self.warn(mistake, part.site());
+        }
+    }
+
+    /// Warns of the expressions in `part` that have printed `<nil>`.
+    pub(crate) fn warn_of_nils(&mut self, env: &Env<'_>, part: Part<'_>) {
+        for expression in env.world().take_nils() {
+            self.warn_of_value(printed_nil(&expression, part.source()), part);
+        }
+    }
+
+    /// Reports the expressions that have printed `<nil>` so far.
+    pub(crate) fn note_nils(&mut self, env: &Env<'_>, source: &Source) {
+        for expression in env.world().take_nils() {
+            if !reads_data(&expression) {
+                self.warn(printed_nil(&expression, source), None);
+            } else if env.world().has_data() {
+                // Without any data, the read has a warning of its own.
+                env.slip(Severity::Error, not_in_earlier_files(&expression, source));
+            }
+        }
+    }
+
+    /// Warns of a level that reads `Data` where it has none.
+    pub(super) fn warn_of_data_in_level(&mut self, level: &Level<'_>, env: &Env<'_>) {
+        if !env.world().has_data() && use_of_data(level.text).is_some() {
+            let text = "a level sees facts, but no data: choose in the value, as in \
+                        Data.sizes[Data.stage]";
+            let warning = level.blame(Error::invalid(text));
+            self.warnings.push(warning.into_plain());
+        }
+    }
+
     /// Warns that a level reads `facts.NAME` with a default, and so misses the override that
     /// `facts.host.info.NAME` would select.
     pub(super) fn warn_of_misplaced_fact(&mut self, level: &Level<'_>, name: &str, env: &Env<'_>) {
@@ -86,11 +122,23 @@ impl Resolved {
     }
 }
 
+fn printed_nil(expression: &str, source: &Source) -> String {
+    let shown = if source.is_private() {
+        "…"
+    } else {
+        expression.trim()
+    };
+    format!(
+        "{{{{ {shown} }}}} printed <nil> into data; give a default with ?? or lookup(key, default)"
+    )
+}
+
 /// The error for an expression of `shared_data` that has printed `<nil>`.
-pub(super) fn not_in_earlier_files(expression: &str, source: &Source) -> Error {
+fn not_in_earlier_files(expression: &str, source: &Source) -> Error {
     let text = format!(
-        "{{{{ {expression} }}}} finds nothing: a file of shared_data can use only the values of \
-         the files before it"
+        "{{{{ {expression} }}}} finds nothing: a shared value can use the other top-level keys of \
+         its file, of the files before it, of the manifest and of the secrets. A level or a file \
+         with an absolute path can use only the values of the files before it"
     );
     let at = source.text().find(expression).unwrap_or(0);
     Error::invalid(text).at(source.at(Span::point(at)))
@@ -101,8 +149,8 @@ fn mistake(part: Part<'_>, has_data: bool) -> Option<String> {
     if let Some(expression) = part.text().filter(|_| !has_data).and_then(use_of_data) {
         let expression = if is_private { "…" } else { expression };
         return Some(format!(
-            "{{{{ {expression} }}}} finds nothing: data can use facts, but no other data; \
-             combine the values in the resource, or in a file of shared_data"
+            "{{{{ {expression} }}}} finds nothing: external data can use facts, but no other data; \
+             combine the values in the manifest, or in a file that it lists in shared_data"
         ));
     }
     match part {
@@ -124,7 +172,7 @@ fn in_yaml(node: &Node, source: &Source) -> Option<String> {
 }
 
 /// Finds the first expression in `text` that refers to `Data`.
-fn use_of_data(text: &str) -> Option<&str> {
+pub(crate) fn use_of_data(text: &str) -> Option<&str> {
     let found = expressions(text).ok()?.into_iter();
     found
         .filter_map(|found| text.get(found.inner))
@@ -132,7 +180,7 @@ fn use_of_data(text: &str) -> Option<&str> {
 }
 
 /// Whether an expression has `Data` or `lookup('data.…')` outside of quotes.
-pub(super) fn reads_data(mut rest: &str) -> bool {
+fn reads_data(mut rest: &str) -> bool {
     let ends_path = |letter: char| !letter.is_alphanumeric() && !"._".contains(letter);
     loop {
         let (code, quoted) = rest.split_at(rest.find(['"', '\'', '`']).unwrap_or(rest.len()));

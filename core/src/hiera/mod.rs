@@ -31,6 +31,7 @@
 //! ```
 
 mod checks;
+mod draft;
 mod hierarchy;
 mod layout;
 mod mistakes;
@@ -44,8 +45,7 @@ use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, HieraFault, Kind, Result};
-use crate::names::Fuel;
-use crate::render::{Env, Severity};
+use crate::render::Env;
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
@@ -55,8 +55,12 @@ pub use checks::Check;
 pub use origins::Origins;
 pub use rules::{Failure, Reason, Rule};
 
+use draft::Postpone;
 use hierarchy::{Hierarchy, Level, Merge};
-use part::Part;
+
+pub(crate) use draft::{Draft, Written};
+pub(crate) use mistakes::use_of_data;
+pub(crate) use part::Part;
 
 /// A hiera document that was read but not resolved.
 #[derive(Debug, Clone)]
@@ -114,12 +118,25 @@ impl Document {
     /// # Errors
     /// If the text is not valid.
     pub fn read(source: &Source) -> Result<Self> {
-        let text = source.text().trim_start_matches('\u{feff}');
-        if text.trim_start().starts_with(['{', '[']) {
+        if is_json(source) {
             Self::json(source)
         } else {
             Self::yaml(source)
         }
+    }
+
+    /// As [`Document::read`], for a text that has been read as YAML.
+    pub(crate) fn of_parsed(document: &yaml::Document) -> Result<Self> {
+        if is_json(document.source()) {
+            Self::json(document.source())
+        } else {
+            Ok(Self::Yaml(document.clone()))
+        }
+    }
+
+    /// Whether the document has the section `ccm`.
+    pub(crate) fn is_manifest(&self) -> bool {
+        self.root().is_ok_and(|root| root.get("ccm").is_some())
     }
 
     /// Reads YAML.
@@ -173,6 +190,21 @@ impl Document {
     /// # Errors
     /// A [`HieraFault`], or the error of an expression.
     pub fn resolve(&self, env: &Env<'_>, options: &Options) -> Result<Resolved> {
+        Ok(self.draft(env, options, None)?.resolved)
+    }
+
+    /// As [`Document::resolve`]. Only a caller that can `postpone` values lets them read `Data`.
+    pub(crate) fn draft<'a>(
+        &'a self,
+        env: &Env<'_>,
+        options: &Options,
+        postpone: Option<&mut Postpone<'a, '_>>,
+    ) -> Result<Draft> {
+        let has_data = postpone.is_some() || env.world().has_data();
+        let postpone: &mut Postpone<'a, '_> = match postpone {
+            Some(postpone) => postpone,
+            None => &mut |_| None,
+        };
         let root = self.root()?;
         let slips = match self {
             Self::Yaml(document) => document.slips()?,
@@ -184,19 +216,15 @@ impl Document {
         let asked = options.data_key.as_deref().unwrap_or(DATA);
         let data_key = if asked.is_empty() { DATA } else { asked };
         let base = root.get(data_key).filter(|base| base.is_map());
-        let mut resolved = Resolved::default();
-        resolved.warn_of_plain_data(root, data_key);
-        // All expressions and levels of the document share one fuel budget.
-        let fuel = Fuel::new();
+        let mut draft = Draft::new(self.source().clone());
+        draft.merge = hierarchy.merge;
+        draft.resolved.warn_of_plain_data(root, data_key);
         if let Some(base) = base {
-            resolved.data = base.expand_map(env, &fuel, data_key)?;
+            draft.resolved.data = draft.add_section(data_key, base, env, postpone)?;
         }
-        self.merge_levels(
-            &mut resolved,
-            (env, &fuel),
-            &hierarchy,
-            base.map(|_| data_key),
-        )?;
+        let base_key = base.map(|_| data_key);
+        self.merge_levels(&mut draft, env, &hierarchy, base_key, postpone)?;
+        let resolved = &mut draft.resolved;
         resolved.note_nils(env, self.source());
         // An earlier warning about a level already explains why its override is not used.
         if resolved
@@ -215,27 +243,30 @@ impl Document {
             .into_iter()
             .filter_map(|key| root.get(key))
         {
-            resolved.warn_of_values(section, env.world().has_data());
+            resolved.warn_of_values(section, has_data);
         }
         if let Self::Yaml(document) = self {
-            rules::collect(document, asked, &mut resolved);
+            rules::collect(document, asked, resolved);
             // The parser of manifests gives these warnings itself.
             if root.get("ccm").is_none() {
                 resolved.warnings.extend(document.ignored());
                 resolved.warnings.extend(slips);
             }
         }
-        Ok(resolved)
+        Ok(draft)
     }
 
-    fn merge_levels(
+    fn merge_levels<'a>(
         &self,
-        resolved: &mut Resolved,
-        (env, fuel): (&Env<'_>, &Fuel),
-        hierarchy: &Hierarchy<'_>,
+        draft: &mut Draft,
+        env: &Env<'_>,
+        hierarchy: &Hierarchy<'a>,
         data_key: Option<&str>,
+        postpone: &mut Postpone<'a, '_>,
     ) -> Result<()> {
         for level in &hierarchy.order {
+            let (resolved, fuel) = (&mut draft.resolved, &draft.fuel);
+            resolved.warn_of_data_in_level(level, env);
             if level.text.contains("%{") {
                 resolved.warn(
                     format!(
@@ -287,7 +318,8 @@ impl Document {
                 resolved.warn_of_level(level, reason.or_else(|| hierarchy.near_miss(level, &name)));
                 continue;
             };
-            let over = over.expand_map(env, fuel, &name)?;
+            let over = draft.add_section(&name, *over, env, postpone)?;
+            let (resolved, fuel) = (&mut draft.resolved, &draft.fuel);
             let keys = over.iter().map(|(key, _)| key.clone()).collect();
             resolved.levels.push(UsedLevel { name, keys });
             // Charge fuel for each merge: a level may be listed many times, and each merge copies
@@ -314,6 +346,11 @@ impl Document {
         }
         Ok(())
     }
+}
+
+fn is_json(source: &Source) -> bool {
+    let text = source.text().trim_start_matches('\u{feff}');
+    text.trim_start().starts_with(['{', '['])
 }
 
 impl Resolved {
@@ -409,32 +446,6 @@ impl Resolved {
             self.warn(
                 format!("level {}: {reason}", level.text),
                 level.site.clone(),
-            );
-        }
-    }
-
-    fn note_nils(&mut self, env: &Env<'_>, source: &Source) {
-        for expression in env.world().take_nils() {
-            if mistakes::reads_data(&expression) {
-                // Only shared data can read data. Elsewhere that has a warning of its own.
-                if env.world().has_data() {
-                    env.slip(
-                        Severity::Error,
-                        mistakes::not_in_earlier_files(&expression, source),
-                    );
-                }
-                continue;
-            }
-            let expression = if source.is_private() {
-                "…"
-            } else {
-                expression.trim()
-            };
-            self.warn(
-                format!(
-                    "{{{{ {expression} }}}} printed <nil> into data; give a default with ?? or lookup(key, default)"
-                ),
-                None,
             );
         }
     }

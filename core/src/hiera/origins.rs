@@ -7,15 +7,13 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::hierarchy::Hierarchy;
-use super::{DATA, Document, Options};
+use super::{DATA, Document, Draft, Options};
 use crate::error::{Error, Result};
-use crate::names::Fuel;
 use crate::render::Env;
 use crate::span::{Source, Span};
 use crate::text::secret::{REDACTED, Secrets, hide_credentials};
 use crate::value::json::{self, JsonStyle};
-use crate::value::{Map, NameMap, Value, merge};
+use crate::value::{Map, NameMap, NameSet, Value, merge};
 use crate::yaml::{self, Limits, Node};
 
 /// A copy of the data in which each scalar is replaced by a description such as
@@ -30,29 +28,27 @@ impl Origins {
     /// # Errors
     /// As [`Document::resolve`].
     pub fn of_document(source: &Source, env: &Env<'_>, secrets: &Secrets) -> Result<Self> {
-        let document = Document::read(source)?;
-        let root = document.root()?;
-        let hierarchy = Hierarchy::read(root)?;
-        let positions = positions(source);
-        let section = |key| positions.as_ref()?.root().get(key);
-        let layer = |level| Layer {
-            source,
-            level,
-            secrets,
-        };
-        let (mut all, fuel) = (Map::new(), Fuel::new());
-        if let Some(base) = root.get(DATA).filter(|base| base.is_map()) {
-            all = layer(DATA).map(&base.expand_map(env, &fuel, DATA)?, section(DATA), None);
+        let draft = Document::read(source)?.draft(env, &Options::default(), None)?;
+        Ok(Self::of_draft(&draft, secrets))
+    }
+
+    pub(crate) fn of_draft(draft: &Draft, secrets: &Secrets) -> Self {
+        let positions = positions(&draft.source);
+        let top = |key| positions.as_ref()?.root().get(key);
+        let mut all = Map::new();
+        for section in &draft.sections {
+            let layer = Layer {
+                source: &draft.source,
+                level: &section.name,
+                secrets,
+                private_templates: &draft.private_templates,
+                is_private: draft.source.is_private(),
+            };
+            let defaults = top(DATA).filter(|_| section.name == DATA);
+            let node = defaults.or_else(|| top("overrides")?.get(&section.name));
+            all = draft.merge.apply(all, layer.map(&section.data, node, None));
         }
-        let levels = document.resolve(env, &Options::default())?.levels;
-        for name in levels.iter().map(|level| &*level.name) {
-            if let Some(part) = hierarchy.overrides.get(name) {
-                let node = section("overrides").and_then(|it| it.get(name));
-                let over = layer(name).map(&part.expand_map(env, &fuel, name)?, node, None);
-                all = hierarchy.merge.apply(all, over);
-            }
-        }
-        Ok(Self(all))
+        Self(all)
     }
 
     /// Adds the origins of data that has no hierarchy, replacing existing top-level keys.
@@ -61,6 +57,8 @@ impl Origins {
             source,
             level,
             secrets,
+            private_templates: &NameSet::default(),
+            is_private: source.is_private(),
         };
         let over = layer.map(
             data,
@@ -111,6 +109,8 @@ struct Layer<'a> {
     source: &'a Source,
     level: &'a str,
     secrets: &'a Secrets,
+    private_templates: &'a NameSet,
+    is_private: bool,
 }
 
 impl Layer<'_> {
@@ -135,6 +135,14 @@ impl Layer<'_> {
     }
 
     fn value(&self, value: &Value, node: Option<&Node>, at: Option<Span>) -> Value {
+        let template = node.and_then(Node::text);
+        if template.is_some_and(|text| self.private_templates.contains(text)) {
+            let private = Self {
+                is_private: true,
+                ..*self
+            };
+            return private.value(value, None, at);
+        }
         match value {
             Value::Map(map) => {
                 let mut map = self.map(map, node, at);
@@ -154,7 +162,7 @@ impl Layer<'_> {
                 }
                 Value::list(list)
             }
-            _ if self.source.is_private() => self.describe(REDACTED, at),
+            _ if self.is_private => self.describe(REDACTED, at),
             scalar => {
                 let scalar = self.secrets.hide_member(scalar, &[]);
                 let shown = json::to_string(&scalar, JsonStyle::COMPACT);

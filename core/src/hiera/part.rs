@@ -8,18 +8,20 @@ use core::fmt;
 use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
-use crate::names::Fuel;
-use crate::render::{Env, is_function};
+use crate::render::is_function;
 use crate::span::{Site, Source, Span};
-use crate::value::{Map, Text, Value, json, refused_lookup, show};
+use crate::value::{Map, Text, Value, json, show};
 use crate::yaml::{self, Node};
 
 /// A YAML node or a JSON value. Only a YAML node has a position.
 #[derive(Clone, Copy)]
-pub(super) enum Part<'a> {
+pub(crate) enum Part<'a> {
     Yaml(&'a yaml::Document, &'a Node),
     Json(&'a Source, &'a Value),
 }
+
+/// Gives the result of a template. It gets the template's part and text.
+type Evaluate<'a, 'e> = dyn FnMut(Part<'a>, &str) -> Result<Value> + 'e;
 
 impl<'a> Part<'a> {
     pub(super) fn is_map(self) -> bool {
@@ -105,7 +107,7 @@ impl<'a> Part<'a> {
     }
 
     /// A key for a message, unless the source is private.
-    pub(super) fn shown_key(self, key: &str) -> &str {
+    pub(crate) fn shown_key(self, key: &str) -> &str {
         if self.source().is_private() {
             "this key"
         } else {
@@ -113,7 +115,7 @@ impl<'a> Part<'a> {
         }
     }
 
-    pub(super) fn source(self) -> &'a Source {
+    pub(crate) fn source(self) -> &'a Source {
         match self {
             Self::Yaml(document, _) => document.source(),
             Self::Json(source, _) => source,
@@ -128,29 +130,46 @@ impl<'a> Part<'a> {
         }
     }
 
-    /// Evaluates the expressions in the values of a map, but not in its keys. `name` is the name of
-    /// the map in errors.
-    pub(super) fn expand_map(self, env: &Env<'_>, fuel: &Fuel, name: &str) -> Result<Map> {
-        match self.expand(
-            env,
-            fuel,
-            &Trail {
-                parent: None,
-                step: Step::Key(name),
-            },
-        )? {
-            Value::Map(map) => Ok(map),
-            _ => Ok(Map::new()),
+    /// Visits the texts in this part that may have expressions. The nesting limit of documents bounds
+    /// the recursion.
+    pub(crate) fn visit_templates(self, visit: &mut dyn FnMut(&str)) {
+        let text = match self {
+            Self::Yaml(_, node) => node.text(),
+            Self::Json(_, value) => value.as_text(),
+        };
+        if let Some(text) = text {
+            return visit(text);
+        }
+        let members = self.members().unwrap_or_default().into_iter();
+        for part in members
+            .map(|(_, part)| part)
+            .chain(self.items().unwrap_or_default())
+        {
+            part.visit_templates(visit);
         }
     }
 
-    fn expand(self, env: &Env<'_>, fuel: &Fuel, trail: &Trail<'_>) -> Result<Value> {
+    /// Evaluates the templates in the value of `key` in `section`. Both names serve for errors.
+    pub(crate) fn expand(
+        self,
+        section: &str,
+        key: &str,
+        evaluate: &mut Evaluate<'a, '_>,
+    ) -> Result<Value> {
+        let top = Trail {
+            parent: None,
+            step: Step::Key(section),
+        };
+        self.expand_at(evaluate, &top.inside(Step::Key(key)))
+    }
+
+    fn expand_at(self, evaluate: &mut Evaluate<'a, '_>, trail: &Trail<'_>) -> Result<Value> {
         if let Some(members) = self.members() {
             let mut map = Vec::with_capacity(members.len());
             for (key, part) in members {
                 map.push((
                     key.clone(),
-                    part.expand(env, fuel, &trail.inside(Step::Key(key)))?,
+                    part.expand_at(evaluate, &trail.inside(Step::Key(key)))?,
                 ));
             }
             return Ok(Value::Map(Map::from_entries(map)));
@@ -158,7 +177,7 @@ impl<'a> Part<'a> {
         if let Some(items) = self.items() {
             let mut list = Vec::with_capacity(items.len());
             for (at, part) in items.into_iter().enumerate() {
-                list.push(part.expand(env, fuel, &trail.inside(Step::Item(at)))?);
+                list.push(part.expand_at(evaluate, &trail.inside(Step::Item(at)))?);
             }
             return Ok(Value::list(list));
         }
@@ -167,11 +186,9 @@ impl<'a> Part<'a> {
             Self::Json(_, value) => value.clone(),
         };
         match &value {
-            Value::Text(text) if text.contains("{{") || text.contains("${") => env
-                .passing_on(true)
-                .typed_from(text, fuel)
-                .or_else(|fault| refused_lookup::marker_for(&fault).ok_or(fault))
-                .map_err(|fault| self.blame(fault, trail)),
+            Value::Text(text) if text.contains("{{") || text.contains("${") => {
+                evaluate(self, text).map_err(|fault| self.blame(fault, trail))
+            }
             // Convert whole floats such as `1.0` to integers if they fit in an `i64` (test vectors
             // hiera/numbers).
             Value::Float(number) => {

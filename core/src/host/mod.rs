@@ -137,6 +137,10 @@ pub trait Network {
         Secrets::default()
     }
 
+    /// Adds the texts of a value that was built from a secret to [`Network::private_values`].
+    #[doc(hidden)]
+    fn add_private(&self, _value: &Value) {}
+
     /// Whether the regular file at `path` has the same content as the remote file at `address`.
     /// `false` if the local file does not exist.
     ///

@@ -6,7 +6,6 @@ use alloc::string::{String, ToString};
 use crate::error::Error;
 use crate::hiera::Resolved;
 use crate::render::whole_expression;
-use crate::span::Source;
 use crate::value::{Map, Value, merge};
 use crate::yaml::Node;
 
@@ -21,7 +20,7 @@ pub(crate) enum GivenLists {
 }
 
 impl GivenLists {
-    pub(super) fn merge(self, own: &mut Resolved, given: &Map, shared: &Map, manifest: &Source) {
+    pub(super) fn merge(self, own: &mut Resolved, given: &Map, shared: &Map, manifest: &str) {
         if self == Self::JoinAndWarn {
             clear_shared(&mut own.data, given, shared);
         }
@@ -29,9 +28,8 @@ impl GivenLists {
             && let Some(key) = common_list(&own.data, given)
         {
             own.warnings.push(Error::invalid(format!(
-                "the list {key} is joined with the list in {}: set `lists: replace` or `lists: \
-                 join` on the apply resource",
-                manifest.name()
+                "the list {key} is joined with the list in {manifest}: set `lists: replace` or `lists: \
+                 join` on the apply resource"
             )));
         }
         match self {

@@ -7,8 +7,10 @@
 //!
 //! Data is merged in this order: the manifest's own hierarchy, the values of `shared_data`, the
 //! `data` of the `apply` resource that started the manifest, and the data from `secrets` and
-//! `--hiera`. The rules of all sources are then checked against the result.
+//! `--hiera`. The rules of all sources are then checked against the result. `built` evaluates the
+//! values that read other values.
 
+mod built;
 mod document;
 mod given;
 mod handover;
@@ -51,12 +53,14 @@ pub use unsent::Unsent;
 #[doc(hidden)]
 pub use unused_keys::misspelt_keys;
 
+use self::built::{Context, Unit};
+use self::overlay::Sources;
 use crate::error::{Error, Result};
 use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
-use crate::render::{Env, Shared, Slips, Target, World};
+use crate::render::{Env, Target, World};
 use crate::span::Source;
 use crate::value::{Map, Value};
 use crate::yaml;
@@ -135,30 +139,30 @@ impl Manifest {
             inputs,
             call.map(|call| call.caller.slips.clone()),
         )?;
-        let (files, paths) = SharedFiles::beside(&document.yaml, inputs, target.as_deref())?;
-        let mut resolved = own_data(&document.yaml, inputs, &slips)?;
         let inherited = call.and_then(|call| call.caller.shared.clone());
-        let before = resolved.warnings.len();
-        let shared = files.share(
-            (&document.yaml, paths),
-            inherited,
-            &mut resolved,
+        let before = inherited.clone().unwrap_or_default();
+        let files = SharedFiles::beside(&document.yaml, &before, inputs, target.as_deref())?;
+        let is_open = target
+            .as_ref()
+            .is_some_and(|target| target.has_unknown_data.get());
+        let context = Context {
             inputs,
-            &slips,
-        );
+            sources: &Sources::new(inputs, call),
+            inherited: &before,
+            is_open,
+        };
+        let data = hiera::Document::Yaml(document.yaml.clone());
+        let mut own = Unit::of_manifest(&data, &files.0, inputs, &slips)?;
+        let own_warnings = own.draft.resolved.warnings.len();
+        let shared = files.share(&document.yaml, inherited, &mut own, context, &slips);
+        let mut resolved = own.draft.resolved;
         if let Some(target) = target.as_ref().filter(|target| target.lacks_a_file()) {
             // The other files may read values of the file that only the target has.
-            resolved.warnings.truncate(before);
+            resolved.warnings.truncate(own_warnings);
             target.set_unknown(shared.is_err());
         }
         let shared = shared?;
-        merge_sources(
-            &mut resolved,
-            shared.as_deref(),
-            document.yaml.source(),
-            inputs,
-            call,
-        );
+        context.merge_sources(&mut resolved, shared.as_deref(), document.yaml.source());
         let keys = shared.as_ref().map(|shared| shared.keys.clone());
         let unused = unused_keys::in_manifest(&document, &files, &keys.unwrap_or_default(), inputs);
         let mut warnings = core::mem::take(&mut document.warnings);
@@ -171,19 +175,18 @@ impl Manifest {
         resolved.warn_of_skipped_rules();
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
-        if let Some(target) = target.as_ref().filter(|it| it.has_unknown_data.get()) {
+        if let Some(target) = target.as_ref().filter(|_| is_open) {
             target.add_unset(&resolved.data);
             resolved.remove_unset();
         }
         warnings.extend(resolved.warnings);
+        slips.data.get_or_init(|| resolved.data.clone());
         if let Some(shared) = &shared {
-            let is_open = target
-                .as_ref()
-                .is_some_and(|target| target.has_unknown_data.get());
             let given = inputs
                 .given
                 .filter(|_| !is_all_data(call.and_then(|call| call.written)));
             resolved.data = suspects::watch(resolved.data, shared, given, is_open, &slips);
+            built::repeat_reads(&own.final_reads, &resolved.data);
         }
         let mut world = World::new(
             inputs.facts.clone(),
@@ -221,53 +224,10 @@ impl Manifest {
     }
 }
 
-/// Resolves a manifest's own `data` and `overrides`.
-fn own_data(
-    yaml: &crate::yaml::Document,
-    inputs: &Inputs<'_>,
-    slips: &Rc<Slips>,
-) -> Result<hiera::Resolved> {
-    let world = World::sandbox(inputs.facts.clone())
-        .with_environ(inputs.environ.clone())
-        .with_slips(slips.clone());
-    let document = hiera::Document::Yaml(yaml.clone());
-    document.resolve(&Env::timed(&world, inputs.host), &hiera::Options::default())
-}
-
-/// Merges the data and the rules of the other sources over a manifest's own.
-fn merge_sources(
-    own: &mut hiera::Resolved,
-    shared: Option<&Shared>,
-    manifest: &Source,
-    inputs: &Inputs<'_>,
-    call: Option<&Call<'_>>,
-) {
-    let none = Map::new();
-    if let Some(shared) = shared {
-        own.data = shared::merge_over(own.data.clone(), inputs.given, shared);
-    }
-    if let Some(given) = inputs.given {
-        let lists = call.map_or(GivenLists::Join, |call| call.lists);
-        lists.merge(
-            own,
-            given,
-            shared.map_or(&none, |shared| &shared.data),
-            manifest,
-        );
-    }
-    let external = inputs.overlay.map(|overlay| &overlay.data);
-    if let Some(rest) = shared.map(|shared| &shared.with_external).or(external) {
-        let written = call.and_then(|call| call.written);
-        let forwarded = inputs.given.map(|given| overlay::forwarded(given, written));
-        own.data = overlay::merged(
-            &own.data,
-            forwarded.as_ref(),
-            external.unwrap_or(&none),
-            rest,
-        );
-    }
-    if let Some(overlay) = inputs.overlay {
-        own.add_rules(overlay);
+impl Inputs<'_> {
+    /// The data of `secrets` and `--hiera`.
+    fn external(&self) -> Option<&Map> {
+        self.overlay.map(|overlay| &overlay.data)
     }
 }
 

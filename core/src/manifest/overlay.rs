@@ -1,4 +1,4 @@
-//! Merges the external data of a run over the data of one manifest.
+//! Merges the shared, the given and the external data over the data of one manifest.
 //!
 //! Every role of a site gets the same external data. So its maps are shared, and a map is only
 //! copied for a role that reads it as a whole.
@@ -6,19 +6,123 @@
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use once_cell::race::OnceBox;
 
+use super::shared::picked;
+use super::{Call, GivenLists, Inputs};
 use crate::collect::CollectSmall;
-use crate::render::has_expression;
+use crate::hiera::Resolved;
+use crate::render::{Shared, has_expression};
 use crate::value::json::{self, JsonStyle};
 use crate::value::{LazyMap, Map, NameMap, Shape, Text, Value, merge};
 use crate::yaml::{Entry, Node};
 
+/// The `data` of a manifest's `apply`, and the external data of the run.
+pub(super) struct Sources {
+    given: Option<Map>,
+    /// See [`forwarded`].
+    forwarded: Option<Map>,
+    lists: GivenLists,
+    external: Option<Map>,
+}
+
+impl Sources {
+    pub(super) fn new(inputs: &Inputs<'_>, call: Option<&Call<'_>>) -> Self {
+        let written = call.and_then(|call| call.written);
+        let beside_external = inputs.overlay.and(inputs.given);
+        Self {
+            given: inputs.given.cloned(),
+            forwarded: beside_external.map(|given| forwarded(given, written)),
+            lists: call.map_or(GivenLists::Join, |call| call.lists),
+            external: inputs.overlay.map(|overlay| overlay.data.clone()),
+        }
+    }
+
+    /// Sources that only replace some values.
+    pub(super) fn replacing(values: Map) -> Self {
+        Self {
+            given: Some(values),
+            forwarded: None,
+            lists: GivenLists::Replace,
+            external: None,
+        }
+    }
+
+    /// Merges the shared values and these sources over the data of the manifest `name`.
+    pub(super) fn merge(&self, own: &mut Resolved, shared: Option<&Shared>, name: &str) {
+        let none = Map::new();
+        if let Some(shared) = shared {
+            // The other shared values need no merging, so that all roles use one copy.
+            let keys = merge::shallow(own.data.clone(), self.given.clone().unwrap_or_default());
+            own.data = merge::only_maps(own.data.clone(), picked(&shared.data, &keys));
+        }
+        if let Some(given) = &self.given {
+            let shared = shared.map_or(&none, |shared| &shared.data);
+            self.lists.merge(own, given, shared, name);
+        }
+        let external = self.external.as_ref();
+        if let Some(rest) = shared.map(|shared| &shared.with_external).or(external) {
+            let external = external.unwrap_or(&none);
+            own.data = merged(&own.data, self.forwarded.as_ref(), external, rest);
+        }
+    }
+
+    /// The value that [`Sources::merge`] gives one key.
+    pub(super) fn merge_key(
+        &self,
+        key: &str,
+        own: Option<&Value>,
+        shared: Option<&Value>,
+    ) -> Option<Value> {
+        let alone = |value: Option<&Value>| {
+            Map::from_entries(Vec::from_iter(
+                value.map(|value| (key.into(), value.clone())),
+            ))
+        };
+        let only = |map: &Option<Map>| Some(alone(Some(map.as_ref()?.get(key)?)));
+        let sources = Self {
+            given: only(&self.given),
+            forwarded: only(&self.forwarded),
+            lists: self.lists,
+            external: only(&self.external),
+        };
+        let shared = shared.map(|value| Shared {
+            data: alone(Some(value)),
+            with_external: with_external(&alone(Some(value)), sources.external.as_ref()),
+            ..Shared::default()
+        });
+        let mut result = Resolved {
+            data: alone(own),
+            ..Resolved::default()
+        };
+        sources.merge(&mut result, shared.as_ref(), "");
+        result.data.get(key).cloned()
+    }
+}
+
+/// Merges the external data of the run over shared values.
+pub(super) fn with_external(data: &Map, external: Option<&Map>) -> Map {
+    external.map_or_else(
+        || data.clone(),
+        |external| merged(data, None, external, external),
+    )
+}
+
+/// A map with the keys of `over`, and the other keys of `base`, which is not copied.
+pub(super) fn layered(over: Map, base: &Map) -> Map {
+    match (over.is_empty(), base.is_empty()) {
+        (true, _) => base.clone(),
+        (false, true) => over,
+        (false, false) => merged(&over, None, &Map::new(), base),
+    }
+}
+
 /// Merges `external` over `own` like [`merge::deep_maps`]. `given` is the part of `own` that came
 /// from the parent manifest. The parent has the same external data, so a list that it forwards is
 /// not added twice. `rest` has the values of the keys that `own` lacks.
-pub(super) fn merged(own: &Map, given: Option<&Map>, external: &Map, rest: &Map) -> Map {
+fn merged(own: &Map, given: Option<&Map>, external: &Map, rest: &Map) -> Map {
     let entry = |(key, own): (&Text, &Value)| {
         let given = given.and_then(|given| given.get(key));
         let both = external.get(key).map(|over| merged_value(own, given, over));
@@ -34,7 +138,7 @@ pub(super) fn merged(own: &Map, given: Option<&Map>, external: &Map, rest: &Map)
 
 /// The part of `given` that may come from the external data. A list that is `written` item by item
 /// does not, unless an expression in it names the list's own key.
-pub(super) fn forwarded(given: &Map, written: Option<&Node>) -> Map {
+fn forwarded(given: &Map, written: Option<&Node>) -> Map {
     let mut rest = given.clone();
     let entries = written
         .filter(|node| !node.is_result())

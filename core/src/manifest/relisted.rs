@@ -9,13 +9,15 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::Inputs;
+use super::built::{Context, Unit};
+use super::overlay::{Sources, with_external};
 use super::reads::Reads;
-use super::shared::{Step, with_external};
+use super::shared::{SharedFile, Step};
 use super::suspects::{differ_at, differences, entries, find, insert};
-use super::{Inputs, slips};
 use crate::error::{Error, Result};
 use crate::host::Files;
-use crate::render::{Env, Layer, Severity, Shared, Suspect};
+use crate::render::{Layer, Severity, Shared, Suspect};
 use crate::value::{Map, NameSet, Value, merge};
 use crate::yaml::{Document, Node};
 
@@ -29,24 +31,28 @@ use crate::yaml::{Document, Node};
 pub(super) fn build_again(
     inherited: &Rc<Shared>,
     steps: &[Step<'_>],
-    inputs: &Inputs<'_>,
+    context: Context<'_>,
 ) -> Result<Rc<Shared>> {
-    let mut shared = Rc::clone(inherited);
+    let (mut shared, inputs) = (Rc::clone(inherited), context.inputs);
     for step in steps.iter().filter(|step| !step.reads.0.is_empty()) {
-        let Some(at) = step.layer else { continue };
+        let Some(at) = step.file.layer else { continue };
         let seen = current_view(step, at, steps, inherited, &shared, inputs.host);
-        if seen == shared.layers[at].seen {
+        let finals = current_finals(&shared.layers[at], &shared, inputs);
+        if seen == shared.layers[at].seen && finals == shared.layers[at].finals {
             continue;
         }
-        let (source, host) = (step.file.source(), inputs.host);
-        let world = slips::world_of_data(source, inputs.facts, inputs.environ)
-            .with_earlier_data(seen.clone());
-        let resolved = slips::resolve_in(source, &Env::timed(&world, host), host);
+        let resolved = resolve(step.file, &shared.layers[at], &seen, finals, context);
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
-        let outdated = keys_reading(step.file, &|path| differ_at(&layer.seen, &seen, path), host);
+        let is_changed = |path: &[String]| {
+            differ_at(&layer.seen, &seen, path) || differ_at(&layer.finals, &Map::new(), path)
+        };
+        let outdated = keys_reading(&step.file.yaml, &is_changed, inputs.host);
         let mut data = match resolved {
-            Ok(resolved) => resolved.data,
+            Ok(resolved) => {
+                layer.finals = resolved.finals;
+                resolved.data
+            }
             Err(error) => {
                 for (key, value) in layer.data.iter().filter(|(key, _)| outdated.contains(key)) {
                     let error = error.copy().doing(format!("{key} keeps its earlier value"));
@@ -65,10 +71,63 @@ pub(super) fn build_again(
     }
     if !Rc::ptr_eq(&shared, inherited) {
         let shared = Rc::make_mut(&mut shared);
-        shared.with_external = with_external(&shared.data, inputs);
+        shared.with_external = with_external(&shared.data, inputs.external());
         keep_suspects(shared, inherited, steps, inputs);
     }
     Ok(shared)
+}
+
+/// The final values that a layer has read, with the changes that roles have made since then.
+fn current_finals(layer: &Layer, shared: &Shared, inputs: &Inputs<'_>) -> Map {
+    let mut finals = layer.finals.clone();
+    if finals.is_empty() {
+        return finals;
+    }
+    let current = with_external(&shared.data, inputs.external());
+    for (key, _) in layer.finals.iter() {
+        if shared.data.get(key) != layer.result.get(key) {
+            finals.insert(key.clone(), current.get(key).cloned().unwrap_or_default());
+        }
+    }
+    finals
+}
+
+/// Resolves the file of a layer alone, and returns its `data` and `finals`. A final value that the
+/// file has given itself is built again too.
+fn resolve(
+    file: &SharedFile,
+    layer: &Layer,
+    seen: &Map,
+    finals: Map,
+    context: Context<'_>,
+) -> Result<Layer> {
+    let mut from_elsewhere = Map::new();
+    for (key, _) in finals.iter() {
+        for path in differences(&layer.data, &finals, key) {
+            let value = find(&finals, &path).cloned().unwrap_or_default();
+            insert(&mut from_elsewhere, &path, value);
+        }
+    }
+    let context = Context {
+        sources: &Sources::replacing(from_elsewhere),
+        inherited: &Shared {
+            data: seen.clone(),
+            keys: seen.clone(),
+            built_keys: context.inherited.built_keys.clone(),
+            ..Shared::default()
+        },
+        ..context
+    };
+    let files = [SharedFile {
+        finals,
+        ..file.clone()
+    }];
+    let unit = context.build(&mut Unit::empty(), &files)?.pop();
+    Ok(unit.map_or_else(Layer::default, |unit| Layer {
+        data: unit.data().clone(),
+        finals: unit.finals(),
+        ..Layer::default()
+    }))
 }
 
 /// Adds a suspect for each value in `value`, since a later file may replace only a part of a map.
@@ -136,7 +195,7 @@ fn is_circular(path: &[String], step: &Step<'_>, later: &[Layer], files: &dyn Fi
     };
     let is_in =
         |keys: &NameSet, read: &[String]| read.first().is_some_and(|first| keys.contains(first));
-    let mut built = keys_reading(step.file, &|read| read.first() == Some(key), files);
+    let mut built = keys_reading(&step.file.yaml, &|read| read.first() == Some(key), files);
     for file in later[..last].iter().flat_map(|layer| &layer.file) {
         for next in keys_reading(file, &|read| is_in(&built, read), files).iter() {
             built.insert(next.clone());

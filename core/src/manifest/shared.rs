@@ -10,41 +10,78 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::built::{self, Context, Unit};
+use super::overlay::{Sources, with_external};
 use super::reads::Reads;
-use super::unused_keys::layers;
-use super::{Inputs, SecretFile, merge_sources, overlay, relisted, slips, suspects};
+use super::{Inputs, SecretFile, relisted, suspects};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::hiera::Resolved;
+use crate::hiera::{self, Options, Origins, Part, Resolved};
 use crate::host::Files;
 use crate::render::{Env, Layer, Shared, Slips, Target};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, Text, Value, merge};
-use crate::yaml::{self, Limits, Node};
+use crate::yaml::{self, Limits};
 
 /// The files that a manifest names in `shared_data`, in order.
 #[derive(Debug, Default)]
-pub struct SharedFiles(pub(super) Vec<yaml::Document>);
+pub struct SharedFiles(pub(super) Vec<SharedFile>);
+
+/// A file of `shared_data`.
+#[derive(Clone, Debug)]
+pub(super) struct SharedFile {
+    pub(super) yaml: yaml::Document,
+    pub(super) hiera: hiera::Document,
+    pub(super) path: String,
+    /// Whether the manifest names the file by an absolute path.
+    pub(super) is_of_target: bool,
+    /// The top-level keys that the file has for any machine, without their values.
+    pub(super) keys: Map,
+    /// What the file reads without seeing any final value: see `built`.
+    pub(super) confined_reads: Reads,
+    /// The index of the file among the inherited layers, if a caller has loaded it.
+    pub(super) layer: Option<usize>,
+    /// The final values that the file has read for that caller.
+    pub(super) finals: Map,
+}
 
 /// A file that was resolved.
 #[derive(Clone)]
 pub(super) struct Step<'a> {
-    pub(super) file: &'a yaml::Document,
-    pub(super) path: String,
-    /// The index of the file among the inherited layers, if a caller has loaded it.
-    pub(super) layer: Option<usize>,
+    pub(super) file: &'a SharedFile,
     pub(super) reads: Rc<Reads>,
     /// The top-level keys of the earlier files.
     pub(super) earlier_keys: Map,
-    /// The `Data` that the file has seen.
+    /// The earlier values that the file has seen.
     pub(super) seen: Map,
+    /// The final values that the file has read.
+    pub(super) finals: Map,
     /// The values that the file has given.
     pub(super) data: Map,
 }
 
-/// Receives a file with the environment that its expressions see.
-type Visit<'a> = dyn FnMut(&Source, &Env<'_>) -> Result<()> + 'a;
+impl SharedFile {
+    fn read(listed: &SecretFile, bytes: Vec<u8>) -> Result<Self> {
+        let yaml = parse(&listed.name, bytes)?;
+        let is_of_target = path::is_absolute(&listed.written);
+        let keys = suspects::entries(&yaml).map(|entry| (entry.key.clone(), Value::Null));
+        let confined = is_of_target
+            .then(|| yaml.root())
+            .or(yaml.root().get("hierarchy"));
+        let confined_reads = confined.map(|node| Reads::of_part(Part::Yaml(&yaml, node)));
+        Ok(Self {
+            hiera: hiera::Document::of_parsed(&yaml)?,
+            path: String::new(),
+            is_of_target,
+            keys: Map::from_entries(keys.collect_small()),
+            confined_reads: confined_reads.unwrap_or_default(),
+            layer: None,
+            finals: Map::new(),
+            yaml,
+        })
+    }
+}
 
 impl SharedFiles {
     /// Loads the files of a manifest. `read` returns the bytes of one entry.
@@ -64,7 +101,7 @@ impl SharedFiles {
     ) -> Result<Self> {
         let mut documents = Vec::new();
         for file in files {
-            let document = read(&file).and_then(|bytes| parse(&file.name, bytes));
+            let document = read(&file).and_then(|bytes| SharedFile::read(&file, bytes));
             documents.push(document.map_err(|error| match error.place() {
                 Some(_) => error,
                 None => error.doing(KEY).at(file.site),
@@ -73,13 +110,14 @@ impl SharedFiles {
         Ok(Self(documents))
     }
 
-    /// Loads the files from the manifest's directory, and also returns their paths. A check for
-    /// another machine skips files with an absolute path, and records them in `target`.
+    /// Loads the files from the manifest's directory. A check for another machine skips files with
+    /// an absolute path, and records them in `target`.
     pub(super) fn beside(
         manifest: &yaml::Document,
+        inherited: &Shared,
         inputs: &Inputs<'_>,
         target: Option<&Target>,
-    ) -> Result<(Self, Vec<String>)> {
+    ) -> Result<Self> {
         let path_of = |file: &SecretFile| file.path(inputs.directory, inputs.unpacked);
         let mut files = SecretFile::listed(manifest, KEY)?;
         if let Some(target) = target.filter(|target| !target.is_local) {
@@ -92,67 +130,110 @@ impl SharedFiles {
                 !is_of_target
             });
         }
-        let paths = files.iter().flat_map(path_of).collect_small();
+        let paths: Vec<String> = files.iter().flat_map(path_of).collect_small();
         let read = |file: &SecretFile| inputs.host.read(&path_of(file)?, LARGEST);
-        Ok((Self::load_listed(files, &read)?, paths))
+        let mut loaded = Self::load_listed(files, &read)?;
+        for (file, path) in loaded.0.iter_mut().zip(paths) {
+            let is_same = |other: &str| other == path || inputs.host.is_same_inode(other, &path);
+            let mut layers = inherited.layers.iter();
+            file.layer = layers.rposition(|layer| layer.path.as_deref().is_some_and(is_same));
+            if let Some(at) = file.layer {
+                file.finals = inherited.layers[at].finals.clone();
+            }
+            file.path = path;
+        }
+        Ok(loaded)
     }
 
     /// The texts of the files.
     pub fn sources(&self) -> impl Iterator<Item = &Source> {
-        self.0.iter().map(yaml::Document::source)
+        self.documents().map(yaml::Document::source)
     }
 
-    /// Merges all layers of a top manifest as a run does: the files, then `own`, which is the data
-    /// of `manifest`, then `inputs.overlay`.
+    pub(super) fn documents(&self) -> impl Iterator<Item = &yaml::Document> {
+        self.0.iter().map(|file| &file.yaml)
+    }
+
+    /// Resolves the document that lists these files as a run does, with `inputs.overlay` over it.
+    /// `origins` gets those of the files and of the document.
     ///
     /// # Errors
-    /// If a file cannot be resolved, or `visit` fails.
-    pub fn merge_layers(
+    /// If the document or a file cannot be resolved.
+    pub fn resolve_top(
         &self,
-        manifest: &Source,
-        own: &mut Resolved,
+        document: &hiera::Document,
         inputs: &Inputs<'_>,
-        visit: &mut Visit<'_>,
-    ) -> Result<()> {
-        let (shared, _) = self.resolve(&Shared::default(), own, inputs, visit)?;
-        merge_sources(own, Some(&shared), manifest, inputs, None);
-        Ok(())
+        origins: Option<&mut Origins>,
+    ) -> Result<Resolved> {
+        let context = Context {
+            inputs,
+            sources: &Sources::new(inputs, None),
+            inherited: &Shared::default(),
+            is_open: false,
+        };
+        let slips = Rc::default();
+        let mut own = if document.is_manifest() {
+            Unit::of_manifest(document, &self.0, inputs, &slips)?
+        } else {
+            let world = built::sandbox(None, inputs, &slips);
+            let env = Env::timed(&world, inputs.host);
+            Unit::new(document.draft(&env, &Options::default(), None)?, slips)
+        };
+        if document.source().is_private() {
+            inputs.host.add_private(&own.data().clone().into());
+        }
+        let units = context.build(&mut own, &self.0)?;
+        if let Some(origins) = origins {
+            let secrets = inputs.host.private_values();
+            for unit in units.iter().chain([&own]) {
+                origins.replace(Origins::of_draft(&unit.draft, &secrets));
+            }
+        }
+        let (shared, _) = self.merge(units, &mut own, context)?;
+        let mut resolved = own.draft.resolved;
+        context.merge_sources(&mut resolved, Some(&shared), document.source());
+        Ok(resolved)
     }
 
-    /// Returns the values that a manifest shares with its roles. Adds the rules, levels and warnings
-    /// of the files to `own`, the manifest's data. `paths` are those of the files.
-    pub(super) fn share(
-        &self,
-        (manifest, paths): (&yaml::Document, Vec<String>),
+    /// Finishes `own`, the manifest's data, and adds the rules, levels and warnings of the files to
+    /// it. Returns the values that the manifest shares with its roles.
+    pub(super) fn share<'a>(
+        &'a self,
+        manifest: &yaml::Document,
         inherited: Option<Rc<Shared>>,
-        own: &mut Resolved,
-        inputs: &Inputs<'_>,
+        own: &mut Unit<'a>,
+        context: Context<'_>,
         slips: &Slips,
     ) -> Result<Option<Rc<Shared>>> {
         if self.0.is_empty() {
-            return Ok(inherited);
+            return context.build(own, &[]).map(|_| inherited);
         }
-        let before = inherited.unwrap_or_default();
-        let (mut shared, mut steps) = self.resolve(&before, own, inputs, &mut |_, _| Ok(()))?;
-        for (step, path) in steps.iter_mut().zip(paths) {
-            let is_same = |other: &str| other == path || inputs.host.is_same_inode(other, &path);
-            let mut layers = before.layers.iter();
-            step.layer = layers.rposition(|layer| layer.path.as_deref().is_some_and(is_same));
-            step.path = path;
+        let (before, inputs) = (inherited.unwrap_or_default(), context.inputs);
+        let are_loaded = self.0.iter().all(|file| file.layer.is_some());
+        if are_loaded && picked(own.data(), &before.keys).is_empty() {
+            let units = context.build(&mut Unit::empty(), &self.0)?;
+            let (_, steps) = self.merge(units, own, context)?;
+            let shared = relisted::build_again(&before, &steps, context)?;
+            let context = Context {
+                inherited: &shared,
+                ..context
+            };
+            context.build(own, &[])?;
+            return Ok(Some(shared));
         }
-        let are_loaded = steps.iter().all(|step| step.layer.is_some());
-        if are_loaded && picked(&own.data, &before.keys).is_empty() {
-            return relisted::build_again(&before, &steps, inputs).map(Some);
-        }
+        let units = context.build(own, &self.0)?;
+        let (mut shared, steps) = self.merge(units, own, context)?;
         for step in &steps {
             shared.layers.push(Layer {
-                path: Some(step.path.clone()),
-                file: (!step.reads.0.is_empty()).then(|| step.file.clone()),
+                path: Some(step.file.path.clone()),
+                file: (!step.reads.0.is_empty()).then(|| step.file.yaml.clone()),
                 data: step.data.clone(),
                 seen: step.seen.clone(),
+                finals: step.finals.clone(),
                 result: shared.data.clone(),
             });
         }
+        let own = &mut own.draft.resolved;
         shared.layers.push(Layer {
             data: picked(&own.data, &shared.keys),
             ..Layer::default()
@@ -169,69 +250,63 @@ impl SharedFiles {
         Ok(Some(Rc::new(shared)))
     }
 
-    /// Resolves the files in order, over the inherited values.
-    fn resolve(
+    /// Merges the resolved files in order, over the inherited values.
+    fn merge(
         &self,
-        inherited: &Shared,
-        own: &mut Resolved,
-        inputs: &Inputs<'_>,
-        visit: &mut Visit<'_>,
+        units: Vec<Unit<'_>>,
+        manifest: &mut Unit<'_>,
+        context: Context<'_>,
     ) -> Result<(Shared, Vec<Step<'_>>)> {
+        let (inherited, host) = (context.inherited, context.inputs.host);
         let (mut data, mut keys) = (inherited.data.clone(), inherited.keys.clone());
+        let (own, mut built_keys) = (&mut manifest.draft.resolved, inherited.built_keys.clone());
+        let mut merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
         let mut steps = Vec::new();
-        for file in &self.0 {
-            let earlier = merge::only_maps(data.clone(), picked(&own.data, &keys));
-            let world = slips::world_of_data(file.source(), inputs.facts, inputs.environ)
-                .with_earlier_data(earlier.clone());
-            let env = Env::timed(&world, inputs.host);
-            let resolved = slips::resolve_in(file.source(), &env, inputs.host)?;
-            visit(file.source(), &env)?;
-            let reads = Reads::of_data(file.root(), inputs.host);
-            steps.push(Step {
+        for (file, unit) in self.0.iter().zip(units) {
+            let reads = Reads::of_data(file.yaml.root(), host);
+            own.warnings.extend(unit.missed_value(&merged));
+            let step = Step {
                 file,
-                path: String::new(),
-                layer: None,
                 earlier_keys: keys.clone(),
                 seen: if reads.0.is_empty() {
                     Map::new()
                 } else {
-                    earlier.clone()
+                    merged
                 },
+                finals: unit.finals(),
                 reads: Rc::new(reads),
-                data: resolved.data.clone(),
-            });
-            let entries = layers(file.root()).filter_map(Node::entries).flatten();
-            let named = entries.map(|entry| (entry.key.clone(), Value::Null));
-            keys = merge::shallow(keys, Map::from_entries(named.collect_small()));
+                data: unit.data().clone(),
+            };
+            unit.built_keys.iter().for_each(|key| built_keys.add(key));
+            manifest.final_reads.0.extend(unit.final_reads.0);
+            keys = merge::shallow(keys, file.keys.clone());
+            let resolved = unit.draft.resolved;
             own.add_rules(&resolved);
             own.levels.extend(resolved.levels);
             own.warnings.extend(resolved.warnings);
             data = merge::only_maps(data, resolved.data);
             Value::Map(data.clone()).check_extent()?;
-            let after = merge::only_maps(data.clone(), picked(&own.data, &keys));
-            own.warnings
-                .extend(stale_read(file, &earlier, &after, inputs.host));
+            merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
+            own.warnings.extend(stale_read(&step, &merged, host));
+            steps.push(step);
         }
-        let own = picked(&own.data, &keys);
-        let data = merge::only_maps(data, own.clone());
-        let with_external = with_external(&data, inputs);
+        for key in manifest
+            .built_keys
+            .iter()
+            .filter(|key| keys.get(key).is_some())
+        {
+            built_keys.add(key);
+        }
         let shared = Shared {
-            data,
+            with_external: with_external(&merged, context.inputs.external()),
+            own: merge::only_maps(inherited.own.clone(), picked(&own.data, &keys)),
+            data: merged,
             keys,
-            with_external,
-            own: merge::only_maps(inherited.own.clone(), own),
+            built_keys,
             layers: inherited.layers.clone(),
             suspects: Vec::new(),
         };
         Ok((shared, steps))
-    }
-}
-
-/// Merges the external data of the run over shared values.
-pub(super) fn with_external(data: &Map, inputs: &Inputs<'_>) -> Map {
-    match inputs.overlay {
-        Some(external) => overlay::merged(data, None, &external.data, &external.data),
-        None => data.clone(),
     }
 }
 
@@ -248,24 +323,20 @@ fn paths_of_secrets(slips: &Slips) -> Vec<String> {
     }
 }
 
-/// Merges the shared values over a manifest's own data, for the keys that `own` or `given` has. The
-/// other values need no merging, so that all roles use one copy.
-pub(super) fn merge_over(own: Map, given: Option<&Map>, shared: &Shared) -> Map {
-    let keys = merge::shallow(own.clone(), given.cloned().unwrap_or_default());
-    merge::only_maps(own, picked(&shared.data, &keys))
-}
-
-/// Warns of the first value in a file's `data` that reads another key which the file changes.
-fn stale_read(
-    file: &yaml::Document,
-    before: &Map,
-    after: &Map,
-    files: &dyn Files,
-) -> Option<Error> {
+/// Warns of the first value in a file's `data` that reads the earlier value of another key, although
+/// the file changes that key.
+fn stale_read(step: &Step<'_>, after: &Map, files: &dyn Files) -> Option<Error> {
+    let file = Some(&step.file.yaml).filter(|_| !step.reads.0.is_empty())?;
+    let is_earlier = |key: &str| {
+        step.finals.get(key).is_none()
+            && (step.file.is_of_target || step.earlier_keys.get(key).is_some())
+    };
     for entry in file.root().get("data")?.entries()? {
         for path in &Reads::of_data(&entry.value, files).0 {
-            if path.first().is_some_and(|key| **key != *entry.key)
-                && suspects::find(before, path) != suspects::find(after, path)
+            if path
+                .first()
+                .is_some_and(|key| **key != *entry.key && is_earlier(key))
+                && suspects::find(&step.seen, path) != suspects::find(after, path)
             {
                 let text = format!(
                     "{} does not see the {} of its own file: move it to a later file",

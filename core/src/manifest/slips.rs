@@ -113,11 +113,16 @@ pub fn resolve_data(
 
 /// The sandbox in which a file of data is resolved.
 pub(super) fn world_of_data(source: &Source, facts: &Value, environ: &Map) -> World {
-    let mut slips = Slips::of(source, "", None);
-    slips.ciphertext = Ciphertext::find(facts, environ).into();
     World::sandbox(facts.clone())
         .with_environ(environ.clone())
-        .with_slips(slips.into())
+        .with_slips(of_data(source, facts, environ))
+}
+
+/// Prepares to collect the slips of a file of data.
+pub(super) fn of_data(source: &Source, facts: &Value, environ: &Map) -> Rc<Slips> {
+    let mut slips = Slips::of(source, "", None);
+    slips.ciphertext = Ciphertext::find(facts, environ).into();
+    slips.into()
 }
 
 /// As [`resolve_data`], in a world from [`world_of_data`].

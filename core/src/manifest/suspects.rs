@@ -120,11 +120,11 @@ impl<'a> Search<'a> {
         for (step, again) in self.steps.iter().zip(&meant.steps) {
             let changed = |node: &Node| {
                 let reads = Reads::of_data(node, self.inputs.host).0;
-                (reads.into_iter()).find(|path| differ_at(&step.seen, &again.seen, path))
+                (reads.into_iter()).find(|path| is_changed(step, again, path))
             };
-            let of_levels = step.file.root().get("hierarchy").and_then(changed);
+            let of_levels = step.file.yaml.root().get("hierarchy").and_then(changed);
             let mut done = NameSet::default();
-            for entry in entries(step.file) {
+            for entry in entries(&step.file.yaml) {
                 // Many overrides can have one key.
                 if done.contains(&entry.key) {
                     continue;
@@ -161,7 +161,7 @@ impl<'a> Search<'a> {
                         path,
                         meant,
                         severity,
-                        error.at(entry.site(step.file)),
+                        error.at(entry.site(&step.file.yaml)),
                     ));
                 }
             }
@@ -188,9 +188,10 @@ impl<'a> Search<'a> {
                 let is_list = |value: &Value| value.as_list().is_some();
                 again.seen = merge::deep_maps(seen, without(external, &step.data, is_list));
             }
-            let differs = |path: &Vec<String>| differ_at(&step.seen, &again.seen, path);
+            let differs = |path: &Vec<String>| is_changed(step, &again, path);
             if step.reads.0.iter().any(differs) {
-                let data = self.resolve(step.file.source(), again.seen.clone());
+                let seen = merge::shallow(again.seen.clone(), step.finals.clone());
+                let data = self.resolve(step.file.yaml.source(), seen);
                 again.data = data.unwrap_or(again.data);
             }
             data = merge::only_maps(data, again.data.clone());
@@ -219,9 +220,9 @@ impl<'a> Search<'a> {
         let mut lost = Map::new();
         let (theirs, external) = (&self.inherited.data, self.external());
         let steps = self.steps.iter().enumerate();
-        for (at, step) in steps.filter(|(_, step)| step.layer.is_some()) {
+        for (at, step) in steps.filter(|(_, step)| step.file.layer.is_some()) {
             let mut done = NameSet::default();
-            for entry in entries(step.file).filter(|entry| done.insert(entry.key.clone())) {
+            for entry in entries(&step.file.yaml).filter(|entry| done.insert(entry.key.clone())) {
                 for path in differences(theirs, &step.data, &entry.key) {
                     if let Some(meant) = find(theirs, &path)
                         && self.resets(at, &path)
@@ -233,7 +234,7 @@ impl<'a> Search<'a> {
                             path.join("."),
                             self.manifest.source().name()
                         ));
-                        let error = error.at(entry.site(step.file));
+                        let error = error.at(entry.site(&step.file.yaml));
                         insert(&mut lost, &path, meant.clone());
                         let meant = Some(meant.clone());
                         suspects.push(self.suspect(path, meant, Severity::Plain, error));
@@ -252,9 +253,9 @@ impl<'a> Search<'a> {
         let replaces = |step: &Step<'_>| has(&step.data) && !step.reads.covers(path);
         let (step, later) = (&self.steps[at], &self.steps[at + 1..]);
         let is_discarded = |(index, layer): (usize, &Layer)| {
-            Some(index) > step.layer
+            Some(index) > step.file.layer
                 && has(&layer.data)
-                && later.iter().all(|step| step.layer != Some(index))
+                && later.iter().all(|step| step.file.layer != Some(index))
         };
         replaces(step)
             && !has(self.own)
@@ -268,7 +269,7 @@ impl<'a> Search<'a> {
         let (theirs, external) = (&self.inherited.own, self.external());
         let none = Reads::default();
         let files = self.steps.iter().rev();
-        let files = files.map(|step| (step.file, &step.data, &*step.reads));
+        let files = files.map(|step| (&step.file.yaml, &step.data, &*step.reads));
         for (file, data, reads) in [(self.manifest, self.own, &none)].into_iter().chain(files) {
             let mut done = NameSet::default();
             for entry in entries(file).filter(|entry| done.insert(entry.key.clone())) {
@@ -307,14 +308,20 @@ impl<'a> Search<'a> {
     ) {
         let (host, external) = (self.inputs.host, self.external());
         for (at, step) in self.steps.iter().enumerate() {
-            let has = |key| step.file.root().get("ccm").and_then(|ccm| ccm.get(key));
+            let has = |key| {
+                step.file
+                    .yaml
+                    .root()
+                    .get("ccm")
+                    .and_then(|ccm| ccm.get(key))
+            };
             // A manifest can serve as a file of data, and then lists files for its own run.
             if has("resources").or(has("resources_jet_file")).is_some() {
                 continue;
             }
             for key in ["secrets", shared::KEY] {
-                for file in SecretFile::listed(step.file, key).unwrap_or_default() {
-                    let paths = [&path::parent(&step.path), self.inputs.directory]
+                for file in SecretFile::listed(&step.file.yaml, key).unwrap_or_default() {
+                    let paths = [&path::parent(&step.file.path), self.inputs.directory]
                         .map(|directory| path::resolve(directory, &file.written));
                     let is_same = |other: &String| {
                         paths.iter().any(|path| {
@@ -365,8 +372,7 @@ impl<'a> Search<'a> {
 
     /// The data of `secrets` and `--hiera`.
     fn external(&self) -> Map {
-        let overlay = self.inputs.overlay;
-        overlay.map_or_else(Map::new, |overlay| overlay.data.clone())
+        self.inputs.external().cloned().unwrap_or_default()
     }
 
     fn suspect(
@@ -384,6 +390,14 @@ impl<'a> Search<'a> {
             error,
         }
     }
+}
+
+/// Whether a file sees another value at `path` when it is resolved `again`. A final value stays.
+fn is_changed(step: &Step<'_>, again: &Step<'_>, path: &[String]) -> bool {
+    let is_final = path
+        .first()
+        .is_some_and(|key| step.finals.get(key).is_some());
+    !is_final && differ_at(&step.seen, &again.seen, path)
 }
 
 /// Whether the external data replaces the value at `path`. Its lists are only joined.
@@ -460,8 +474,8 @@ fn without(map: &Map, other: &Map, test: fn(&Value) -> bool) -> Map {
 }
 
 /// Why a built value is a suspect, and what to do. Each follows the name of the key that changes.
-const BY_SECRET: &str = "which a secret sets, but a shared file sees no secret: build the value \
-    in the resource or its template";
+const BY_SECRET: &str = "which a secret sets, but this file sees only the value of the earlier \
+    files: remove that default, or build the value in the manifest";
 const BY_MANIFEST: &str = "which the manifest sets, but no earlier shared file has: give that key \
     a default in an earlier file";
 const BY_ROLE: &str = "whose value from the caller is replaced, since this role lists \

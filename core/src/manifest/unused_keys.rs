@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::paths::{folder_of, literal_start};
 use super::reads::Reads;
-use super::{Document, Inputs, Resources, SharedFiles, Unknown};
+use super::{Document, Inputs, Resources, SecretFile, SharedFiles, Unknown};
 use crate::error::Error;
 use crate::host::{FileKind, Files};
 use crate::span::Source;
@@ -37,7 +37,8 @@ pub(super) fn in_manifest(
         if !files.0.is_empty() || !children.is_empty() || document.yaml.source().modules().is_some()
         {
             known.add_roles(children, inputs.host);
-            let reads = Reads::of(document, &folder, inputs.host);
+            let mut reads = Reads::of(document, &folder, inputs.host);
+            files.documents().for_each(|file| reads.add_values(file));
             warnings = known.kept_from_roles(&document.yaml, &reads, shared, inputs);
             known.add_reads(&reads);
             known.in_shared(document, files, inputs, &mut warnings);
@@ -45,13 +46,18 @@ pub(super) fn in_manifest(
     }
     // An override would otherwise get a second, less exact warning.
     if warnings.is_empty() {
-        return in_overrides(document, shared, inputs);
+        return in_overrides(document, files, shared, inputs);
     }
     warnings
 }
 
 /// Warns of the keys in a manifest's overrides that it neither declares in `data` nor reads.
-fn in_overrides(document: &Document, shared: &Map, inputs: &Inputs<'_>) -> Vec<Error> {
+fn in_overrides(
+    document: &Document,
+    files: &SharedFiles,
+    shared: &Map,
+    inputs: &Inputs<'_>,
+) -> Vec<Error> {
     let (root, source) = (document.yaml.root(), document.yaml.source());
     let (mut known, mut warnings) = (KnownKeys::default(), Vec::new());
     let data = root.get("data").filter(|_| !levels(root).is_empty());
@@ -67,6 +73,7 @@ fn in_overrides(document: &Document, shared: &Map, inputs: &Inputs<'_>) -> Vec<E
         &Folder::new(inputs.directory, inputs.unpacked),
         inputs.host,
     );
+    known.add_shared(files);
     let reads_all = known.reads.has(&[]);
     for level in levels(root) {
         known.find_unknown(&level.value, &mut Vec::new(), &mut |entry, above, near| {
@@ -91,16 +98,28 @@ pub fn misspelt_keys(
     directory: &str,
     files: &dyn Files,
 ) -> Vec<Error> {
-    let (mut known, mut warnings) = (KnownKeys::default(), Vec::new());
-    let mut children = Vec::new();
+    let (mut known, mut children) = (KnownKeys::default(), Vec::new());
     known.add_source(manifest, directory, files, &mut children);
     known.add_roles(children, files);
-    for source in data {
-        if let Ok(document) = yaml::read(source, &Limits::default()) {
-            known.misspelt(&document, IN_MANIFEST, &|_, _, _| false, &mut warnings);
+    let search = |known: &mut KnownKeys| {
+        let mut warnings = Vec::new();
+        for source in data {
+            if let Ok(document) = yaml::read(source, &Limits::default()) {
+                known.misspelt(&document, IN_MANIFEST, &|_, _, _| false, &mut warnings);
+            }
         }
+        warnings
+    };
+    if search(&mut known).is_empty() {
+        return Vec::new();
     }
-    warnings
+    // A shared file may read such a key. The files are only loaded now, since that takes long.
+    let read = |file: &SecretFile| files.read(&file.path(directory, false)?, LARGEST);
+    let document = yaml::read(manifest, &Limits::default());
+    let shared = document.and_then(|document| SharedFiles::load(&document, &read));
+    known.add_shared(&shared.unwrap_or_default());
+    known.unknown = 0;
+    search(&mut known)
 }
 
 fn warning(
@@ -147,6 +166,12 @@ impl KnownKeys {
             declare(data, &mut Vec::new(), &mut self.all);
         }
         self.add_reads(&Reads::of(document, folder, files));
+    }
+
+    fn add_shared(&mut self, files: &SharedFiles) {
+        let mut reads = Reads::default();
+        files.documents().for_each(|file| reads.add_values(file));
+        self.add_reads(&reads);
     }
 
     fn add_reads(&mut self, reads: &Reads) {
@@ -199,10 +224,10 @@ impl KnownKeys {
         inputs: &Inputs<'_>,
         warnings: &mut Vec<Error>,
     ) {
-        for file in &files.0 {
+        for file in files.documents() {
             self.add_reads(&Reads::of_data(file.root(), inputs.host));
         }
-        let all = || files.0.iter().chain([&manifest.yaml]).enumerate();
+        let all = || files.documents().chain([&manifest.yaml]).enumerate();
         for (at, document) in all().filter(|_| !files.0.is_empty()) {
             let is_meant = |entry: &Entry, above: &[String], near: &str| {
                 let has = |file: &yaml::Document, key| {
@@ -210,7 +235,7 @@ impl KnownKeys {
                 };
                 has_other_use(entry, document, inputs)
                     || all().any(|(other, file)| other != at && has(file, &entry.key))
-                    || files.0.iter().skip(at + 1).any(|later| has(later, near))
+                    || files.documents().skip(at + 1).any(|later| has(later, near))
             };
             let home = if at < files.0.len() {
                 IN_ROLE

@@ -1,13 +1,13 @@
 //! The rules for a name that is missing or null, in all three languages.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Env;
 use super::slips::{Severity, Slip};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, RenderFault, Result};
 use crate::names::Usage;
 use crate::span::{Site, Source, Span};
 use crate::text::nearest::{has_same_letters, hint, is_one_edit, nearest};
@@ -150,6 +150,7 @@ impl Env<'_> {
         };
         let hint = meant.map_or_else(String::new, |path| format!("did you mean {path}? If not, "));
         let error = Error::advising(format!("{parent}.{name} {state}"), &(hint + remedy));
+        let error = self.for_role(error, &[parent, name].join("."));
         let mut slip = Slip::new(severity, placed(error));
         slip.near = near.map(
             |key| match variable_of(parent.trim_start_matches(['$', '.'])) {
@@ -301,7 +302,41 @@ impl Env<'_> {
             .nearest_to(path)
             .map(|path| format!("did you mean {dot}{path}? If not, "));
         let advice = hint.unwrap_or_default() + remedy;
-        Error::advising(format!("{expression} {effect}"), &advice).at(site.clone())
+        let error = Error::advising(format!("{expression} {effect}"), &advice);
+        self.for_role(error, path).at(site.clone())
+    }
+
+    /// The error for an expression that would print null.
+    pub(super) fn printed_nil(&self, expression: &str) -> Error {
+        let fault = RenderFault::NilInText {
+            expression: expression.into(),
+            nearest: self.nearest_to(expression),
+        };
+        self.for_role(fault.into(), expression)
+    }
+
+    /// Replaces the advice of an error about the missing `path`, if a caller has that value. A
+    /// default would silently take its place.
+    pub(super) fn for_role(&self, error: Error, path: &str) -> Error {
+        match self.advice_for_role(path) {
+            Some(advice) => Error::advising(error.without_advice().to_string(), &advice),
+            None => error,
+        }
+    }
+
+    pub(super) fn advice_for_role(&self, path: &str) -> Option<String> {
+        let mut names = path
+            .split(|letter| !is_of_path(letter) || letter == '.')
+            .filter(|name| !name.is_empty());
+        names
+            .next()
+            .filter(|root| variable_of(root) == Some("data"))?;
+        let key = names.next()?;
+        let own = self.world.data().as_map()?.get(key);
+        self.world
+            .slips
+            .advice_for_role(key)
+            .filter(|_| own.is_none_or(|own| *own == Value::Null))
     }
 
     /// Notes the first null that a template prints. The resource fails unless it writes nothing.

@@ -164,8 +164,11 @@ impl Env<'_> {
             (_, Missing::Empty) => Ok(Value::from("")),
             (_, Missing::Refused) => {
                 let nearest = self.nearest_to(path);
-                let path = path.into();
-                Err(RenderFault::LookupMissing { path, nearest }.into())
+                let fault = RenderFault::LookupMissing {
+                    path: path.into(),
+                    nearest,
+                };
+                Err(self.for_role(fault.into(), path))
             }
         }
     }

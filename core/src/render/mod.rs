@@ -58,7 +58,7 @@ use self::compile::cached;
 use self::template_name::Caller;
 use self::world::Nil;
 use crate::error::expr::ExprFault;
-use crate::error::{Error, Kind, RenderFault, Result};
+use crate::error::{Error, Kind, Result};
 use crate::expr::Program;
 use crate::host::{Accounts, Clock, Files, Host, Network};
 use crate::names::{Fuel, Scope};
@@ -262,6 +262,12 @@ impl<'a> Env<'a> {
         Ok(value)
     }
 
+    /// As [`Env::typed_from`], for a template in data.
+    pub(crate) fn data_value(&self, text: &str, fuel: &Fuel) -> Result<Value> {
+        let result = self.passing_on(true).typed_from(text, fuel);
+        result.or_else(|fault| refused_lookup::marker_for(&fault).ok_or(fault))
+    }
+
     /// As [`Env::typed`], but it is an error to print null into text. A text that consists of one
     /// expression can still result in null.
     ///
@@ -359,8 +365,12 @@ impl<'a> Env<'a> {
         let before = site.source.text().get(..site.span.end as usize);
         let is_end = |letter: char| !(letter.is_alphanumeric() || "._-".contains(letter));
         let path = before.unwrap_or_default().rsplit(is_end).next();
-        match self.nearest_to(path.unwrap_or_default()) {
-            Some(nearest) => fault.with_hint(&format!("did you mean {nearest}?")),
+        let path = path.unwrap_or_default();
+        let similar = self
+            .nearest_to(path)
+            .map(|nearest| format!("did you mean {nearest}?"));
+        match self.advice_for_role(path).or(similar) {
+            Some(hint) => fault.with_hint(&hint),
             None => fault,
         }
     }
@@ -479,13 +489,7 @@ impl<'a> Env<'a> {
         earlier: usize,
     ) -> Result<()> {
         let inner = text.get(expression.inner.clone()).unwrap_or("");
-        let error = || {
-            let fault = RenderFault::NilInText {
-                expression: inner.into(),
-                nearest: self.nearest_to(inner),
-            };
-            pass.sited(fault.into(), expression)
-        };
+        let error = || pass.sited(self.printed_nil(inner), expression);
         match (pass.null, &self.world.nil) {
             (Printed::Refused | Printed::OnlyScalars, _) => return Err(error()),
             (Printed::Slip, _) => self.printed_null(&error),

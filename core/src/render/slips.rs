@@ -21,7 +21,7 @@ use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
-use crate::value::{NameSet, Text, Value};
+use crate::value::{Map, NameSet, Text, Value};
 
 /// How sure ccm is that the author has made a slip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,6 +90,8 @@ pub(crate) struct Slips {
     /// The names in the code of the manifest, its templates and its children.
     pub(crate) words: OnceCell<NameSet>,
     pub(crate) caller: Option<Rc<Self>>,
+    /// The manifest's data, for the advice to its roles.
+    pub(crate) data: OnceCell<Map>,
     /// Whether mistakes and warnings are errors. Plain warnings never are.
     pub(crate) is_strict: bool,
     pub(crate) ciphertext: Rc<Ciphertext>,
@@ -120,6 +122,18 @@ impl Slips {
             caller,
             ..Self::default()
         }
+    }
+
+    /// The advice for a key that the manifest lacks, if one of its callers has a value for it.
+    pub(crate) fn advice_for_role(&self, key: &str) -> Option<String> {
+        let callers = core::iter::successors(self.caller.as_ref(), |slips| slips.caller.as_ref());
+        let mut values = callers.filter_map(|caller| caller.data.get()?.get(key));
+        values.any(|value| *value != Value::Null).then(|| {
+            format!(
+                "a role does not see its caller's data: pass {key} in the `data` of the `apply`, or \
+                 move it to a file of `shared_data`"
+            )
+        })
     }
 
     /// Adds a slip. Of several at one place, the most severe is kept.

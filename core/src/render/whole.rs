@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{Env, Pass, Printed, cached, expressions};
-use crate::error::{Error, RenderFault, Result};
+use crate::error::{Error, Result};
 use crate::expr::Program;
 use crate::names::Fuel;
 use crate::span::Source;
@@ -34,7 +34,8 @@ impl Env<'_> {
                 let hint = nearest.map(|path| format!("did you mean {path}? If not, "));
                 let advice =
                     hint.unwrap_or_default() + "give a default with ?? or lookup(key, default)";
-                Err(Error::advising(format!("{expression:?} is null"), &advice))
+                let error = Error::advising(format!("{expression:?} is null"), &advice);
+                Err(self.for_role(error, expression))
             }
             Value::List(items) if items.iter().any(|item| matches!(item, Value::Null)) => Err(
                 Error::invalid(format!("{expression:?} has an item that is null")),
@@ -59,20 +60,28 @@ impl Env<'_> {
         let Some(expression) = whole_expression(text) else {
             return self.strict_text(text).map(Text::from);
         };
-        match self.strict_typed(text)? {
-            Value::Null => Err(RenderFault::NilInText {
-                expression: expression.into(),
-                nearest: self.nearest_to(expression),
-            }
-            .into()),
+        self.scalar(self.strict_typed(text)?, expression, text)
+    }
+
+    /// The text for the `result` of a whole expression.
+    fn scalar(&self, result: Value, expression: &str, text: &str) -> Result<Text> {
+        match result {
+            Value::Null => Err(self.printed_nil(expression)),
             value => Ok(padded(as_text(&value)?, text)),
         }
     }
 
     /// Like [`Env::scalar_text`], but also rejects a list or a map that is embedded in other text.
     pub(crate) fn name_text(&self, text: &str) -> Result<Text> {
-        if whole_expression(text).is_some() {
-            return self.scalar_text(text);
+        if let Some(expression) = whole_expression(text) {
+            return match self.strict_typed(text)? {
+                Value::List(_) if self.entry.is_none() => Err(Error::invalid(format!(
+                    "the expression gives a list where text is needed; for one resource per item, \
+                     write \"{{{{ Item }}}}\" as the name, with `each: {:?}`",
+                    text.trim()
+                ))),
+                result => self.scalar(result, expression, text),
+            };
         }
         let filled = self.filled(text, &Pass::new(&Fuel::new(), Printed::OnlyScalars))?;
         Ok(filled.text.into())

@@ -9,7 +9,7 @@ use super::compile::Compiled;
 use super::{Commands, Paths, Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
-use crate::value::{Map, Shape, Value};
+use crate::value::{Map, NameSet, Shape, Value};
 use crate::yaml;
 
 /// The values that templates can use.
@@ -58,6 +58,8 @@ pub(crate) struct Shared {
     pub(crate) with_external: Map,
     /// The values that the manifests have put over their files.
     pub(crate) own: Map,
+    /// The keys whose values depend on a final value: see `manifest::built`.
+    pub(crate) built_keys: NameSet,
     /// The sources of `data`. Later ones win.
     pub(crate) layers: Vec<Layer>,
     /// Sorted by path.
@@ -72,8 +74,10 @@ pub(crate) struct Layer {
     /// The file, if it reads `Data`.
     pub(crate) file: Option<yaml::Document>,
     pub(crate) data: Map,
-    /// The `Data` that the file has seen, if it reads any.
+    /// The earlier values that the file has seen, if it reads any.
     pub(crate) seen: Map,
+    /// The final values that the file has read.
+    pub(crate) finals: Map,
     /// The shared values of the manifest that has resolved the file.
     pub(crate) result: Map,
 }
@@ -179,7 +183,7 @@ impl World {
         Self { shared, ..self }
     }
 
-    /// Gives a sandbox the `Data` that a file of `shared_data` can read.
+    /// Gives a sandbox the `Data` that its values can read.
     pub(crate) fn with_earlier_data(mut self, data: Map) -> Self {
         (self.variables[1].1, self.absent[1]) = (data.into(), false);
         self

@@ -50,6 +50,11 @@ pub trait LazyMap: Send + Sync + RefUnwindSafe {
         None
     }
 
+    /// Of a run's external data, the part that private files give.
+    fn private(&self) -> Option<&Map> {
+        None
+    }
+
     /// The files that have supplied encrypted values, each with all its entries, in the order in
     /// which they were merged.
     fn encrypted_files(&self) -> &[(String, Map)] {
@@ -97,6 +102,14 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => None,
             Content::Lazy(source) => source.secrets(),
+        }
+    }
+
+    /// See [`LazyMap::private`].
+    pub(crate) fn private(&self) -> Option<&Self> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.private(),
         }
     }
 

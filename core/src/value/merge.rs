@@ -31,10 +31,20 @@ pub fn deep_maps(base: Map, over: Map) -> Map {
 
 /// As [`deep_maps`], but lists are replaced.
 pub(crate) fn only_maps(base: Map, over: Map) -> Map {
-    join(base, over, |base, over| match (base, over) {
+    join(base, over, replacing_lists)
+}
+
+/// As [`deep`], but lists are replaced.
+pub(crate) fn replacing_lists(base: Value, over: Value) -> Value {
+    match (base, over) {
         (Value::Map(base), Value::Map(over)) => Value::Map(only_maps(base, over)),
         (_, over) => over,
-    })
+    }
+}
+
+/// Whether a value is set, and no merge keeps anything of the value below it.
+pub(crate) fn replaces_all(over: &Value) -> bool {
+    !matches!(over, Value::Null | Value::List(_) | Value::Map(_))
 }
 
 /// Merges `over` into `base` without recursing: its values replace those with the same key.

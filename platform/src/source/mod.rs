@@ -368,6 +368,10 @@ impl Network for Linux {
         self.private.borrow().clone()
     }
 
+    fn add_private(&self, value: &Value) {
+        self.private.borrow_mut().add_value(value);
+    }
+
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {
         self.is_current_with(path, address, &[])
     }

@@ -398,6 +398,10 @@ impl Network for Memory {
         self.private.borrow().clone()
     }
 
+    fn add_private(&self, value: &Value) {
+        self.private.borrow_mut().add_value(value);
+    }
+
     fn is_current(&self, path: &str, address: &str) -> Result<bool> {
         let wanted = self.download(address)?;
         match self.stat_target(path)? {

@@ -499,7 +499,9 @@ impl<'a> Block<'a> {
         match env.name_text(text).map_err(placed) {
             // Without `each`, only warn about a list or a map in a name, and print it as the
             // reference does.
-            Err(warning) if self.reading.entry.is_none() => {
+            Err(warning)
+                if self.reading.entry.is_none() && render::whole_expression(text).is_none() =>
+            {
                 let name = env.allowing_lists().scalar_text(text).map_err(placed)?;
                 self.reading.warn(warning);
                 Ok(name)

@@ -267,6 +267,7 @@ impl Network for Preview<'_> {
         ) -> Result<Option<Vec<Vec<u8>>>>;
         fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>>;
         fn private_values(&self) -> Secrets;
+        fn add_private(&self, value: &Value) -> ();
         fn is_current(&self, path: &str, address: &str) -> Result<bool>;
         fn is_current_with(
             &self, path: &str, address: &str, headers: &[(String, String)]

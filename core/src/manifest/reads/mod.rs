@@ -9,6 +9,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+mod expression;
+
 use super::paths::{COMPUTED, folder_of, literal_start};
 use super::{Document, Item, Resources};
 use crate::collect::CollectSmall;
@@ -23,7 +25,7 @@ use crate::yaml::{Entry, Node};
 
 /// The paths in `Data` that a manifest can read. Each includes everything below it, so the empty
 /// path means all data.
-#[derive(Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Reads(pub(super) BTreeSet<Vec<String>>);
 
 impl Reads {
@@ -31,6 +33,7 @@ impl Reads {
     pub(super) fn of(document: &Document, folder: &Folder, files: &dyn Files) -> Self {
         let mut search = Search::new(folder, files);
         search.manifest(document);
+        search.reads.add_values(&document.yaml);
         while let Some((path, code)) = search.waiting.pop() {
             if search.reads.has(&[]) {
                 break;
@@ -336,9 +339,9 @@ impl<'a> Search<'a> {
                 self.path(function, before.trim(), after);
             }
             rest = match function.map(|function| function.argument) {
-                Some(Argument::Key) => self.lookup(after),
+                Some(Argument::Key) => self.reads.lookup(after),
                 Some(Argument::Template) => self.call(word, after),
-                None if matches!(word, "Data" | "data") => self.members(after),
+                None if matches!(word, "Data" | "data") => self.reads.members(after),
                 _ => after,
             };
         }
@@ -387,42 +390,6 @@ impl<'a> Search<'a> {
             _ => Use::MaybeRead,
         };
         self.paths.get_or_insert_default().push((path, usage));
-    }
-
-    /// Records the data path in a member chain such as `.a?.b["c"]`, and returns the remaining
-    /// text.
-    fn members<'t>(&mut self, mut rest: &'t str) -> &'t str {
-        let mut path = Vec::new();
-        while let Some((name, after)) = member(rest) {
-            // Stop at a method call, or at a name that is partly computed by a template.
-            if after.starts_with('(') || after.starts_with("[[") {
-                break;
-            }
-            path.push(name.into());
-            rest = after;
-        }
-        self.reads.0.insert(path);
-        rest
-    }
-
-    /// Records the data path passed to `lookup`, up to the first component that is not a plain
-    /// name.
-    fn lookup<'t>(&mut self, arguments: &'t str) -> &'t str {
-        let Some((path, rest)) = first_argument(arguments) else {
-            self.reads.add_all();
-            return arguments;
-        };
-        let mut names: Vec<&str> = path.split('.').collect_small();
-        if rest.trim_start().starts_with('+') {
-            names.pop();
-        }
-        let is_plain =
-            |name: &&str| !name.is_empty() && name.chars().all(|it| is_of_name(it) || it == '-');
-        let mut names = names.into_iter().take_while(is_plain);
-        if matches!(names.next(), Some("data" | "Data") | None) {
-            self.reads.0.insert(names.map(String::from).collect_small());
-        }
-        rest
     }
 
     /// Queues the file named in a call to `template` or `jet`, and returns the text that remains to
@@ -541,16 +508,6 @@ pub(super) fn is_of_name(letter: char) -> bool {
 
 pub(super) fn split_name(text: &str) -> (&str, &str) {
     text.split_at(text.find(|it| !is_of_name(it)).unwrap_or(text.len()))
-}
-
-/// Parses a leading `.a`, `?.a` or `["a"]` into the member name and the remaining text.
-fn member(text: &str) -> Option<(&str, &str)> {
-    let text = text.strip_prefix('?').unwrap_or(text);
-    if let Some(index) = text.strip_prefix('[') {
-        let (name, rest) = quoted(index)?;
-        return Some((name, rest.strip_prefix(']')?));
-    }
-    Some(split_name(text.strip_prefix('.')?)).filter(|(name, _)| !name.is_empty())
 }
 
 /// Splits off a function's first argument if it is a quoted string. The opening parenthesis is

@@ -1,0 +1,116 @@
+//! A document that is resolved, apart from the values that its caller has postponed.
+//!
+//! The draft keeps the defaults and each level apart, so that a postponed value can still be merged
+//! in its place. `manifest::built` decides which values wait, and evaluates them.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::hierarchy::Merge;
+use super::{Part, Resolved};
+use crate::error::Result;
+use crate::names::Fuel;
+use crate::render::Env;
+use crate::span::Source;
+use crate::value::{Map, NameSet, Text, Value, merge};
+
+/// The data of a document, with the sections that it was merged from.
+pub(crate) struct Draft {
+    pub(crate) source: Source,
+    pub(crate) resolved: Resolved,
+    /// All expressions and levels of the document share this budget.
+    pub(crate) fuel: Fuel,
+    /// The templates whose results must not be shown, since they read a secret.
+    pub(crate) private_templates: NameSet,
+    pub(super) merge: Merge,
+    /// The defaults, and then each level that is used.
+    pub(super) sections: Vec<Section>,
+}
+
+pub(super) struct Section {
+    pub(super) name: String,
+    pub(super) data: Map,
+}
+
+/// A top-level value of a section, as it is written.
+#[derive(Clone, Copy)]
+pub(crate) struct Written<'a> {
+    pub(crate) key: &'a Text,
+    pub(crate) part: Part<'a>,
+    section: usize,
+}
+
+/// Returns a placeholder for a value that is not to be evaluated yet.
+pub(crate) type Postpone<'a, 'p> = dyn FnMut(Written<'a>) -> Option<Value> + 'p;
+
+impl Draft {
+    /// A draft without any data.
+    pub(crate) fn new(source: Source) -> Self {
+        Self {
+            source,
+            resolved: Resolved::default(),
+            fuel: Fuel::new(),
+            private_templates: NameSet::default(),
+            merge: Merge::First,
+            sections: Vec::new(),
+        }
+    }
+
+    /// Evaluates the values of a section, but not its keys, and returns the section's data.
+    pub(super) fn add_section<'a>(
+        &mut self,
+        name: &str,
+        section: Part<'a>,
+        env: &Env<'_>,
+        postpone: &mut Postpone<'a, '_>,
+    ) -> Result<Map> {
+        let members = section.members().unwrap_or_default();
+        let mut entries = Vec::with_capacity(members.len());
+        for (key, part) in members {
+            let section = self.sections.len();
+            let value = match postpone(Written { key, part, section }) {
+                Some(placeholder) => placeholder,
+                None => part.expand(name, key, &mut |_, text| env.data_value(text, &self.fuel))?,
+            };
+            entries.push((key.clone(), value));
+        }
+        let data = Map::from_entries(entries);
+        self.sections.push(Section {
+            name: name.into(),
+            data: data.clone(),
+        });
+        Ok(data)
+    }
+
+    /// The name of the section that has a value.
+    pub(crate) fn section_of(&self, written: Written<'_>) -> &str {
+        &self.sections[written.section].name
+    }
+
+    /// Whether a later level replaces all of a value.
+    pub(crate) fn is_replaced(&self, written: Written<'_>) -> bool {
+        let mut later = self.sections[written.section + 1..].iter();
+        let next = later.find_map(|section| section.data.get(written.key));
+        next.is_some_and(|value| self.merge == Merge::First || merge::replaces_all(value))
+    }
+
+    /// Replaces the placeholder of a value. [`Draft::merge_again`] must follow.
+    pub(crate) fn set(&mut self, written: Written<'_>, value: Value) {
+        let section = &mut self.sections[written.section];
+        section.data.insert(written.key.clone(), value);
+    }
+
+    /// Merges the sections for one key.
+    pub(crate) fn merge_again(&mut self, key: &Text) -> Result<()> {
+        self.fuel.scan(self.sections.len())?;
+        let sections = self.sections.iter();
+        let mut values = sections.filter_map(|section| section.data.get(key).cloned());
+        let value = match self.merge {
+            Merge::First => values.next_back(),
+            Merge::Deep => values.reduce(merge::deep),
+        };
+        let value = value.unwrap_or_default();
+        self.resolved.data.insert(key.clone(), value);
+        self.resolved.check_extent()
+    }
+}

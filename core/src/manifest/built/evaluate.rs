@@ -1,0 +1,389 @@
+//! Evaluates the postponed values of a manifest and its shared files.
+//!
+//! A node of the graph is a top-level key of one document. Within a circle, a read of a final value
+//! finds nothing. Reads of earlier values only lead to the manifest or to earlier files, so they
+//! still work if the nodes of a circle are evaluated in that order.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::privacy::{Privacy, read};
+use super::{Context, Unit, order, sandbox};
+use crate::collect::{CollectSmall, ExtendSmall};
+use crate::error::expr::ExprFault;
+use crate::error::{Error, Kind, Result};
+use crate::hiera::{Part, Written, use_of_data};
+use crate::manifest::overlay;
+use crate::manifest::reads::Reads;
+use crate::render::Env;
+use crate::text::nearest::hint;
+use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
+
+/// Replaces all placeholders. The first of the `units` is the manifest.
+pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<()> {
+    let mut builder = Builder {
+        earlier: units.iter().map(|unit| Earlier::of(unit)).collect_small(),
+        units,
+        context,
+        nodes: Vec::new(),
+        by_key: NameMap::default(),
+        finals: NameMap::default(),
+        unknown: NameSet::default(),
+        privacy: Privacy::new(context.inputs),
+    };
+    builder.add_nodes();
+    for component in order::components(&builder.edges()) {
+        for node in &component {
+            builder.evaluate_node(*node, &component)?;
+        }
+    }
+    builder.privacy.publish(context.inputs.host);
+    Ok(())
+}
+
+struct Builder<'b, 'u, 'a> {
+    units: &'b mut [&'u mut Unit<'a>],
+    context: Context<'b>,
+    /// Sorted by unit.
+    nodes: Vec<Node<'a>>,
+    /// The indices of the nodes of each key.
+    by_key: NameMap<Vec<usize>>,
+    /// A cache of the final values.
+    finals: NameMap<Option<Value>>,
+    /// The earlier values of each unit.
+    earlier: Vec<Earlier>,
+    /// In a check: the keys whose values need data that only the target has.
+    unknown: NameSet,
+    privacy: Privacy,
+}
+
+#[derive(Clone)]
+struct Node<'a> {
+    unit: usize,
+    key: Text,
+    /// The postponed values of that key which take effect.
+    values: Vec<Written<'a>>,
+}
+
+/// The earlier values of a file. A placeholder is replaced when it is first read.
+struct Earlier {
+    data: Map,
+    updated: NameSet,
+    is_complete: bool,
+}
+
+/// Why a read finds nothing.
+enum Gap<'p> {
+    AllData,
+    OwnKey,
+    Circle(&'p str),
+    Missing(&'p str),
+}
+
+impl Earlier {
+    fn of(unit: &Unit<'_>) -> Self {
+        let view = unit.view.as_ref();
+        Self {
+            data: view.map(|view| view.confined.clone()).unwrap_or_default(),
+            updated: NameSet::default(),
+            is_complete: false,
+        }
+    }
+}
+
+impl<'a> Builder<'_, '_, 'a> {
+    /// Adds the nodes. A default that is replaced is not evaluated, so it need not find its keys.
+    fn add_nodes(&mut self) {
+        for (at, unit) in self.units.iter().enumerate() {
+            for (key, values) in unit.postponed.iter() {
+                let is_own = at == MANIFEST && !self.is_shared(key);
+                let outer = is_own.then(|| self.merged(key, None)).flatten();
+                let mut values = values.clone();
+                values.retain(|written| !unit.draft.is_replaced(*written));
+                if !outer.is_some_and(|value| merge::replaces_all(&value)) {
+                    self.by_key.entry(key.clone()).push(self.nodes.len());
+                    self.nodes.push(Node {
+                        unit: at,
+                        key: key.clone(),
+                        values,
+                    });
+                }
+            }
+        }
+    }
+
+    /// The nodes that each node reads. One more node for each unit stands for all its earlier values.
+    fn edges(&self) -> Vec<Vec<usize>> {
+        let mut edges = Vec::new();
+        for node in &self.nodes {
+            let mut own = Vec::new();
+            for path in node
+                .values
+                .iter()
+                .flat_map(|value| Reads::of_part(value.part).0)
+            {
+                let Some(key) = path.first() else {
+                    own.push(self.nodes.len() + node.unit);
+                    continue;
+                };
+                let is_final = self.sees_final(node, key);
+                let is_read = |other: &usize| is_final || self.is_earlier(*other, node.unit);
+                own.extend_small(self.nodes_of(key).iter().copied().filter(is_read));
+            }
+            edges.push(own);
+        }
+        for unit in 0..self.units.len() {
+            let earlier = (0..self.nodes.len()).filter(|node| self.is_earlier(*node, unit));
+            edges.push(earlier.collect_small());
+        }
+        edges
+    }
+
+    fn nodes_of(&self, key: &str) -> &[usize] {
+        self.by_key.get(key).map_or(&[], Vec::as_slice)
+    }
+
+    fn sees_final(&self, reader: &Node<'_>, key: &str) -> bool {
+        match &self.units[reader.unit].view {
+            Some(view) => view.sees_final(&reader.key, key),
+            None => *reader.key != *key,
+        }
+    }
+
+    /// Whether a node contributes to the earlier values of a unit.
+    fn is_earlier(&self, node: usize, unit: usize) -> bool {
+        let (node, view) = (&self.nodes[node], self.units[unit].view.as_ref());
+        node.unit < unit && view.is_some_and(|view| view.earlier_keys.get(&node.key).is_some())
+    }
+
+    /// Whether the manifest's value of a key becomes a shared value.
+    fn is_shared(&self, key: &str) -> bool {
+        let last = self.units.last().and_then(|unit| unit.view.as_ref());
+        last.is_some_and(|view| {
+            view.earlier_keys
+                .get(key)
+                .or(view.file.keys.get(key))
+                .is_some()
+        })
+    }
+
+    /// The shared value of a key after the files before the unit `end`, with `own` over it.
+    fn shared(&self, key: &str, end: usize, own: Option<&Value>) -> Option<Value> {
+        let inherited = self.context.inherited.data.get(key);
+        let files = self.units[1..end].iter().map(|unit| unit.data().get(key));
+        let all = [inherited].into_iter().chain(files).chain([own]);
+        all.flatten().cloned().reduce(merge::replacing_lists)
+    }
+
+    /// The final value of a key, if the manifest has `own` for it.
+    fn merged(&self, key: &str, own: Option<&Value>) -> Option<Value> {
+        let shared = self.shared(key, self.units.len(), own.filter(|_| self.is_shared(key)));
+        self.context.sources.merge_key(key, own, shared.as_ref())
+    }
+
+    /// The final value of a key for a unit. The nodes of that key must have been evaluated.
+    fn read_final(&mut self, unit: usize, key: &str) -> Option<Value> {
+        if !self.finals.contains_key(key) {
+            let value = self.merged(key, self.units[MANIFEST].data().get(key));
+            self.finals.insert(key.into(), value);
+        }
+        let unit = &mut self.units[unit];
+        let of_caller = || unit.view.as_ref()?.file.finals.get(key);
+        let value = self.finals.get(key)?.as_ref().or_else(of_caller)?.clone();
+        unit.finals.insert(key.into(), value.clone());
+        Some(value)
+    }
+
+    /// Replaces the placeholder of a key among the earlier values of a unit, or all placeholders.
+    fn update_earlier(&mut self, unit: usize, key: Option<&str>) {
+        let earlier = &mut self.earlier[unit];
+        match key {
+            Some(key) if earlier.data.get(key).is_some() && earlier.updated.insert(key.into()) => {
+                let value = self.shared(key, unit, self.units[MANIFEST].data().get(key));
+                self.earlier[unit]
+                    .data
+                    .insert(key, value.unwrap_or_default());
+            }
+            None if !core::mem::replace(&mut earlier.is_complete, true) => {
+                for (key, _) in earlier.data.clone().iter() {
+                    self.update_earlier(unit, Some(key));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether the earlier value of a key, or of any key, depends on a final value.
+    fn is_built(&self, unit: usize, key: Option<&str>) -> bool {
+        let own = self.units[..unit].iter().map(|unit| &unit.built_keys);
+        let mut all = own.chain([&self.context.inherited.built_keys]);
+        all.any(|keys| key.map_or(!keys.is_empty(), |key| keys.contains(key)))
+    }
+
+    fn evaluate_node(&mut self, node: usize, component: &[usize]) -> Result<()> {
+        let Some(node) = self.nodes.get(node).cloned() else {
+            return Ok(());
+        };
+        for written in &node.values {
+            let section = String::from(self.units[node.unit].draft.section_of(*written));
+            let mut evaluate = |part, text: &str| self.evaluate(&node, component, part, text);
+            let value = written.part.expand(&section, &node.key, &mut evaluate)?;
+            self.units[node.unit].draft.set(*written, value);
+        }
+        let draft = &mut self.units[node.unit].draft;
+        if self.unknown.contains(&node.key) {
+            // The check takes a null value for one that the target will have.
+            draft.resolved.data.insert(node.key, Value::Null);
+            return Ok(());
+        }
+        draft.merge_again(&node.key)
+    }
+
+    /// The `Data` for a template of `node`, and the first of its `reads` that is a mistake.
+    fn data_for<'p>(
+        &mut self,
+        node: &Node<'_>,
+        component: &[usize],
+        reads: &'p Reads,
+    ) -> (Map, Option<Gap<'p>>) {
+        let (mut found, mut gap, mut is_built) = (Map::new(), None, false);
+        let is_in_component = |other: &usize| component.binary_search(other).is_ok();
+        for path in &reads.0 {
+            match path.first().map(String::as_str) {
+                Some(key) if self.sees_final(node, key) => {
+                    if self.nodes_of(key).iter().any(is_in_component) {
+                        gap = Some(Gap::Circle(key));
+                    } else if let Some(value) = self.read_final(node.unit, key) {
+                        self.units[node.unit].final_reads.0.insert(path.clone());
+                        found.insert(key, value);
+                    } else if node.unit == MANIFEST {
+                        gap = gap.or(Some(Gap::Missing(key)));
+                    }
+                }
+                Some(_) if node.unit == MANIFEST => gap = Some(Gap::OwnKey),
+                None if node.unit == MANIFEST => gap = Some(Gap::AllData),
+                key => {
+                    self.update_earlier(node.unit, key);
+                    is_built |= self.is_built(node.unit, key);
+                }
+            }
+        }
+        if is_built || !found.is_empty() {
+            self.units[node.unit].built_keys.insert(node.key.clone());
+        }
+        (overlay::layered(found, &self.earlier[node.unit].data), gap)
+    }
+
+    /// Evaluates `text`, which is a template in the value of `node`.
+    fn evaluate(
+        &mut self,
+        node: &Node<'_>,
+        component: &[usize],
+        part: Part<'_>,
+        text: &str,
+    ) -> Result<Value> {
+        let (reads, inputs) = (Reads::of_part(part), self.context.inputs);
+        let (data, gap) = self.data_for(node, component, &reads);
+        let is_open = self.context.is_open
+            && matches!(gap, None | Some(Gap::Missing(_)))
+            && reads.0.iter().any(|path| is_unset(read(&data, path)));
+        let mistake = gap.filter(|_| !is_open);
+        let mistake = mistake.and_then(|gap| self.describe(&gap, node, part, text));
+        let unit = &mut self.units[node.unit];
+        let mut is_secret = false;
+        for path in &reads.0 {
+            is_secret |= self.privacy.is_secret(part.source().name(), path, &data);
+        }
+        let seen = Some(&data).filter(|data| node.unit != MANIFEST || !data.is_empty());
+        let world = sandbox(seen, inputs, &unit.slips);
+        let (env, earlier_slips) = (Env::timed(&world, inputs.host), unit.slips.len());
+        unit.slips.lacks_default.set(false);
+        let result = env.data_value(text, &unit.draft.fuel);
+        if is_open && (result.is_err() || unit.slips.lacks_default.get()) {
+            unit.slips.truncate(earlier_slips);
+            self.unknown.insert(node.key.clone());
+            return Ok(Value::Null);
+        }
+        let resolved = &mut unit.draft.resolved;
+        match mistake {
+            Some(mistake) if result.is_err() => return Err(Error::invalid(mistake)),
+            Some(mistake) if node.unit != MANIFEST && !world.take_nils().is_empty() => {
+                return Err(Error::invalid(mistake));
+            }
+            Some(mistake) => {
+                unit.slips.truncate(earlier_slips);
+                resolved.warn_of_value(mistake, part);
+            }
+            None if node.unit == MANIFEST => resolved.warn_of_nils(&env, part),
+            None => resolved.note_nils(&env, part.source()),
+        }
+        if !is_secret {
+            return result;
+        }
+        unit.draft.private_templates.add(text);
+        let result = result.inspect(|value| self.privacy.add(text, value));
+        result.map_err(without_values)
+    }
+
+    /// The message for a read that finds nothing. `None` if `text` may not read data at all.
+    #[cold]
+    fn describe(
+        &self,
+        gap: &Gap<'_>,
+        node: &Node<'_>,
+        part: Part<'_>,
+        text: &str,
+    ) -> Option<String> {
+        let (own, unit) = (part.shown_key(&node.key), &self.units[node.unit]);
+        let is_private = part.source().is_private();
+        let (key, reason) = match *gap {
+            Gap::AllData => {
+                use_of_data(text)?;
+                return Some(format!(
+                    "{own} finds nothing in Data as a whole: name each key, as in Data.port, or \
+                     choose from a map, as in Data.ports[NAME]"
+                ));
+            }
+            Gap::OwnKey => (&*node.key, OWN_KEY.into()),
+            Gap::Circle(key) => (key, format!("that key is built from {own} in turn")),
+            Gap::Missing(key) => {
+                let keys = unit.data().iter().chain(self.context.inherited.data.iter());
+                let may_compare = !is_private && unit.draft.resolved.warnings.len() < MOST_HINTS;
+                let keys = keys.map(|(key, _)| &**key).take_while(|_| may_compare);
+                let advice = unit.slips.advice_for_role(key).filter(|_| !is_private);
+                (
+                    key,
+                    advice.unwrap_or_else(|| [MISSING, &hint(key, keys)].concat()),
+                )
+            }
+        };
+        let key = if is_private { "…" } else { key };
+        Some(format!("{own} finds nothing in Data.{key}: {reason}"))
+    }
+}
+
+/// Whether a check must leave a value to the target.
+fn is_unset(value: Option<Value>) -> bool {
+    value.is_none_or(|value| value == Value::Null || value.as_text() == Some(""))
+}
+
+/// Replaces an error that may quote what an expression has made of a secret.
+#[cold]
+fn without_values(error: Error) -> Error {
+    match error.kind() {
+        Kind::Limit(_) | Kind::Expr(ExprFault::UnknownName(..)) => error,
+        Kind::Expr(fault) if fault.code().starts_with("syntax") => error,
+        _ => Error::invalid("an expression failed (not shown because it reads a secret)"),
+    }
+}
+
+/// The index of the manifest among the units.
+const MANIFEST: usize = 0;
+
+/// After this many warnings, no similar key is suggested, since each search takes long.
+const MOST_HINTS: usize = 20;
+
+const OWN_KEY: &str = "a value cannot read its own top-level key; give the other value a key of \
+    its own, or extend a shared value in a later file of shared_data";
+const MISSING: &str = "declare that key in `data`, as null if it is optional";

@@ -1,0 +1,301 @@
+//! Resolves a manifest's data and its shared files, whose values may be built from each other.
+//!
+//! First each document is resolved in order, and a value that needs a later result is postponed.
+//! Then `evaluate` builds these values, each once and after the top-level keys that it reads.
+//!
+//! | the reader | sees in `Data` |
+//! |---|---|
+//! | a value of the manifest | the *final* value of any other key |
+//! | a value of a shared file | the *earlier* value of its own key and of the earlier files' keys; the final value of the other keys of its file, of the manifest and of the secrets |
+//! | a level of a shared file, or a file with an absolute path | the earlier values as they are without any final value, so that no secret reaches them |
+//! | a level of the manifest | nothing |
+//!
+//! An earlier value is that of the files before the reader, with the manifest's value over it.
+
+mod evaluate;
+mod order;
+mod privacy;
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::overlay::Sources;
+use super::reads::Reads;
+use super::shared::{SharedFile, picked};
+use super::suspects::differ_at;
+use super::{Inputs, slips};
+use crate::collect::CollectSmall;
+use crate::error::{Error, Result};
+use crate::hiera::{self, Draft, Options, Resolved, Written};
+use crate::names::Fuel;
+use crate::render::{Env, Shared, Slips, World};
+use crate::span::{Source, Span};
+use crate::value::{Map, NameMap, NameSet, Value, merge};
+
+/// What the documents of one manifest are resolved with.
+#[derive(Clone, Copy)]
+pub(super) struct Context<'a> {
+    pub(super) inputs: &'a Inputs<'a>,
+    /// The sources that win over the documents.
+    pub(super) sources: &'a Sources,
+    pub(super) inherited: &'a Shared,
+    /// Whether this is a check that lacks some data of the target.
+    pub(super) is_open: bool,
+}
+
+/// A manifest or a shared file while it is resolved.
+pub(super) struct Unit<'a> {
+    pub(super) draft: Draft,
+    /// The paths of the final values that the document has read.
+    pub(super) final_reads: Reads,
+    finals: NameMap<Value>,
+    /// The keys whose values depend on a final value.
+    pub(super) built_keys: NameSet,
+    slips: Rc<Slips>,
+    postponed: NameMap<Vec<Written<'a>>>,
+    /// `None` for the manifest.
+    view: Option<View<'a>>,
+}
+
+/// What the values of a shared file can see.
+struct View<'a> {
+    file: &'a SharedFile,
+    /// The top-level keys that the earlier files have for any machine.
+    earlier_keys: Map,
+    /// The earlier values without any final value.
+    confined: Map,
+    /// The data of the manifest, and that of the secrets. Only their keys matter.
+    outer: [Map; 2],
+}
+
+impl View<'_> {
+    /// Whether a value of the key `reader` gets the final value of `key`.
+    fn sees_final(&self, reader: &str, key: &str) -> bool {
+        let has = |data: &Map| data.get(key).is_some();
+        let is_new = has(&self.file.keys) || self.outer.iter().any(has);
+        key != reader && (has(&self.file.finals) || (is_new && !has(&self.earlier_keys)))
+    }
+}
+
+impl<'a> Unit<'a> {
+    /// Stands for the manifest where files are resolved alone.
+    pub(super) fn empty() -> Self {
+        Self::new(Draft::new(Source::anonymous("")), Rc::default())
+    }
+
+    pub(super) fn new(draft: Draft, slips: Rc<Slips>) -> Self {
+        Self {
+            draft,
+            final_reads: Reads::default(),
+            finals: NameMap::default(),
+            built_keys: NameSet::default(),
+            slips,
+            postponed: NameMap::default(),
+            view: None,
+        }
+    }
+
+    /// Begins to resolve a manifest that lists `files`. The slips of its data go to `slips`.
+    pub(super) fn of_manifest(
+        document: &'a hiera::Document,
+        files: &[SharedFile],
+        inputs: &Inputs<'_>,
+        slips: &Rc<Slips>,
+    ) -> Result<Self> {
+        let must_wait = |_: &str, reads: &Reads| !reads.0.is_empty();
+        Self::begin(document, None, files, inputs, slips, &must_wait)
+    }
+
+    /// Resolves a document that sees `data`, apart from the values that `must_wait`.
+    fn begin(
+        document: &'a hiera::Document,
+        data: Option<&Map>,
+        later: &[SharedFile],
+        inputs: &Inputs<'_>,
+        slips: &Rc<Slips>,
+        must_wait: &dyn Fn(&str, &Reads) -> bool,
+    ) -> Result<Self> {
+        let (mut postponed, fuel) = (NameMap::<Vec<_>>::default(), Fuel::new());
+        let has_confined_reader = later.iter().any(|file| !file.confined_reads.0.is_empty());
+        let mut postpone = |written: Written<'a>| {
+            must_wait(written.key, &Reads::of_part(written.part)).then(|| {
+                postponed.entry(written.key.clone()).push(written);
+                let confined = has_confined_reader.then(|| try_now(written, data, inputs, &fuel));
+                confined.flatten().unwrap_or_default()
+            })
+        };
+        let world = sandbox(data, inputs, slips);
+        let env = Env::timed(&world, inputs.host);
+        let draft = document.draft(&env, &Options::default(), Some(&mut postpone))?;
+        Ok(Self {
+            postponed,
+            ..Self::new(draft, slips.clone())
+        })
+    }
+
+    pub(super) fn data(&self) -> &Map {
+        &self.draft.resolved.data
+    }
+
+    /// The final values that the document has read, by their top-level keys.
+    pub(super) fn finals(&self) -> Map {
+        let entries = self
+            .finals
+            .iter()
+            .map(|(key, value)| (key.clone(), value.clone()));
+        Map::from_entries(entries.collect_small())
+    }
+
+    /// Turns the slips of a shared file into its warnings.
+    fn report_slips(&mut self, inputs: &Inputs<'_>) -> Result<()> {
+        let found = self.slips.take();
+        if found.is_empty() {
+            return Ok(());
+        }
+        let world = sandbox(None, inputs, &self.slips);
+        let start = self.draft.source.at(Span::point(0));
+        let warnings = &mut self.draft.resolved.warnings;
+        slips::warn(found, &world, &start, inputs.host, warnings)
+    }
+
+    /// Warns if a level, or a file with an absolute path, has missed a part of the `earlier` values.
+    pub(super) fn missed_value(&self, earlier: &Map) -> Option<Error> {
+        let view = self.view.as_ref()?;
+        let mut paths = view.file.confined_reads.0.iter();
+        let path = paths.find(|path| differ_at(&view.confined, earlier, path))?;
+        let name = path.first().map_or("Data", String::as_str);
+        let text = format!(
+            "{name} is built from other data, which a level or a file with an absolute path cannot \
+             see: set it to a fixed value"
+        );
+        let source = &self.draft.source;
+        let at = source.text().find(&[".", name].concat()).unwrap_or(0);
+        let site = source.at(Span::point(at));
+        Some(Error::invalid(text).at(site).into_plain())
+    }
+}
+
+impl Context<'_> {
+    /// Finishes the manifest, and returns its resolved `files`.
+    pub(super) fn build<'a>(
+        self,
+        manifest: &mut Unit<'a>,
+        files: &'a [SharedFile],
+    ) -> Result<Vec<Unit<'a>>> {
+        let mut units = self.begin_files(manifest, files)?;
+        let mut all: Vec<_> = [manifest].into_iter().chain(&mut units).collect();
+        if all.iter().any(|unit| !unit.postponed.is_empty()) {
+            evaluate::all(&mut all, self)?;
+            for unit in &mut units {
+                unit.report_slips(self.inputs)?;
+            }
+        }
+        Ok(units)
+    }
+
+    /// Merges the data and the rules of the other sources over those of `manifest`.
+    pub(super) fn merge_sources(
+        self,
+        own: &mut Resolved,
+        shared: Option<&Shared>,
+        manifest: &Source,
+    ) {
+        self.sources.merge(own, shared, manifest.name());
+        if let Some(overlay) = self.inputs.overlay {
+            own.add_rules(overlay);
+        }
+    }
+
+    fn begin_files<'a>(
+        self,
+        manifest: &Unit<'a>,
+        files: &'a [SharedFile],
+    ) -> Result<Vec<Unit<'a>>> {
+        let (inputs, inherited, mut units) = (self.inputs, self.inherited, Vec::new());
+        if files.is_empty() {
+            return Ok(units);
+        }
+        let secrets = inputs.external().and_then(Map::secrets);
+        let (mut data, mut keys) = (inherited.data.clone(), inherited.keys.clone());
+        // The keys whose earlier values are not known yet.
+        let mut waiting = inherited.built_keys.clone();
+        manifest.postponed.keys().for_each(|key| waiting.add(key));
+        for key in inherited.built_keys.iter() {
+            data.insert(key.clone(), Value::Null);
+        }
+        for (at, file) in files.iter().enumerate() {
+            let view = View {
+                file,
+                confined: merge::only_maps(data.clone(), picked(manifest.data(), &keys)),
+                earlier_keys: keys.clone(),
+                outer: [
+                    manifest.data().clone(),
+                    secrets.cloned().unwrap_or_default(),
+                ],
+            };
+            let is_pending = |reader: &str, path: &[String]| match path.first() {
+                Some(key) if keys.get(key).is_none() && self.is_open => true,
+                Some(key) => waiting.contains(key) || view.sees_final(reader, key),
+                None => !waiting.is_empty(),
+            };
+            let must_wait = |reader: &str, reads: &Reads| {
+                !file.is_of_target && reads.0.iter().any(|path| is_pending(reader, path))
+            };
+            let slips = slips::of_data(file.yaml.source(), inputs.facts, inputs.environ);
+            let (seen, later) = (Some(&view.confined), &files[at + 1..]);
+            let mut unit = Unit::begin(&file.hiera, seen, later, inputs, &slips, &must_wait)?;
+            unit.report_slips(inputs)?;
+            unit.view = Some(view);
+            if !later.is_empty() {
+                unit.postponed.keys().for_each(|key| waiting.add(key));
+                keys = merge::shallow(keys, file.keys.clone());
+                data = merge::only_maps(data, unit.data().clone());
+                Value::Map(data.clone()).check_extent()?;
+            }
+            units.push(unit);
+        }
+        Ok(units)
+    }
+}
+
+/// Reads these paths in a manifest's final data, so that `render::watch` notices a suspect value
+/// from which another value was built.
+pub(super) fn repeat_reads(reads: &Reads, data: &Map) {
+    for path in &reads.0 {
+        // Measuring a map or list uses all of it.
+        match privacy::read(data, path) {
+            Some(Value::List(items)) => items.iter().for_each(|item| _ = item.extent()),
+            value => _ = value.map(|value| value.extent()),
+        }
+    }
+}
+
+/// The result that a postponed value has with `data` alone, if that is enough for it.
+fn try_now(
+    written: Written<'_>,
+    data: Option<&Map>,
+    inputs: &Inputs<'_>,
+    fuel: &Fuel,
+) -> Option<Value> {
+    let world = sandbox(data, inputs, &Rc::default());
+    let env = Env::timed(&world, inputs.host);
+    let mut evaluate = |_, text: &str| {
+        let value = env.data_value(text, fuel).ok();
+        let has_nil = !world.take_nils().is_empty();
+        Ok(value.filter(|_| !has_nil).unwrap_or_default())
+    };
+    written.part.expand("", written.key, &mut evaluate).ok()
+}
+
+/// The world of expressions that see the facts, the environment and `data`.
+pub(super) fn sandbox(data: Option<&Map>, inputs: &Inputs<'_>, slips: &Rc<Slips>) -> World {
+    let world = World::sandbox(inputs.facts.clone())
+        .with_environ(inputs.environ.clone())
+        .with_slips(slips.clone());
+    match data {
+        Some(data) => world.with_earlier_data(data.clone()),
+        None => world,
+    }
+}

@@ -1,0 +1,112 @@
+//! Makes a value secret if it is built from a secret.
+//!
+//! Redaction finds a secret within other text, but not what a function such as `upper` makes of it.
+//! So the host learns the new texts of each such result.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::collect::CollectSmall;
+use crate::host::Host;
+use crate::manifest::Inputs;
+use crate::text::secret::Secrets;
+use crate::value::{Map, NameMap, NameSet, Text, Value, show};
+
+/// The secrets among the values of one manifest.
+pub(super) struct Privacy {
+    known: Secrets,
+    /// The data of private files. It also has the values that are too short for redaction.
+    private_data: Map,
+    /// The lines of the results that are secret.
+    built: NameSet,
+    /// The lines that a result may merely copy, from its template or from the data that it reads.
+    copied: NameSet,
+    /// For each path that a document has read, whether the value has a secret.
+    cache: NameMap<bool>,
+}
+
+impl Privacy {
+    pub(super) fn new(inputs: &Inputs<'_>) -> Self {
+        let private_data = inputs.external().and_then(Map::private);
+        Self {
+            known: inputs.host.private_values(),
+            private_data: private_data.cloned().unwrap_or_default(),
+            built: NameSet::default(),
+            copied: NameSet::default(),
+            cache: NameMap::default(),
+        }
+    }
+
+    /// Whether the document `reader` gets a secret if it reads `path` in `data`.
+    pub(super) fn is_secret(&mut self, reader: &str, path: &[String], data: &Map) -> bool {
+        if self.known.is_empty() && self.private_data.is_empty() {
+            return false;
+        }
+        let Some(value) = read(data, path) else {
+            return false;
+        };
+        let name = [reader, &path.join("\0")].join("\0");
+        if let Some(is_secret) = self.cache.get(&name) {
+            return *is_secret;
+        }
+        let mut private = NameSet::default();
+        let own = read(&self.private_data, path).filter(|_| !path.is_empty());
+        visit_lines(&own.clone().unwrap_or_default(), &mut |line| {
+            private.add(line)
+        });
+        let mut is_secret = own.as_ref() == Some(&value);
+        visit_lines(&value, &mut |line| {
+            if private.contains(line)
+                || self.built.contains(line)
+                || self.known.found_in(line).next().is_some()
+            {
+                is_secret = true;
+            } else {
+                self.copied.add(line);
+            }
+        });
+        self.cache.insert(name.into(), is_secret);
+        is_secret
+    }
+
+    /// Notes the result of a template that reads a secret.
+    pub(super) fn add(&mut self, template: &str, result: &Value) {
+        for literal in template.lines().chain(template.split(['\'', '"'])) {
+            self.copied.add(literal);
+        }
+        visit_lines(result, &mut |line| {
+            if !self.copied.contains(line) {
+                self.built.add(line);
+            }
+        });
+    }
+
+    /// Gives the new secrets to the host. One call for all of them sorts its list only once.
+    pub(super) fn publish(&self, host: &dyn Host) {
+        let lines: Vec<Value> = self.built.iter().cloned().map(Value::Text).collect_small();
+        host.add_private(&Value::list(lines));
+    }
+}
+
+/// The value at `path`, or the list that the path leads into.
+pub(super) fn read(data: &Map, path: &[String]) -> Option<Value> {
+    let mut value = &Value::Map(data.clone());
+    for key in path {
+        let Value::Map(map) = value else { break };
+        value = map.field(key)?;
+    }
+    Some(value.clone())
+}
+
+/// Visits the numbers and the lines of text in a value. Its nesting limit bounds the recursion.
+fn visit_lines(value: &Value, visit: &mut dyn FnMut(&str)) {
+    match value {
+        Value::Map(map) => map.iter().for_each(|(_, inner)| visit_lines(inner, visit)),
+        Value::List(items) => items.iter().for_each(|item| visit_lines(item, visit)),
+        Value::Text(_) | Value::Int(_) | Value::Float(_) => {
+            let text: Text = show::text(value);
+            text.lines().filter(|line| !line.is_empty()).for_each(visit);
+        }
+        Value::Null | Value::Bool(_) => {}
+    }
+}
