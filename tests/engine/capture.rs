@@ -25,6 +25,15 @@ fn site(words: &[impl ToString], host: &Memory) -> Site {
     Site::of(answer(&names, host).unwrap().as_bytes(), &names).unwrap()
 }
 
+/// A site without the first line of its manifest, which lists the names.
+fn without_names(mut site: Site) -> Site {
+    let manifest = &mut site.files.last_mut().unwrap().content;
+    assert!(manifest.starts_with(b"# ccm capture "));
+    let end = manifest.iter().position(|byte| *byte == b'\n').unwrap();
+    manifest.drain(..=end);
+    site
+}
+
 /// All that is printed or committed.
 fn public(site: &Site) -> String {
     let files = site.files.iter().filter(|file| !file.is_secret);
@@ -173,7 +182,8 @@ fn the_three_laws_hold_for_200_random_trees_with_accounts() {
             "file#/srv/app/".into(),
         ]);
         paths.sort_by_cached_key(|_| dice.roll(100));
-        assert!(site(&paths, &new) == captured, "seed {seed}");
+        let again = without_names(site(&paths, &new));
+        assert!(again == without_names(captured), "seed {seed}");
     }
 }
 
@@ -234,7 +244,8 @@ fn a_symlink_above_a_name_hides_no_identity_and_opens_no_file() {
     let error = |words: &[&str]| answer(&names(words), &host).unwrap_err().to_string();
     assert!(error(&["/srv/etc/shadow"]).contains("user#"));
     assert!(error(&["/srv/link", "/srv/link/a"]).contains("name /srv/real/a"));
-    assert!(site(&["/srv", "/srv/link/a"], &host) == site(&["/srv"], &host));
+    let both = without_names(site(&["/srv", "/srv/link/a"], &host));
+    assert!(both == without_names(site(&["/srv"], &host)));
     let (captured, mut new) = (site(&["/srv/link/a"], &host), fresh());
     assert_eq!(apply(&captured, &mut host), [""; 0]);
     apply(&captured, &mut new);

@@ -1,0 +1,22 @@
+# The user captures secrets whose flag, variable, header or file name says what they are.
+# Right: none is in the files for git.
+. "$LIB/capture.sh"
+put /srv/app/tunnel.service 644 '[Service]' 'ExecStart=/usr/bin/cloudflared tunnel run --token hush1'
+put /srv/app/compose.yaml 644 'services:' '  redis:' '    command: redis-server --requirepass hush2'
+put /srv/app/.env 644 POSTGRES_PW=hush3
+put /srv/app/camera.conf 644 'proxy_set_header Authorization "Basic hush4aGVsbG86d29ybGQ=";'
+put /srv/app/secrets.yaml 644 'mqtt_password: hush5' 'telegram_bot: "123456:hush6"'
+put /srv/app/secrets.yml 644 --- '# Bots' 'telegram_bot: hush7'
+put /srv/app/one-dash.sh 755 'serve -token hush8'
+put /srv/app/continued.sh 755 'serve --api-key \' '    hush9'
+put /srv/app/list.yaml 644 command: '  - --token' '  - hushA'
+put /srv/app/windows.yaml 644 $'command:\r' $'  - "--token"\r' $'  - "hushB"\r'
+put /srv/app/flow.yaml 644 'command: ["serve", "--password", "hushC"]'
+put /srv/app/defaults 644 'OPTIONS="--token hushD"'
+put /srv/app/dollar.sh 755 "serve --password '\$hushE'"
+put /srv/app/fallback.sh 755 'serve --password "${1:-hushF}"'
+put /srv/app/header.sh 755 "curl -H 'authorization: basic hushG' localhost"
+captures /srv/app
+stable site
+through_git
+! grep -rq hush clone || fail "in git: $(grep -rho 'hush.' clone | sort)"

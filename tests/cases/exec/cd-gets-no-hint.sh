@@ -1,0 +1,19 @@
+# A new user writes a command that starts with `cd DIR &&`.
+# Right: the failure names `provider: shell`, as `ccm check` does.
+manifest <<'END'
+- exec:
+    - build: { command: cd /srv && touch built, creates: /srv/built }
+END
+refuses 4 'provider: shell'
+refuses 4 'program cd not found' --noop m.yaml
+grep -q 'cd not found.*provider: shell' out.txt || fail "the dry run's error has no advice"
+
+manifest <<<'- exec: [build: { command: export A=1 && make, tries: 2 }]'
+refuses 4 'provider: shell'
+
+for guard in unless onlyif; do
+    manifest <<<"- exec: [build: { command: touch /srv/built, $guard: cd /srv && test -e built }]"
+    applies --noop m.yaml
+    grep -q 'provider: shell' out.txt || fail "the dry run has no advice for $guard"
+    refuses 4 "running $guard"
+done
