@@ -35,11 +35,11 @@ Kind = Literal["unknown", "text", "number", "bool", "list", "map"]
 class Note(Enum):
     """A difference that depends on the data, which the translator does not see."""
 
-    PRINTED = "text and integers print alike, but Ansible's True, 1.0 and [1, 2] are true (or yes), 1 and [1 2]"
+    PRINTED = "if this is a boolean, float or list: True, 1.0 and [1, 2] print as true (or yes), 1 and [1 2]"
     COMPARED = "in jet, yes and 1 are not true, 1 == 1.5, and a missing value compares without an error"
     MISSING = "a missing value is not an error here"
     NULL = "jet treats null as undefined, and Jinja as defined"
-    ORDER = "if this is a map, jet sorts its keys as text"
+    ORDER = "if this is a map, jet sorts its keys, and a key such as 10 is text"
     CASE = "jet compares text with its case, and Jinja without"
     BYTES = "if this is text, jet counts bytes, and gives a single character as a number"
     UPPER = "jet keeps letters that have no single capital, such as the German sharp s"
@@ -47,7 +47,7 @@ class Note(Enum):
     REMAINDER = "% differs for negative numbers and fractions"
     QUOTE = "shellQuote also quotes simple words, and escapes ' in another way"
     JSON = "the JSON has sorted keys, and other spaces and escapes; yes and no stay text"
-    LINES = "jet also puts the indentation or the space of a comment on empty lines"
+    LINES = "jet also indents empty lines, and keeps CRLF"
     ADDRESS = "ipaddr can differ for the address of a network, for /31 and /32, and for IPv6"
     FACT = "ccm finds this fact in its own way: compare it with `ccm facts`"
     MANAGED = "if ansible.cfg sets ansible_managed, copy it into the data"
@@ -103,7 +103,10 @@ class Code(NamedTuple):
 
 
 class Rule(NamedTuple):
-    """The jet for a call. {0} is its subject, {t0} that as text, {l0} as a list, and {p0} as an operand."""
+    """The jet for a call, whose subject is {0}.
+
+    A letter converts a value: {t0} with `text`, {s0} with `sequence`, {l0} with `as_list`, and {p0} with `operand`.
+    """
 
     pattern: str
     kind: Kind
@@ -197,6 +200,8 @@ class Expressions:
         return Code("Item" if node.name == "item" else f"Data.{node.name}")
 
     def member(self, node: nodes.Getattr | nodes.Getitem) -> Code:
+        if dotted(node.node) == "ansible_facts" and (fact := dotted(node)):
+            raise Refusal(node.lineno, fact)
         base = self.value(node.node)
         if isinstance(node, nodes.Getattr):
             return Code(f"{base.operand()}.{node.attr}")
@@ -261,6 +266,12 @@ class Expressions:
             return Code(f"concat({self.sequence(node.left).text}, {self.sequence(node.right).text})", "list")
         return self.value(node)
 
+    def as_list(self, node: nodes.Node) -> Code:
+        """A list, or the keys of a map. `concat` fails for other types, which `sort` would turn into an empty list."""
+        if (code := self.sequence(node)).kind == "list":
+            return code
+        return Code(f"concat({self.apply(KEYS_OR_ITEMS, [node], node.lineno).text})", "list")
+
     def arithmetic(self, node: nodes.BinExpr) -> Code:
         left, right = self.value(node.left), self.value(node.right)
         kinds, sides = {left.kind, right.kind}, [node.left, node.right]
@@ -313,13 +324,10 @@ class Expressions:
                 return self.printf(pattern, values)
             case "is defined" | "is undefined", [subject] if not isinstance(subject, PATHS):
                 raise Refusal(node.lineno, f"{name} after a computed value")
-            case "list", [subject] if self.value(subject).kind == "list":
-                return self.value(subject)
-            case "indent", [subject, nodes.Const(value=int(width))]:
-                return self.prefix_lines(subject, " " * width)
-            case "indent", [subject, nodes.Const(value=int(width)), nodes.Const(value=first)]:
-                lines = self.prefix_lines(subject, " " * width)
-                return Code(f"{quoted(' ' * width)} + {lines.text}", "text") if first else lines
+            case "indent", [subject, nodes.Const(value=int(width)), *first] if first in ([], [TRUE], [FALSE]):
+                self.report.note(node.lineno, Note.LINES)
+                lines = replaced(self.text(subject).text, "\n", "\n" + " " * width)
+                return Code(f"{quoted(' ' * width)} + {lines}" if first == [TRUE] else lines, "text")
             case "comment", [subject]:
                 return self.comment(subject, "", "# ", "")
             case "comment", [subject, nodes.Const(value=style)] if style in COMMENT_STYLES:
@@ -336,20 +344,20 @@ class Expressions:
 
     def apply(self, rule: Rule, given: Sequence[nodes.Node], line: int) -> Code:
         def fill(slot: re.Match[str]) -> str:
-            convert = {"t": self.text, "l": self.sequence}.get(slot[1], self.value)
+            convert = {"t": self.text, "s": self.sequence, "l": self.as_list}.get(slot[1], self.value)
             code = convert(given[int(slot[2])])
             return code.operand() if slot[1] == "p" else code.text
 
         if rule.note != Note.BYTES or self.value(given[0]).kind != "list":
             self.report.note(line, rule.note)
-        return Code(re.sub(r"\{([tlp]?)(\d)\}", fill, rule.pattern), rule.kind)
+        return Code(re.sub(r"\{([tslp]?)(\d)\}", fill, rule.pattern), rule.kind)
 
     def default(
         self, subject: nodes.Node, fallback: nodes.Node | None = None, also_if_false: nodes.Node | None = None
     ) -> Code:
         value, other = self.value(subject), self.value(fallback or nodes.Const(""))
         if also_if_false:
-            if also_if_false != nodes.Const(True):
+            if also_if_false != TRUE:
                 raise Refusal(subject.lineno, "the second argument of default")
             self.uses_empty = True
             test = f"({value.operand()} ?? false) && {value.operand()} not in empty"
@@ -365,14 +373,10 @@ class Expressions:
             raise Refusal(pattern.lineno, "this format")
         return Code(f"printf({', '.join(self.printed(part).text for part in [pattern, *values])})", "text")
 
-    def prefix_lines(self, subject: nodes.Node, prefix: str) -> Code:
-        self.report.note(subject.lineno, Note.LINES)
-        old, new = quoted("\n"), quoted("\n" + prefix)
-        return Code(f"replace({self.text(subject).text}, {old}, {new}, -1)", "text")
-
     def comment(self, subject: nodes.Node, start: str, prefix: str, end: str) -> Code:
-        above, below = f"{start}{prefix.rstrip()}\n{prefix}", f"\n{prefix.rstrip()}{end}"
-        return Code(f"{quoted(above)} + {self.prefix_lines(subject, prefix).text} + {quoted(below)}", "text")
+        blank = prefix.rstrip()
+        lines = quoted(f"{start}{blank}\n{prefix}") + " + " + replaced(self.text(subject).text, "\n", "\n" + prefix)
+        return Code(replaced(lines, prefix + "\n", blank + "\n") + " + " + quoted(f"\n{blank}{end}"), "text")
 
 
 def signature(node: nodes.Filter | nodes.Test | nodes.Call) -> tuple[str, list[nodes.Node]]:
@@ -397,12 +401,18 @@ def dotted(node: nodes.Node) -> str:
         case nodes.Name():
             return node.name
         case nodes.Getattr(attr=key) | nodes.Getitem(arg=nodes.Const(value=key)):
-            return f"{dotted(node.node)}.{key}".replace("ansible_facts.", "ansible_")
+            return re.sub(r"^(ansible_facts\.|<this host>\.ansible_)", "ansible_", f"{dotted(node.node)}.{key}")
+        case nodes.Getitem(node=nodes.Name(name="hostvars"), arg=nodes.Name(name="inventory_hostname")):
+            return "<this host>"
     return ""
 
 
 def quoted(value: object) -> str:
     return json.dumps(value, ensure_ascii=False)
+
+
+def replaced(code: str, old: str, new: str) -> str:
+    return f"replace({code}, {quoted(old)}, {quoted(new)}, -1)"
 
 
 def unsupported(node: nodes.Node) -> Refusal:
@@ -712,6 +722,7 @@ DELIMITERS = re.compile(r"\[*\{(\*|\Z)|\[\[+|\[\Z")
 DROPPED_START = re.compile(r"(\{\*((?!\*\}).)*\*\})*\s+(\[\[|\{\*|\Z)", re.DOTALL)
 # The formats that mean the same in Python and in jet.
 SHARED_FORMATS = re.compile(r"%(%|-?([1-9]\d*)?s|-?\d*([dxo]|(\.\d+)?f))")
+TRUE, FALSE = nodes.Const(True), nodes.Const(False)
 PATHS = (nodes.Name, nodes.Getattr, nodes.Getitem)
 
 # The keywords of jet, and the names that a translation uses.
@@ -719,12 +730,12 @@ RESERVED = set(
     """_ and block catch content else end extends if import include msg nil not or range return
     trans try yield Data Facts Item abs concat empty first float floor fromBase64 fromJSON hasPrefix
     hasSuffix indexOf int ints ipaddr isset join json keys last len lookup lower map max min printf
-    repeat replace round shellQuote slice sort split string toBase64 toJSON trim type uniq upper
-    url values""".split()
+    repeat replace reverse round shellQuote slice sort split string toBase64 toJSON trim type uniq
+    upper url values""".split()
 )
-# What only Ansible knows. The three exceptions are ordinary variables of an inventory.
+# What only Ansible knows. The exceptions are ordinary variables of an inventory.
 ANSIBLE_NAMES = re.compile(
-    r"ansible_(?!(user|host|port)$)\w+|inventory_(hostname|hostname_short|dir|file)|hostvars|groups"
+    r"ansible_(?!(ssh_)?(user|host|port)$)\w+|inventory_(hostname|hostname_short|dir|file)|hostvars|groups"
     r"|group_names|play_hosts|playbook_dir|role_(name|names|path)|vars|omit|loop"
     r"|template_(host|uid|path|fullpath|destpath|mtime|run_date)"
 )
@@ -743,6 +754,9 @@ NODE_NAMES = {
 FACTS = {
     "ansible_architecture": Rule("Facts.host.info.kernelArch", "text", Note.FACT),
     "ansible_default_ipv4.address": Rule("Facts.network.default_ipv4", "text", Note.FACT),
+    "ansible_default_ipv4.interface": Rule(
+        'lookup("facts.network.addresses.#(default==true)#|#(ipv4==true).interface")', "text", Note.FACT
+    ),
     "ansible_distribution_major_version": Rule('split(Facts.host.info.platformVersion, ".")[0]', "text", Note.FACT),
     "ansible_distribution_release": Rule("Facts.host.info.platformCodename", "text", Note.FACT),
     "ansible_fqdn": Rule("Facts.host.info.fqdn", "text", Note.FACT),
@@ -804,22 +818,23 @@ CALLS = {
     ("b64encode", 0): Rule("toBase64({t0})", "text"),
     ("basename", 0): Rule('last(split({t0}, "/"))', "text"),
     ("bool", 0): Rule('lower(string({0})) in slice("true", "yes", "on", "1")', "bool"),
-    ("first", 0): Rule("first({0})", "unknown", Note.BYTES),
+    ("first", 0): Rule("first({l0})", "unknown"),
     ("float", 0): Rule("float({0})", "number", Note.FLOAT),
     ("int", 0): Rule("int({0})", "number"),
     ("ipaddr", 1): Rule("ipaddr({0}, {1})", "unknown", Note.ADDRESS),
-    ("join", 0): Rule('join({l0}, "")', "text", Note.PRINTED),
-    ("join", 1): Rule("join({l0}, {t1})", "text", Note.PRINTED),
-    ("last", 0): Rule("last({0})", "unknown", Note.BYTES),
+    ("join", 0): Rule('join({s0}, "")', "text", Note.PRINTED),
+    ("join", 1): Rule("join({s0}, {t1})", "text", Note.PRINTED),
+    ("last", 0): Rule("last({l0})", "unknown"),
     ("length", 0): Rule("len({0})", "number", Note.BYTES),
-    ("list", 0): Rule('concat(type({0}) == "map" ? keys({0}) : {p0})', "list", Note.ORDER),
+    ("list", 0): Rule("{l0}", "list"),
     ("lower", 0): Rule("lower({t0})", "text"),
     ("mandatory", 0): Rule("{0}", "unknown", Note.MISSING),
-    ("max", 0): Rule("max({0})", "unknown"),
-    ("min", 0): Rule("min({0})", "unknown"),
+    ("max", 0): Rule("max(concat({s0}))", "unknown"),
+    ("min", 0): Rule("min(concat({s0}))", "unknown"),
     ("nthhost", 1): Rule('ipaddr(ipaddr({0}, {1}), "address")', "text"),
     ("quote", 0): Rule("shellQuote({t0})", "text", Note.QUOTE),
     ("replace", 2): Rule("replace({t0}, {t1}, {t2}, -1)", "text"),
+    ("reverse", 0): Rule("reverse({s0})", "list"),
     ("round", 0): Rule("round({0})", "number", Note.FLOAT),
     ("sort", 0): Rule("sort({l0})", "list", Note.CASE),
     ("split", 1): Rule("split({t0}, {1})", "list"),
@@ -829,10 +844,13 @@ CALLS = {
     ("to_nice_json", 1): Rule("toJSON({0})", "text", Note.JSON),
     ("trim", 0): Rule("trim({t0})", "text"),
     ("trim", 1): Rule("trim({t0}, {1})", "text"),
-    ("unique", 0): Rule("uniq({l0})", "list", Note.CASE),
+    ("unique", 0): Rule("uniq({s0})", "list", Note.CASE),
     ("upper", 0): Rule("upper({t0})", "text", Note.UPPER),
-    ("urlencode", 0): Rule('replace(replace(url({t0}), "+", "%20", -1), "%2F", "/", -1)', "text"),
+    ("urlencode", 0): Rule(
+        'replace(replace(url(printf("%s", {0})), "+", "%20", -1), "%2F", "/", -1)', "text", Note.PRINTED
+    ),
     (".endswith()", 1): Rule("hasSuffix({0}, {1})", "bool"),
+    (".find()", 1): Rule("indexOf({0}, {1})", "number", Note.BYTES),
     (".get()", 1): Rule("{p0}[{1}] ?? nil", "unknown", Note.NULL),
     (".get()", 2): Rule("{p0}[{1}] ?? {p2}", "unknown", Note.NULL),
     (".join()", 1): Rule("join({1}, {0})", "text"),

@@ -32,9 +32,12 @@ DATA = {
     "nothing": [],
     "zones": {"lan": "eth0", "wan": "eth1"},
     "unsorted": {"b": 1, "a": 2},
+    "vlans": {10: "lan"},
     "users": [{"name": "ann", "shell": "zsh"}, {"name": "bob"}],
     "mixed": [None, False, True, 0, 1, "", "a", [], [0], {}, {"a": 1}],
 }
+# A test machine may have no default route.
+NETWORK = {"addresses": [{"interface": "eth0", "default": True, "ipv4": True}]}
 
 EXPRESSIONS = r"""
 name; zones.lan; zones['wan']; users[1].name; ports.0; ports[-1]; name[1:-1]; ports[1:] | first
@@ -51,6 +54,8 @@ name | upper; n | lower; name | replace('n', 1); ' a ' | trim; name.strip('Ae');
 name.startswith('A'); name.endswith('A'); '-'.join(letters); letters | join; '/a/b' | basename
 ports | length; nothing | count > 0; ports | last; ports | max; ports | min; -n | abs; '12' | int
 [2, 1, 2] | unique | sort | join; zones | list | join; zones.keys() | list | join
+unsorted | sort | join; zones | first | d(1); zones | last; ports | reverse | join
+name.find('L'); name.find(':') == -1; n | urlencode
 zones.values() | join; users | map(attribute='name') | join(' '); (n / 3) | round | int
 '%03d %-9s|' % (n, name); '%.2f%%' | format(half); 'a\nb' | indent(2); 'a\nb' | indent(2, true)
 word | b64encode; 'YQ==' | b64decode; refusal | bool; 'On' | bool; 'a b/é+~*' | urlencode
@@ -65,6 +70,7 @@ STATEMENTS = [
     "{% for k, v in zones.items() %}{{ k }}={{ v }}{{ loop.first }}{{ loop.last }}{% endfor %}",
     "{% for k, v in unsorted | dictsort %}{{ k }}{{ v }}{% endfor %}",
     "{% for i in range(2) %}{% for j in range(1, 3) %}{{ i }}{{ loop.index0 }}{% endfor %}{{ loop.first }}{% endfor %}",
+    "{% for k in unsorted | sort %}{{ k }}={{ unsorted[k] }}{% endfor %}",
     "{% for name in nothing %}a{% else %}{{ name }}{% endfor %}",
     "{% for user in users if user.shell is defined %}{{ user.name }}{% endfor %}",
     "{% for user in users + ['eve'] %}{{ user.name | default(user) }}{% endfor %}",
@@ -102,6 +108,7 @@ DIFFERENCES = {
     "{{ null | default(1) }}": Note.NULL,
     "{% for x in unsorted %}{{ x }}{% endfor %}": Note.ORDER,
     "{% for k, v in unsorted.items() %}{{ k }}{% endfor %}": Note.ORDER,
+    "{% for k in vlans %}{{ k + 1 }}{% endfor %}": Note.ORDER,
     "{{ letters | sort | join }}": Note.CASE,
     "{{ word | length }}": Note.BYTES,
     "{{ word[0] }}": Note.BYTES,
@@ -119,6 +126,8 @@ REFUSALS = {
     "{{ ports | sort(reverse=true) }}": "sort(reverse=)",
     "{{ name.split() }}": "this use of split",
     "{{ hostvars.a }}": "hostvars",
+    "{{ hostvars[name].ansible_kernel }}": "hostvars",
+    "{{ ansible_facts['lsb'].id }}": "ansible_lsb",
     "{{ role_name }}": "role_name",
     "{{ name or 'b' }}": "`or` as a value",
     "{{ ports[1:][0] }}": "an index after a computed value",
@@ -180,7 +189,9 @@ class Translator(unittest.TestCase):
         resources = [{str(file): {"ensure": "present", "content": f"${{ jet('{file.stem}.jet') }}"}} for file in files]
         manifest = self.folder / "site.yaml"
         manifest.write_text(json.dumps({"data": DATA, "ccm": {"resources": [{"file": resources}]}}))
-        run = subprocess.run(["ccm", "apply", manifest], capture_output=True, text=True)
+        facts = self.folder / "facts.json"
+        facts.write_text(json.dumps({"network": NETWORK}))
+        run = subprocess.run(["ccm", "apply", "--facts", facts, manifest], capture_output=True, text=True)
         log = "\n".join(line for line in (run.stdout + run.stderr).splitlines() if " changed " not in line)
         self.assertEqual(run.returncode, code, log)
         return [file.read_bytes().decode() if file.exists() else None for file in files], log
@@ -217,6 +228,10 @@ class Translator(unittest.TestCase):
         for number in range(len(sources)):
             self.assertIn(f"{number}.jet:", log)
 
+    def test_ccm_refuses_a_type_that_would_give_another_result(self):
+        sources = ["{{ zones | urlencode }}", "{{ name | sort | join }}", "{{ zones | max }}", "{{ name | first }}"]
+        self.assertEqual(set(self.apply(sources, code=4)[0]), {None})
+
     def test_a_refusal_has_its_line_and_writes_no_file(self):
         for source, what in REFUSALS.items():
             _, report = self.translate("#jinja2: trim_blocks: True\na\n" + source)
@@ -227,11 +242,13 @@ class Translator(unittest.TestCase):
         expected = {
             "{{ ansible_managed | comment }}": "#\n# Ansible managed\n#",
             "{{ 'a\nb' | comment('xml') }}": "<!--\n -\n - a\n - b\n -\n-->",
+            "{{ lines | comment }}": "#\n# a\n#\n# b\n# \n#",
             "{{ 'a' | comment(decoration='; ') }}": ";\n; a\n;",
             "{{ name | mandatory | ansible.builtin.quote }}": "'Ann Lee'",
             "{{ '10.0.0.0/24' | nthhost(5) }} {{ '10.0.0.1/8' | ipaddr('netmask') }}": "10.0.0.5 255.0.0.0",
             "{{ ansible_hostname }}": os.uname().nodename.split(".")[0],
             "{{ ansible_facts['kernel'] }}": os.uname().release,
+            "{{ hostvars[inventory_hostname]['ansible_kernel'] }}": os.uname().release,
         }
         self.assertEqual(self.apply(expected)[0], list(expected.values()))
         self.assertEqual(self.translate("{{ role_name }}", "roles/web/templates/a.j2")[0], '[[ "web" ]]')
