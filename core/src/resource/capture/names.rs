@@ -72,10 +72,16 @@ impl Names {
         Ok(())
     }
 
-    /// The names as sorted arguments for a shell, with which the capture can be repeated.
-    pub(super) fn words(&self) -> String {
+    /// The names as sorted arguments for a shell, with which the capture can be repeated. A path in
+    /// a named tree is listed only if it `needs_name`.
+    pub(super) fn words(&self, needs_name: &dyn Fn(&str) -> bool) -> String {
+        let is_in_tree = |path: &str| parents(path).any(|above| self.trees.contains(above));
         let mut words = Vec::new();
-        for path in self.paths.iter() {
+        for path in self
+            .paths
+            .iter()
+            .filter(|path| !is_in_tree(path) || needs_name(path))
+        {
             let kind = if self.trees.contains(path) {
                 ""
             } else {

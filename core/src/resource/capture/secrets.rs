@@ -19,7 +19,19 @@ pub(super) enum Guess<'a> {
 
 /// `file` is the name of the file, without its folder.
 pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
-    let references = &References::of(text);
+    match search(file, text, &References::of(text)) {
+        // A file with real secrets may have more that the guess misses, so its references count.
+        Guess::Values(values) if !values.is_empty() => {
+            match search(file, text, &References(None)) {
+                Guess::Values(_) => Guess::Values(values),
+                whole @ Guess::Whole(_) => whole,
+            }
+        }
+        guess => guess,
+    }
+}
+
+fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {
     if PRIVATE_KEYS.iter().any(|mark| text.contains(mark)) {
         return Guess::Whole("it has a private key");
     } else if has_hash(text) {
@@ -53,27 +65,41 @@ pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
     Guess::Values(values)
 }
 
-/// Recognises the values that only refer to a secret which is kept elsewhere.
-struct References {
-    /// The variables that have a default in the file, as in `${NAME:-text}`.
-    with_default: NameSet,
-}
+/// Recognises the values that only refer to a secret which is kept elsewhere. It holds the variables
+/// to which the file itself may give a value, or `None` if nothing counts as a reference.
+struct References(Option<NameSet>);
 
 impl References {
     fn of(text: &str) -> Self {
-        let mut with_default = NameSet::default();
-        for rest in text.split("${").skip(1) {
-            let after = rest.trim_start_matches(is_word);
-            if after.trim_start_matches(':').starts_with(['-', '=']) {
-                with_default.add(&rest[..rest.len() - after.len()]);
+        let mut own = NameSet::default();
+        for mut rest in text
+            .lines()
+            .filter(|line| !line.trim_start().starts_with('#'))
+        {
+            while let Some(start) = rest.find(is_word) {
+                let after = rest[start..].trim_start_matches(is_word);
+                let has_value = if rest[..start].ends_with("${") {
+                    after.trim_start_matches(':').starts_with(['-', '='])
+                } else {
+                    let value = after.trim_start_matches([' ', '\t', '"', '\'', ':', '=']);
+                    !value.is_empty() && !value.starts_with("${")
+                };
+                let name = &rest[start..rest.len() - after.len()];
+                if has_value && is_secret_name(name) {
+                    own.add(name);
+                }
+                rest = after;
             }
         }
-        Self { with_default }
+        Self(Some(own))
     }
 
     /// Whether a value is exactly `!secret NAME` or `${NAME}`. A variable must have a secret's name,
     /// or the guess would miss the line that sets it.
     fn has(&self, value: &str) -> bool {
+        let Some(own) = &self.0 else {
+            return false;
+        };
         let is_name = |name: &str| name.chars().all(is_word);
         // As in `- "PASSWORD=${PASSWORD}"`.
         let value = value.trim_end_matches(QUOTES);
@@ -81,9 +107,7 @@ impl References {
             .strip_prefix("${")
             .and_then(|rest| rest.strip_suffix('}'))
         {
-            Some(name) => {
-                is_name(name) && is_secret_name(name) && !self.with_default.contains(name)
-            }
+            Some(name) => is_name(name) && is_secret_name(name) && !own.contains(name),
             None => value.strip_prefix("!secret ").is_some_and(is_name),
         }
     }
@@ -184,33 +208,43 @@ fn is_one_secret(file: &str, text: &str) -> bool {
 fn is_list_of_secrets(file: &str, text: &str) -> bool {
     let has_value = |line: &str| !matches!(line, "" | "---") && !line.starts_with('#');
     let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-    matches!(file, "secrets.yaml" | "secrets.yml") && lines.any(has_value)
+    matches!(&*file.to_ascii_lowercase(), "secrets.yaml" | "secrets.yml") && lines.any(has_value)
 }
 
 /// Whether a line has a secret as `--FLAG VALUE`, with one dash or two. After a backslash and in a
-/// list of YAML, the value may be in the text `below`.
+/// list, the value may be in the text `below`.
 fn has_secret_flag(line: &str, below: &str) -> bool {
-    let is_continued = line.trim_end().ends_with('\\') || line.trim_start().starts_with("- ");
+    let code = line.trim().split(" # ").next().unwrap_or(line);
+    let is_continued = code.ends_with(['\\', ',']) || code.starts_with('-');
     let next = is_continued.then(|| below.trim_start().split(['\n', '\r']).next());
-    let texts = [line].into_iter().chain(next.flatten());
-    let words = texts.flat_map(|text| text.split([' ', '\t', '\n', '\r', ',']));
+    let texts = [if is_continued { code } else { line }]
+        .into_iter()
+        .chain(next.flatten());
+    let words =
+        texts.flat_map(|text| text.split(|letter: char| letter.is_whitespace() || letter == ','));
     let words: Vec<&str> = words
         .filter(|word| !matches!(*word, "" | "-" | "\\"))
         .collect_small();
-    words.windows(2).any(|pair| {
-        // The flag may follow a quote, as in `OPTIONS="--token x"`.
-        let word = pair[0].trim_end_matches(QUOTES);
-        let flag = &word[word.trim_end_matches(is_of_name).len()..];
-        let value = pair[1].trim_matches(['"', '\'', ']']);
-        let is_variable =
-            pair[1].trim_start_matches('"').starts_with(['$', '`']) && !value.contains(":-");
-        flag.starts_with('-')
-            && is_secret_name(flag)
-            && is_secret_value(flag, value)
-            && !(is_variable
-                || value.starts_with('-')
-                || pair[1].starts_with(['|', '&', '<', '>', '#']))
-    })
+    words
+        .windows(2)
+        .any(|pair| is_secret_argument(pair[0], pair[1]))
+}
+
+fn is_secret_argument(before: &str, word: &str) -> bool {
+    // The flag may follow a quote, as in `OPTIONS="--token x"`.
+    let before = before.trim_end_matches(QUOTES);
+    let flag = &before[before.trim_end_matches(is_of_name).len()..];
+    let value = word.trim_matches(['"', '\'', ']']);
+    let is_variable = word.trim_start_matches('"').starts_with(['$', '`']) && !value.contains(":-");
+    let is_no_value = value.starts_with('-') || word.starts_with(['|', '&', '<', '>', '#']);
+    flag.starts_with('-')
+        && is_secret_name(flag)
+        && is_secret_value(flag, value)
+        && !(is_variable || is_no_value)
+        && !HARMLESS_FLAGS
+            .split(' ')
+            .any(|start| flag.starts_with(start))
+        && !matches!(value.rsplit_once('.'), Some((_, "key" | "pem")))
 }
 
 /// Whether a line has the token of an HTTP header, and not a variable for it.
@@ -338,6 +372,8 @@ const ENDINGS: [&str; 14] = [
 ];
 /// Longer endings that mean no secret.
 const HARMLESS: [&str; 4] = ["publickey", "public_key", "fastcgi_pass", "uwsgi_pass"];
+/// How a flag starts that takes no secret, whatever its ending is.
+const HARMLESS_FLAGS: &str = "--ask- --disabled- --no- --skip- -newkey";
 /// Values that are not secret.
 const SWITCHES: &str = "0 1 yes no true false on off none null";
 /// How a value starts that names a file. Base64 may start with a slash too.

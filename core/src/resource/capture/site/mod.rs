@@ -22,6 +22,7 @@ use super::names::Names;
 use super::snapshot::Snapshot;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
+use crate::resource::system::managed::with_parents;
 use crate::value::NameMap;
 use copies::Copies;
 use escape::shown;
@@ -76,8 +77,8 @@ impl Site {
                 "everything is left out: {what} {reason}"
             )));
         }
-        let manifest =
-            format!("# ccm capture {}\n", shown(&names.words())) + &draft.manifest(&lists);
+        let words = names.words(&|path| is_left_out_unless_named(path, &snapshot));
+        let manifest = format!("# ccm capture {}\n", shown(&words)) + &draft.manifest(&lists);
         let notes = draft.lines("", SECRET) + &draft.lines("", LEFT_OUT);
         let mut files = draft.secrets.into_files()?;
         files.extend_small(draft.copies.into_files());
@@ -117,6 +118,12 @@ fn resources(snapshot: &Snapshot, draft: &mut Draft) -> Vec<List> {
     lists.extend_small(other_paths);
     lists.extend_small(services::lists(snapshot, &lists));
     lists
+}
+
+fn is_left_out_unless_named(path: &str, snapshot: &Snapshot) -> bool {
+    let file = snapshot.files.get(path);
+    file.is_some_and(|file| file.content.starts_with(SQLITE))
+        || with_parents(path).any(|above| Exclusion::of(above).is_some())
 }
 
 fn warnings(snapshot: &Snapshot) -> Vec<String> {
