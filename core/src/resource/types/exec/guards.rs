@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use super::{Action, Exec, Shell, State, command};
+use super::{Action, Exec, Shell, State, command, with_shell_hint};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::render::needs_bash;
@@ -62,7 +62,8 @@ fn ask(
     shell: &dyn Shell,
     host: &dyn Host,
 ) -> Result<Output> {
-    let output = host.ask(&command(wanted, name, line, shell, host)?)?;
+    let output = host.ask(&command(wanted, name, line, shell, host)?);
+    let output = output.map_err(|error| with_shell_hint(error, line, shell))?;
     match host.stop_requested() {
         Some(_) => Err(Error::invalid("interrupted")),
         None => Ok(output),

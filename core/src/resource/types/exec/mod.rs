@@ -514,6 +514,9 @@ fn shell_hint(line: &str, shell: &dyn Shell) -> Option<String> {
 fn with_shell_hint(error: Error, line: &str, shell: &dyn Shell) -> Error {
     match shell_hint(line, shell) {
         Some(hint) => error.with_hint(&hint),
+        None if line.starts_with("cd ") && shell.name() != "shell" => {
+            error.with_hint("cd needs `provider: shell`; or set `cwd`")
+        }
         None => error,
     }
 }
