@@ -136,9 +136,10 @@ fn printed_nil(expression: &str, source: &Source) -> String {
 /// The error for an expression of `shared_data` that has printed `<nil>`.
 fn not_in_earlier_files(expression: &str, source: &Source) -> Error {
     let text = format!(
-        "{{{{ {expression} }}}} finds nothing: a shared value can use the other top-level keys of \
-         its file, of the files before it, of the manifest and of the secrets. A level or a file \
-         with an absolute path can use only the values of the files before it"
+        "{{{{ {expression} }}}} finds nothing: a shared value sees the values of the files before it, \
+         and for other keys those of its own file, the manifest and the secrets; declare the key in \
+         the first file that reads it. A level or a file with an absolute path can use only the \
+         values of the files before it"
     );
     let at = source.text().find(expression).unwrap_or(0);
     Error::invalid(text).at(source.at(Span::point(at)))
@@ -150,7 +151,7 @@ fn mistake(part: Part<'_>, has_data: bool) -> Option<String> {
         let expression = if is_private { "…" } else { expression };
         return Some(format!(
             "{{{{ {expression} }}}} finds nothing: external data can use facts, but no other data; \
-             combine the values in the manifest, or in a file that it lists in shared_data"
+             combine the values in the manifest, or list this file in its shared_data"
         ));
     }
     match part {

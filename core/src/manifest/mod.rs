@@ -153,13 +153,16 @@ impl Manifest {
         };
         let data = hiera::Document::Yaml(document.yaml.clone());
         let mut own = Unit::of_manifest(&data, &files.0, inputs, &slips)?;
-        let own_warnings = own.draft.resolved.warnings.len();
         let shared = files.share(&document.yaml, inherited, &mut own, context, &slips);
         let mut resolved = own.draft.resolved;
-        if let Some(target) = target.as_ref().filter(|target| target.lacks_a_file()) {
+        match target.as_ref().filter(|target| target.lacks_a_file()) {
             // The other files may read values of the file that only the target has.
-            resolved.warnings.truncate(own_warnings);
-            target.set_unknown(shared.is_err());
+            Some(target) => target.set_unknown(
+                shared
+                    .as_ref()
+                    .is_err_and(|error| !built::is_in_code(error)),
+            ),
+            None => resolved.warnings.extend(own.warnings_of_files),
         }
         let shared = shared?;
         context.merge_sources(&mut resolved, shared.as_deref(), document.yaml.source());

@@ -44,10 +44,10 @@ pub(super) fn build_again(
         let resolved = resolve(step.file, &shared.layers[at], &seen, finals, context);
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
-        let is_changed = |path: &[String]| {
+        let may_have_changed = |path: &[String]| {
             differ_at(&layer.seen, &seen, path) || differ_at(&layer.finals, &Map::new(), path)
         };
-        let outdated = keys_reading(&step.file.yaml, &is_changed, inputs.host);
+        let outdated = keys_reading(&step.file.yaml, &may_have_changed, inputs.host);
         let mut data = match resolved {
             Ok(resolved) => {
                 layer.finals = resolved.finals;

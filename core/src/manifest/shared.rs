@@ -14,7 +14,7 @@ use super::built::{self, Context, Unit};
 use super::overlay::{Sources, with_external};
 use super::reads::Reads;
 use super::{Inputs, SecretFile, relisted, suspects};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::hiera::{self, Options, Origins, Part, Resolved};
 use crate::host::Files;
@@ -22,7 +22,7 @@ use crate::render::{Env, Layer, Shared, Slips, Target};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, Text, Value, merge};
-use crate::yaml::{self, Limits};
+use crate::yaml::{self, Entry, Limits, Node};
 
 /// The files that a manifest names in `shared_data`, in order.
 #[derive(Debug, Default)]
@@ -59,6 +59,19 @@ pub(super) struct Step<'a> {
     pub(super) finals: Map,
     /// The values that the file has given.
     pub(super) data: Map,
+}
+
+impl Step<'_> {
+    /// Whether the file has read the final value at `path`, or of the key above it.
+    pub(super) fn has_final(&self, path: &[String]) -> bool {
+        path.first()
+            .is_some_and(|key| self.finals.get(key).is_some())
+    }
+
+    /// Whether the file reads the earlier value at `path`, so that its own value may extend it.
+    pub(super) fn extends(&self, path: &[String]) -> bool {
+        self.reads.covers(path) && !self.has_final(path)
+    }
 }
 
 impl SharedFile {
@@ -154,6 +167,13 @@ impl SharedFiles {
         self.0.iter().map(|file| &file.yaml)
     }
 
+    /// The keys that the values of the files name.
+    pub(super) fn reads(&self) -> Reads {
+        let mut reads = Reads::default();
+        self.documents().for_each(|file| reads.add_values(file));
+        reads
+    }
+
     /// Resolves the document that lists these files as a run does, with `inputs.overlay` over it.
     /// `origins` gets those of the files and of the document.
     ///
@@ -191,6 +211,7 @@ impl SharedFiles {
         }
         let (shared, _) = self.merge(units, &mut own, context)?;
         let mut resolved = own.draft.resolved;
+        resolved.warnings.extend(own.warnings_of_files);
         context.merge_sources(&mut resolved, Some(&shared), document.source());
         Ok(resolved)
     }
@@ -211,7 +232,12 @@ impl SharedFiles {
         let (before, inputs) = (inherited.unwrap_or_default(), context.inputs);
         let are_loaded = self.0.iter().all(|file| file.layer.is_some());
         if are_loaded && picked(own.data(), &before.keys).is_empty() {
-            let units = context.build(&mut Unit::empty(), &self.0)?;
+            let finals = self.0.iter().map(|file| file.finals.clone());
+            let as_before = Context {
+                sources: &Sources::replacing(finals.fold(Map::new(), merge::shallow)),
+                ..context
+            };
+            let units = as_before.build(&mut Unit::empty(), &self.0)?;
             let (_, steps) = self.merge(units, own, context)?;
             let shared = relisted::build_again(&before, &steps, context)?;
             let context = Context {
@@ -233,7 +259,7 @@ impl SharedFiles {
                 result: shared.data.clone(),
             });
         }
-        let own = &mut own.draft.resolved;
+        let (own, warnings) = (&own.draft.resolved, &mut own.warnings_of_files);
         shared.layers.push(Layer {
             data: picked(&own.data, &shared.keys),
             ..Layer::default()
@@ -246,7 +272,7 @@ impl SharedFiles {
             steps: &steps,
             inputs,
         };
-        shared.suspects = search.all(&|| paths_of_secrets(slips), &mut own.warnings);
+        shared.suspects = search.all(&|| paths_of_secrets(slips), warnings);
         Ok(Some(Rc::new(shared)))
     }
 
@@ -261,10 +287,10 @@ impl SharedFiles {
         let (mut data, mut keys) = (inherited.data.clone(), inherited.keys.clone());
         let (own, mut built_keys) = (&mut manifest.draft.resolved, inherited.built_keys.clone());
         let mut merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
-        let mut steps = Vec::new();
+        let (mut steps, warnings) = (Vec::new(), &mut manifest.warnings_of_files);
         for (file, unit) in self.0.iter().zip(units) {
             let reads = Reads::of_data(file.yaml.root(), host);
-            own.warnings.extend(unit.missed_value(&merged));
+            warnings.extend(unit.missed_value(&merged));
             let step = Step {
                 file,
                 earlier_keys: keys.clone(),
@@ -283,11 +309,11 @@ impl SharedFiles {
             let resolved = unit.draft.resolved;
             own.add_rules(&resolved);
             own.levels.extend(resolved.levels);
-            own.warnings.extend(resolved.warnings);
+            warnings.extend(resolved.warnings);
             data = merge::only_maps(data, resolved.data);
             Value::Map(data.clone()).check_extent()?;
             merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
-            own.warnings.extend(stale_read(&step, &merged, host));
+            warn_of_stale_reads(&step, &merged, host, warnings);
             steps.push(step);
         }
         for key in manifest
@@ -323,31 +349,31 @@ fn paths_of_secrets(slips: &Slips) -> Vec<String> {
     }
 }
 
-/// Warns of the first value in a file's `data` that reads the earlier value of another key, although
-/// the file changes that key.
-fn stale_read(step: &Step<'_>, after: &Map, files: &dyn Files) -> Option<Error> {
-    let file = Some(&step.file.yaml).filter(|_| !step.reads.0.is_empty())?;
-    let is_earlier = |key: &str| {
-        step.finals.get(key).is_none()
-            && (step.file.is_of_target || step.earlier_keys.get(key).is_some())
+/// Warns of the values in a file's `data` that read the earlier value of another key, although the
+/// file changes that key.
+fn warn_of_stale_reads(step: &Step<'_>, after: &Map, files: &dyn Files, to: &mut Vec<Error>) {
+    let file = &step.file.yaml;
+    let is_earlier = |key: &str| step.file.is_of_target || step.earlier_keys.get(key).is_some();
+    let warning = |entry: &Entry| {
+        let path = Reads::of_data(&entry.value, files)
+            .0
+            .into_iter()
+            .find(|path| {
+                path.first()
+                    .is_some_and(|key| **key != *entry.key && is_earlier(key))
+                    && !step.has_final(path)
+                    && suspects::find(&step.seen, path) != suspects::find(after, path)
+            })?;
+        let text = format!(
+            "{} does not see the {} of its own file: move it to a later file",
+            entry.key,
+            path.join(".")
+        );
+        Some(Error::invalid(text).at(entry.site(file)).into_warning())
     };
-    for entry in file.root().get("data")?.entries()? {
-        for path in &Reads::of_data(&entry.value, files).0 {
-            if path
-                .first()
-                .is_some_and(|key| **key != *entry.key && is_earlier(key))
-                && suspects::find(&step.seen, path) != suspects::find(after, path)
-            {
-                let text = format!(
-                    "{} does not see the {} of its own file: move it to a later file",
-                    entry.key,
-                    path.join(".")
-                );
-                return Some(Error::invalid(text).at(entry.site(file)).into_warning());
-            }
-        }
-    }
-    None
+    let data = file.root().get("data").filter(|_| !step.reads.0.is_empty());
+    let entries = data.and_then(Node::entries).unwrap_or_default();
+    to.extend_small(entries.iter().filter_map(warning).take(MOST_WARNINGS));
 }
 
 /// The `shared_data` of a manifest as it is written.
@@ -384,6 +410,9 @@ fn parse(name: &str, bytes: Vec<u8>) -> Result<yaml::Document> {
 }
 
 pub(super) const KEY: &str = "shared_data";
+
+/// The maximum number of stale reads that are reported for one file.
+const MOST_WARNINGS: usize = 100;
 
 /// The size of the largest file in bytes.
 pub(super) const LARGEST: u64 = 32 << 20;

@@ -249,8 +249,7 @@ impl<'a> Search<'a> {
     /// and the manifest neither loads that value again nor chooses another.
     fn resets(&self, at: usize, path: &[String]) -> bool {
         let has = |data: &Map| find(data, path).is_some();
-        // A file that reads the value extends it.
-        let replaces = |step: &Step<'_>| has(&step.data) && !step.reads.covers(path);
+        let replaces = |step: &Step<'_>| has(&step.data) && !step.extends(path);
         let (step, later) = (&self.steps[at], &self.steps[at + 1..]);
         let is_discarded = |(index, layer): (usize, &Layer)| {
             Some(index) > step.file.layer
@@ -267,20 +266,18 @@ impl<'a> Search<'a> {
     fn add_lost(&self, suspects: &mut Vec<Suspect>) -> Map {
         let mut lost = Map::new();
         let (theirs, external) = (&self.inherited.own, self.external());
-        let none = Reads::default();
         let files = self.steps.iter().rev();
-        let files = files.map(|step| (&step.file.yaml, &step.data, &*step.reads));
-        for (file, data, reads) in [(self.manifest, self.own, &none)].into_iter().chain(files) {
+        let files = files.map(|step| (&step.file.yaml, &step.data, Some(step)));
+        for (file, data, step) in [(self.manifest, self.own, None)].into_iter().chain(files) {
             let mut done = NameSet::default();
             for entry in entries(file).filter(|entry| done.insert(entry.key.clone())) {
                 for path in differences(theirs, data, &entry.key) {
                     let (meant, value) = (find(theirs, &path), find(data, &path));
-                    // A file that reads the value extends it.
                     if meant.is_some()
                         && meant == find(&self.inherited.data, &path)
                         && value.is_some()
                         && value == find(&self.shared.data, &path)
-                        && !reads.covers(&path)
+                        && !step.is_some_and(|step| step.extends(&path))
                         && !external_replaces(&external, &path)
                     {
                         let error = Error::invalid(format!(
@@ -394,10 +391,7 @@ impl<'a> Search<'a> {
 
 /// Whether a file sees another value at `path` when it is resolved `again`. A final value stays.
 fn is_changed(step: &Step<'_>, again: &Step<'_>, path: &[String]) -> bool {
-    let is_final = path
-        .first()
-        .is_some_and(|key| step.finals.get(key).is_some());
-    !is_final && differ_at(&step.seen, &again.seen, path)
+    !step.has_final(path) && differ_at(&step.seen, &again.seen, path)
 }
 
 /// Whether the external data replaces the value at `path`. Its lists are only joined.

@@ -53,6 +53,7 @@ impl Given<'_> {
             path: Vec::new(),
             warnings: Vec::new(),
         };
+        comparison.reads.add_values(&child.yaml);
         comparison.map(self.data, self.written, &declared.collect_small::<Vec<_>>());
         comparison.warnings
     }

@@ -37,9 +37,11 @@ pub(super) fn in_manifest(
         if !files.0.is_empty() || !children.is_empty() || document.yaml.source().modules().is_some()
         {
             known.add_roles(children, inputs.host);
-            let mut reads = Reads::of(document, &folder, inputs.host);
-            files.documents().for_each(|file| reads.add_values(file));
-            warnings = known.kept_from_roles(&document.yaml, &reads, shared, inputs);
+            let reads = Reads::of(document, &folder, inputs.host);
+            let mut of_values = files.reads();
+            of_values.add_values(&document.yaml);
+            warnings = known.kept_from_roles(&document.yaml, &reads, &of_values, shared, inputs);
+            known.add_reads(&of_values);
             known.add_reads(&reads);
             known.in_shared(document, files, inputs, &mut warnings);
         }
@@ -73,7 +75,7 @@ fn in_overrides(
         &Folder::new(inputs.directory, inputs.unpacked),
         inputs.host,
     );
-    known.add_shared(files);
+    known.add_reads(&files.reads());
     let reads_all = known.reads.has(&[]);
     for level in levels(root) {
         known.find_unknown(&level.value, &mut Vec::new(), &mut |entry, above, near| {
@@ -117,7 +119,7 @@ pub fn misspelt_keys(
     let read = |file: &SecretFile| files.read(&file.path(directory, false)?, LARGEST);
     let document = yaml::read(manifest, &Limits::default());
     let shared = document.and_then(|document| SharedFiles::load(&document, &read));
-    known.add_shared(&shared.unwrap_or_default());
+    known.add_reads(&shared.unwrap_or_default().reads());
     known.unknown = 0;
     search(&mut known)
 }
@@ -165,12 +167,8 @@ impl KnownKeys {
         if let Some(data) = document.yaml.root().get("data") {
             declare(data, &mut Vec::new(), &mut self.all);
         }
-        self.add_reads(&Reads::of(document, folder, files));
-    }
-
-    fn add_shared(&mut self, files: &SharedFiles) {
-        let mut reads = Reads::default();
-        files.documents().for_each(|file| reads.add_values(file));
+        let mut reads = Reads::of(document, folder, files);
+        reads.add_values(&document.yaml);
         self.add_reads(&reads);
     }
 
@@ -182,11 +180,13 @@ impl KnownKeys {
     }
 
     /// Warns of the keys of a manifest that only its roles read, and that do not reach them. `own`
-    /// is what the manifest reads itself.
+    /// is what the manifest's resources read. A key that is among the reads `of_values` may be meant
+    /// for those alone.
     fn kept_from_roles(
         &self,
         manifest: &yaml::Document,
         own: &Reads,
+        of_values: &Reads,
         shared: &Map,
         inputs: &Inputs<'_>,
     ) -> Vec<Error> {
@@ -208,7 +208,13 @@ impl KnownKeys {
                          `apply`, or give it a default in a file of `shared_data`",
                         entry.shown_key(manifest.source())
                     );
-                    warnings.push(Error::invalid(text).at(entry.site(manifest)));
+                    let slip = Error::invalid(text).at(entry.site(manifest));
+                    let may_be_meant = of_values.has_below(&path);
+                    warnings.push(if may_be_meant {
+                        slip.into_plain()
+                    } else {
+                        slip
+                    });
                 }
             }
         }

@@ -128,12 +128,11 @@ impl Slips {
     pub(crate) fn advice_for_role(&self, key: &str) -> Option<String> {
         let callers = core::iter::successors(self.caller.as_ref(), |slips| slips.caller.as_ref());
         let mut values = callers.filter_map(|caller| caller.data.get()?.get(key));
-        values.any(|value| *value != Value::Null).then(|| {
-            format!(
-                "a role does not see its caller's data: pass {key} in the `data` of the `apply`, or \
-                 move it to a file of `shared_data`"
-            )
-        })
+        let advice = "a role does not see its caller's data: pass the key in the `data` of the \
+                      `apply`, or move it to a file of `shared_data`";
+        values
+            .any(|value| *value != Value::Null)
+            .then(|| advice.into())
     }
 
     /// Adds a slip. Of several at one place, the most severe is kept.

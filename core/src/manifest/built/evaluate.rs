@@ -9,9 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::privacy::{Privacy, read};
-use super::{Context, Unit, order, sandbox};
+use super::{Context, Unit, is_in_code, order, sandbox};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
 use crate::hiera::{Part, Written, use_of_data};
 use crate::manifest::overlay;
@@ -53,7 +52,7 @@ struct Builder<'b, 'u, 'a> {
     finals: NameMap<Option<Value>>,
     /// The earlier values of each unit.
     earlier: Vec<Earlier>,
-    /// In a check: the keys whose values need data that only the target has.
+    /// The keys whose values lack a required key, or in a check, data that only the target has.
     unknown: NameSet,
     privacy: Privacy,
 }
@@ -98,7 +97,16 @@ impl<'a> Builder<'_, '_, 'a> {
         for (at, unit) in self.units.iter().enumerate() {
             for (key, values) in unit.postponed.iter() {
                 let is_own = at == MANIFEST && !self.is_shared(key);
-                let outer = is_own.then(|| self.merged(key, None)).flatten();
+                let manifest = &self.units[MANIFEST];
+                let outer = if is_own {
+                    self.merged(key, None)
+                } else {
+                    manifest
+                        .data()
+                        .get(key)
+                        .filter(|_| !manifest.postponed.contains_key(key))
+                        .cloned()
+                };
                 let mut values = values.clone();
                 values.retain(|written| !unit.draft.is_replaced(*written));
                 if !outer.is_some_and(|value| merge::replaces_all(&value)) {
@@ -168,6 +176,11 @@ impl<'a> Builder<'_, '_, 'a> {
         })
     }
 
+    /// Whether a shared file has a key for any machine.
+    fn is_declared_by_files(&self, key: &str) -> bool {
+        self.is_shared(key) || self.context.inherited.keys.get(key).is_some()
+    }
+
     /// The shared value of a key after the files before the unit `end`, with `own` over it.
     fn shared(&self, key: &str, end: usize, own: Option<&Value>) -> Option<Value> {
         let inherited = self.context.inherited.data.get(key);
@@ -228,8 +241,15 @@ impl<'a> Builder<'_, '_, 'a> {
         for written in &node.values {
             let section = String::from(self.units[node.unit].draft.section_of(*written));
             let mut evaluate = |part, text: &str| self.evaluate(&node, component, part, text);
-            let value = written.part.expand(&section, &node.key, &mut evaluate)?;
-            self.units[node.unit].draft.set(*written, value);
+            match written.part.expand(&section, &node.key, &mut evaluate) {
+                Ok(value) => self.units[node.unit].draft.set(*written, value),
+                // The rule will end the run, with an error that names the caller.
+                Err(error) if self.lacks_parameter(&node, *written) => {
+                    self.units[node.unit].draft.resolved.warnings.push(error);
+                    self.unknown.insert(node.key.clone());
+                }
+                Err(error) => return Err(error),
+            }
         }
         let draft = &mut self.units[node.unit].draft;
         if self.unknown.contains(&node.key) {
@@ -238,6 +258,31 @@ impl<'a> Builder<'_, '_, 'a> {
             return Ok(());
         }
         draft.merge_again(&node.key)
+    }
+
+    /// Whether a value of the manifest needs a key that `@require` demands, and that has no value.
+    #[cold]
+    fn lacks_parameter(&self, node: &Node<'_>, written: Written<'_>) -> bool {
+        let resolved = &self.units[MANIFEST].draft.resolved;
+        let is_lacking = |key: &String| {
+            let is_required = resolved
+                .rules
+                .iter()
+                .any(|rule| rule.required && *rule.key == **key);
+            self.unknown.contains(key)
+                || (is_required
+                    && self
+                        .finals
+                        .get(key)
+                        .is_some_and(|value| is_unset(value.clone())))
+        };
+        node.unit == MANIFEST
+            && resolved.warnings.len() < MOST_HINTS
+            && Reads::of_part(written.part)
+                .0
+                .iter()
+                .filter_map(|path| path.first())
+                .any(is_lacking)
     }
 
     /// The `Data` for a template of `node`, and the first of its `reads` that is a mistake.
@@ -257,7 +302,7 @@ impl<'a> Builder<'_, '_, 'a> {
                     } else if let Some(value) = self.read_final(node.unit, key) {
                         self.units[node.unit].final_reads.0.insert(path.clone());
                         found.insert(key, value);
-                    } else if node.unit == MANIFEST {
+                    } else if node.unit == MANIFEST && !self.is_declared_by_files(key) {
                         gap = gap.or(Some(Gap::Missing(key)));
                     }
                 }
@@ -269,7 +314,12 @@ impl<'a> Builder<'_, '_, 'a> {
                 }
             }
         }
-        if is_built || !found.is_empty() {
+        // A shared file finds only earlier values by a computed name.
+        let has_no_earlier = self.earlier[node.unit].data.is_empty() && !self.context.is_open;
+        if reads.has(&[]) && (has_no_earlier || !found.is_empty()) {
+            gap = Some(Gap::AllData);
+        }
+        if is_built || found.iter().any(|(_, value)| *value != Value::Null) {
             self.units[node.unit].built_keys.insert(node.key.clone());
         }
         (overlay::layered(found, &self.earlier[node.unit].data), gap)
@@ -299,7 +349,10 @@ impl<'a> Builder<'_, '_, 'a> {
         let world = sandbox(seen, inputs, &unit.slips);
         let (env, earlier_slips) = (Env::timed(&world, inputs.host), unit.slips.len());
         unit.slips.lacks_default.set(false);
-        let result = env.data_value(text, &unit.draft.fuel);
+        let mut result = env.data_value(text, &unit.draft.fuel);
+        if result.as_ref().is_err_and(is_in_code) {
+            return result;
+        }
         if is_open && (result.is_err() || unit.slips.lacks_default.get()) {
             unit.slips.truncate(earlier_slips);
             self.unknown.insert(node.key.clone());
@@ -318,12 +371,13 @@ impl<'a> Builder<'_, '_, 'a> {
             None if node.unit == MANIFEST => resolved.warn_of_nils(&env, part),
             None => resolved.note_nils(&env, part.source()),
         }
-        if !is_secret {
-            return result;
+        if is_secret {
+            unit.draft.private_templates.add(text);
+            result = result
+                .inspect(|value| self.privacy.add(text, value))
+                .map_err(without_values);
         }
-        unit.draft.private_templates.add(text);
-        let result = result.inspect(|value| self.privacy.add(text, value));
-        result.map_err(without_values)
+        result.map_err(|error| with_null_key(error, &reads, &data))
     }
 
     /// The message for a read that finds nothing. `None` if `text` may not read data at all.
@@ -350,7 +404,10 @@ impl<'a> Builder<'_, '_, 'a> {
             Gap::Missing(key) => {
                 let keys = unit.data().iter().chain(self.context.inherited.data.iter());
                 let may_compare = !is_private && unit.draft.resolved.warnings.len() < MOST_HINTS;
-                let keys = keys.map(|(key, _)| &**key).take_while(|_| may_compare);
+                let keys = keys
+                    .map(|(key, _)| &**key)
+                    .take_while(|_| may_compare)
+                    .filter(|key| **key != *node.key);
                 let advice = unit.slips.advice_for_role(key).filter(|_| !is_private);
                 (
                     key,
@@ -371,19 +428,31 @@ fn is_unset(value: Option<Value>) -> bool {
 /// Replaces an error that may quote what an expression has made of a secret.
 #[cold]
 fn without_values(error: Error) -> Error {
-    match error.kind() {
-        Kind::Limit(_) | Kind::Expr(ExprFault::UnknownName(..)) => error,
-        Kind::Expr(fault) if fault.code().starts_with("syntax") => error,
-        _ => Error::invalid("an expression failed (not shown because it reads a secret)"),
+    if matches!(error.kind(), Kind::Limit(_)) {
+        return error;
+    }
+    Error::invalid("an expression failed (not shown because it reads a secret)")
+}
+
+/// Adds to an error which of the `reads` is null, since the rules have not yet named that key.
+#[cold]
+fn with_null_key(error: Error, reads: &Reads, data: &Map) -> Error {
+    match reads
+        .0
+        .iter()
+        .find(|path| read(data, path) == Some(Value::Null))
+    {
+        Some(path) => error.with_hint(&format!("Data.{} has no value", path.join("."))),
+        None => error,
     }
 }
 
 /// The index of the manifest among the units.
 const MANIFEST: usize = 0;
 
-/// After this many warnings, no similar key is suggested, since each search takes long.
+/// After this many warnings, messages get no more care, since each search takes long.
 const MOST_HINTS: usize = 20;
 
 const OWN_KEY: &str = "a value cannot read its own top-level key; give the other value a key of \
     its own, or extend a shared value in a later file of shared_data";
-const MISSING: &str = "declare that key in `data`, as null if it is optional";
+const MISSING: &str = "declare that key in `data`; null will do if the read has a default";

@@ -27,7 +27,8 @@ use super::shared::{SharedFile, picked};
 use super::suspects::differ_at;
 use super::{Inputs, slips};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::expr::ExprFault;
+use crate::error::{Error, Kind, Result};
 use crate::hiera::{self, Draft, Options, Resolved, Written};
 use crate::names::Fuel;
 use crate::render::{Env, Shared, Slips, World};
@@ -53,6 +54,8 @@ pub(super) struct Unit<'a> {
     finals: NameMap<Value>,
     /// The keys whose values depend on a final value.
     pub(super) built_keys: NameSet,
+    /// For the manifest: the warnings about its shared files.
+    pub(super) warnings_of_files: Vec<Error>,
     slips: Rc<Slips>,
     postponed: NameMap<Vec<Written<'a>>>,
     /// `None` for the manifest.
@@ -91,6 +94,7 @@ impl<'a> Unit<'a> {
             final_reads: Reads::default(),
             finals: NameMap::default(),
             built_keys: NameSet::default(),
+            warnings_of_files: Vec::new(),
             slips,
             postponed: NameMap::default(),
             view: None,
@@ -173,7 +177,12 @@ impl<'a> Unit<'a> {
         let source = &self.draft.source;
         let at = source.text().find(&[".", name].concat()).unwrap_or(0);
         let site = source.at(Span::point(at));
-        Some(Error::invalid(text).at(site).into_plain())
+        let slip = Error::invalid(text).at(site);
+        Some(if view.file.is_of_target {
+            slip.into_plain()
+        } else {
+            slip.into_warning()
+        })
     }
 }
 
@@ -238,7 +247,7 @@ impl Context<'_> {
             let is_pending = |reader: &str, path: &[String]| match path.first() {
                 Some(key) if keys.get(key).is_none() && self.is_open => true,
                 Some(key) => waiting.contains(key) || view.sees_final(reader, key),
-                None => !waiting.is_empty(),
+                None => !waiting.is_empty() || keys.is_empty(),
             };
             let must_wait = |reader: &str, reads: &Reads| {
                 !file.is_of_target && reads.0.iter().any(|path| is_pending(reader, path))
@@ -269,6 +278,15 @@ pub(super) fn repeat_reads(reads: &Reads, data: &Map) {
             Some(Value::List(items)) => items.iter().for_each(|item| _ = item.extent()),
             value => _ = value.map(|value| value.extent()),
         }
+    }
+}
+
+/// Whether an expression would fail in this way with any data.
+pub(super) fn is_in_code(error: &Error) -> bool {
+    match error.kind() {
+        Kind::Expr(ExprFault::UnknownName(..)) => true,
+        Kind::Expr(fault) => fault.code().starts_with("syntax"),
+        _ => false,
     }
 }
 

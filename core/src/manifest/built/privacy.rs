@@ -71,7 +71,11 @@ impl Privacy {
 
     /// Notes the result of a template that reads a secret.
     pub(super) fn add(&mut self, template: &str, result: &Value) {
-        for literal in template.lines().chain(template.split(['\'', '"'])) {
+        for literal in template
+            .lines()
+            .chain(template.split(['\'', '"']))
+            .chain(template.split(' '))
+        {
             self.copied.add(literal);
         }
         visit_lines(result, &mut |line| {

@@ -38,7 +38,7 @@ impl Reads {
             let (before, from) = rest.split_at(start);
             let is_member = before.ends_with('.') && !before.ends_with("..");
             rest = match split_name(from) {
-                ("", _) => after_string(from),
+                ("", _) => self.string(from),
                 (_, after) if is_member => after,
                 ("Data", after) => self.members(after),
                 ("lookup", after) => self.lookup(after),
@@ -49,6 +49,16 @@ impl Reads {
                 (_, after) => after,
             };
         }
+    }
+
+    /// Skips the string that `code` starts with, but records it if it is piped into `lookup`.
+    fn string<'t>(&mut self, code: &'t str) -> &'t str {
+        let after = after_string(code);
+        let piped = after.trim_start().strip_prefix('|').map(str::trim_start);
+        let arguments = piped.and_then(|call| call.strip_prefix("lookup("));
+        arguments
+            .inspect(|_| _ = self.lookup(code))
+            .unwrap_or(after)
     }
 
     /// Records the data path in a member chain such as `.a?.b["c"]`, and returns the remaining

@@ -33,7 +33,6 @@ impl Reads {
     pub(super) fn of(document: &Document, folder: &Folder, files: &dyn Files) -> Self {
         let mut search = Search::new(folder, files);
         search.manifest(document);
-        search.reads.add_values(&document.yaml);
         while let Some((path, code)) = search.waiting.pop() {
             if search.reads.has(&[]) {
                 break;
