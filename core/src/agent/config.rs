@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use core::net::{IpAddr, Ipv4Addr};
 use core::time::Duration;
 
+use super::POLL;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::manifest::Unknown;
@@ -25,6 +26,8 @@ pub struct Config {
     pub interval: Duration,
     /// Scheduled runs are shifted by a random time up to this limit.
     pub splay: Duration,
+    /// The time between two polls of a web server.
+    pub poll_interval: Duration,
     /// The time between two health checks; `None` for none.
     pub health_check_interval: Option<Duration>,
     /// The manifests in the order in which they are applied. They may contain expressions.
@@ -174,6 +177,19 @@ pub const KEYS: &[Key] = &[
         read: |config, key, node| {
             config.splay = time(key, node)?;
             Ok(())
+        },
+    },
+    Key {
+        name: "poll_interval",
+        default: "30s",
+        about: "time between polls of a web server, at least `30s`; each scheduled run asks too",
+        read: |config, key, node| {
+            config.poll_interval = time(key, node)?;
+            if config.poll_interval >= POLL {
+                Ok(())
+            } else {
+                Err("poll_interval must be at least 30s".into())
+            }
         },
     },
     Key {
@@ -404,6 +420,7 @@ impl Config {
         Self {
             interval: Duration::from_secs(300),
             splay: Duration::ZERO,
+            poll_interval: POLL,
             health_check_interval: None,
             manifests: Vec::new(),
             external_data_url: None,
@@ -504,7 +521,7 @@ mod tests {
     #[test]
     fn every_key_is_read() {
         let config = read(
-            "interval: 10m\nsplay: 1m\nhealth_check_interval: 30s\n\
+            "interval: 10m\nsplay: 1m\npoll_interval: 1h\nhealth_check_interval: 30s\n\
              manifests: [/a.yaml, 'obj://mesh/x', /a.yaml]\nexternal_data_url: kv://CFG/data\n\
              cache_dir: /var/cache/ccm\nmonitor_port: 9100\nmonitor_listen: '::'\nlog_level: warn\n\
              log_format: json\nnats_context: SITE\nregistration: jetstream\n\
@@ -516,6 +533,7 @@ mod tests {
         let expected = Config {
             interval: Duration::from_secs(600),
             splay: Duration::from_secs(60),
+            poll_interval: Duration::from_secs(3600),
             health_check_interval: Some(Duration::from_secs(30)),
             manifests: ["/a.yaml", "obj://mesh/x"].map(Text::from).to_vec(),
             external_data_url: Some("kv://CFG/data".into()),

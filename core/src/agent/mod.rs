@@ -159,6 +159,7 @@ pub enum Fetched {
 #[derive(Debug)]
 pub struct Agent {
     timing: Timing,
+    poll_interval: Duration,
     manifests: Vec<Manifest>,
     data: Option<Source>,
     /// The index of the manifest that is currently being applied or checked.
@@ -205,7 +206,7 @@ const FETCHES: usize = 3;
 pub const PATIENCE: Duration = Duration::from_secs(20);
 /// Facts and external data older than this are refreshed before a run.
 pub const FRESH: Duration = Duration::from_secs(120);
-/// The time between two polls of a server that does not announce changes.
+/// The default time between two polls of a server that does not announce changes.
 pub const POLL: Duration = Duration::from_secs(30);
 /// A scheduled run is left out if the last run was started less than this time ago.
 pub const RECENT: Duration = Duration::from_secs(15);
@@ -248,9 +249,28 @@ impl Agent {
             stopped: false,
             paused: false,
             timing,
+            poll_interval: POLL,
         };
         agent.round = now + timing.interval + agent.splay();
         agent
+    }
+
+    /// Sets the time between two polls. For a source that is cached, the pause after failed fetches
+    /// then grows to this time or to the interval of the runs, whichever is shorter.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_poll_interval(mut self, poll_interval: Duration) -> Self {
+        let sources = self
+            .manifests
+            .iter_mut()
+            .flat_map(|manifest| &mut manifest.source);
+        for source in sources.chain(&mut self.data) {
+            source.allow_pause(poll_interval.min(self.timing.interval));
+        }
+        Self {
+            poll_interval,
+            ..self
+        }
     }
 
     /// Takes note of an event, and returns what is to be done now.
@@ -351,7 +371,7 @@ impl Agent {
                 let Some(manifest) = self.manifests.get_mut(number) else {
                     return;
                 };
-                let poll = (manifest.origin == Origin::Polled).then_some(POLL);
+                let poll = (manifest.origin == Origin::Polled).then_some(self.poll_interval);
                 if let Some(source) = &mut manifest.source {
                     source.ended(fetched, poll, now, draw);
                 }

@@ -24,6 +24,8 @@ pub(super) struct Source {
     /// A change was announced during a fetch, which may have missed it.
     again: bool,
     failures: Backoff,
+    /// The longest pause after a failed fetch, once a version is cached.
+    longest_pause: Duration,
 }
 
 /// The minimum and maximum back-off after a failed fetch. The minimum is short, since the network
@@ -44,7 +46,23 @@ impl Source {
             is_fetching: false,
             again: false,
             failures: Backoff::new(FAILURES),
+            longest_pause: FAILURES.1,
         }
+    }
+
+    /// Lets the pause after failed fetches grow to `longest` while a version is cached.
+    pub(super) fn allow_pause(&mut self, longest: Duration) {
+        self.longest_pause = longest.max(FAILURES.1);
+        self.forget_failures();
+    }
+
+    fn forget_failures(&mut self) {
+        let longest = if self.is_there {
+            self.longest_pause
+        } else {
+            FAILURES.1
+        };
+        self.failures = Backoff::new((FAILURES.0, longest));
     }
 
     /// Schedules a fetch as soon as possible, and makes runs wait for it. Does nothing during a
@@ -108,11 +126,11 @@ impl Source {
             Fetched::New | Fetched::Unchanged => {
                 self.is_there = true;
                 self.confirmed = Some(now);
-                self.failures.succeeded();
+                self.forget_failures();
                 self.due = poll.map(|poll| now + poll);
             }
             Fetched::Gone => {
-                self.failures.succeeded();
+                self.forget_failures();
                 let missing = (!self.is_there).then_some(POLL);
                 self.due = poll.or(missing).map(|poll| now + poll);
             }

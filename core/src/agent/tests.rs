@@ -522,3 +522,56 @@ fn a_run_on_request_fetches_everything_first() {
     let run = agent.handle(manifest, 6 * SECOND);
     assert_eq!(run, [apply(Reason::Schedule, true)]);
 }
+
+/// The times of the fetches of one polled manifest in a day, in seconds, if each ends as `fetched`.
+fn fetches_in_a_day(interval: u32, poll: u32, is_cached: bool, fetched: Fetched) -> Vec<u64> {
+    let timing = Timing {
+        interval: interval * SECOND,
+        splay: Duration::ZERO,
+        checks: None,
+        seed: 1,
+    };
+    let (mut now, mut times) = (Duration::ZERO, Vec::new());
+    let mut agent = Agent::new(timing, &[(Origin::Polled, is_cached)], None, now)
+        .with_poll_interval(poll * SECOND);
+    while now < 86_400 * SECOND {
+        let mut actions = agent.handle(Event::Time, now);
+        while let Some(action) = actions.pop() {
+            let event = match action {
+                Action::Fetch(target) => {
+                    times.push(now.as_secs());
+                    Event::Fetched(target, fetched)
+                }
+                Action::Apply { manifest, .. } | Action::Check(manifest) => Event::Applied {
+                    manifest,
+                    checks: None,
+                },
+            };
+            actions.extend(agent.handle(event, now));
+        }
+        now = agent.wake().unwrap();
+    }
+    times
+}
+
+#[test]
+fn the_shorter_of_both_intervals_sets_the_number_of_polls() {
+    let polls = |interval, poll| fetches_in_a_day(interval, poll, true, Fetched::Unchanged).len();
+    assert_eq!(
+        [polls(86_400, 30), polls(300, 3600), polls(3600, 3600)],
+        [2880, 288, 24]
+    );
+}
+
+#[test]
+fn the_pause_after_failed_fetches_grows_only_with_a_cached_version() {
+    let last_pause = |interval, poll, is_cached| {
+        let times = fetches_in_a_day(interval, poll, is_cached, Fetched::Failed);
+        assert!(times[1] <= 2, "the first retry is quick");
+        times[times.len() - 1] - times[times.len() - 2]
+    };
+    assert_eq!(last_pause(86_400, 3600, true), 3600);
+    assert_eq!(last_pause(600, 3600, true), 600);
+    assert_eq!(last_pause(86_400, 30, true), 60);
+    assert_eq!(last_pause(86_400, 3600, false), 60);
+}

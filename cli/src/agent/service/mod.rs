@@ -166,7 +166,8 @@ impl<'a> Service<'a> {
                 &origins,
                 data.map(|url| cache.data(url).is_ok_and(|data| data.is_some())),
                 Duration::ZERO,
-            ),
+            )
+            .with_poll_interval(config.poll_interval),
             watcher: Watcher {
                 objects: objects.map(|(number, _)| number).collect_small(),
                 due: Some(began),
