@@ -31,7 +31,7 @@ pub(crate) struct Pipe {
 /// The time limit for a download, extended by one second for every [`SPEED`] bytes received. With
 /// only an idle timeout, a server that trickles data could stall a run forever.
 const PATIENCE: Duration = Duration::from_secs(600);
-const SPEED: u64 = 16 << 10;
+const SPEED: u64 = 4 << 10;
 
 fn is_too_slow(received: u64, time: Duration) -> bool {
     time > PATIENCE + Duration::from_secs(received / SPEED)
@@ -39,7 +39,6 @@ fn is_too_slow(received: u64, time: Duration) -> bool {
 
 impl Pipe {
     /// Sets the expected download size for progress reports. Only the first call has an effect.
-    #[cfg_attr(not(feature = "http"), expect(dead_code))]
     pub(crate) fn expect(&self, size: u64) {
         let _ = self.size.set(size);
     }
@@ -114,8 +113,10 @@ mod tests {
     fn a_server_that_sends_a_byte_now_and_then_cannot_hold_a_run() {
         let minutes = |count: u64| Duration::from_secs(60 * count);
         assert!(!is_too_slow(1, minutes(9)) && is_too_slow(600, minutes(11)));
+        // 64 kbit/s, less the headers of the packets.
+        assert!(!is_too_slow(7000 * 86_400, minutes(24 * 60)));
         // A large file over a slow line.
-        assert!(!is_too_slow(200 << 20, minutes(220)));
-        assert!(is_too_slow(200 << 20, minutes(230)));
+        assert!(!is_too_slow(50 << 20, minutes(220)));
+        assert!(is_too_slow(50 << 20, minutes(230)));
     }
 }

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use super::StreamMessage;
+use super::batch::BatchSize;
 use crate::backoff::Backoff;
 use crate::client::{Client, Subscription};
 use crate::deadline::Deadline;
@@ -35,6 +36,8 @@ pub struct Consumer {
     filter: String,
     start: Start,
     batch: u32,
+    /// Takes the place of `batch` where messages are large.
+    growing: Option<BatchSize>,
     heartbeat: Duration,
     /// The consumer on the server, while it is believed to work.
     remote: Option<Remote>,
@@ -95,6 +98,7 @@ impl Consumer {
             filter: filter.to_owned(),
             start,
             batch: 64,
+            growing: None,
             heartbeat: Duration::from_secs(5),
             remote: None,
             last: None,
@@ -108,6 +112,12 @@ impl Consumer {
     pub fn with_batch(self, messages: u32) -> Self {
         let batch = messages.max(1);
         Consumer { batch, ..self }
+    }
+
+    /// Asks for one message at first, and then for as many as the line carries, up to `largest`.
+    pub(super) fn with_growing_batch(self, largest: u32) -> Self {
+        let growing = Some(BatchSize::up_to(largest));
+        Consumer { growing, ..self }
     }
 
     /// Sets the heartbeat interval. The default is 5 s.
@@ -124,9 +134,13 @@ impl Consumer {
         client: &mut Client,
         deadline: Deadline,
     ) -> Result<Option<StreamMessage>> {
+        let start = Instant::now();
         loop {
             match self.receive(client, deadline)? {
                 Delivery::Message(message) => {
+                    if let Some(batch) = &mut self.growing {
+                        batch.add(start.elapsed());
+                    }
                     self.backoff.succeeded();
                     self.last = Some(message.sequence);
                     self.pending = message.pending;
@@ -136,6 +150,7 @@ impl Consumer {
                 Delivery::Nothing if deadline.has_passed() => return Ok(None),
                 Delivery::Nothing => {}
                 Delivery::Broken => {
+                    self.growing.iter_mut().for_each(BatchSize::reset);
                     self.backoff.failed();
                     self.release(client);
                 }
@@ -175,7 +190,8 @@ impl Consumer {
 
     /// Waits for the next delivery. The loss of a connection is not an error here.
     fn receive(&mut self, client: &mut Client, deadline: Deadline) -> Result<Delivery> {
-        let (batch, heartbeat) = (self.batch, self.heartbeat);
+        let batch = self.growing.as_ref().map_or(self.batch, |batch| batch.size);
+        let heartbeat = self.heartbeat;
         let remote = self.remote(client, deadline)?;
         match remote.receive(client, batch, heartbeat, deadline) {
             Err(Error::ConnectionLost | Error::Overflow(_)) => Ok(Delivery::Broken),

@@ -11,7 +11,7 @@ use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
 use ccm_nats::{CancelCheck, Client, ConnectError, Deadline, Error as NatsError};
 
-use super::download::Download;
+use super::download::{Download, Pipe};
 use super::tls;
 use crate::os::errno::refusal;
 use crate::source::Answer;
@@ -56,6 +56,20 @@ pub(crate) enum Item {
     Key(String, String),
     /// `obj://BUCKET/NAME`.
     Object(String, String),
+}
+
+/// Takes the content of an object.
+trait Sink: Write {
+    /// Learns the size before the first byte.
+    fn expect(&self, _size: u64) {}
+}
+
+impl Sink for Vec<u8> {}
+
+impl Sink for Pipe {
+    fn expect(&self, size: u64) {
+        Pipe::expect(self, size);
+    }
 }
 
 /// The request timeout, including the time to connect.
@@ -175,7 +189,7 @@ impl Nats {
         })
     }
 
-    fn transfer(&self, item: &Item, known: Option<&str>, out: &mut dyn Write) -> Result<Answer> {
+    fn transfer(&self, item: &Item, known: Option<&str>, out: &mut Pipe) -> Result<Answer> {
         self.with_client(|client| match item {
             Item::Key(bucket, key) => {
                 let entry = self.ask(client, |client, end| client.get_key(bucket, key, end));
@@ -196,7 +210,7 @@ impl Nats {
         bucket: &str,
         name: &str,
         known: Option<&str>,
-        out: &mut dyn Write,
+        out: &mut dyn Sink,
     ) -> Result<Answer> {
         let explain = |error| match error {
             NatsError::NotFound(_) => missing(
@@ -214,6 +228,7 @@ impl Nats {
                 ..Answer::default()
             });
         }
+        out.expect(object.info().size);
         while let Some(part) = object
             .next(client, Deadline::after(PART))
             .map_err(explain)?
