@@ -20,11 +20,11 @@ use ccm_core::host::{Command, Processes};
 use ccm_core::{Error, Result};
 use nix::libc::O_NOFOLLOW;
 use nix::sys::signal::{Signal, kill, killpg};
-use nix::time::{ClockId, clock_gettime};
 use nix::unistd::{AccessFlags, Pid, access, geteuid};
 use rustix::fs::{FlockOperation, flock};
 
 use crate::journal::{self, Run, State};
+use crate::os::clock::uptime;
 use crate::os::errno::io_fault;
 use crate::process::stat::Stat;
 use crate::remote::{boot_copy, received};
@@ -302,16 +302,6 @@ pub fn paths_for_boot() -> Result<(String, String)> {
 /// Whether a process is a zombie. The first process of a container may never reap its children.
 fn is_zombie(process: i32) -> bool {
     Stat::of(process).is_some_and(|stat| stat.state == 'Z')
-}
-
-#[allow(
-    clippy::disallowed_methods,
-    reason = "32 bits count 68 years of uptime"
-)]
-fn uptime() -> Duration {
-    let now = clock_gettime(ClockId::CLOCK_BOOTTIME);
-    let now = now.or_else(|_| clock_gettime(ClockId::CLOCK_MONOTONIC));
-    now.map_or(Duration::ZERO, Duration::from)
 }
 
 /// Sleeps for `time`, ignoring stop requests.

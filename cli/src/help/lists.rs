@@ -143,7 +143,12 @@ const FILES: &[(&str, &str)] = &[
     ("/run/ccm-agent-*.sock", OF_AGENT),
     ("/run/ccm-agent-*.run", OF_AGENT),
     ("/run/ccm-agent-*.state/", READ_ONLY),
+    ("/run/ccm-downloads", READ_ONLY),
     ("/run/ccm-pending/", READ_ONLY),
+    (
+        "/run/ccm-refused-downloads",
+        "downloads with a wrong checksum; remove it to fetch them again at once",
+    ),
     ("/run/ccm-trial*", UNTIL_BOOT),
     ("/run/ccm-writable", UNTIL_BOOT),
     ("/var/run/ccm-boot/", UNTIL_BOOT),

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use ccm_core::host::{Clock, Timestamp};
 use nix::errno::Errno;
+use nix::time::{ClockId, clock_gettime};
 use rustix::rand::GetRandomFlags;
 
 use super::newer::getrandom;
@@ -127,6 +128,17 @@ pub fn random_number() -> u64 {
 #[must_use]
 pub fn now() -> Timestamp {
     super::wide::now()
+}
+
+/// The time since the boot.
+#[allow(
+    clippy::disallowed_methods,
+    reason = "32 bits count 68 years of uptime"
+)]
+pub(crate) fn uptime() -> Duration {
+    let now = clock_gettime(ClockId::CLOCK_BOOTTIME);
+    let now = now.or_else(|_| clock_gettime(ClockId::CLOCK_MONOTONIC));
+    now.map_or(Duration::ZERO, Duration::from)
 }
 
 #[cfg(test)]

@@ -2,13 +2,14 @@
 //!
 //! The local file is compared with the download as it streams in, so no second copy is kept. The
 //! digest and version are cached. The next run makes a conditional request with the version, and
-//! uses the digest to detect local changes.
+//! uses the digest to detect local changes. `refusals` does the same for a wrong checksum.
 
-use std::cell::RefCell;
+use std::cell::{RefCell, RefMut};
 use std::io::{ErrorKind, Read};
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Download, Files};
+use ccm_core::text::address::is_remote;
 use ccm_core::text::hex;
 use ccm_core::text::secret::hide_user_info;
 use ccm_core::{Error, Result};
@@ -16,7 +17,9 @@ use sha2::{Digest, Sha256};
 
 use super::address::Address;
 use super::input::Input;
+use super::refusals::Refusals;
 use crate::open::open_regular;
+use crate::os::clock::uptime;
 use crate::os::errno::{io_fault, is_missing};
 use crate::reader::Reader;
 use crate::{Linux, state};
@@ -26,6 +29,8 @@ use crate::{Linux, state};
 pub(crate) struct Servers {
     /// The entries, oldest first. `None` before the state directory was read.
     copies: RefCell<Option<Vec<Copy>>>,
+    /// `None` before their file was read.
+    refusals: RefCell<Option<Refusals>>,
 }
 
 /// A version of a file on a server.
@@ -43,12 +48,23 @@ struct Copy {
 
 /// The file in the state directory with a line for each `Copy`.
 const FILE: &str = "downloads";
+/// The file in the run directory that takes its place while the state is read-only.
+const FILE_IN_RAM: &str = "ccm-downloads";
+/// The file in the run directory with the [`Refusals`].
+const REFUSALS: &str = "ccm-refused-downloads";
 /// The maximum number of entries that are stored.
 const KEPT: usize = 200;
 /// The maximum size of the `downloads` state file in bytes.
 const LARGEST: u64 = 1 << 20;
 
 impl Servers {
+    fn refusals(&self) -> RefMut<'_, Refusals> {
+        let stored = || Refusals::parse(&state::until_boot::read(REFUSALS).unwrap_or_default());
+        RefMut::map(self.refusals.borrow_mut(), |refusals| {
+            refusals.get_or_insert_with(stored)
+        })
+    }
+
     fn find(&self, key: &str) -> Option<Copy> {
         let mut copies = self.copies.borrow_mut();
         let copies = copies.get_or_insert_with(stored);
@@ -81,7 +97,8 @@ fn key(address: &str, headers: &[(String, String)]) -> String {
 /// Loads the cache entries of earlier runs. Read errors are ignored, since they only cause extra
 /// downloads.
 fn stored() -> Vec<Copy> {
-    let text = state::read(FILE, LARGEST).ok().flatten();
+    let text =
+        state::until_boot::read(FILE_IN_RAM).or_else(|| state::read(FILE, LARGEST).ok().flatten());
     let copy = |line: &str| {
         let mut fields = line.splitn(3, ' ').map(str::to_owned);
         Some(Copy {
@@ -108,12 +125,23 @@ impl Linux {
         if crate::root::build_time().is_some() {
             return Ok(());
         }
-        // Do not remount a read-only file system only to store this cache.
-        if crate::trusted::state().is_some_and(|it| crate::writable::remount::is_needed_for(&it)) {
-            return Ok(());
+        if cfg!(feature = "tls")
+            && let Some(refusals) = self.servers.refusals.take()
+        {
+            state::until_boot::write(REFUSALS, &refusals.text(), self);
         }
+        // Do not remount a read-only file system only to store a cache.
+        let is_read_only =
+            crate::trusted::state().is_some_and(|it| crate::writable::remount::is_needed_for(&it));
+        self.remember_copies(is_read_only)?;
         #[cfg(feature = "tls")]
-        crate::net::time::remember(self)?;
+        if !is_read_only {
+            crate::net::time::remember(self)?;
+        }
+        Ok(())
+    }
+
+    fn remember_copies(&mut self, is_read_only: bool) -> Result<()> {
         let Some(copies) = self.servers.copies.take() else {
             return Ok(());
         };
@@ -124,8 +152,15 @@ impl Linux {
         if lines.is_empty() {
             return Ok(());
         }
-        let latest = &lines[lines.len().saturating_sub(KEPT)..];
-        state::write(FILE, latest.concat().as_bytes(), self)
+        let latest = lines[lines.len().saturating_sub(KEPT)..].concat();
+        let written = (!is_read_only).then(|| state::write(FILE, latest.as_bytes(), self));
+        let in_ram = if matches!(written, Some(Ok(()))) {
+            ""
+        } else {
+            &latest
+        };
+        state::until_boot::write(FILE_IN_RAM, in_ram, self);
+        written.unwrap_or(Ok(()))
     }
 }
 
@@ -198,18 +233,34 @@ fn compare(
 /// Opens the file at an address to copy it. Reading ends with an error if the file is too large or
 /// does not have the wanted digest.
 pub(crate) fn open<'a>(machine: &'a Linux, wanted: Download<'a>) -> Result<Reader<'a>> {
+    let earlier = refusal_key(&wanted)
+        .and_then(|key| machine.servers.refusals().find(&key, uptime()).cloned());
+    let (version, refused) = earlier
+        .map(|refusal| (refusal.version, refusal.digest))
+        .unzip();
     Ok(Reader::new(Copying {
-        input: Input::fetch(machine, &wanted)?,
+        input: Input::fetch(machine, &wanted, version)?,
+        refused,
         wanted,
         sum: Sha256::new(),
         received: 0,
     }))
 }
 
+/// Identifies a download from a server together with its checksum, if it has a checksum.
+fn refusal_key(wanted: &Download<'_>) -> Option<String> {
+    let digest = wanted
+        .digest
+        .filter(|_| cfg!(feature = "tls") && is_remote(wanted.address))?;
+    Some(key(wanted.address, wanted.headers) + digest)
+}
+
 /// A file that is being copied.
 struct Copying<'a> {
     input: Input<'a>,
     wanted: Download<'a>,
+    /// The wrong digest that the file has if the server calls it unchanged.
+    refused: Option<String>,
     sum: Sha256,
     received: u64,
 }
@@ -228,20 +279,41 @@ impl Read for Copying<'_> {
         if count > 0 || out.is_empty() {
             return Ok(count);
         }
+        self.verify().map_err(std::io::Error::other)?;
+        let key = key(self.wanted.address, self.wanted.headers);
+        self.input.note(key, self.sum.clone());
+        Ok(0)
+    }
+}
+
+impl Copying<'_> {
+    /// Compares the complete download with its checksum, and notes the result.
+    fn verify(&mut self) -> Result<()> {
+        let Some(wanted) = self.wanted.digest else {
+            return Ok(());
+        };
+        let (name, answer) = (&self.input.name, &mut self.input.answer);
+        let wrong = |found: &str| {
+            Error::invalid(format!("the checksum of {name} is {found}, not {wanted}"))
+        };
+        if let Some(found) = self.refused.as_ref().filter(|_| answer.is_unchanged) {
+            let path = state::until_boot::path(REFUSALS).unwrap_or_default();
+            return Err(wrong(found).with_hint(&format!(
+                "the server calls the file unchanged, so it is downloaded only every six hours, or \
+                 once you remove {path}"
+            )));
+        }
         let found = hex(&self.sum.clone().finalize());
-        match self.wanted.digest {
-            Some(wanted) if found != wanted => {
-                let name = &self.input.name;
-                let text = format!("the checksum of {name} is {found}, not {wanted}");
-                Err(std::io::Error::other(Error::invalid(text)))
-            }
-            _ => {
-                self.input.note(
-                    key(self.wanted.address, self.wanted.headers),
-                    self.sum.clone(),
-                );
-                Ok(0)
-            }
+        let refusals = || self.input.machine.servers.refusals();
+        match refusal_key(&self.wanted) {
+            Some(key) if found == wanted => _ = refusals().remove(&key),
+            Some(key) => refusals().add(&key, &found, answer.version.take(), uptime()),
+            None => {}
+        }
+        if found == wanted {
+            Ok(())
+        } else {
+            Err(wrong(&found))
         }
     }
 }

@@ -84,19 +84,19 @@ impl<'a> Input<'a> {
     ///
     /// # Errors
     /// As [`Input::open`].
-    pub(super) fn fetch(machine: &'a Linux, wanted: &host::Download<'_>) -> ccm_core::Result<Self> {
+    #[cfg_attr(not(feature = "tls"), allow(unused_variables))]
+    pub(super) fn fetch(
+        machine: &'a Linux,
+        wanted: &host::Download<'_>,
+        known: Option<String>,
+    ) -> ccm_core::Result<Self> {
         match Address::parse(wanted.address)? {
             Address::Path(path) => {
                 let (file, _) = open_regular(&path)?;
                 Ok(Self::of_file(machine, path, file))
             }
-            #[cfg(feature = "http")]
-            Address::Http(url) => {
-                let url = url.with_headers(wanted.headers);
-                Self::open_later(machine, Address::Http(url), None)
-            }
-            #[cfg(feature = "nats")]
-            Address::Nats(item) => Self::of_item(machine, item, None),
+            #[cfg(feature = "tls")]
+            remote => Self::open_later(machine, remote.with_headers(wanted.headers), known),
         }
     }
 

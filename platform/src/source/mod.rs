@@ -31,6 +31,7 @@ pub mod encrypted;
 mod folder;
 mod input;
 mod private;
+mod refusals;
 mod remote;
 
 use address::Address;
@@ -382,7 +383,9 @@ impl Network for Linux {
         address: &str,
         headers: &[(String, String)],
     ) -> Result<bool> {
-        ccm_core::need!("file");
+        if const { !ccm_core::parts::has("archive") } {
+            ccm_core::need!("file");
+        }
         copy::is_current(self, path, address, headers)
     }
 

@@ -5,6 +5,7 @@
 //! RAM, it is `/etc/ccm-state`: see `place`.
 
 pub(crate) mod place;
+pub(crate) mod until_boot;
 
 pub use place::{keep_over_upgrades, leave_ram, usual_directory};
 

@@ -11,11 +11,13 @@ use core::cell::Cell;
 use super::{Archive, Digest, Step, read, record};
 use crate::error::Result;
 use crate::host::{
-    Archive as Source, Attributes, Content, Download, Host, Unpack, UnpackOptions, Written,
+    Archive as Source, Attributes, Content, Download, FileKind, Host, Unpack, UnpackOptions,
+    Written,
 };
 use crate::resource::Done;
 use crate::resource::property::Mode;
 use crate::resource::system::{download, owner, paths};
+use crate::text::address::is_remote;
 
 impl Archive {
     pub(super) fn attributes(&self, host: &dyn Host) -> Result<Attributes> {
@@ -23,6 +25,21 @@ impl Archive {
             mode: self.mode.map(Mode::bits),
             ..owner::attributes(self.owner.as_deref(), self.group.as_deref(), host)?
         })
+    }
+
+    /// Whether only `creates` is missing, and the archive is still that of the server. A wrong
+    /// `creates` would otherwise cause a download in each run.
+    pub(super) fn is_downloaded(&self, path: &str, host: &dyn Host) -> Result<bool> {
+        let url = self.url.as_str();
+        let may_ask = self.checksum.is_none() && !self.cleanup && is_remote(url);
+        let Some(creates) = self.creates.as_deref().filter(|_| may_ask) else {
+            return Ok(false);
+        };
+        Ok(host.stat_target(creates)?.is_none()
+            && host
+                .stat(path)?
+                .is_some_and(|found| found.kind == FileKind::Regular)
+            && host.is_current_with(path, url, &read::headers(self))?)
     }
 
     /// Downloads the archive, and unpacks it if `extract_parent` is set. Returns the main unpacked

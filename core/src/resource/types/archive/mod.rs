@@ -297,6 +297,11 @@ impl Resource for Archive {
         for step in steps {
             match step {
                 Step::Remove | Step::CleanUp => host.remove(path)?,
+                Step::Download if self.is_downloaded(path, host)? => {
+                    record::begin(self, path, host);
+                    main = self.unpack(path, Source::File(path), host)?;
+                    host.set_attributes(path, &self.attributes(host)?)?;
+                }
                 Step::Download => main = self.download(path, steps, host, &mut done)?,
                 // The download step has already unpacked the archive.
                 Step::Extract if steps.contains(&Step::Download) => {}
