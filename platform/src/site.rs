@@ -350,6 +350,13 @@ impl Site {
         }
     }
 
+    /// The bytes of all files, without rounding to pages.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn content_size(&self) -> u64 {
+        self.entries.iter().map(|entry| entry.size).sum()
+    }
+
     /// Returns the stream of messages that sends the site over one connection.
     #[must_use]
     pub fn stream(&self) -> SiteStream<'_> {

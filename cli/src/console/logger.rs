@@ -197,16 +197,28 @@ impl Console {
     }
 
     /// Writes report lines, wrapped to the terminal width. The first `painted` bytes are coloured.
-    pub(crate) fn report(&self, text: &str, indent: usize, (colour, painted): (u8, usize)) {
+    pub(crate) fn report(&self, text: &str, indent: usize, paint: (u8, usize)) {
+        self.report_with_diff(text, indent, paint, "");
+    }
+
+    /// As [`Console::report`], followed by a diff. One write keeps the lines of other machines from
+    /// coming between the two.
+    pub(crate) fn report_with_diff(
+        &self,
+        text: &str,
+        indent: usize,
+        (colour, painted): (u8, usize),
+        diff: &str,
+    ) {
         let text = for_sender(text);
         let text = self.out.screen.wrap(&hide_credentials(&text), indent);
-        match text.split_at_checked(painted) {
+        let text = match text.split_at_checked(painted) {
             Some((start, rest)) if self.colours && painted > 0 => {
-                self.out
-                    .text(&format!("\x1b[{colour}m{start}\x1b[0m{rest}"));
+                format!("\x1b[{colour}m{start}\x1b[0m{rest}")
             }
-            _ => self.out.text(&text),
-        }
+            _ => text,
+        };
+        self.out.text(&(text + &self.diff_lines(diff)));
         self.out.flush();
     }
 
@@ -299,6 +311,13 @@ impl Console {
 
     /// Prints a unified diff, in colour on a terminal.
     pub(crate) fn diff(&self, text: &str) {
+        match self.format() {
+            Format::Json => self.out.error(&self.diff_lines(text)),
+            Format::Report | Format::Log => self.out.text(&self.diff_lines(text)),
+        }
+    }
+
+    fn diff_lines(&self, text: &str) -> String {
         let mut lines = String::with_capacity(text.len());
         let is_report = self.format() == Format::Report;
         let is_json = self.format() == Format::Json;
@@ -321,11 +340,7 @@ impl Console {
             }
             lines.push_str(if is_coloured { "\x1b[0m\n" } else { "\n" });
         }
-        if is_json {
-            self.out.error(&lines);
-        } else {
-            self.out.text(&lines);
-        }
+        lines
     }
 
     /// Whether entries at `level` are written to standard error.

@@ -74,6 +74,15 @@ impl Output {
         true
     }
 
+    /// On a `--host` target, gives the sender the counts of the run or the reason of its failure.
+    pub(crate) fn send_summary(&self, text: &str) {
+        if self.is_terminal {
+            self.send(Message::Summary(
+                for_sender(&hide_credentials(text)).as_bytes(),
+            ));
+        }
+    }
+
     fn of_this_process() -> Self {
         let (stdout, stderr) = (Stream::output(), Stream::error());
         let is_terminal = std::io::stdout().is_terminal();
@@ -139,7 +148,7 @@ impl Output {
     }
 
     /// Removes the status line.
-    fn clear_status(&self) {
+    pub(crate) fn clear_status(&self) {
         if self.has_status.take() {
             self.stderr.add(CLEAR.as_bytes(), self.patience.get());
             self.stderr.flush();
@@ -256,7 +265,7 @@ fn with_folder_renamed(text: &str, folder: &str, shown: &str) -> String {
 }
 
 /// The escape sequence that moves the cursor to the start of the line and clears the line.
-const CLEAR: &str = "\r\x1b[K";
+pub(crate) const CLEAR: &str = "\r\x1b[K";
 
 /// An output stream and its buffer of unwritten text.
 struct Channel {

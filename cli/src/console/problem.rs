@@ -32,6 +32,7 @@ pub(crate) fn show(console: &Console, error: &Error) -> u8 {
         "\n",
     );
     console.out.message(&shown);
+    console.out.send_summary(&console.private.message(error));
     exit::FAILURE
 }
 

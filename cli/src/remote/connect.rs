@@ -9,8 +9,9 @@ use std::time::{Duration, Instant};
 use ccm_core::remote::Prompt;
 use ccm_platform::remote::Link;
 
-use super::login::{Attempt, Fault, Login, Notices};
+use super::login::{Attempt, Fault, Login};
 use super::machines::{Sender, lock};
+use super::notices::Notices;
 use super::pace::{Failure, Pace};
 use super::queue::Passage;
 
@@ -123,6 +124,7 @@ impl<'a> Connector<'a> {
             notices.tick(None);
             std::thread::sleep(Duration::from_millis(20));
         };
+        notices.begin_login();
         self.pace.start(self.began.elapsed());
         let link = Link::open(&command).map_err(Fault::refused)?;
         let mut login = Login::new(link, attempt, sender);

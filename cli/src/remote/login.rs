@@ -1,16 +1,15 @@
 //! One connection to a target: logs in, becomes root, and chooses or sends the ccm that starts.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ccm_core::remote::{self, Greeting, PIECE, Prompt};
 use ccm_platform::Progress;
-use ccm_platform::remote::{Binaries, Binary, Link, Terminal};
+use ccm_platform::remote::{Binaries, Binary, Link};
 
 use super::machines::Sender;
+use super::notices::Notices;
 use super::ssh::Destination;
-use super::visit::Event;
-use crate::console::activity::Amount;
 use crate::console::logger::shown;
 
 /// Why a connection has ended without a result.
@@ -47,63 +46,6 @@ impl Fault {
     }
 }
 
-/// Keeps the user informed during a long wait.
-pub(super) struct Notices<'a> {
-    sender: &'a Sender,
-    pub(super) tell: &'a dyn Fn(Event),
-    what: String,
-    pub(super) progress: Option<Progress>,
-    began: Instant,
-    /// The elapsed times at which the next notice and the next status line are due.
-    due: (Duration, Duration),
-}
-
-const SECOND: Duration = Duration::from_secs(1);
-
-impl<'a> Notices<'a> {
-    pub(super) fn new(sender: &'a Sender, tell: &'a dyn Fn(Event)) -> Self {
-        Self {
-            sender,
-            tell,
-            what: "logging in".into(),
-            progress: None,
-            began: Instant::now(),
-            due: (sender.settings.quiet, SECOND),
-        }
-    }
-
-    /// Starts timing the wait described by `what`. The first notice is due after `factor` times the
-    /// usual delay.
-    pub(super) fn begin(&mut self, what: &str, factor: u32) {
-        what.clone_into(&mut self.what);
-        (self.began, self.progress) = (Instant::now(), None);
-        self.due = (self.sender.settings.quiet.saturating_mul(factor), SECOND);
-    }
-
-    pub(super) fn tick(&mut self, link: Option<&Link>) {
-        let time = self.began.elapsed();
-        // Show a status line only during a transfer. At other times ssh may be prompting on the
-        // terminal.
-        let has_status = self.sender.request.terminal.has_status && self.progress.is_some();
-        if time < if has_status { self.due.1 } else { self.due.0 } {
-            return;
-        }
-        let terminal = self.sender.settings.terminal.as_ref();
-        if link.is_some() && terminal.is_some_and(Terminal::is_hidden) {
-            return;
-        }
-        let amount = self.progress.map(|it| format!("{}, ", Amount(it)));
-        let seconds = shown(Duration::from_secs(time.as_secs()));
-        let text = format!("{}: {}{seconds}", self.what, amount.unwrap_or_default());
-        self.due = (time + time.clamp(SECOND, 300 * SECOND), time + SECOND);
-        (self.tell)(match link.and_then(Link::complaint) {
-            _ if has_status => Event::Status(text),
-            Some(said) => Event::Waiting(format!("still {text}; ssh says: {said}")),
-            None => Event::Waiting(format!("still {text}")),
-        });
-    }
-}
-
 /// The destination and options of one connection attempt.
 #[derive(Clone, Copy)]
 pub(super) struct Attempt<'a> {
@@ -127,6 +69,8 @@ pub(super) struct Login<'a> {
     attempt: Attempt<'a>,
     /// What the start script has reported about the target so far. `None` once ccm has started.
     greeting: Option<Greeting>,
+    /// The idle timeout until ccm sends heartbeats.
+    longest_silence: Duration,
 }
 
 /// If the target has less free RAM than this, `ccm-mini` is preferred.
@@ -135,6 +79,13 @@ const SHORT_OF_RAM: u64 = 32 << 20;
 const FOR_THE_RUN: u64 = 3 << 20;
 /// The number of upload directories that the start script tries.
 const FOLDERS: usize = 4;
+/// The bytes of ccm that are sent before the target asks for more. Each portion costs a round trip.
+const PORTION: usize = 512 << 10;
+/// The idle timeout of a first login, where ssh may ask the user, and of an upload. A portion takes
+/// this long at 15 kbit/s.
+const LONG_SILENCE: Duration = Duration::from_secs(300);
+/// The idle timeout of a later login, which may hang while the machine boots.
+const SHORT_SILENCE: Duration = Duration::from_secs(30);
 
 impl<'a> Login<'a> {
     pub(super) fn new(link: Link, attempt: Attempt<'a>, sender: &'a Sender) -> Self {
@@ -143,6 +94,7 @@ impl<'a> Login<'a> {
             sender,
             attempt,
             greeting: Some(Greeting::default()),
+            longest_silence: attempt.limit.map_or(LONG_SILENCE, |_| SHORT_SILENCE),
         }
     }
 
@@ -169,6 +121,7 @@ impl<'a> Login<'a> {
             self.write(&remote::script());
             prompt = self.prompt(notices)?;
         }
+        notices.is_logged_in = true;
         match prompt {
             Prompt::Choose => self.choose(uses_copy, notices),
             other => Err(unexpected(other)),
@@ -266,10 +219,12 @@ impl<'a> Login<'a> {
     fn upload(&mut self, build: &Binary, notices: &mut Notices<'_>) -> Result<bool, Fault> {
         let bytes = build.compressed().map_err(Fault::Refused)?;
         let digest = build.digest().map_err(Fault::Refused)?;
-        self.write(&format!("load {digest} {}\n", bytes.len()));
-        for _ in 0..=FOLDERS {
+        self.write(&format!("load {digest} {} {PORTION}\n", bytes.len()));
+        let portions = (0..).step_by(PORTION).zip(bytes.chunks(PORTION));
+        for (received, portion) in (0..=FOLDERS).flat_map(|_| portions.clone()) {
             match self.prompt(notices)? {
-                Prompt::Send => notices.begin("sending ccm", 1),
+                Prompt::Send if received == 0 => notices.begin("sending ccm", 1),
+                Prompt::Send => {}
                 Prompt::Nowhere => return Ok(false),
                 Prompt::Start => {
                     self.greeting = None;
@@ -277,11 +232,10 @@ impl<'a> Login<'a> {
                 }
                 other => return Err(unexpected(other)),
             }
-            for (sent, piece) in (0..).step_by(PIECE).zip(bytes.chunks(PIECE)) {
-                notices.progress = Some(Progress {
-                    received: sent,
-                    size: Some(bytes.len() as u64),
-                });
+            let size = Some(bytes.len() as u64);
+            notices.progress = Some(Progress { received, size });
+            self.longest_silence = LONG_SILENCE;
+            for piece in portion.chunks(PIECE) {
                 while !self.link.has_room() {
                     self.wait(None, notices)?;
                 }
@@ -341,15 +295,7 @@ impl<'a> Login<'a> {
         }
         notices.tick(Some(&self.link));
         self.link.exchange();
-        // Allow a long time for the login: ssh may ask the user for a passphrase, or about a host
-        // key.
-        let for_login = SECOND
-            * if self.attempt.limit.is_some() {
-                30
-            } else {
-                300
-            };
-        let limit = silence.unwrap_or(for_login);
+        let limit = silence.unwrap_or(self.longest_silence);
         if self.link.silence() > limit {
             return Err(Fault::Broken(format!("no answer for {}", shown(limit))));
         }

@@ -24,6 +24,7 @@ use super::visit::{self, Event, Outcome, State};
 use super::{Call, Gathered};
 use crate::console::activity;
 use crate::console::logger::{Console, Format};
+use crate::console::output::CLEAR;
 use crate::exit;
 use crate::flag::whole_number;
 use crate::run::undo::Time;
@@ -164,7 +165,10 @@ impl Sender {
         } else {
             ""
         };
-        let prompt = format!("Password for sudo on {machine}{others}: ");
+        // Another machine may have left a status line.
+        let has_status = self.is_parallel && self.request.terminal.has_status;
+        let start = if has_status { CLEAR } else { "" };
+        let prompt = format!("{start}Password for sudo on {machine}{others}: ");
         let ask = || {
             let _asking = lock(&self.asking);
             let terminal = self.settings.terminal.as_ref()?;
@@ -198,7 +202,7 @@ pub(crate) fn run(
     if settings.trial.is_some() {
         host.ignore_hangups();
     }
-    let display = Display::new(machines, &settings, console);
+    let mut display = Display::new(machines, &settings, console);
     let mut sender = Sender {
         is_parallel: settings.jobs.min(machines.len()) > 1,
         settings,
@@ -217,12 +221,12 @@ pub(crate) fn run(
         if failed > max_failed || host.stop_requested().is_some() {
             break;
         }
-        let ended = visit_all(batch, &sender, &host, &display)?;
+        let ended = visit_all(batch, &sender, &host, &mut display, outcomes.len())?;
         failed += ended.iter().filter(|it| it.has_failed()).count();
         outcomes.extend(ended);
     }
     outcomes.resize(machines.len(), Outcome::NOT_RUN);
-    display.table(machines, &outcomes);
+    display.table(&outcomes);
     Ok(match (host.stop_requested(), &*outcomes) {
         (stop @ Some(_), _) => Summary::default().exit_code(false, stop),
         (None, [only]) if !sender.settings.has_table => only.code,
@@ -230,11 +234,13 @@ pub(crate) fn run(
     })
 }
 
+/// Visits a batch of machines. `first` is the number of machines before it.
 fn visit_all(
     machines: &[Machine<'_>],
     sender: &Sender,
     host: &Linux,
-    display: &Display<'_>,
+    display: &mut Display<'_>,
+    first: usize,
 ) -> Result<Vec<Outcome>> {
     // Use a bounded channel, so that a target's output cannot exhaust memory.
     let (events, queue) = sync_channel(4);
@@ -266,10 +272,15 @@ fn visit_all(
         loop {
             sender.note_signals(host, &mut second_signal);
             match queue.recv_timeout(Duration::from_millis(50)) {
-                Ok((at, Event::End(outcome))) => outcomes[at] = outcome,
                 // Show no notice while the user is answering a prompt.
-                Ok((_, Event::Waiting(_))) if sender.asking.try_lock().is_err() => {}
-                Ok((at, event)) => display.event(&machines[at].name, event),
+                Ok((_, Event::Waiting(_) | Event::Status(_)))
+                    if sender.asking.try_lock().is_err() => {}
+                Ok((at, event)) => {
+                    if let Event::End(outcome) = event {
+                        outcomes[at] = outcome;
+                    }
+                    display.event(first + at, event);
+                }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
             }

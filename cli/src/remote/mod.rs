@@ -20,6 +20,7 @@ mod login;
 #[cfg(feature = "ssh")]
 pub(crate) mod machines;
 #[cfg(feature = "ssh")]
+mod notices;
 mod pace;
 #[cfg(feature = "ssh")]
 mod queue;

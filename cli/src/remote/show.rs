@@ -1,5 +1,6 @@
 //! Prints the output of the targets. Any of this text may come from a hostile target.
 
+use ccm_core::collect::CollectSmall;
 use ccm_core::remote::{Terminal, printable, with_host};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json;
@@ -14,6 +15,11 @@ use crate::console::screen::{Screen, fitting, width};
 #[allow(clippy::struct_excessive_bools, reason = "flags of a command line")]
 pub(super) struct Display<'a> {
     console: &'a Console,
+    rows: Vec<Row<'a>>,
+    /// The status lines of the machines that wait for something, by their index.
+    statuses: Vec<(usize, String)>,
+    /// The machine that has printed the latest line.
+    latest: Option<usize>,
     /// The width of the longest machine name, or `None` if lines are not prefixed with machine
     /// names.
     names: Option<usize>,
@@ -23,14 +29,44 @@ pub(super) struct Display<'a> {
     knows_changes: bool,
 }
 
+/// What is known of one machine.
+struct Row<'a> {
+    name: &'a str,
+    /// The counts of each run, or the reason of its failure. There is one run more for each reboot.
+    summary: String,
+    /// The first error of the sender.
+    error: Option<String>,
+    /// Whether the latest line of its standard output belongs to a diff.
+    is_in_diff: bool,
+}
+
+/// The maximum number of characters of a summary or an error in the table, and of a status.
+const LONGEST: usize = 300;
+
+/// The start of the further lines of a long line in a diff.
+const CONTINUED: &str = "  ... ";
+
 /// The minimum number of columns for the text after a machine's name.
 const NARROWEST: usize = 20;
 
 impl<'a> Display<'a> {
-    pub(super) fn new(machines: &[Machine<'_>], settings: &Settings, console: &'a Console) -> Self {
+    pub(super) fn new(
+        machines: &'a [Machine<'_>],
+        settings: &Settings,
+        console: &'a Console,
+    ) -> Self {
         let longest = machines.iter().map(|it| width(&it.name)).max();
+        let row = |machine: &'a Machine<'_>| Row {
+            name: &machine.name,
+            summary: String::new(),
+            error: None,
+            is_in_diff: false,
+        };
         Self {
             console,
+            rows: machines.iter().map(row).collect_small(),
+            statuses: Vec::new(),
+            latest: None,
             names: longest.filter(|_| settings.has_table),
             gathered: settings.gathered.clone(),
             is_json: settings.is_json,
@@ -48,8 +84,13 @@ impl<'a> Display<'a> {
         terminal.error_columns = out.error_screen.map(columns);
         terminal.is_unicode = out.screen.is_unicode;
         terminal.has_colours = self.has_colours();
-        terminal.has_status = self.names.is_none() && out.has_status_line();
+        terminal.has_status =
+            (self.names.is_none() || self.is_for_people()) && out.has_status_line();
         terminal
+    }
+
+    fn is_for_people(&self) -> bool {
+        self.console.out.is_terminal() && !self.is_json
     }
 
     fn has_colours(&self) -> bool {
@@ -62,29 +103,82 @@ impl<'a> Display<'a> {
         screen.columns.saturating_sub(name).max(NARROWEST)
     }
 
-    pub(super) fn event(&self, name: &str, event: Event) {
+    /// Shows an event of the machine with this index.
+    pub(super) fn event(&mut self, machine: usize, event: Event) {
+        let name = self.rows[machine].name;
+        self.statuses.retain(|(other, _)| *other != machine);
         match event {
+            Event::Output(bytes) | Event::Errors(bytes) if bytes.is_empty() => return,
             Event::Output(bytes) => {
                 if let Some(gathered) = &self.gathered {
                     return gathered.add(&bytes);
                 }
                 let text = String::from_utf8_lossy(&bytes);
-                text.lines().for_each(|line| self.output(name, line));
+                text.lines()
+                    .for_each(|line| self.line_of_run(machine, line));
             }
             Event::Errors(bytes) => {
                 let text = String::from_utf8_lossy(&bytes);
                 text.lines().for_each(|line| self.error(name, line));
             }
-            Event::Status(text) => {
-                let line = format!("{name}: {}", printable(&text, false));
-                self.console.out.status(&line);
+            Event::Status(text) => return self.status(machine, &text),
+            Event::Summary(text) => {
+                let summary = &mut self.rows[machine].summary;
+                let separator = if summary.is_empty() { "" } else { "; then " };
+                *summary = shortened(&[summary, separator, &text].concat());
+                return;
             }
             Event::Result(text) => self.output(name, &text),
             Event::Waiting(text) | Event::Warning(text) => self.message(name, "warning", &text),
-            Event::Error(text) => self.message(name, "error", &text),
-            Event::End(_) => {}
+            Event::Error(text) => {
+                self.message(name, "error", &text);
+                self.rows[machine]
+                    .error
+                    .get_or_insert_with(|| shortened(&text));
+            }
+            Event::Login | Event::End(_) => return self.console.out.clear_status(),
         }
+        self.latest = Some(machine);
         self.console.out.flush();
+    }
+
+    /// Shows what the first of the waiting machines waits for.
+    fn status(&mut self, machine: usize, text: &str) {
+        let at = self.statuses.partition_point(|(other, _)| *other < machine);
+        self.statuses.insert(at, (machine, shortened(text)));
+        let (first, text) = &self.statuses[0];
+        let others = match self.statuses.len() - 1 {
+            0 => String::new(),
+            count => format!(" (and {count} more)"),
+        };
+        let name = self.rows[*first].name;
+        self.console.out.status(&format!("{name}: {text}{others}"));
+    }
+
+    /// Prints a line of a target's standard output. On a terminal, a diff gets no machine's name.
+    fn line_of_run(&mut self, machine: usize, line: &str) {
+        let has_plain_diffs = self.names.is_some() && self.is_for_people();
+        let row = &mut self.rows[machine];
+        // No machine's name starts like such a line, so a target cannot speak for another one.
+        row.is_in_diff = line.starts_with("--- ")
+            || (row.is_in_diff && line.starts_with([' ', '+', '-', '@', '\\', '(']));
+        let (name, is_plain) = (row.name, row.is_in_diff && has_plain_diffs);
+        let follows_own_line = self.latest.replace(machine) == Some(machine);
+        if !is_plain {
+            return self.output(name, line);
+        }
+        if !follows_own_line {
+            self.console.out.text(&format!("{name}:\n"));
+        }
+        let screen = self.console.out.screen;
+        let line = screen.plain(&printable(line, false));
+        let (start, mut rest) = line.split_at(fitting(&line, screen.columns));
+        self.console.diff(start);
+        while !rest.is_empty() {
+            let (part, after) = rest.split_at(fitting(rest, screen.columns - CONTINUED.len()));
+            self.console.out.text(&[CONTINUED, part, "\n"].concat());
+            rest = after;
+        }
     }
 
     fn output(&self, name: &str, line: &str) {
@@ -146,23 +240,32 @@ impl<'a> Display<'a> {
         }
     }
 
-    /// Prints the final table of results, with one line per machine.
-    pub(super) fn table(&self, machines: &[Machine<'_>], outcomes: &[Outcome]) {
+    /// Prints the final table of results. A terminal also gets each machine's counts or failure.
+    pub(super) fn table(&self, outcomes: &[Outcome]) {
         let Some(longest) = self.names.map(|it| it.max("MACHINE".len())) else {
             return;
         };
+        let words = outcomes.iter().map(|outcome| self.word(*outcome).len());
+        let column = longest + 2 + words.max().unwrap_or(0) + 2;
         let mut text = String::new();
         if !self.is_json {
             text = format!("\n{:longest$}  RESULT\n", "MACHINE");
         }
-        for (Machine { name, .. }, outcome) in machines.iter().zip(outcomes) {
-            let word = self.word(*outcome);
+        for (row, outcome) in self.rows.iter().zip(outcomes) {
+            let (name, word) = (row.name, self.word(*outcome));
+            let (line, details) = (format!("{name:longest$}  {word}"), row.details());
             if self.is_json {
                 text += "{\"host\":";
                 json::quote(&mut text, name, false);
                 text += &format!(",\"result\":\"{word}\"}}\n");
+            } else if self.is_for_people() && !details.is_empty() {
+                text += &self
+                    .console
+                    .out
+                    .screen
+                    .wrap(&format!("{line:column$}{details}"), column);
             } else {
-                text += &format!("{name:longest$}  {word}\n");
+                text += &(line + "\n");
             }
         }
         self.console.out.text(&text);
@@ -184,4 +287,29 @@ impl<'a> Display<'a> {
             (State::Ended | State::Kept, _) => "failed",
         }
     }
+}
+
+impl Row<'_> {
+    /// The text beside the result in the table.
+    fn details(&self) -> &str {
+        let text = self.error.as_deref().unwrap_or(&self.summary);
+        // The result has said these words already.
+        let starts = [
+            "not reached, and nothing was run: ",
+            "the result is not known: ",
+        ];
+        starts
+            .iter()
+            .find_map(|start| text.strip_prefix(start))
+            .unwrap_or(text)
+    }
+}
+
+/// The start of a text that may come from a target, as one printable line.
+fn shortened(text: &str) -> String {
+    let mut line = printable(&hide_credentials(text).replace('\n', " "), false);
+    if let Some((end, _)) = line.char_indices().nth(LONGEST) {
+        line = [&line[..end], "…"].concat();
+    }
+    line
 }

@@ -50,7 +50,12 @@ impl<'a> Reporter<'a> {
     /// Shows the summary of a run.
     pub(crate) fn summarise(&self, summary: &Summary, is_interrupted: bool, reboots: bool) {
         match self.console.format() {
-            Format::Report => self.table.summarise(summary, is_interrupted, reboots),
+            Format::Report => {
+                let counts = self.table.summarise(summary, is_interrupted, reboots);
+                if self.failures.is_empty() {
+                    self.console.out.send_summary(&counts);
+                }
+            }
             Format::Log => self
                 .console
                 .out
@@ -88,6 +93,9 @@ impl<'a> Reporter<'a> {
     /// Records that the most recently started resource has finished.
     pub(crate) fn end(&mut self, event: &Event) {
         super::fleet::note_failure(&mut self.failures, event);
+        if let (true, [first]) = (event.outcome.failed, &*self.failures) {
+            self.console.out.send_summary(first);
+        }
         self.console.activity.end();
         self.stable.pop();
         if let Some(stable) = self.stable.last_mut() {

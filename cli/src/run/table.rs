@@ -154,8 +154,7 @@ impl<'a> Table<'a> {
             problem::snippet(&mut line, site, &self.console.private, Some(screen));
         }
         self.console
-            .report(&line, start + GAP, (colour, word.len()));
-        self.console.diff(&diff);
+            .report_with_diff(&line, start + GAP, (colour, word.len()), &diff);
     }
 
     /// Reports that `fail_on_error` ends the child manifest `within`, or the whole run if `within`
@@ -166,8 +165,13 @@ impl<'a> Table<'a> {
         self.console.report(&text, GAP, (0, 0));
     }
 
-    /// Prints the summary line, with the non-zero counts and the run's duration.
-    pub(super) fn summarise(&self, summary: &Summary, is_interrupted: bool, reboots: bool) {
+    /// Prints the summary line, with the non-zero counts and the run's duration. Returns the counts.
+    pub(super) fn summarise(
+        &self,
+        summary: &Summary,
+        is_interrupted: bool,
+        reboots: bool,
+    ) -> String {
         let Mode {
             noop, health_only, ..
         } = self.mode;
@@ -218,13 +222,11 @@ impl<'a> Table<'a> {
         } else {
             GREEN
         };
-        let line = format!(
-            "{start} {} in {}",
-            parts.join(", "),
-            shown(summary.duration)
-        );
+        let counts = parts.join(", ");
+        let line = format!("{start} {counts} in {}", shown(summary.duration));
         self.console
             .report(&line, GAP, (colour, start.find(':').unwrap_or(0)));
+        counts
     }
 }
 

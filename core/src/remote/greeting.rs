@@ -68,9 +68,9 @@ pub enum Prompt {
     Password,
     /// The root shell is waiting for [`script`].
     Root,
-    /// The script waits for `own`, `run DIGEST` or `load DIGEST SIZE`.
+    /// The script waits for `own`, `run DIGEST` or `load DIGEST SIZE PORTION`.
     Choose,
-    /// The script waits for the compressed program.
+    /// The script waits for the next portion of the compressed program.
     Send,
     /// The program could not be used in any folder. The script waits for another choice.
     Nowhere,

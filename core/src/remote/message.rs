@@ -48,6 +48,12 @@ pub enum Message<'a> {
 
     /// From the target: a keepalive.
     Alive,
+    /// From the target: a keepalive, with the bytes of the site's files that it has received.
+    #[doc(hidden)]
+    Arrived(u64),
+    /// To the target: answer with the same message, which shows that all before it has arrived.
+    #[doc(hidden)]
+    Receipt,
     /// From the target: it does not know the call that is to be resumed.
     Unknown,
     /// From the target: this many numbered messages are lost.
@@ -70,6 +76,9 @@ pub enum Message<'a> {
     /// the id of the resource.
     #[doc(hidden)]
     Reboot(&'a [u8]),
+    /// From the target: the counts of the run, or the reason of its failure, for a table of machines.
+    #[doc(hidden)]
+    Summary(&'a [u8]),
     /// From the target: the call has ended with this exit code.
     End(u64),
 }
@@ -110,6 +119,8 @@ impl<'a> Message<'a> {
             Self::Terminate(count) => (b't', count, &[]),
             Self::Done => (b'z', 0, &[]),
             Self::Alive => (b'A', 0, &[]),
+            Self::Arrived(count) => (b'P', count, &[]),
+            Self::Receipt => (b'?', 0, &[]),
             Self::Unknown => (b'N', 0, &[]),
             Self::Skipped(count) => (b'L', count, &[]),
             Self::Output(text) => (b'O', 0, text),
@@ -120,6 +131,7 @@ impl<'a> Message<'a> {
             Self::Kept => (b'K', 0, &[]),
             Self::Undone(reason) => (b'U', 0, reason),
             Self::Reboot(text) => (b'R', 0, text),
+            Self::Summary(text) => (b'M', 0, text),
             Self::End(code) => (b'Z', code, &[]),
         }
     }
@@ -141,6 +153,8 @@ impl<'a> Message<'a> {
             b't' => Self::Terminate(number),
             b'z' => Self::Done,
             b'A' => Self::Alive,
+            b'P' => Self::Arrived(number),
+            b'?' => Self::Receipt,
             b'N' => Self::Unknown,
             b'L' => Self::Skipped(number),
             b'O' => Self::Output(bytes),
@@ -151,6 +165,7 @@ impl<'a> Message<'a> {
             b'K' => Self::Kept,
             b'U' => Self::Undone(bytes),
             b'R' => Self::Reboot(bytes),
+            b'M' => Self::Summary(bytes),
             b'Z' => Self::End(number),
             _ => return None,
         })

@@ -21,6 +21,17 @@ take() {
     done 3>&1;
     dd bs=1 count="$left";
 };
+# Copies the program in portions, and asks for each on descriptor 4. The sender thus learns what has arrived, and not only what ssh has buffered.
+# `head` may read ahead, so the sender waits for the next line after each portion.
+take_program() {
+    missing=$size;
+    while [ "$missing" -gt 0 ]; do
+        [ "$missing" -gt "$portion" ] || portion=$missing;
+        say send >&4;
+        take "$portion";
+        missing=$((missing - portion));
+    done;
+};
 by_dd='';
 head -c 1 </dev/null || [ $? != 1 ] || { need dd; by_dd=1; };
 uid=$(id -u);
@@ -54,7 +65,7 @@ take 52 </bin/sh;
 say choose;
 
 # `read` takes no byte after its line, so messages for ccm may follow `own` and `run` at once.
-while read -r choice digest size; do
+while read -r choice digest size portion; do
     [ "$choice" != own ] || start "$own";
     if [ "$choice" = run ]; then
         for folder in $folders; do
@@ -82,9 +93,7 @@ while read -r choice digest size; do
         new=$folder/new.$$ file=$folder/$digest/ccm;
         chmod 700 "$folder" || continue;
         trap 'rm -f "$new"; exit' HUP PIPE TERM;
-        # `head` may read ahead, so the sender waits for the next line after these bytes.
-        say send;
-        take "$size" | { gunzip >"$new" || cat >/dev/null; };
+        { take_program | { gunzip >"$new" || cat >/dev/null; }; } 4>&1;
         if ! is_intact "$new"; then say full "$folder";
         elif ! { chmod 700 "$new" && is_same_version "$new"; }; then
             why=$("$new" --remote-version 2>&1 </dev/null);

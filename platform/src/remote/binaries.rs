@@ -135,7 +135,7 @@ impl Binary {
     pub fn compressed(&self) -> Result<&[u8], String> {
         let compressed = self.compressed.get_or_init(|| {
             // The checksum of flate2's own gzip encoder has a table of 16 KB.
-            let mut deflate = DeflateEncoder::new(GZIP_HEADER.to_vec(), Compression::fast());
+            let mut deflate = DeflateEncoder::new(GZIP_HEADER.to_vec(), Compression::default());
             let (mut checksum, mut size) = (Checksum::new(), 0_u32);
             self.read(&mut |bytes| {
                 checksum.add(bytes);
@@ -165,4 +165,4 @@ impl Binary {
 }
 
 /// The header of RFC 1952 for deflate, without a name or a time.
-const GZIP_HEADER: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff];
+const GZIP_HEADER: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];

@@ -41,6 +41,8 @@ pub(super) struct Call {
     pub(super) patience: Duration,
     /// The file of the site that is being written, and its name.
     file: Option<(File, String)>,
+    /// The bytes of the site's files so far.
+    arrived: u64,
 }
 
 /// Runs `ccm --receive` if this process was started with that flag, and returns whether it was.
@@ -69,7 +71,7 @@ pub fn serve() -> bool {
 fn receive(link: &mut Pipe) -> Result<()> {
     let signals = Signals::watch()?;
     signals.ignore_hangups();
-    let (mut call, mut beat) = (None, Instant::now());
+    let (mut call, mut beat) = (None::<Call>, Instant::now());
     loop {
         while let Some(message) = link.input.message()? {
             match (message, &mut call) {
@@ -80,6 +82,7 @@ fn receive(link: &mut Pipe) -> Result<()> {
                     call.file = None;
                     return relay::run(call, link, &signals);
                 }
+                (Message::Receipt, Some(_)) => link.send(Message::Receipt),
                 (message, Some(call)) => call.add(message)?,
                 (_, None) => return Err(unexpected()),
             }
@@ -91,7 +94,9 @@ fn receive(link: &mut Pipe) -> Result<()> {
         exchange(&mut [link]);
         // Send heartbeats, so that the sender does not take a slow upload for a broken connection.
         if link.moved != moved && beat.elapsed() > HEARTBEAT {
-            link.send(Message::Alive);
+            link.send(Message::Arrived(
+                call.as_ref().map_or(0, |call| call.arrived),
+            ));
             beat = Instant::now();
         }
     }
@@ -146,6 +151,7 @@ impl Call {
             folder: None,
             patience: PATIENCE,
             file: None,
+            arrived: 0,
         })
     }
 
@@ -160,7 +166,10 @@ impl Call {
                 return Ok(());
             }
             (Message::Request(bytes), _) => ("the request", self.request.write_all(bytes)),
-            (Message::Content(bytes), Some((file, name))) => (&**name, file.write_all(bytes)),
+            (Message::Content(bytes), Some((file, name))) => {
+                self.arrived += bytes.len() as u64;
+                (&**name, file.write_all(bytes))
+            }
             (Message::Folder(mode, name), _) if mode == u64::from(PARTLY_SENT) => {
                 let (name, path) = self.place(name)?;
                 (name, create_folders(&path))

@@ -2,17 +2,19 @@
 //! confirmation of a trial. `reboot` repeats these after each boot.
 
 mod reboot;
+mod upload;
 
 use std::cell::OnceCell;
 use std::time::{Duration, Instant};
 
 use ccm_core::remote::{Lines, Message, Question, Request, VERSION};
-use ccm_platform::Progress;
 use ccm_platform::remote::Site;
 
+use self::upload::Upload;
 use super::connect::Connector;
-use super::login::{Attempt, Fault, Login, Notices};
+use super::login::{Attempt, Fault, Login};
 use super::machines::{Machine, Payload, Sender};
+use super::notices::Notices;
 use super::ssh::Destination;
 use crate::console::logger::shown;
 use crate::exit;
@@ -24,6 +26,10 @@ pub(super) enum Event {
     /// Whole lines of standard error.
     Errors(Vec<u8>),
     Status(String),
+    /// A login begins, which may prompt on the terminal.
+    Login,
+    /// The counts of a run, or the reason of its failure.
+    Summary(String),
     /// A line for standard output.
     Result(String),
     /// A notice about a long wait.
@@ -416,10 +422,11 @@ impl<'a> Visit<'a> {
         self.begin(errand, login.link.output());
         let is_call = matches!(errand, Errand::Call);
         let site = self.site.filter(|_| is_call);
-        let mut stream = site.map(|site| site.stream());
+        let mut upload = Upload::new(site, &mut login.link);
         let mut is_sending = !matches!(errand, Errand::Resume);
         if is_call {
             self.notices.begin("sending the site", 1);
+            self.notices.progress = upload.progress(0);
         } else if matches!(errand, Errand::AwaitBoot) && self.notices.progress.is_some() {
             // The login has sent ccm.
             self.notices.begin(reboot::WAITING, 1);
@@ -429,6 +436,13 @@ impl<'a> Visit<'a> {
             while login.has_started()?
                 && let Some(message) = (login.link.input().message()).map_err(Fault::refused)?
             {
+                match message {
+                    Message::Arrived(count) if is_sending => {
+                        self.notices.progress = upload.progress(count)
+                    }
+                    Message::Receipt => upload.take_receipt(),
+                    _ => {}
+                }
                 if let Some(code) = self.take(message, errand, &mut has_greeted)? {
                     Message::Done.write(login.link.output());
                     login.link.finish();
@@ -439,19 +453,12 @@ impl<'a> Visit<'a> {
                     return Ok(exit::REBOOT);
                 }
             }
-            while is_sending && login.link.has_room() && self.sender.signals() == 0 {
-                let next = stream.as_mut().map(|it| it.next(login.link.output()));
-                is_sending = next.transpose().map_err(Fault::refused)? == Some(true);
-                self.notices.progress = site.zip(stream.as_ref()).map(|(site, stream)| Progress {
-                    received: stream.sent,
-                    size: Some(site.size),
-                });
-                if !is_sending {
-                    self.require_same_site(stream.as_ref())?;
-                    Message::Run.write(login.link.output());
-                    login.outlive_signal();
-                }
-                if !is_sending && is_call {
+            if is_sending && self.sender.signals() == 0 && upload.advance(&mut login.link)? {
+                is_sending = false;
+                self.require_same_site(upload.stream.as_ref())?;
+                Message::Run.write(login.link.output());
+                login.outlive_signal();
+                if is_call {
                     self.is_sent = true;
                     self.notices.begin(RUNNING.0, RUNNING.1);
                 }
@@ -535,9 +542,12 @@ impl<'a> Visit<'a> {
             }
             Message::Unknown => return Err(Fault::Unknown),
             Message::End(code) => return Ok(Some(u8::try_from(code).unwrap_or(4))),
-            Message::Alive => count = 0,
+            Message::Alive | Message::Arrived(_) | Message::Receipt => count = 0,
             Message::Errors(bytes) if is_question => bytes.clone_into(&mut self.held),
-            Message::Output(_) | Message::Status(_) if is_question => {}
+            Message::Output(_) | Message::Status(_) | Message::Summary(_) if is_question => {}
+            Message::Summary(text) => {
+                self.tell(Event::Summary(String::from_utf8_lossy(text).into_owned()))
+            }
             Message::Output(bytes) => {
                 let lines = self.output.add(bytes);
                 self.show(lines, Event::Output);
