@@ -1,5 +1,5 @@
 # A shared file builds a value from a key that a later file, --hiera, a secret or the machine sets differently.
-# Right: a mistake for a secret or the machine, and otherwise a plain warning; both only if a resource reads the value.
+# Right: the value follows the machine. A secret gives a mistake, and the others a plain warning; both only if a resource reads the value.
 # Tier: slow
 . "$LIB/levels.sh"
 echo 'data: {domain: example.org, password: changeme, stage: test}' >all.yaml
@@ -47,11 +47,10 @@ sed -i 's/^ccm:$/&\n  strict: true/' m.yaml; stable
 site stage; with_secrets; sed -i 's/^ccm:$/&\n  pre_message: "{{ Data.login }}"/' m.yaml; is silent ''
 site stage; with_secrets; sed -i 's/Data.stage/lookup("data." + "login")/' m.yaml; is mistake 'login is built from password'
 site db 'domain: staging.org'; sed -i 's/Data.db/toJSON(&)/' m.yaml; is plain 'db.host is built from domain'
-site zone '' 'site: branch'; is mistake 'zone is built from site'
-site zone '' 'site: main'; is silent ''
-site zone '' 'site: branch, zone: mine'; is silent ''
-site zone '' 'site: branch' 'control: {if: "false"}'; is silent ''
-site stage '' 'site: branch' "control: {if: \"Data.zone == 'branch'\"}"; is mistake 'zone is built from site'
+site zone '' 'site: branch'; is silent ''; wrote branch
+site zone '' 'site: branch, zone: mine'; is silent ''; wrote mine
+site login '' '' 'control: {if: "false"}'; with_secrets; is silent ''
+site stage '' '' "control: {if: \"Data.login == 'guest'\"}"; with_secrets; is mistake 'login is built from password'
 
 # A record of facts keeps its order and the second spelling of its fields.
 echo 'data: {memory: "{{ Data.stage == \"test\" ? Facts.memory.virtual : Facts.memory.swap }}"}' >record.yaml

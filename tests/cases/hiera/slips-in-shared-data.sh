@@ -12,6 +12,7 @@ echo 'data: {size: 100}' >data/group.yaml; is error 'as given by shared_data'
 echo 'data: {relay: "{{ Data.domian }}"}' >data/group.yaml; ends 1 ccm check m.yaml
 echo "data: {relay: \"mail.{{ lookup('data.zone') }}\"}" >data/group.yaml; is warning 'data.zone does not exist'
 echo 'data: {domain: b.org, relay: "mail.{{ Data.domain }}"}' >data/group.yaml; is warning 'does not see the domain of its own file'
+echo 'data: {zone: a, relay: "mail.{{ Data.zone }}"}' >data/group.yaml; is silent ''; wrote 'mail.a a,b 587 false 1'
 printf '\xef\xbb\xbf---\r\ndata:\r\n  # size: 2\r\n' >data/group.yaml; is silent ''
 
 rm /srv/out
@@ -27,7 +28,8 @@ data: {relay: \xe4}|is not UTF-8
 age-encryption.org/v1|is encrypted
 data: {relay: "ENC[AES256_GCM,data:x]"}|is encrypted
 \0GITCRYPT\0|git-crypt
-data: {zone: a, relay: "mail.{{ Data.zone }}"}|only the values of the files before it
+data: {relay: "mail.{{ Data.zone }}"}|finds nothing
+data: {zone: "in.{{ Data.relay }}", relay: "mail.{{ Data.zone }}"}|in turn
 data: {relay: "{{ file('/etc/passwd') }}"}|data cannot use file()
 data:\n  # @require\n  zone:|"zone" is required
 END
