@@ -149,6 +149,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("ipset", ForCases("ipset")),
     ("iptables", ForCases("iptables")),
     ("jq", ForCases("jq")),
+    ("locale-gen", ForCases("locales")),
     ("nft", ForCases("nftables")),
     ("nginx", ForCases("nginx")),
     ("openssl", ForCases("openssl")),
