@@ -21,8 +21,7 @@ overrides:
 ccm:
   strict: true
   resources:
-    - package:
-        - chrony: { ensure: present }
+    - package: [chrony]
 
     - file:
         - "{{ Data.config }}":

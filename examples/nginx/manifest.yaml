@@ -13,7 +13,7 @@ data:
 ccm:
   strict: true
   resources:
-    - package: {name: nginx, ensure: present}
+    - package: [nginx]
 
     - file:
         # Removes Debian's default site, and every site that no resource below manages.

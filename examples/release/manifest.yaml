@@ -8,6 +8,7 @@
 # The address and the checksums are placeholders: write those of your program.
 data:
   version: "1.2.0"
+  folder: "/opt/hello/{{ Data.version }}"
   downloads: https://example.org/hello/releases
   checksums:
     "1.2.0":
@@ -41,14 +42,14 @@ ccm:
               WantedBy=multi-user.target
 
     - archive:
-        - "/opt/hello/{{ Data.version }}.tar.gz":
+        - "{{ Data.folder }}.tar.gz":
             ensure: present
             alias: release
             url: "{{ Data.downloads }}/hello-{{ Data.version }}-linux-{{ Facts.host.info.releaseArch }}.tar.gz"
             checksum: "{{ Data.checksums[Data.version][Facts.host.info.releaseArch] }}"
-            extract_parent: "/opt/hello/{{ Data.version }}"
+            extract_parent: "{{ Data.folder }}"
             strip: 1
-            creates: "/opt/hello/{{ Data.version }}/bin/hello"
+            creates: "{{ Data.folder }}/bin/hello"
             cleanup: true
 
     - link:

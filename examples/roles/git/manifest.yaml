@@ -39,7 +39,7 @@ data:
 
 ccm:
   resources:
-    - package: {name: git, ensure: present}
+    - package: [git]
 
     # An account other than root may not be allowed to create the folder. One that exists keeps its owner.
     - file:

@@ -20,7 +20,7 @@ data:
 
 ccm:
   resources:
-    - package: {name: python3-venv, ensure: present}
+    - package: [python3-venv]
 
     - exec:
         name: "pip {{ Data.pip_path }}"

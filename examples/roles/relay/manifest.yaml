@@ -38,8 +38,8 @@ ccm:
   fail_on_error: true
   resources:
     - package:
-        - ca-certificates: {ensure: present}
-        - libsasl2-modules: {ensure: present}
+        - ca-certificates
+        - libsasl2-modules
         # With another answer, Postfix would listen on all addresses until main.cf is written.
         - postfix:
             ensure: present

@@ -33,7 +33,7 @@ ccm:
         each: "{{ Data.ssh_users }}"
         data: {ssh_entry: "{{ string(Item) }}"}
 
-    - package: {name: openssh-server, ensure: present}
+    - package: [openssh-server]
 
     # Has ssh-keygen refuse a key that is cut off.
     - file:

@@ -28,7 +28,7 @@ ccm:
         each: "{{ concat(Data.time_servers, Data.time_allow) }}"
         data: {time_entry: "{{ string(Item) }}"}
 
-    - package: {name: chrony, ensure: present}
+    - package: [chrony]
 
     - file:
         name: /etc/chrony/chrony.conf

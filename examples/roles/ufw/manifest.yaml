@@ -42,7 +42,10 @@ ccm:
         pure: true
 
     # No such command of this call has run yet, so the wildcard means those of earlier calls.
-    - package: {name: "{{ Item }}", each: [ufw, iproute2], ensure: present, require: ["exec#ufw *"]}
+    - package:
+        - defaults: {require: ["exec#ufw *"]}
+        - ufw
+        - iproute2
 
     # The first rule that matches wins, so limits come first. The script is passed as text, since an undo may not have this folder.
     - exec:

@@ -28,7 +28,7 @@ ccm:
         each: "{{ concat(Data.upgrades_origins, Data.upgrades_exclude) }}"
         data: {upgrades_entry: "{{ string(Item) }}"}
 
-    - package: {name: unattended-upgrades, ensure: present}
+    - package: [unattended-upgrades]
 
     # Later files win, and lists are joined: the origins of the distribution in 50unattended-upgrades stay.
     - file:

@@ -24,11 +24,11 @@ ccm:
 
     # These are installed on the laptop, so the board needs neither a mirror nor the right time.
     - package:
-        - defaults: { ensure: present, recommends: false }
-        - openssh-server: {}
-        - systemd-resolved: {}
+        - defaults: { recommends: false }
+        - openssh-server
+        - systemd-resolved
         # Leave this out with examples/roles/time, since it replaces chrony.
-        - systemd-timesyncd: {}
+        - systemd-timesyncd
 
     - file:
         - /etc/systemd/network/wired.network:

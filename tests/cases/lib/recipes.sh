@@ -28,7 +28,7 @@ recipe() {
             *) printf '%s\n' "$line" >>"$file" ;;
         esac
     done <page.txt
-    if grep -qs '^ *- [a-z]*:$' excerpt.yaml; then manifest <excerpt.yaml; fi
+    if grep -qsE '^ *- [a-z]*:($| \[)' excerpt.yaml; then manifest <excerpt.yaml; fi
     [ ${#commands[@]} != 0 ] || commands=('ccm apply m.yaml')
 }
 # quoted START: prints the code in the section's text that starts so.
