@@ -13,6 +13,6 @@ manifest gate.yaml <<<'- apply: [role: {}, files.yaml: {}]'
 manifest files.yaml <<<'- file: [/srv/a: {ensure: present}]'
 echo 'machines: {nas: {manifest: nas.yaml}, gate: {manifest: gate.yaml}}' >mesh.yaml
 NO_COLOR=1 ends 2 /checkout/tests/cases/ssh/operator ccm mesh push --noop --detailed-exitcodes
-says 'nas      may change'; says 'gate     would change'; says 'would change  apply#files.yaml'
+says 'nas      may change    3 may change'; says 'gate     would change  2 would change, 3 may change'; says 'would change  apply#files.yaml'
 exits 1 grep 'nas.*would change' out.txt || fail "nas would change"
 ends 2 ccm mesh push --noop --detailed-exitcodes; says 'nas      would change'

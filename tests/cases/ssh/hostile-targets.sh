@@ -24,6 +24,20 @@ mkdir /dev/pts; mount -t devpts -o newinstance,ptmxmode=666 none /dev/pts; ln -s
 ends 0 env COLUMNS=60 script -qec 'ccm apply --host growing --host good m.yaml' /dev/null; says forged
 [ "$(wc -L <out.txt)" -lt 60 ] || fail "a line is too long: $(cat out.txt)"
 
+# A diff has no name before it. A status and the table show a target's text too.
+ends 0 env COLUMNS=80 TERM=xterm NO_COLOR=1 script -qec 'ccm apply --jobs 1 --host diff --host summary --host status --host good m.yaml' /dev/null
+says 'status: \u{1b}[2J'; says 'summary  stable  \u{1b}[2J'
+sed -E 's/\x1b\[(K|\?7[lh])//g; s/\r$//; s/\r/\n/g' out.txt >screen.txt
+exits 1 grep -qP '[\x00-\x09\x0b-\x1f]' screen.txt || fail "it has steered the terminal: $(cat -v out.txt)"
+[ "$(grep ^good screen.txt)" = 'good     stable' ] || fail "it speaks for another machine: $(cat screen.txt)"
+[[ $(head -1 screen.txt) == diff:* ]] || fail "the diff has no machine: $(cat screen.txt)"
+[[ $(wc -L <screen.txt) -lt 80 && $(wc -l <screen.txt) -lt 30 ]] || fail "too much text: $(cat screen.txt)"
+
+# A target that reads nothing claims to have all of the site.
+mkdir site; cp m.yaml site/manifest.yaml; truncate -s 9000000 site/large
+CCM_NOTICE_AFTER=100ms applies --host progress site; says 'of 9.0 MB'
+exits 1 grep -E 'the site: [1-9][0-9.]* [MG]B' out.txt || fail "more progress than was sent"
+
 # 60 MB without a line end, for a reader that is slow at first.
 # shellcheck disable=SC2046
 ccm apply --jobs 50 $(printf -- '--host flood%s ' {1..50}) m.yaml > >(sleep 1; wc -c >count.txt) 2>out.txt &
