@@ -256,7 +256,7 @@ fn what_needs_the_target_is_listed_and_is_no_mistake() {
 }
 
 #[test]
-fn data_that_uses_data_is_a_mistake() {
+fn external_data_that_uses_data_is_a_mistake() {
     let folder = site(&["exec: {name: a}"]);
     folder.file("more.yaml", "data: {a: 1, b: \"{{ lookup('data.a') }}\"}");
     let result = check(&folder, &["--hiera", "more.yaml"]);

@@ -31,9 +31,9 @@ fn a_number_that_loses_digits_gives_a_warning() {
 }
 
 #[test]
-fn data_that_uses_data_gives_a_warning() {
+fn data_that_reads_a_missing_key_gives_a_warning() {
     for expression in ["Data.b", "Data['b'] ?? 1", "'x' + lookup( 'data.b', 'y')"] {
-        assert!(said(&format!("a: ${{ {expression} }}"), "").contains("no other data"));
+        assert!(said(&format!("a: ${{ {expression} }}"), "").contains("a finds nothing in Data.b"));
     }
     assert_eq!(said("a: ${ Facts.Data ?? 'Data.b' ?? 'data.b' }", ""), "");
 }
