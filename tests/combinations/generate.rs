@@ -41,6 +41,11 @@ pub(crate) fn resource(kind: &'static str, dice: &mut Dice) -> Resource {
     if dice.below(4) == 0 {
         resource.set("alias", json!(dice.label("r")));
     }
+    resource.is_name_alone = kind == "package" && resource.name() == NAMES[0];
+    if resource.text("into") == Some("block") {
+        resource.add_data("network", "{{ Data.prefix }}.0/24");
+        resource.add_data("prefix", "10.0.0");
+    }
     if kind == "apply" {
         for _ in 0..=dice.below(3) {
             let kind = dice.pick(&["file", "file", "line", "sysctl", "user", "cron"]);
@@ -189,7 +194,7 @@ fn file(dice: &mut Dice) -> Value {
         7 => json!({"name": "/srv/t/d/j", "into": "json", "values": {key: value}}),
         8 => json!({
             "name": name, "into": "block", "alias": dice.label("b"),
-            "content": format!("{{{{ ipaddr('10.0.0.0/24', {value}) }}}}"),
+            "content": format!("{{{{ ipaddr(Data.network, {value}) }}}}"),
         }),
         9 => json!({"name": name, "source": "{{ glob('tree/*')[0] }}", "follow": true}),
         12 => match dice.below(2) {

@@ -151,7 +151,8 @@ pub(crate) fn owns(machine: &mut impl Machine, site: &Site) -> Verdict {
     Ok(run.changed_types())
 }
 
-/// The machine ends the same if the resources are made by `each`, or split among children.
+/// The machine ends the same if the resources are made by `each`, split among children, or named
+/// by built values.
 pub(crate) fn is_the_same_when_rewritten(machine: &mut impl Machine, site: &Site) -> Verdict {
     // In a child, a reference that means several resources means only those of that child.
     let all = site.all();
@@ -161,6 +162,7 @@ pub(crate) fn is_the_same_when_rewritten(machine: &mut impl Machine, site: &Site
     for (how, site, rewrite) in [
         ("in loops", site, Site::in_loops as fn(&Site) -> Site),
         ("in children", &plain, Site::in_children),
+        ("with built names", site, Site::with_built_names),
     ] {
         let (site, run) = without_failures(machine, site, Mode::Plain);
         let expected = machine.state();

@@ -58,7 +58,7 @@ in_memory! {
     a_subscriber_is_refreshed_once_if_anything_it_names_has_changed: laws::refreshes, 600;
     purge_spares_what_other_resources_write: laws::owns, 600;
     a_comparison_of_revisions_tells_what_stays: since::tells_what_stays, 100;
-    loops_and_children_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
+    loops_children_and_built_values_give_the_same_machine: laws::is_the_same_when_rewritten, 300;
     an_undo_restores_the_machine_in_memory: laws::undoes, 600;
     values_from_commands_give_the_same_machine_and_undo: commands::are_like_text, 100;
     a_run_goes_on_after_a_reboot: reboots::goes_on, 100;

@@ -28,6 +28,9 @@ struct Source(&'static str, &'static [&'static str]);
 /// Reads the file that the manifest names in `secrets`.
 const ENCRYPTED: &str = "{{ Data.encrypted }}";
 
+/// Reads a value that is built from an encrypted one. Only the result has the text of the secret.
+const BUILT: &str = "{{ Data.built }}";
+
 const SOURCES: [Source; 5] = [
     Source(ENCRYPTED, &[]),
     Source("{{ Data.token }}", &["--hiera", "/site/private.yaml"]),
@@ -50,9 +53,14 @@ pub(crate) fn keeps_secrets(machine: &mut Real, site: &Site) -> Verdict {
     let plain = generate::resource(kind, &mut dice);
     // A secret property needs no private source.
     let literal = is_always_secret(kind, property).then_some(&Source(SECRET, &[]));
-    for source in SOURCES.iter().chain(literal) {
+    // To save time, a third of the properties get a built value.
+    let built = (site.seed % 3 == 1).then_some(&Source(BUILT, &[]));
+    for source in SOURCES.iter().chain(literal).chain(built) {
         let mut marked = plain.clone();
         mark(&mut marked, property, source.0, &mut dice);
+        if source.0 == BUILT {
+            marked.add_data("built", "{{ replace(Data.encrypted, '_', '-') }}");
+        }
         let mut site = site.rewritten(|at, _| at < 3);
         site.resources.push(marked);
         if let Err(place) = search(machine, &site, source, &mut dice) {
@@ -137,6 +145,8 @@ fn search(machine: &mut Real, site: &Site, source: &Source, dice: &mut Dice) -> 
     prepare(machine, site, &data);
     if source.0 == ENCRYPTED {
         add_secrets(MANIFEST, &json!({"encrypted": SECRET}));
+    } else if source.0 == BUILT {
+        add_secrets(MANIFEST, &json!({"encrypted": SECRET.replace('-', "_")}));
     }
     let run = |arguments: &[&str]| {
         let output = ccm(arguments, &data);

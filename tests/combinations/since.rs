@@ -19,6 +19,7 @@ pub(crate) fn tells_what_stays(_: &mut InMemory, site: &Site) -> Verdict {
         ("reversed", reversed),
         ("in loops", site.in_loops()),
         ("in children", site.in_children()),
+        ("with built names", site.with_built_names()),
     ] {
         let reported = &dropped(site, &other)? | &dropped(&other, site)?;
         if !reported.is_empty() {

@@ -27,6 +27,10 @@ pub(crate) struct Resource {
     pub(crate) properties: Map<String, Value>,
     /// The resources of an `apply`.
     pub(crate) children: Vec<Resource>,
+    /// The entries that the resource needs in the `data` of its manifest.
+    pub(crate) data: Map<String, Value>,
+    /// Whether a package is written as its name alone, with its properties in `defaults`.
+    pub(crate) is_name_alone: bool,
 }
 
 /// Names and texts of manifests. The first one is applied.
@@ -38,6 +42,8 @@ impl Resource {
             kind,
             properties: properties.as_object().unwrap().clone(),
             children: Vec::new(),
+            data: Map::new(),
+            is_name_alone: false,
         }
     }
 
@@ -70,6 +76,10 @@ impl Resource {
         self.properties.insert(property.into(), value);
     }
 
+    pub(crate) fn add_data(&mut self, key: &str, value: &str) {
+        self.data.insert(key.into(), value.into());
+    }
+
     /// The references in `subscribe` or `require`.
     pub(crate) fn references(&self, property: &str) -> Vec<&str> {
         let list = self.properties.get(property).and_then(Value::as_array);
@@ -91,7 +101,12 @@ impl Resource {
 
     /// Its line in a manifest.
     pub(crate) fn line(&self) -> String {
-        format!("  - {}: {}", self.kind, json!(self.properties))
+        let mut body = json!(self.properties);
+        if self.is_name_alone {
+            let name = body.as_object_mut().unwrap().remove("name");
+            body = json!([name, {"defaults": body}]);
+        }
+        format!("  - {}: {body}", self.kind)
     }
 }
 
@@ -158,6 +173,23 @@ impl Site {
         })
     }
 
+    /// The same resources, each with a name that `data` builds in two steps.
+    pub(crate) fn with_built_names(&self) -> Self {
+        self.rewritten(|at, resource| {
+            if resource.kind != "apply" {
+                let mut keys = ["a", "b", "c"].map(|letter| format!("{letter}{at}"));
+                keys.rotate_left(at % 3);
+                let mut value = resource.name().to_owned();
+                for key in keys {
+                    resource.add_data(&key, &value);
+                    value = format!("{{{{ Data.{key} }}}}");
+                }
+                resource.set("name", json!(value));
+            }
+            true
+        })
+    }
+
     /// The same resources, split among child manifests.
     pub(crate) fn in_children(&self) -> Self {
         let size = 1 + self.seed as usize % 3;
@@ -178,7 +210,8 @@ impl Site {
             let empty = "  - exec: {name: /bin/true, creates: /etc}";
             let lines = Some(lines.join("\n")).filter(|it| !it.is_empty());
             format!(
-                "ccm:\n  resources:\n{}\n",
+                "{}ccm:\n  resources:\n{}\n",
+                data_section(resources),
                 lines.as_deref().unwrap_or(empty)
             )
         };
@@ -191,6 +224,18 @@ impl Site {
         let top = ("manifest.yaml".to_owned(), text(&self.resources));
         [top].into_iter().chain(children).collect()
     }
+}
+
+/// The `data` of a manifest, if its resources need any.
+fn data_section(resources: &[Resource]) -> String {
+    let data: Map<_, _> = resources
+        .iter()
+        .flat_map(|resource| resource.data.clone())
+        .collect();
+    if data.is_empty() {
+        return String::new();
+    }
+    format!("data: {}\n", json!(data))
 }
 
 impl fmt::Display for Site {
