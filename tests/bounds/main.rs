@@ -22,6 +22,7 @@
 )]
 
 mod attack;
+mod built;
 mod expressions;
 mod gotmpl;
 mod hiera;
@@ -61,6 +62,7 @@ const LANGUAGES: &[&[Language]] = &[
     jet::LANGUAGES,
     gotmpl::LANGUAGES,
     hiera::LANGUAGES,
+    built::LANGUAGES,
     rules::LANGUAGES,
     patterns::LANGUAGES,
 ];

@@ -14,6 +14,7 @@
 
 use std::panic::AssertUnwindSafe;
 
+mod built;
 mod data;
 mod languages;
 #[path = "../engine/machine.rs"]
@@ -106,6 +107,7 @@ fn main() {
     }];
     shapes.extend(languages::shapes());
     shapes.extend(data::shapes());
+    shapes.extend(built::shapes());
     shapes.extend(runs::shapes());
     shapes.extend(settings::shapes());
     shapes.extend(types::shapes());

@@ -47,6 +47,9 @@ fn manifests() -> Vec<Shape> {
     };
     vec![
         read("files", 200, |n| resources(&lines(n, file))),
+        read("names alone", 300, |n| {
+            resources("    - package:\n") + &lines(n, |at| format!("        - p{at:05}\n"))
+        }),
         read("top-level keys of one's own", 300, |n| {
             lines(n, |at| format!("x-{at}: 1\n")) + &resources(&file(0))
         }),
