@@ -270,6 +270,8 @@ fn the_schema_accepts_the_examples() {
         "first/manifest.yaml",
         "clock/manifest.yaml",
         "early/early.yaml",
+        "release/manifest.yaml",
+        "sd-card/site/manifest.yaml",
     ] {
         let path = repository().join("examples").join(example);
         let manifest = fs::read_to_string(path).unwrap();
@@ -292,6 +294,38 @@ fn the_schema_accepts_any_scalar_as_text_and_as_provider() {
         let exec = format!("{{name: a, provider: {value}, cwd: {value}, each: [a]}}");
         let manifest = format!("ccm: {{pre_message: {value}, resources: [exec: {exec}]}}");
         assert_eq!(checker.mistakes(&manifest), [""; 0], "{manifest}");
+    }
+}
+
+#[test]
+fn the_schema_and_ccm_accept_the_same_names_alone() {
+    let (checker, folder) = (Checker::new(), Folder::new());
+    for (resource, is_valid) in [
+        ("package: [less, g++, '2048', '{{ Data.python }}']", true),
+        ("package: [less, curl: {ensure: latest}]", true),
+        ("package: [less, defaults: {ensure: absent}]", true),
+        ("package: ['libc6:armhf': {}, latest: {}]", true),
+        ("package: [less, curl: {ensur: latest}]", false),
+        ("package: [less, 'ensure:absent']", false),
+        ("package: [less, defaults]", false),
+        ("package: [less, absent]", false),
+        ("package: [less, purged]", false),
+        ("package: [less, present]", false),
+        ("package: [less, latest]", false),
+        ("package: [less, 1.10]", false),
+        ("package: [less, true]", false),
+        ("package: [less, null]", false),
+        ("package: [less, '']", false),
+        ("package: [less, [curl]]", false),
+        ("exec: [echo, date]", false),
+        ("user: [bob]", false),
+    ] {
+        let data = "data: {major: 3, python: 'python{{ Data.major }}'}";
+        let manifest = format!("{data}\nccm: {{resources: [{resource}]}}");
+        let mistakes = checker.mistakes(&manifest);
+        assert_eq!(mistakes.is_empty(), is_valid, "{resource}: {mistakes:#?}");
+        let ended = ccm_fed(&folder, &["apply", "-", "--render"], manifest.as_bytes());
+        assert_eq!(ended.code, i32::from(!is_valid), "{resource}");
     }
 }
 
