@@ -23,6 +23,7 @@ fn documents() -> Vec<(PathBuf, String)> {
         "docs/project",
         "docs/reference",
         "examples",
+        "examples/from-ansible",
         "examples/repository",
         "tests",
         "tests/bench",
