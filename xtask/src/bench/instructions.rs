@@ -16,7 +16,8 @@ pub const COUNTER: [&str; 4] = [
     "--cachegrind-out-file=/dev/null",
 ];
 
-/// Counts a run of the 1,000 files, which have converged before, and dry runs of new files.
+/// Counts a run of the 1,000 files, which have converged before, dry runs of new files, and runs
+/// with built values.
 pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     if !shell::have("valgrind") {
         println!("instructions: left out, needs valgrind");
@@ -38,7 +39,31 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         "  dry run of 1,000 new files: {few:.1} M instructions; of 10,000: {:.2} times that (promised: 12)",
         many / few
     );
+    let (few, many) = (
+        built_values(ccm, folder, 100)?,
+        built_values(ccm, folder, 1_000)?,
+    );
+    println!(
+        "  1,000 built values: {many:.1} M instructions, {:.2} times 100 (promised: 12)",
+        many / few
+    );
     Ok(())
+}
+
+/// The millions of instructions of a run with `count` values, each built from the next one.
+fn built_values(ccm: &Path, folder: &Path, count: usize) -> Result<f64> {
+    let mut text = String::from("data:\n");
+    for index in 0..count {
+        text += &format!("  v{index:04}: '{{{{ Data.v{:04} + 1 }}}}'\n", index + 1);
+    }
+    // The run fails unless the whole chain was built.
+    text += &format!(
+        "  v{count:04}: 0\nccm:\n  resources:\n  \
+         - exec: {{name: /bin/false, control: {{if: Data.v0000 != {count}}}}}\n"
+    );
+    let manifest = folder.join("built.yaml");
+    std::fs::write(&manifest, text)?;
+    converged(ccm, &manifest)
 }
 
 /// The millions of instructions of a dry run of `count` files. Each ten wait for a new directory.
