@@ -76,9 +76,16 @@ pub const FEATURES: &[Feature] = &[
         Own("zone: outpost"),
         Writes("relay", "{{ Data.relay }}"),
     ]),
-    feature("nothing reads a value that misses the machine's value", &[
+    feature("nothing reads a value that is built from the machine's value", &[
         Apps("banner: \"{{ Data.building ?? 'headquarters' }}\""),
         Own("building: annex"),
+    ]),
+    feature("a level reads a default that misses the machine's value", &[
+        Apps("tier: \"{{ Data.contract ?? 'basic' }}\""),
+        Own("contract: trial"),
+        File("data/tiers.yaml", "data: {quota: 1}\nhierarchy: {order: ['tier:{{ Data.tier }}']}\noverrides: {'tier:gold': {quota: 9}}"),
+        Shared("data/tiers.yaml"),
+        Writes("quota", "{{ Data.quota }}"),
     ]),
     feature("a built value is replaced together with its key", &[
         All("provider: first"),
