@@ -1,9 +1,9 @@
 data: { greeting: Hello }
 ccm:
+  strict: true
   resources:
     - file:
         - /tmp/ccm-first/app.conf:
-            ensure: present
             parents: true
             content: |
               greeting = {{ Data.greeting }}

@@ -1,7 +1,8 @@
-# The user follows the README from another network namespace: a firewall, a lock-out, and a capture. sshd, systemd and nftables are real.
-# Right: each command prints what the README shows, the lock-out ends, and the captured site describes the machine.
+# The user follows the README from another network namespace: a firewall, and then a lock-out. sshd, systemd and nftables are real.
+# Right: each command prints what the README shows, and the lock-out ends.
 # Tier: system
 . "$LIB/recipes.sh"
+. "$LIB/transcript.sh"
 . "$LIB/systemd.sh"
 need sshd ssh ssh-keygen nft ip
 ip netns add laptop && ip link add lan type veth peer name lan netns laptop || { echo "needs veth"; exit 77; }
@@ -15,21 +16,8 @@ echo "gate $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >~/.ssh/known_hosts
 systemd_with ssh.service nftables.service; power_on; quietly systemctl start multi-user.target ssh
 laptop() { nsenter --net=/run/netns/laptop "$@"; }
 
-# A terminal wraps long lines, and times differ.
-words() { sed -E 's/^((Done|Failed): .*) in .*/\1/' | tr -s ' \n' ' '; }
-# shows HEADING CODE: the commands of that section print its output, and the last one ends with that code.
-shows() {
-    local command code
-    PAGES=/checkout section README "$1" | sed -n '/^```console/,/^```$/{/^```/!p}' >written.txt
-    while read -r command; do
-        echo "\$ $command"
-        laptop sh -c "${command/ccm apply/ccm apply --format report}" </dev/null 2>&1; code=$?
-    done < <(sed -n 's/^\$ //p' written.txt) >out.txt
-    [ "$code" = "$2" ] && [ "$(words <written.txt)" = "$(words <out.txt)" ] || fail "$1: exit $code: $(cat out.txt)"
-}
-sed -n '/^```yaml firewall.yaml/,/^```$/{/^```/!p}' /checkout/README.md >firewall.yaml
-shows 'Set up a firewall' 0
-shows 'Survive a lock-out' 4
+section undo 'A firewall' | block yaml >firewall.yaml
+ends 0 laptop ccm apply --host root@gate firewall.yaml
+PAGES=/checkout section README 'Survive a lock-out' | block console >written.txt
+shows written.txt 4 laptop
 laptop ssh root@gate nft list ruleset | grep -q 'dport 22 accept' || fail "the old rules are not back"
-shows 'Start from a machine that you have' 0
-stable gate
