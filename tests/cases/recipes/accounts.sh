@@ -23,7 +23,7 @@ as_bea() { ssh -F /dev/null -i bea -o BatchMode=yes -o UserKnownHostsFile=/dev/n
 follow
 mkdir /run/sshd; quietly /usr/sbin/sshd -f /dev/null -h "$PWD/host" -o ListenAddress=127.0.0.1; listens 22
 holds test "$(as_bea sudo -n id -u)" = 0
-sed -i 's/ensure: present/ensure: absent/; /- bea:/a\            ensure: absent' m.yaml
+sed -i '/bea:$/a\            ensure: absent' m.yaml
 follow
 holds exits 255 as_bea true; holds grep -q 'Permission denied' ssh.txt
 kill "$(cat /run/sshd.pid)"; changed_only 'added /home/bea?(/*)' 'content /etc/*-' 'content /var/log/btmp' "$PENDING"
