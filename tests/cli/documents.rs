@@ -24,6 +24,7 @@ fn documents() -> Vec<(PathBuf, String)> {
         "docs/reference",
         "examples",
         "examples/from-ansible",
+        "examples/mesh",
         "examples/repository",
         "tests",
         "tests/bench",
@@ -122,9 +123,9 @@ fn every_property_in_a_text_exists() {
     let read = |path| fs::read_to_string(root().join(path)).unwrap();
     let schema = read("docs/schemas/manifest.json");
     let keys = read("docs/reference/configuration.md") + &read("docs/reference/files.md");
-    // Keys of meshes, of goss, of the example roles, and of the tools that people come from.
+    // Keys of meshes, of goss, of the examples, and of the tools that people come from.
     let others = "shared hub listening skip lookup_options state become \
-                  git_force git_submodules pip_path pip_packages ufw_route";
+                  git_force git_submodules pip_path pip_packages ufw_route ping_login";
     for (path, text) in documents() {
         for code in prose(&text).flat_map(|line| between(line, "`", "`")) {
             let is_name =

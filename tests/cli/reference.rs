@@ -15,7 +15,7 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 16] = [
+const WRITTEN_BY_HAND: [&str; 17] = [
     "README.md",
     "checks.md",
     "data.md",
@@ -25,6 +25,7 @@ const WRITTEN_BY_HAND: [&str; 16] = [
     "formats.md",
     "functions.md",
     "manifests.md",
+    "reboots.md",
     "retiring.md",
     "roles.md",
     "root.md",
