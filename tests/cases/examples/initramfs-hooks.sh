@@ -13,13 +13,15 @@ done
 
 mkdir -p /etc/choria/ccm/keys; touch /etc/choria/ccm/{identity,keys/site.pub}
 install -D /dev/stdin /usr/share/initramfs-tools/hook-functions <<'END'
-for name in copy_exec inst_multiple inst_hook add_binary add_runscript; do eval "$name() { :; }"; done
+copy_exec() { [ -x "$1" ]; }
+for name in inst_multiple inst_hook add_binary add_runscript; do eval "$name() { :; }"; done
 add_file() { cp --parents "$1" "$DESTDIR"; }
 inst_simple() { add_file "$1"; }
 END
 for call in initramfs-tools/hook 'dracut/module-setup.sh; install' 'mkinitcpio/install; build'; do
     image=$(mktemp -d)
-    DESTDIR=$image ends 0 bash -c ". /usr/share/initramfs-tools/hook-functions; . $examples/$call"
+    # This is the PATH of mkinitramfs, and ccm is in /usr/local/bin.
+    DESTDIR=$image ends 0 env PATH=/usr/bin:/sbin:/bin bash -c ". /usr/share/initramfs-tools/hook-functions; . $examples/$call"
     find "$image" -type f -printf '%f\n' | sort | xargs >packed.txt
     has_text packed.txt 'early.yaml site.pub'
 done
