@@ -304,6 +304,14 @@ fn is_zombie(process: i32) -> bool {
     Stat::of(process).is_some_and(|stat| stat.state == 'Z')
 }
 
+/// A command that a trial waits for.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct RunningCommand {
+    /// The process group; 0 for work of ccm itself.
+    pub(crate) group: i32,
+    pub(crate) is_package_manager: bool,
+}
+
 /// Sleeps for `time`, ignoring stop requests.
 fn pause(machine: &Linux, time: Duration) {
     let _ = machine
@@ -468,7 +476,10 @@ impl Progress {
     /// The error of `work`.
     #[doc(hidden)]
     pub fn without_timer(&mut self, work: &mut dyn FnMut() -> Result<()>) -> Result<()> {
-        self.command(Some((0, true)));
+        self.command(Some(RunningCommand {
+            group: 0,
+            is_package_manager: true,
+        }));
         let result = work();
         self.time.1 = uptime();
         self.command(None);
@@ -510,9 +521,12 @@ impl Progress {
         self.command(None);
     }
 
-    /// Reports the process group of a command, and whether that is a package manager.
-    pub(crate) fn command(&mut self, command: Option<(i32, bool)>) {
-        let (group, is_package_manager) = command.unwrap_or_default();
+    /// Reports which command runs.
+    pub(crate) fn command(&mut self, command: Option<RunningCommand>) {
+        let RunningCommand {
+            group,
+            is_package_manager,
+        } = command.unwrap_or_default();
         let Report { process, steps, .. } = self.report;
         let (seconds, millis) = self.report.changed;
         let flag = u8::from(is_package_manager);

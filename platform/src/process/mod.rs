@@ -19,6 +19,7 @@ use nix::unistd::{AccessFlags, access};
 use crate::os::errno::refusal;
 use crate::root::resolver::Cover;
 use crate::supervisor::restart;
+use crate::watcher::RunningCommand;
 use crate::writable::remount;
 use crate::{Linux, environment, facts, root};
 #[cfg(feature = "ssh")]
@@ -141,7 +142,10 @@ impl Linux {
         // that are uninterruptible.
         let _name_servers = command.uninterruptible.then(Cover::put);
         let started = start::start(&program, command)?;
-        self.report_command(Some((started.family.group(), command.uninterruptible)));
+        self.report_command(Some(RunningCommand {
+            group: started.family.group(),
+            is_package_manager: command.uninterruptible,
+        }));
         // Invalidate the cached accounts: any command may have added a user.
         self.accounts.doubt();
         let watch = Watch::new(started, command, &self.signals, self.lines.as_deref())

@@ -28,6 +28,7 @@ use crate::files::{remove, temporary};
 use crate::open::split;
 use crate::os::errno::io_fault;
 use crate::watcher::Progress;
+use crate::watcher::RunningCommand;
 use crate::writable::remount;
 use crate::{Linux, state, trusted};
 
@@ -205,7 +206,7 @@ impl Linux {
     }
 
     /// Tells the watcher of a trial which command runs; `None` when it has ended.
-    pub(crate) fn report_command(&self, command: Option<(i32, bool)>) {
+    pub(crate) fn report_command(&self, command: Option<RunningCommand>) {
         if let Some(writer) = &self.journal {
             writer.report(&|progress| progress.command(command));
         }
