@@ -1,6 +1,6 @@
 //! Changes one resource, and updates the journal and the pending refreshes accordingly.
 
-use super::reboot::Turn;
+use super::reboot::{Ending, Turn};
 use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
 use crate::error::Result;
@@ -73,7 +73,11 @@ pub(super) fn make(
         change.cancel(&*stage.host);
     }
     if let Some(reboot) = reboot {
-        reboot.end(&mut taken, &mut refresh, stage)?;
+        match reboot.end(&taken, stage)? {
+            Ending::NotDue | Ending::Ordered => {}
+            Ending::Unrecorded => refresh = Refresh::Later,
+            Ending::UnderWay => (taken.would, taken.refreshed) = (None, false),
+        }
     }
     if !run.mode.noop && refresh != Refresh::Later {
         after(resource, stage);

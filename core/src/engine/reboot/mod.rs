@@ -20,7 +20,7 @@ use core::time::Duration;
 pub(super) use self::record::PREFIX;
 pub use self::record::cancel;
 use self::record::{Entry, Record, Wait};
-pub(super) use self::turn::{Turn, stops_after};
+pub(super) use self::turn::{Ending, Turn, stops_after};
 use super::{Note, Run, Session, Stage};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host, Stop};

@@ -1,4 +1,12 @@
 //! Decides whether one resource reboots, waits or fails.
+//!
+//! If the command is due, the resource's stored `Wait` changes as follows. A boot ends any wait.
+//!
+//! | stored | a reboot is allowed | it is not allowed |
+//! |---|---|---|
+//! | `No` | `Ordered`, and counted | the resource fails; `Owed` if a refresh has asked |
+//! | `Owed` | `Ordered`, and counted | the resource fails; still `Owed` |
+//! | `Ordered` | still `Ordered`; a command that has run is repeated only for `--host` | the resource fails; still `Ordered` |
 
 use alloc::format;
 use alloc::string::String;
@@ -25,6 +33,18 @@ pub(in crate::engine) struct Turn<'a> {
     has_refresh: bool,
     /// What asks for the reboot, for messages.
     cause: String,
+}
+
+/// How the step of a reboot has ended.
+pub(in crate::engine) enum Ending {
+    /// The command is not due, or this is a dry run.
+    NotDue,
+    /// The run stops, and then the command runs.
+    Ordered,
+    /// The same, but the wait could not be stored, so the refresh must stay pending.
+    Unrecorded,
+    /// The run stops, and the command has run in this boot already.
+    UnderWay,
 }
 
 impl<'a> Turn<'a> {
@@ -83,15 +103,10 @@ impl<'a> Turn<'a> {
     ///
     /// # Errors
     /// When the machine must not reboot.
-    pub(in crate::engine) fn end(
-        self,
-        taken: &mut Taken,
-        refresh: &mut Refresh,
-        stage: &mut Stage<'_>,
-    ) -> Result<()> {
+    pub(in crate::engine) fn end(self, taken: &Taken, stage: &mut Stage<'_>) -> Result<Ending> {
         need!("reboots");
         if taken.would.is_none() || self.run.mode.noop {
-            return Ok(());
+            return Ok(Ending::NotDue);
         }
         if let Err(error) = self.require_allowed(stage) {
             if taken.refreshed
@@ -108,6 +123,7 @@ impl<'a> Turn<'a> {
         reboot.id = self.id();
         let is_remote = of_call(stage.session).is_some();
         let is_new = self.before.wait != Wait::Ordered;
+        let mut ending = Ending::Ordered;
         if is_new || self.has_refresh {
             // A marker is left if an undo has cancelled a wait of this boot.
             if is_new && let Some(marker) = reboot.marker.as_ref().filter(|_| reboot.was_started) {
@@ -116,18 +132,18 @@ impl<'a> Turn<'a> {
             }
             match self.store(Wait::Ordered, stage) {
                 Err(error) if !is_remote => return Err(cannot_count(&format!("{error}"))),
-                // The sender of `--host` counts the reboots. Without a record, the refresh stays due.
-                Err(_) => *refresh = Refresh::Later,
+                // The sender of `--host` counts the reboots.
+                Err(_) => ending = Ending::Unrecorded,
                 Ok(()) => {}
             }
         }
         if reboot.was_started && !is_remote {
-            (taken.would, taken.refreshed) = (None, false);
+            ending = Ending::UnderWay;
         } else {
             reboot.command = self.resource.reboot_command(&*stage.host)?;
         }
         stage.session.reboots.due = Some(reboot);
-        Ok(())
+        Ok(ending)
     }
 
     fn require_allowed(&self, stage: &Stage<'_>) -> Result<()> {
