@@ -2,7 +2,8 @@
 
 use alloc::string::String;
 
-use super::{Action, Exec, Shell, State, command, with_shell_hint};
+use super::act::{command, with_shell_hint};
+use super::{Action, Exec, Shell, State};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::render::needs_bash;

@@ -4,7 +4,8 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::any::Any;
 
-use super::{Exec, SHELLS, bad_exit, command};
+use super::act::{bad_exit, command};
+use super::{Exec, SHELLS};
 use crate::error::{Error, Result};
 use crate::host::{Command, Host};
 use crate::need;

@@ -6,7 +6,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::{Action, Exec, KEPT, Shell, bad_exit, command, empty_directory};
+use super::act::{KEPT, bad_exit, command};
+use super::{Action, Exec, Shell, empty_directory};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Output};

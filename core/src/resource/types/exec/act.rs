@@ -1,0 +1,196 @@
+//! Builds the command of an `exec`, runs it, and checks its result.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::read::Unchanged;
+use super::{Action, Exec, Shell, State, tries};
+use crate::collect::{CollectSmall, ExtendSmall};
+use crate::error::{Error, Result};
+use crate::host::{Command, Host, Output};
+use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
+use crate::resource::{Done, property};
+use crate::text::{operators, path};
+
+/// Runs the command.
+///
+/// # Errors
+/// When the command cannot start, is ended by a signal, takes too long, or its exit code is not in
+/// `returns`. The error has the end of its output.
+pub(super) fn carry_out(
+    wanted: &Exec,
+    name: &str,
+    action: Action,
+    shell: &dyn Shell,
+    host: &mut dyn Host,
+) -> Result<Done> {
+    if action == Action::AskGuard {
+        return Ok(Done::default());
+    }
+    let line = wanted.command.or(name);
+    let mut command = command(wanted, name, line, shell, host)?;
+    command.stream = wanted.logoutput;
+    if let Some(Unchanged::Output(_)) = wanted.unchanged_if {
+        command.keep = SEARCHED;
+    }
+    let advised = |error| with_shell_hint(error, line, shell);
+    let output = tries::run(wanted, &command, host).map_err(advised)?;
+    let had_no_effect = wanted
+        .unchanged_if
+        .as_ref()
+        .is_some_and(|unchanged| unchanged.fits(&output));
+    if !wanted.accepts(output.code) {
+        return Err(advised(bad_exit(&output, wanted.allowed())));
+    }
+    Ok(Done {
+        warnings: shell_hint(line, shell).into_iter().collect_small(),
+        exit_code: Some(output.code),
+        had_no_effect,
+        ..Done::default()
+    })
+}
+
+/// The advice for a command that has the operators of a shell, but runs without one.
+fn shell_hint(line: &str, shell: &dyn Shell) -> Option<String> {
+    operators::warning(line).filter(|_| shell.name() != "shell")
+}
+
+pub(super) fn with_shell_hint(error: Error, line: &str, shell: &dyn Shell) -> Error {
+    match shell_hint(line, shell) {
+        Some(hint) => error.with_hint(&hint),
+        None if line.starts_with("cd ") && shell.name() != "shell" => {
+            error.with_hint("cd needs `provider: shell`; or set `cwd`")
+        }
+        None => error,
+    }
+}
+
+/// Checks in a dry run that the working directory and the program exist.
+///
+/// # Errors
+/// When one of them does not exist.
+pub(super) fn foresee(
+    wanted: &Exec,
+    name: &str,
+    action: Action,
+    shell: &dyn Shell,
+    host: &dyn Host,
+) -> Result<()> {
+    if action == Action::AskGuard {
+        return Ok(());
+    }
+    let command = command(wanted, name, wanted.command.or(name), shell, host)?;
+    if let Some(directory) = &command.directory
+        && host.stat_target(directory)?.is_none()
+    {
+        let fault = format!("the working directory {directory} does not exist");
+        return Err(Error::invalid(fault).with_missing(directory).about("cwd"));
+    }
+    let program = &*command.program;
+    let within = |folder: &str| path::join(&[folder, program]);
+    let paths: Vec<String> = match &command.search {
+        Some(search) if !program.contains('/') => search.split(':').map(within).collect_small(),
+        _ if program.contains('/') && !path::is_absolute(program) => {
+            [within(command.directory.as_deref().unwrap_or("/"))].into()
+        }
+        _ if host.find(program).is_some() => return Ok(()),
+        _ => Vec::new(),
+    };
+    if paths
+        .iter()
+        .any(|path| matches!(host.stat_target(path), Ok(Some(_))))
+    {
+        return Ok(());
+    }
+    let fault = Error::invalid(format!("program {program} not found"));
+    let fault = with_shell_hint(fault, wanted.command.or(name), shell);
+    let fault = paths
+        .iter()
+        .fold(fault, |fault, path| fault.or_missing(path));
+    Err(fault.with_missing(program).about("command"))
+}
+
+/// Checks that the `creates` path exists after the command has run.
+///
+/// # Errors
+/// When the command did not create it.
+pub(super) fn verify(wanted: &Exec, done: &Done, host: &dyn Host) -> Result<State> {
+    let creates = match wanted.creates.as_deref() {
+        Some(path) if host.stat_target(path)?.is_none() => {
+            return Err(Error::invalid(format!(
+                "failed to reach desired state: the command did not create {path}"
+            )));
+        }
+        creates => creates.is_some(),
+    };
+    Ok(State {
+        exit_code: done.exit_code,
+        creates,
+        ..State::default()
+    })
+}
+
+/// How many bytes of each stream are kept for an error. Repeated lines are shown once, so more than
+/// the last few lines may fit into the message.
+pub(super) const KEPT: usize = 16 * TAIL;
+/// Bytes of each stream that `unchanged_if` searches.
+const SEARCHED: usize = 1 << 20;
+
+pub(super) fn command(
+    wanted: &Exec,
+    name: &str,
+    line: &str,
+    shell: &dyn Shell,
+    host: &dyn Host,
+) -> Result<Command> {
+    let mut words = shell.words(line)?.into_iter();
+    let program = words
+        .next()
+        .filter(|program| !program.is_empty())
+        .ok_or_else(|| Error::invalid("the command is empty"))?;
+    if program.starts_with("~/") {
+        let text = format!("program {program}: a command with ~ needs `provider: shell`");
+        return Err(Error::invalid(text).about("command"));
+    }
+    let user = match &wanted.user {
+        None => None,
+        Some(name) => Some(host.user(name)?.ok_or_else(|| {
+            let missing = format!("user {name}");
+            Error::invalid(format!("unknown {missing}")).with_missing(&missing)
+        })?),
+    };
+    let uid = user.unwrap_or(host.current().0);
+    let mut environment = environment_of(uid, host);
+    environment.extend(runtime_variable(uid, host));
+    if let Some(path) = wanted.path.as_deref() {
+        environment.push(format!("PATH={path}"));
+    }
+    environment.extend_small(wanted.environment.iter().map(|entry| entry.0.to_string()));
+    let (main_line, in_folder) = (wanted.command.or(name), wanted.in_folder);
+    Ok(Command {
+        program,
+        arguments: words.collect_small(),
+        environment,
+        search: wanted.path.as_deref().map(Into::into),
+        directory: wanted.cwd.path(line, main_line, shell, in_folder, host)?,
+        user: user.filter(|user| *user != host.current().0),
+        timeout: wanted
+            .timeout
+            .as_ref()
+            .map(|timeout| timeout.time)
+            .filter(|time| !time.is_zero()),
+        keep: KEPT,
+        secrets: property::Properties::secrets(wanted),
+        ..Command::default()
+    })
+}
+
+#[cold]
+pub(super) fn bad_exit(output: &Output, allowed: &[i32]) -> Error {
+    let code = output.code;
+    Error::invalid(format!(
+        "exit code {code} not in allowed returns {allowed:?}"
+    ))
+    .with_output(said(output))
+}
