@@ -12,6 +12,7 @@ use core::fmt;
 pub use gotmpl::GotmplFault;
 pub use hiera::HieraFault;
 pub use jet::JetFault;
+pub(crate) use missing::{Lack, Missing};
 pub use render::RenderFault;
 pub use yaml::YamlFault;
 
@@ -21,6 +22,7 @@ pub mod expr;
 mod gotmpl;
 mod hiera;
 mod jet;
+mod missing;
 mod render;
 mod yaml;
 
@@ -37,10 +39,10 @@ struct Inner {
     sites: heapless::Vec<Site, TRAIL>,
     /// The contexts, innermost first: `resolving property command`, `in file#/etc/motd`.
     doing: heapless::Vec<Cow<'static, str>, TRAIL>,
-    /// The name of the missing path, program, user or service that caused the error.
-    missing: Option<String>,
+    /// The missing thing that caused the error.
+    missing: Option<Lack>,
     /// See [`Error::or_missing`].
-    alternatives: Vec<String>,
+    alternatives: Vec<Lack>,
     /// The property that is wrong, if the error has no position yet.
     property: Option<&'static str>,
     /// The output of the command that failed, or a hint. It is printed at the end of the message.
@@ -258,15 +260,30 @@ impl Error {
     /// Adds the name of a path, program, user or service that does not exist.
     #[must_use]
     pub fn with_missing(mut self, name: &str) -> Self {
-        self.0.missing = Some(name.into());
+        self.0.missing = Some(Lack::parse(name));
         self
+    }
+
+    /// As [`Error::with_missing`], where the kind is known.
+    #[cold]
+    pub(crate) fn lacking(mut self, kind: Missing, name: &str) -> Self {
+        self.0.missing = Some(Lack::new(kind, name));
+        self
+    }
+
+    /// As [`Error::missing`], with the kind.
+    pub(crate) fn lack(&self) -> Option<Lack> {
+        self.0
+            .missing
+            .clone()
+            .or_else(|| self.missing().map(Lack::parse))
     }
 
     /// The name of a path, program, user or service that does not exist, if that is the error.
     #[must_use]
     pub fn missing(&self) -> Option<&str> {
         match (&self.0.missing, &self.0.kind) {
-            (Some(name), _) => Some(name),
+            (Some(lack), _) => Some(&lack.text),
             (None, Kind::System(system)) if system.cause == Cause::NotFound => Some(&system.object),
             _ => None,
         }
@@ -274,13 +291,13 @@ impl Error {
 
     /// Adds something else that would supply what is [missing](Error::missing), such as a path at
     /// which a program was sought.
-    pub(crate) fn or_missing(mut self, name: &str) -> Self {
-        self.0.alternatives.push(name.into());
+    pub(crate) fn or_missing(mut self, kind: Missing, name: &str) -> Self {
+        self.0.alternatives.push(Lack::new(kind, name));
         self
     }
 
     /// The names that [`Error::or_missing`] has added.
-    pub(crate) fn alternatives(&self) -> &[String] {
+    pub(crate) fn alternatives(&self) -> &[Lack] {
         &self.0.alternatives
     }
 
@@ -388,7 +405,7 @@ impl Error {
     /// Marks the failure of a command of `output()` or `succeeds()`. Its answer counts as
     /// [missing](Error::missing), since an earlier resource may have yet to bring it about.
     pub(crate) fn failed_command(self) -> Self {
-        self.with_missing(ANSWER)
+        self.lacking(Missing::Other, ANSWER)
     }
 
     /// See [`Error::failed_command`].

@@ -97,11 +97,3 @@ impl Effects {
 pub(crate) fn creates_any_path(guess: Guess, name: &str) -> bool {
     guess(name, "/\0")
 }
-
-/// The name of an entry of the file `path`, for [`crate::Error::or_missing`].
-pub(crate) fn entry_of(path: &str) -> String {
-    [ENTRY_OF, path].concat()
-}
-
-/// The prefix that [`entry_of`] adds.
-pub(crate) const ENTRY_OF: &str = "entry of ";

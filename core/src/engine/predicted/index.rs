@@ -7,9 +7,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
+use crate::error::{Lack, Missing};
 use crate::host::Host;
 use crate::resource::Extent;
-use crate::resource::effects::{ENTRY_OF, Effects, Freedom};
+use crate::resource::effects::{Effects, Freedom};
 use crate::resource::system::fstab::{self, FSTAB};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
@@ -117,22 +118,16 @@ impl Index {
     }
 
     /// Searches for anything that [`crate::Error::missing`] can name.
-    pub(super) fn find(&self, missing: &str, host: &dyn Host, found: &mut Found) {
-        found.changes.extend(self.names.get(missing));
-        if let Some(file) = missing.strip_prefix(ENTRY_OF) {
-            self.find_entry(file, host, found);
-        } else if let Some(account) = missing.strip_prefix("user ") {
-            self.find_account(account, "/etc/passwd", host, found);
-        } else if let Some(account) = missing.strip_prefix("group ") {
-            self.find_account(account, "/etc/group", host, found);
-        } else if missing
-            .split(' ')
-            .next()
-            .is_some_and(|word| word.contains('/'))
-        {
-            self.find_path(missing, host, found);
-        } else if !missing.contains(' ') {
-            self.find_program(missing, host, found);
+    pub(super) fn find(&self, lack: &Lack, host: &dyn Host, found: &mut Found) {
+        found.changes.extend(self.names.get(&lack.text));
+        let name = lack.name();
+        match lack.kind {
+            Missing::Program if !name.contains('/') => self.find_program(name, host, found),
+            Missing::Path | Missing::Program => self.find_path(name, host, found),
+            Missing::Entry => self.find_entry(name, host, found),
+            Missing::User => self.find_account(name, "/etc/passwd", host, found),
+            Missing::Group => self.find_account(name, "/etc/group", host, found),
+            Missing::Removal | Missing::Other => {}
         }
     }
 

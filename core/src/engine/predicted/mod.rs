@@ -16,11 +16,11 @@ use alloc::vec::Vec;
 use super::Event;
 use super::event::Properties;
 use crate::collect::CollectSmall;
-use crate::error::Error;
+use crate::error::{Error, Lack, Missing};
 use crate::host::{FileKind, Host};
 use crate::resource::effects::Effects;
 use crate::resource::system::managed::with_parents;
-use crate::resource::{Doubt, Known, REMOVAL_OF, Ready, TYPES, Type};
+use crate::resource::{Doubt, Known, Ready, TYPES, Type};
 use crate::text::path;
 use crate::value::NameMap;
 
@@ -172,12 +172,12 @@ impl PredictedState {
     /// `once package#chrony is installed`. `is_local` means that the missing file belongs beside
     /// the manifest.
     pub(super) fn explain(&self, error: &Error, is_local: bool, host: &dyn Host) -> Option<String> {
-        let missing = error.missing()?;
-        let remover = |name: &str| self.remover(name.strip_prefix(REMOVAL_OF)?);
-        if missing.starts_with(REMOVAL_OF) {
-            return remover(missing);
+        let lack = error.lack()?;
+        if lack.kind == Missing::Removal {
+            return self.remover(lack.name());
         }
-        let listed = self.listing(missing, error.alternatives(), is_local, host);
+        let missing = &*lack.text;
+        let listed = self.listing(&lack, error.alternatives(), is_local, host);
         let may_create = |change: &&Change| change.may_create(missing, is_local);
         if self.is_rehearsal {
             let mut all = listed.into_iter().chain(self.expected.iter().rev());
@@ -193,21 +193,25 @@ impl PredictedState {
             Some(Creator::One(change)) => Some(once(change)),
             Some(Creator::Possibly(Change { title, .. })) => Some(format!("if {title} {BRINGS}")),
             Some(Creator::Unknown) => Some(format!("if an earlier resource {BRINGS}")),
-            None => error.alternatives().iter().find_map(|name| remover(name)),
+            None => error
+                .alternatives()
+                .iter()
+                .filter(|other| other.kind == Missing::Removal)
+                .find_map(|other| self.remover(other.name())),
         }
     }
 
     /// The changes that list `missing` or one of its `alternatives`.
     fn listing(
         &self,
-        missing: &str,
-        alternatives: &[String],
+        missing: &Lack,
+        alternatives: &[Lack],
         is_local: bool,
         host: &dyn Host,
     ) -> Vec<&Change> {
         let mut found = Found::default();
         if is_local {
-            self.index.find_path(missing, host, &mut found);
+            self.index.find_path(&missing.text, host, &mut found);
         }
         self.index.find(missing, host, &mut found);
         for name in alternatives {
@@ -240,7 +244,8 @@ impl PredictedState {
     /// If `error` reports something missing that a failed package would have created, adds that
     /// package as context.
     pub(super) fn blame(&self, error: Error) -> Error {
-        let missing = error.missing().filter(|it| !it.starts_with(REMOVAL_OF));
+        let lack = error.lack().filter(|lack| lack.kind != Missing::Removal);
+        let missing = lack.as_ref().map(|lack| &*lack.text);
         let creator = missing.and_then(|missing| {
             let failed = self.failed.iter().rev();
             let failed = failed.filter(|change| change.may_create(missing, false));

@@ -4,7 +4,7 @@
 use alloc::format;
 
 use super::download::Digest;
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::FileKind;
 use crate::render::Env;
 
@@ -30,7 +30,11 @@ impl Copied<'_> {
         env.require_copied(source)
             .map_err(|error| error.about(property))?;
         let wrong = match files.stat_target(source)?.map(|found| found.kind) {
-            None => return Err(fault("does not exist").about(property).with_missing(source)),
+            None => {
+                return Err(fault("does not exist")
+                    .about(property)
+                    .lacking(Missing::Path, source));
+            }
             Some(FileKind::Directory) if self.is_directory => return Ok(()),
             Some(_) if self.is_directory => "is not a directory",
             Some(FileKind::Regular) => match self.checksum {

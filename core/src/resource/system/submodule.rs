@@ -8,7 +8,7 @@ use alloc::string::String;
 
 use super::managed::with_parents;
 use super::real_path;
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::Host;
 use crate::resource::{Extent, Writes};
 use crate::text::path;
@@ -48,7 +48,9 @@ pub(crate) fn require_checked_out(source: &str, target: &str, host: &dyn Host) -
         "`purge` would empty {target}, since {source} is a git submodule that is not checked out: \
          run `git submodule update --init --recursive`, and do not pack it with `git archive`"
     );
-    Err(Error::invalid(text).with_missing(source).about("source"))
+    Err(Error::invalid(text)
+        .lacking(Missing::Path, source)
+        .about("source"))
 }
 
 /// If `source` is a missing submodule, marks the files of its copy `target` as unknown, so that the

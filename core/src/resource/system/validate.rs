@@ -15,7 +15,7 @@ use super::diff::LARGEST;
 use super::secret_files::SecretFile;
 use super::words;
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Cause, Error, Kind, Result, System};
+use crate::error::{Cause, Error, Kind, Missing, Result, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
@@ -109,7 +109,9 @@ impl Validate {
             return Ok(());
         }
         let text = format!("program {program} of `validate` not found");
-        Err(Error::invalid(text).with_missing(program).about("validate"))
+        Err(Error::invalid(text)
+            .lacking(Missing::Program, program)
+            .about("validate"))
     }
 
     /// Runs the command on the file `new`, which is to replace `path`. If the file is private, the

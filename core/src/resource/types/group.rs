@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
@@ -18,8 +18,8 @@ use crate::resource::system::settings;
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Known, Offer, REMOVAL_OF, Resource,
-    Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Known, Offer, Resource, Wants,
+    Writes, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -274,7 +274,7 @@ impl Group {
         if self.ensure == Ensure::Absent {
             if let Some(user) = old_gid.and_then(|gid| tables.user_of_group(&gid)) {
                 let text = format!("group {name} is the primary group of user {user}");
-                return Err(Error::invalid(text).with_missing(&format!("{REMOVAL_OF}user#{user}")));
+                return Err(Error::invalid(text).lacking(Missing::Removal, &format!("user#{user}")));
             }
             tables.remove(File::Group, name);
             tables.remove(File::Gshadow, name);

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
@@ -17,8 +17,7 @@ use crate::resource::system::paths::{make_parents, missing_parents, require_path
 use crate::resource::system::{real_path, settings};
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, REMOVAL_OF, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::path;
 use crate::value::Text;
@@ -162,7 +161,7 @@ impl Resource for Link {
         let path = &*cx.common.name;
         let refuse = |why| {
             let error = Error::invalid(format!("{path} {why}"));
-            Err(error.with_missing(&format!("{REMOVAL_OF}file#{path}")))
+            Err(error.lacking(Missing::Removal, &format!("file#{path}")))
         };
         match host.stat(path)?.map(|found| found.kind) {
             None => Ok(State::Missing),
@@ -223,7 +222,7 @@ impl Resource for Link {
         match missing_parents(&cx.common.name, host)?.first() {
             Some(parent) if !self.parents => {
                 let text = format!("directory {parent} does not exist: `parents: true` creates it");
-                Err(Error::invalid(text).with_missing(parent))
+                Err(Error::invalid(text).lacking(Missing::Path, parent))
             }
             _ => Ok(()),
         }
@@ -342,7 +341,7 @@ impl Link {
         };
         if let Some(mount) = mounts.first() {
             let refusal = refuse(format!("{mount} is a mount point: unmount it first"));
-            return refusal.map_err(|it| it.with_missing(&format!("{REMOVAL_OF}mount#{mount}")));
+            return refusal.map_err(|it| it.lacking(Missing::Removal, &format!("mount#{mount}")));
         }
         cx.known.run.managed.require_no_failure(path, host)?;
         let mut conflicts = cx.known.run.conflicts.borrow_mut();

@@ -17,9 +17,8 @@ use alloc::vec::Vec;
 
 use super::document::{Document, Revision};
 use super::text_file::{Edits, TextFile};
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::Host;
-use crate::resource::effects::entry_of;
 use crate::resource::{Known, Writes};
 use crate::value::Text;
 
@@ -84,7 +83,7 @@ impl UciFile {
         } else {
             format!("{path} does not exist: is its package installed?")
         };
-        Err(Error::invalid(text).with_missing(path))
+        Err(Error::invalid(text).lacking(Missing::Path, path))
     }
 
     /// The warning about a change of an empty file that the first boot would generate.
@@ -107,7 +106,7 @@ impl UciFile {
         edits: &mut Edits<'a>,
     ) -> Result<()> {
         let explain = |error: Error| {
-            let error = error.or_missing(&entry_of(&self.file.path));
+            let error = error.or_missing(Missing::Entry, &self.file.path);
             match self.first_boot_warning() {
                 Some(hint) => error.with_hint(&hint),
                 None => error,

@@ -15,7 +15,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
@@ -268,7 +268,9 @@ impl Resource for Cron {
     fn foresee(&self, _: &Context<'_, Self>, _: &State, host: &dyn Host) -> Result<()> {
         if self.ensure == Ensure::Present && host.user(&self.user)?.is_none() {
             let missing = format!("user {}", self.user);
-            return Err(Error::invalid(format!("unknown {missing}")).with_missing(&missing));
+            return Err(
+                Error::invalid(format!("unknown {missing}")).lacking(Missing::User, &self.user)
+            );
         }
         Ok(())
     }
@@ -397,7 +399,9 @@ impl Cron {
     ) -> Result<()> {
         if !daemon.reads_folder && daemon.tables.is_none() {
             let folders = cx.known.layout(host)?.cron_tables.iter().copied();
-            return Err(folders.fold(Daemon::missing(), Error::or_missing));
+            return Err(folders.fold(Daemon::missing(), |error, name| {
+                error.or_missing(Missing::Path, name)
+            }));
         }
         if daemon.dialect == Dialect::BusyBox && self.user.contains('.') {
             let text = "the crond of BusyBox ignores the crontab of a user with a dot in the name";

@@ -8,9 +8,8 @@ use alloc::vec::Vec;
 use super::fstab::Fstab;
 use super::{Ensure, Mount, live, openwrt, options};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::Host;
-use crate::resource::effects::entry_of;
 use crate::resource::system::document::Revision;
 use crate::resource::system::fstab::{FSTAB, redacted};
 use crate::resource::system::layout::Settings;
@@ -117,11 +116,11 @@ impl Mount {
         let section = section.transpose()?.flatten();
         let Some(old) = line.clone().or_else(|| section.clone()) else {
             let text = format!("{FSTAB} has no entry for {path}: give `device` to add one");
-            let error = Error::invalid(text).with_missing(path);
+            let error = Error::invalid(text).lacking(Missing::Path, path);
             return Err(error
-                .or_missing(&entry_of(FSTAB))
-                .or_missing(&entry_of(&uci::path("fstab")))
-                .or_missing(&uci::with_option("target", path)));
+                .or_missing(Missing::Entry, FSTAB)
+                .or_missing(Missing::Entry, &uci::path("fstab"))
+                .or_missing(Missing::Other, &uci::with_option("target", path)));
         };
         let (wanted, mut edits) = (self.amended(&old, cx.common), Edits::default());
         if section.is_none() && is_uci {

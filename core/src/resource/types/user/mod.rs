@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Result};
+use crate::error::{Error, Missing, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
@@ -21,8 +21,8 @@ use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, REMOVAL_OF,
-    Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, Resource,
+    Wants, Writes, member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::text::path;
@@ -383,8 +383,8 @@ impl Resource for User {
         };
         // Record the home directory as missing, since an earlier resource may create or correct it.
         let home = home_of(name, &state.wanted);
-        let error = Error::invalid(text).with_missing(home);
-        Err(error.or_missing(&format!("{REMOVAL_OF}file#{home}")))
+        let error = Error::invalid(text).lacking(Missing::Path, home);
+        Err(error.or_missing(Missing::Removal, &format!("file#{home}")))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {

@@ -1,0 +1,73 @@
+//! What an error reports as missing. A dry run looks for an earlier change that would supply it.
+
+use alloc::string::String;
+
+/// The kinds of missing things.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Missing {
+    Path,
+    /// A program or a service.
+    Program,
+    User,
+    Group,
+    /// Any entry of a file.
+    Entry,
+    /// The removal of a resource, `type#name`.
+    Removal,
+    /// Something that a change can only list by its name, such as a section of uci.
+    Other,
+}
+
+/// A missing thing.
+#[derive(Clone)]
+pub(crate) struct Lack {
+    pub(crate) kind: Missing,
+    /// What [`super::Error::missing`] returns, such as `user ann`.
+    pub(crate) text: String,
+}
+
+impl Missing {
+    fn prefix(self) -> &'static str {
+        match self {
+            Self::User => "user ",
+            Self::Group => "group ",
+            Self::Entry => "entry of ",
+            Self::Removal => "removal of ",
+            Self::Path | Self::Program | Self::Other => "",
+        }
+    }
+}
+
+impl Lack {
+    pub(super) fn new(kind: Missing, name: &str) -> Self {
+        let text = [kind.prefix(), name].concat();
+        Self { kind, text }
+    }
+
+    /// Finds the kind of a text from [`super::Error::with_missing`] or from the system.
+    pub(super) fn parse(text: &str) -> Self {
+        let mut prefixed = [
+            Missing::User,
+            Missing::Group,
+            Missing::Entry,
+            Missing::Removal,
+        ]
+        .into_iter();
+        let first_word = text.split(' ').next().unwrap_or(text);
+        let kind = match prefixed.find(|kind| text.starts_with(kind.prefix())) {
+            Some(kind) => kind,
+            None if first_word.contains('/') => Missing::Path,
+            None if first_word == text => Missing::Program,
+            None => Missing::Other,
+        };
+        Self {
+            kind,
+            text: text.into(),
+        }
+    }
+
+    /// The text without the words for its kind.
+    pub(crate) fn name(&self) -> &str {
+        &self.text[self.kind.prefix().len()..]
+    }
+}
