@@ -33,11 +33,21 @@ audit:
   script:
     - .ci/audit
 
+# Compares the code with the last release. Add a weekly schedule in the project's settings.
+promises:
+  rules:
+    - if: $CI_COMMIT_TAG =~ /^v/ || $CI_PIPELINE_SOURCE == "schedule"
+  timeout: 2h
+  variables:
+    GIT_DEPTH: "0"
+  script:
+    - .ci/without-overlay .ci/promises
+
 # Builds and publishes a release when its tag is pushed, such as v1.2.3.
 build:
   rules:
     - if: $CI_COMMIT_TAG =~ /^v/
-  needs: [check, audit]
+  needs: [check, audit, promises]
   timeout: 3h
   script:
     - .ci/release "$CI_COMMIT_TAG"

@@ -8,8 +8,10 @@ permissions:
 jobs:
   check:
     uses: ./.github/workflows/check.yml
+  promises:
+    uses: ./.github/workflows/promises.yml
   release:
-    needs: check
+    needs: [check, promises]
     runs-on: ubuntu-latest
     container: rust:1-bookworm
     permissions:
