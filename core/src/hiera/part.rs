@@ -88,7 +88,7 @@ impl<'a> Part<'a> {
         })
     }
 
-    pub(super) fn site(self) -> Option<Site> {
+    pub(crate) fn site(self) -> Option<Site> {
         match self {
             Self::Yaml(document, node) => Some(node.site(document)),
             Self::Json(..) => None,

@@ -257,7 +257,9 @@ impl<'a> Builder<'_, '_, 'a> {
             draft.resolved.data.insert(node.key, Value::Null);
             return Ok(());
         }
-        draft.merge_again(&node.key)
+        let site = node.values.last().and_then(|written| written.part.site());
+        let merged = draft.merge_again(&node.key);
+        merged.map_err(|error| site.into_iter().fold(error, Error::at))
     }
 
     /// Whether a value of the manifest needs a key that `@require` demands, and that has no value.
