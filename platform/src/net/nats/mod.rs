@@ -229,10 +229,15 @@ impl Nats {
             });
         }
         out.expect(object.info().size);
-        while let Some(part) = object
-            .next(client, Deadline::after(PART))
-            .map_err(explain)?
-        {
+        let broken = |error| {
+            match error {
+    NatsError::Timeout(_) | NatsError::ConnectionLost => explain(error).with_hint(
+        "the line is dead, or too slow for the object's chunks and the server's write_deadline",
+    ),
+    error => explain(error),
+}
+        };
+        while let Some(part) = object.next(client, Deadline::after(PART)).map_err(broken)? {
             write(out, &part)?;
         }
         Ok(Answer {
