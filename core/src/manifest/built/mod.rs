@@ -177,12 +177,7 @@ impl<'a> Unit<'a> {
         let source = &self.draft.source;
         let at = source.text().find(&[".", name].concat()).unwrap_or(0);
         let site = source.at(Span::point(at));
-        let slip = Error::invalid(text).at(site);
-        Some(if view.file.is_of_target {
-            slip.into_plain()
-        } else {
-            slip.into_warning()
-        })
+        Some(Error::invalid(text).at(site).into_plain())
     }
 }
 
