@@ -147,7 +147,7 @@ fn not_in_earlier_files(expression: &str, source: &Source) -> Error {
 
 fn mistake(part: Part<'_>, has_data: bool) -> Option<String> {
     let is_private = part.source().is_private();
-    if let Some(expression) = part.text().filter(|_| !has_data).and_then(use_of_data) {
+    if !has_data && let Some(expression) = part.text().and_then(use_of_data) {
         let expression = if is_private { "…" } else { expression };
         return Some(format!(
             "{{{{ {expression} }}}} finds nothing: external data can use facts, but no other data; \

@@ -10,6 +10,7 @@ use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
 use crate::render::is_function;
 use crate::span::{Site, Source, Span};
+use crate::text::bytes;
 use crate::value::{Map, Text, Value, json, show};
 use crate::yaml::{self, Node};
 
@@ -133,19 +134,16 @@ impl<'a> Part<'a> {
     /// Visits the texts in this part that may have expressions. The nesting limit of documents bounds
     /// the recursion.
     pub(crate) fn visit_templates(self, visit: &mut dyn FnMut(&str)) {
-        let text = match self {
-            Self::Yaml(_, node) => node.text(),
-            Self::Json(_, value) => value.as_text(),
-        };
-        if let Some(text) = text {
-            return visit(text);
-        }
-        let members = self.members().unwrap_or_default().into_iter();
-        for part in members
-            .map(|(_, part)| part)
-            .chain(self.items().unwrap_or_default())
-        {
-            part.visit_templates(visit);
+        match self {
+            Self::Yaml(_, node) => templates_of_node(node, visit),
+            Self::Json(_, Value::Text(text)) => visit(text),
+            Self::Json(..) => {
+                let members = self.members().unwrap_or_default().into_iter();
+                let parts = members
+                    .map(|(_, part)| part)
+                    .chain(self.items().unwrap_or_default());
+                parts.for_each(|part| part.visit_templates(visit));
+            }
         }
     }
 
@@ -221,6 +219,22 @@ impl<'a> Part<'a> {
             Some(site) => fault.at(site),
             None => fault,
         }
+    }
+}
+
+/// As [`Part::visit_templates`], without copying the members. Each manifest's data is searched so.
+fn templates_of_node(node: &Node, visit: &mut dyn FnMut(&str)) {
+    if let Some(text) = node.text() {
+        if bytes::has(text, b'{') {
+            visit(text);
+        }
+        return;
+    }
+    for item in node.items().unwrap_or_default() {
+        templates_of_node(item, visit);
+    }
+    for entry in node.entries().unwrap_or_default() {
+        templates_of_node(&entry.value, visit);
     }
 }
 

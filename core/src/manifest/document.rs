@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 
 use super::mistakes;
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::span::{Site, Source, Span};
 use crate::value::{Text, Value};
@@ -355,11 +354,9 @@ impl Items {
             );
         }
         let mut defaults: Option<&Entry> = None;
-        let mut entries = Vec::with_capacity(named.len());
         for node in named {
             let [entry] = node.entries().unwrap_or_default() else {
-                if let Some(entry) = name_alone(&of.key, node) {
-                    entries.push(entry);
+                if is_name_alone(&of.key, node) {
                     continue;
                 }
                 return Err(mistakes::not_one_name(&of.key, node, &self.source));
@@ -379,38 +376,37 @@ impl Items {
                         entry.span,
                     );
                 }
-                _ => entries.push(entry.clone()),
+                _ => {}
             }
         }
         let defaults = defaults
             .map(|entry| entry.value.clone())
             .filter(|node| !node.is_null());
-        self.list
-            .extend_small(entries.into_iter().map(|entry| Item {
+        for node in named {
+            let (span, name, body) = match node.entries() {
+                Some([entry]) if &*entry.key == "defaults" => continue,
+                Some([entry]) => (entry.span, Some(&entry.key), entry.value.clone()),
+                _ => (node.span, node.shared_text(), Node::null(node.span)),
+            };
+            self.list.push(Item {
                 number,
                 kind: of.key.clone(),
-                span: entry.span,
-                name: Some(entry.key),
-                body: entry.value,
+                span,
+                name: name.cloned(),
+                body,
                 defaults: defaults.clone(),
-            }));
+            });
+        }
         Ok(())
     }
 }
 
-/// Reads `NAME` in a list of packages as `NAME: {}`. Other types need the braces, since a slip such
-/// as `user: [bob, absent]` would create two resources.
-fn name_alone(kind: &str, node: &Node) -> Option<Entry> {
-    let name = node.shared_text().filter(|_| kind == "package")?;
-    let is_name = matches!(node.to_value(), Value::Text(_))
-        && !name.is_empty()
-        && !name.contains(':')
-        && !NOT_NAMES.contains(&&**name);
-    is_name.then(|| Entry {
-        key: name.clone(),
-        span: node.span,
-        value: Node::null(node.span),
-    })
+/// Whether an item is a package's `NAME`, which means `NAME: {}`. Other types need the braces, since a
+/// slip such as `user: [bob, absent]` would create two resources.
+fn is_name_alone(kind: &str, node: &Node) -> bool {
+    let is_name =
+        |name: &str| !name.is_empty() && !name.contains(':') && !NOT_NAMES.contains(&name);
+    kind == "package" && node.to_value().as_text().is_some_and(is_name)
 }
 
 /// The words that are more likely a slip than the name of a package.

@@ -68,12 +68,14 @@ impl Reads {
 
     /// The keys that the manifest can read in the map at `path`, sorted.
     pub(super) fn keys_in(&self, path: &[String]) -> Vec<&str> {
-        let below = self.0.range(path.to_vec()..);
-        let below = below.map_while(|it| it.strip_prefix(path));
-        let mut keys: Vec<&str> = below
-            .filter_map(|rest| Some(&**rest.first()?))
-            .collect_small();
-        keys.dedup();
+        let (mut keys, mut from) = (Vec::new(), [path, &[String::new()]].concat());
+        while let Some(next) = self.0.range(from.clone()..).next()
+            && let Some([key, ..]) = next.strip_prefix(path)
+        {
+            keys.push(&**key);
+            // Skip all paths below this key.
+            from[path.len()] = [key, "\0"].concat();
+        }
         keys
     }
 

@@ -89,7 +89,7 @@ properties! {
     ///
     /// ```yaml
     ///     - package:
-    ///         - chrony: {}
+    ///         - chrony
     ///         - telnetd: {ensure: absent}
     ///         - "*": {ensure: latest, autoremove: true}
     /// ```
