@@ -85,7 +85,7 @@ pub(super) fn make(
     if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
         deltas.explain(causes);
     }
-    if crate::parts::WRITES_FILES {
+    if crate::parts::WRITES_FILES && sshd::is_concerned(resource, &known, &*stage.host) {
         warn_of_sshd(resource, &taken, event, run, stage)?;
     }
     Ok(taken)

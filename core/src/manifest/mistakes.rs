@@ -272,6 +272,9 @@ pub(super) fn not_a_list(list: &Node, source: &Source) -> Error {
 /// Returns a hint if `text` has an unusual space character, or lacks the space after a colon as in
 /// `mode:0644`. Otherwise returns an empty string.
 pub(super) fn missing_space(text: &str) -> String {
+    if text.bytes().all(|byte| byte.is_ascii_lowercase()) {
+        return String::new();
+    }
     if let Some(hint) = odd_space_hint(text) {
         return hint;
     }

@@ -22,18 +22,20 @@ pub fn read(source: &Source, limits: &Limits) -> Result<Document> {
             limits.bytes >> 20
         )));
     }
-    // Count first only if the text is long enough to exceed the limit, at two bytes (text and
-    // separator) per value.
-    if text.len() / 2 > limits.nodes as usize && parser::may_exceed(text, limits.nodes as usize) {
-        check_counts(source, limits)?;
-    }
     let mut builder = Builder::new(source, limits);
     let (mut first, mut ignored) = (true, None);
     let mut events = parser::Events::of(text, usize::from(limits.depth));
+    // A value takes at least two bytes: its text and a separator.
+    let (is_long, mut count) = (text.len() / 2 > limits.nodes as usize, 0_u32);
     while let Some(event) = events
         .advance()
         .map_err(|fault| syntax_error(source, fault, limits))?
     {
+        // Only a document that turns out to be large is counted ahead.
+        if count == limits.nodes / 8 && is_long && parser::may_exceed(text, limits.nodes as usize) {
+            check_counts(source, limits)?;
+        }
+        count += 1;
         match event.kind {
             parser::Kind::DocumentEnd => first = false,
             _ if first => builder.take(&event, &events)?,
@@ -49,7 +51,7 @@ pub fn read(source: &Source, limits: &Limits) -> Result<Document> {
 }
 
 /// Counts the values and comments of the first document in a long text, so that too many are
-/// refused before memory is used for them.
+/// refused before much memory is used for them.
 fn check_counts(source: &Source, limits: &Limits) -> Result<()> {
     let mut events = parser::Events::of(source.text(), usize::from(limits.depth));
     let (mut values, mut comments) = (0_u32, 0_u32);

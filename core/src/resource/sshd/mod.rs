@@ -112,6 +112,11 @@ pub(crate) fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -
     }
 }
 
+/// Whether [`overridden`] or [`unread_drop_in`] may find anything for a resource.
+pub(crate) fn is_concerned(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
+    resource.own::<Line>().is_some() || !files_of(resource, known, host).is_empty()
+}
+
 /// The warning for an [`unread_drop_in`], unless a resource of the run may add its `Include`.
 pub(crate) fn unread_warning(path: &str, known: &Known, host: &dyn Host) -> Option<String> {
     let manifests = known.run.manifests.borrow();
