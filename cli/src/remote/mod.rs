@@ -21,6 +21,7 @@ mod login;
 pub(crate) mod machines;
 #[cfg(feature = "ssh")]
 mod notices;
+#[cfg(feature = "ssh")]
 mod pace;
 #[cfg(feature = "ssh")]
 mod queue;

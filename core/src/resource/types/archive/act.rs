@@ -14,9 +14,9 @@ use crate::host::{
     Archive as Source, Attributes, Content, Download, FileKind, Host, Unpack, UnpackOptions,
     Written,
 };
-use crate::resource::Done;
 use crate::resource::property::Mode;
 use crate::resource::system::{download, owner, paths};
+use crate::resource::{Done, Known};
 use crate::text::address::is_remote;
 
 impl Archive {
@@ -29,7 +29,7 @@ impl Archive {
 
     /// Whether only `creates` is missing, and the archive is still that of the server. A wrong
     /// `creates` would otherwise cause a download in each run.
-    pub(super) fn is_downloaded(&self, path: &str, host: &dyn Host) -> Result<bool> {
+    pub(super) fn is_downloaded(&self, path: &str, known: &Known, host: &dyn Host) -> Result<bool> {
         let url = self.url.as_str();
         let may_ask = self.checksum.is_none() && !self.cleanup && is_remote(url);
         let Some(creates) = self.creates.as_deref().filter(|_| may_ask) else {
@@ -39,6 +39,7 @@ impl Archive {
             && host
                 .stat(path)?
                 .is_some_and(|found| found.kind == FileKind::Regular)
+            && !record::is_outdated(self, path, known, host)?
             && host.is_current_with(path, url, &read::headers(self))?)
     }
 

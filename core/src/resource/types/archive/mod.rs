@@ -297,7 +297,7 @@ impl Resource for Archive {
         for step in steps {
             match step {
                 Step::Remove | Step::CleanUp => host.remove(path)?,
-                Step::Download if self.is_downloaded(path, host)? => {
+                Step::Download if self.is_downloaded(path, cx.known, host)? => {
                     record::begin(self, path, host);
                     main = self.unpack(path, Source::File(path), host)?;
                     host.set_attributes(path, &self.attributes(host)?)?;
