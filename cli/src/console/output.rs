@@ -265,7 +265,7 @@ fn with_folder_renamed(text: &str, folder: &str, shown: &str) -> String {
 }
 
 /// The escape sequence that moves the cursor to the start of the line and clears the line.
-pub(crate) const CLEAR: &str = "\r\x1b[K";
+const CLEAR: &str = "\r\x1b[K";
 
 /// An output stream and its buffer of unwritten text.
 struct Channel {

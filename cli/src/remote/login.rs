@@ -140,7 +140,7 @@ impl<'a> Login<'a> {
     ) -> Result<(), Fault> {
         if prompt == Prompt::Password {
             let none = "sudo needs a password, and none was typed on a terminal";
-            let password = self.sender.password(name);
+            let password = self.sender.password(name, notices.tell);
             let password = password.ok_or_else(|| Fault::Refused(none.into()))?;
             self.link.output().extend(password.iter().chain(b"\n"));
             prompt = self.prompt(notices)?;
@@ -217,13 +217,14 @@ impl<'a> Login<'a> {
     /// Uploads a build, trying each folder of the target in order. Returns whether the build has
     /// started.
     fn upload(&mut self, build: &Binary, notices: &mut Notices<'_>) -> Result<bool, Fault> {
+        notices.show("compressing ccm");
         let bytes = build.compressed().map_err(Fault::Refused)?;
         let digest = build.digest().map_err(Fault::Refused)?;
+        notices.begin("sending ccm", 1);
         self.write(&format!("load {digest} {} {PORTION}\n", bytes.len()));
         let portions = (0..).step_by(PORTION).zip(bytes.chunks(PORTION));
         for (received, portion) in (0..=FOLDERS).flat_map(|_| portions.clone()) {
             match self.prompt(notices)? {
-                Prompt::Send if received == 0 => notices.begin("sending ccm", 1),
                 Prompt::Send => {}
                 Prompt::Nowhere => return Ok(false),
                 Prompt::Start => {

@@ -24,7 +24,6 @@ use super::visit::{self, Event, Outcome, State};
 use super::{Call, Gathered};
 use crate::console::activity;
 use crate::console::logger::{Console, Format};
-use crate::console::output::CLEAR;
 use crate::exit;
 use crate::flag::whole_number;
 use crate::run::undo::Time;
@@ -159,19 +158,20 @@ impl Sender {
     }
 
     /// The password for sudo; `None` if the user cannot be asked.
-    pub(super) fn password(&self, machine: &str) -> Option<Vec<u8>> {
+    pub(super) fn password(&self, machine: &str, tell: &dyn Fn(Event)) -> Option<Vec<u8>> {
         let others = if self.settings.has_table {
             " and the other machines"
         } else {
             ""
         };
-        // Another machine may have left a status line.
-        let has_status = self.is_parallel && self.request.terminal.has_status;
-        let start = if has_status { CLEAR } else { "" };
-        let prompt = format!("{start}Password for sudo on {machine}{others}: ");
+        let prompt = format!("Password for sudo on {machine}{others}: ");
         let ask = || {
             let _asking = lock(&self.asking);
             let terminal = self.settings.terminal.as_ref()?;
+            // Wait until the status line of the other machines is gone.
+            let (shown, wait) = sync_channel(0);
+            tell(Event::Prompt(Some(shown)));
+            let _ = wait.recv();
             terminal.ask_secret(&prompt, &|| self.signals() > 0)
         };
         self.password.get_or_init(ask).clone()

@@ -49,10 +49,17 @@ impl<'a> Notices<'a> {
         );
     }
 
+    /// Shows a step in the status line at once, since no tick comes during it.
+    pub(super) fn show(&self, step: &str) {
+        if self.sender.request.terminal.has_status {
+            (self.tell)(Event::Status(step.into()));
+        }
+    }
+
     /// Removes the status line, since a login may prompt on the terminal.
     pub(super) fn begin_login(&mut self) {
         self.is_logged_in = false;
-        (self.tell)(Event::Login);
+        (self.tell)(Event::Prompt(None));
     }
 
     pub(super) fn tick(&mut self, link: Option<&Link>) {
@@ -68,7 +75,11 @@ impl<'a> Notices<'a> {
         let amount = self.progress.map(|it| format!("{}, ", Amount(it)));
         let seconds = shown(Duration::from_secs(time.as_secs()));
         let text = format!("{}: {}{seconds}", self.what, amount.unwrap_or_default());
-        self.due = (time + time.clamp(SECOND, 300 * SECOND), time + SECOND);
+        if has_status {
+            self.due.1 = time + SECOND;
+        } else {
+            self.due.0 = time + time.clamp(SECOND, 300 * SECOND);
+        }
         (self.tell)(match link.and_then(Link::complaint) {
             _ if has_status => Event::Status(text),
             Some(said) => Event::Waiting(format!("still {text}; ssh says: {said}")),

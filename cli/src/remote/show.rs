@@ -18,7 +18,7 @@ pub(super) struct Display<'a> {
     rows: Vec<Row<'a>>,
     /// The status lines of the machines that wait for something, by their index.
     statuses: Vec<(usize, String)>,
-    /// The machine that has printed the latest line.
+    /// The machine whose run has printed the latest line of standard output, if no other has spoken since.
     latest: Option<usize>,
     /// The width of the longest machine name, or `None` if lines are not prefixed with machine
     /// names.
@@ -136,9 +136,13 @@ impl<'a> Display<'a> {
                     .error
                     .get_or_insert_with(|| shortened(&text));
             }
-            Event::Login | Event::End(_) => return self.console.out.clear_status(),
+            Event::Prompt(waiting) => {
+                self.console.out.clear_status();
+                return drop(waiting);
+            }
+            Event::End(_) => return self.console.out.clear_status(),
         }
-        self.latest = Some(machine);
+        self.latest = self.latest.filter(|latest| *latest == machine);
         self.console.out.flush();
     }
 
@@ -152,19 +156,25 @@ impl<'a> Display<'a> {
             count => format!(" (and {count} more)"),
         };
         let name = self.rows[*first].name;
-        self.console.out.status(&format!("{name}: {text}{others}"));
+        let columns = self
+            .console
+            .out
+            .error_screen
+            .map_or(0, |screen| screen.columns);
+        let room = columns.saturating_sub(width(name) + 2).max(NARROWEST);
+        let text = without_middle(&[text, &*others].concat(), room);
+        self.console.out.status(&format!("{name}: {text}"));
     }
 
     /// Prints a line of a target's standard output. On a terminal, a diff gets no machine's name.
     fn line_of_run(&mut self, machine: usize, line: &str) {
         let has_plain_diffs = self.names.is_some() && self.is_for_people();
         let row = &mut self.rows[machine];
-        // No machine's name starts like such a line, so a target cannot speak for another one.
         row.is_in_diff = line.starts_with("--- ")
             || (row.is_in_diff && line.starts_with([' ', '+', '-', '@', '\\', '(']));
         let (name, is_plain) = (row.name, row.is_in_diff && has_plain_diffs);
         let follows_own_line = self.latest.replace(machine) == Some(machine);
-        if !is_plain {
+        if !is_plain || self.looks_named(line) {
             return self.output(name, line);
         }
         if !follows_own_line {
@@ -172,6 +182,9 @@ impl<'a> Display<'a> {
         }
         let screen = self.console.out.screen;
         let line = screen.plain(&printable(line, false));
+        if line.starts_with('(') {
+            return self.console.out.text(&screen.wrap(&line, CONTINUED.len()));
+        }
         let (start, mut rest) = line.split_at(fitting(&line, screen.columns));
         self.console.diff(start);
         while !rest.is_empty() {
@@ -179,6 +192,13 @@ impl<'a> Display<'a> {
             self.console.out.text(&[CONTINUED, part, "\n"].concat());
             rest = after;
         }
+    }
+
+    /// Whether a line of a diff could be taken for a line of a machine, or for a row of the table.
+    fn looks_named(&self, line: &str) -> bool {
+        let word = line.split_whitespace().next().unwrap_or_default();
+        let word = word.trim_end_matches(':');
+        line.starts_with(' ') && (!word.is_ascii() || self.rows.iter().any(|row| row.name == word))
     }
 
     fn output(&self, name: &str, line: &str) {
@@ -259,11 +279,12 @@ impl<'a> Display<'a> {
                 json::quote(&mut text, name, false);
                 text += &format!(",\"result\":\"{word}\"}}\n");
             } else if self.is_for_people() && !details.is_empty() {
-                text += &self
-                    .console
-                    .out
-                    .screen
-                    .wrap(&format!("{line:column$}{details}"), column);
+                let screen = self.console.out.screen;
+                text += &if column <= screen.columns / 2 {
+                    screen.wrap(&format!("{line:column$}{details}"), column)
+                } else {
+                    screen.wrap(&format!("{line}\n    {details}"), 4)
+                };
             } else {
                 text += &(line + "\n");
             }
@@ -307,9 +328,18 @@ impl Row<'_> {
 
 /// The start of a text that may come from a target, as one printable line.
 fn shortened(text: &str) -> String {
-    let mut line = printable(&hide_credentials(text).replace('\n', " "), false);
+    let mut line = printable(&hide_credentials(text).trim().replace('\n', "; "), false);
     if let Some((end, _)) = line.char_indices().nth(LONGEST) {
         line = [&line[..end], "…"].concat();
     }
     line
+}
+
+/// Fits a status into `columns`, and keeps its end, which has the amount and the time.
+fn without_middle(text: &str, columns: usize) -> String {
+    let Some(excess) = width(text).checked_sub(columns + 1) else {
+        return text.into();
+    };
+    let (start, rest) = text.split_at(fitting(text, columns / 4));
+    [start, "...", &rest[fitting(rest, excess + 4)..]].concat()
 }

@@ -5,6 +5,7 @@ mod reboot;
 mod upload;
 
 use std::cell::OnceCell;
+use std::sync::mpsc::SyncSender;
 use std::time::{Duration, Instant};
 
 use ccm_core::remote::{Lines, Message, Question, Request, VERSION};
@@ -26,8 +27,9 @@ pub(super) enum Event {
     /// Whole lines of standard error.
     Errors(Vec<u8>),
     Status(String),
-    /// A login begins, which may prompt on the terminal.
-    Login,
+    /// ssh or sudo may prompt on the terminal. The channel is closed once the status line is gone.
+    /// It has the type of the queue of events, since each type adds much code.
+    Prompt(Option<SyncSender<(usize, Self)>>),
     /// The counts of a run, or the reason of its failure.
     Summary(String),
     /// A line for standard output.
