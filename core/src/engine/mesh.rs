@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Event, Note, Stage};
-use crate::error::{Error, Lack, Missing, Result};
+use crate::error::{Error, Lack, LackKind, Result};
 use crate::host::Host;
 use crate::resource::system::tunnel::{self, Tunnel};
 use crate::resource::{Common, Deltas, Ready, Reference, Taken};
@@ -50,7 +50,7 @@ pub(super) fn skips_drop_in(resource: &Common, event: &Event, stage: &mut Stage<
 
 /// Adds the remedy to the error of a module's resource whose account does not exist yet.
 pub(super) fn explain_order(error: Error, resource: &Common) -> Error {
-    let is_account = |lack: Lack| matches!(lack.kind, Missing::User | Missing::Group);
+    let is_account = |lack: Lack| matches!(lack.kind, LackKind::User | LackKind::Group);
     let is_composed = resource.site.source.text().starts_with(COMPOSED_HEAD);
     if is_composed && error.lack().is_some_and(is_account) {
         return error.with_hint(

@@ -4,7 +4,7 @@ use alloc::string::String;
 
 /// The kinds of missing things.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Missing {
+pub(crate) enum LackKind {
     Path,
     /// A program or a service.
     Program,
@@ -21,12 +21,12 @@ pub(crate) enum Missing {
 /// A missing thing.
 #[derive(Clone)]
 pub(crate) struct Lack {
-    pub(crate) kind: Missing,
+    pub(crate) kind: LackKind,
     /// What [`super::Error::missing`] returns, such as `user ann`.
     pub(crate) text: String,
 }
 
-impl Missing {
+impl LackKind {
     fn prefix(self) -> &'static str {
         match self {
             Self::User => "user ",
@@ -39,7 +39,7 @@ impl Missing {
 }
 
 impl Lack {
-    pub(super) fn new(kind: Missing, name: &str) -> Self {
+    pub(super) fn new(kind: LackKind, name: &str) -> Self {
         let text = [kind.prefix(), name].concat();
         Self { kind, text }
     }
@@ -47,18 +47,18 @@ impl Lack {
     /// Finds the kind of a text from [`super::Error::with_missing`] or from the system.
     pub(super) fn parse(text: &str) -> Self {
         let mut prefixed = [
-            Missing::User,
-            Missing::Group,
-            Missing::Entry,
-            Missing::Removal,
+            LackKind::User,
+            LackKind::Group,
+            LackKind::Entry,
+            LackKind::Removal,
         ]
         .into_iter();
         let first_word = text.split(' ').next().unwrap_or(text);
         let kind = match prefixed.find(|kind| text.starts_with(kind.prefix())) {
             Some(kind) => kind,
-            None if first_word.contains('/') => Missing::Path,
-            None if first_word == text => Missing::Program,
-            None => Missing::Other,
+            None if first_word.contains('/') => LackKind::Path,
+            None if first_word == text => LackKind::Program,
+            None => LackKind::Other,
         };
         Self {
             kind,

@@ -12,7 +12,7 @@ use core::fmt;
 pub use gotmpl::GotmplFault;
 pub use hiera::HieraFault;
 pub use jet::JetFault;
-pub(crate) use missing::{Lack, Missing};
+pub(crate) use missing::{Lack, LackKind};
 pub use render::RenderFault;
 pub use yaml::YamlFault;
 
@@ -266,7 +266,7 @@ impl Error {
 
     /// As [`Error::with_missing`], where the kind is known.
     #[cold]
-    pub(crate) fn lacking(mut self, kind: Missing, name: &str) -> Self {
+    pub(crate) fn lacking(mut self, kind: LackKind, name: &str) -> Self {
         self.0.missing = Some(Lack::new(kind, name));
         self
     }
@@ -291,7 +291,7 @@ impl Error {
 
     /// Adds something else that would supply what is [missing](Error::missing), such as a path at
     /// which a program was sought.
-    pub(crate) fn or_missing(mut self, kind: Missing, name: &str) -> Self {
+    pub(crate) fn or_missing(mut self, kind: LackKind, name: &str) -> Self {
         self.0.alternatives.push(Lack::new(kind, name));
         self
     }
@@ -405,7 +405,7 @@ impl Error {
     /// Marks the failure of a command of `output()` or `succeeds()`. Its answer counts as
     /// [missing](Error::missing), since an earlier resource may have yet to bring it about.
     pub(crate) fn failed_command(self) -> Self {
-        self.lacking(Missing::Other, ANSWER)
+        self.lacking(LackKind::Other, ANSWER)
     }
 
     /// See [`Error::failed_command`].

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-use crate::error::{Lack, Missing};
+use crate::error::{Lack, LackKind};
 use crate::host::Host;
 use crate::resource::Extent;
 use crate::resource::effects::{Effects, Freedom};
@@ -122,12 +122,12 @@ impl Index {
         found.changes.extend(self.names.get(&lack.text));
         let name = lack.name();
         match lack.kind {
-            Missing::Program if !name.contains('/') => self.find_program(name, host, found),
-            Missing::Path | Missing::Program => self.find_path(name, host, found),
-            Missing::Entry => self.find_entry(name, host, found),
-            Missing::User => self.find_account(name, "/etc/passwd", host, found),
-            Missing::Group => self.find_account(name, "/etc/group", host, found),
-            Missing::Removal | Missing::Other => {}
+            LackKind::Program if !name.contains('/') => self.find_program(name, host, found),
+            LackKind::Path | LackKind::Program => self.find_path(name, host, found),
+            LackKind::Entry => self.find_entry(name, host, found),
+            LackKind::User => self.find_account(name, "/etc/passwd", host, found),
+            LackKind::Group => self.find_account(name, "/etc/group", host, found),
+            LackKind::Removal | LackKind::Other => {}
         }
     }
 

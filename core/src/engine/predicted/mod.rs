@@ -16,7 +16,7 @@ use alloc::vec::Vec;
 use super::Event;
 use super::event::Properties;
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lack, Missing};
+use crate::error::{Error, Lack, LackKind};
 use crate::host::{FileKind, Host};
 use crate::resource::effects::Effects;
 use crate::resource::system::managed::with_parents;
@@ -173,7 +173,7 @@ impl PredictedState {
     /// the manifest.
     pub(super) fn explain(&self, error: &Error, is_local: bool, host: &dyn Host) -> Option<String> {
         let lack = error.lack()?;
-        if lack.kind == Missing::Removal {
+        if lack.kind == LackKind::Removal {
             return self.remover(lack.name());
         }
         let missing = &*lack.text;
@@ -196,7 +196,7 @@ impl PredictedState {
             None => error
                 .alternatives()
                 .iter()
-                .filter(|other| other.kind == Missing::Removal)
+                .filter(|other| other.kind == LackKind::Removal)
                 .find_map(|other| self.remover(other.name())),
         }
     }
@@ -244,7 +244,7 @@ impl PredictedState {
     /// If `error` reports something missing that a failed package would have created, adds that
     /// package as context.
     pub(super) fn blame(&self, error: Error) -> Error {
-        let lack = error.lack().filter(|lack| lack.kind != Missing::Removal);
+        let lack = error.lack().filter(|lack| lack.kind != LackKind::Removal);
         let missing = lack.as_ref().map(|lack| &*lack.text);
         let creator = missing.and_then(|missing| {
             let failed = self.failed.iter().rev();

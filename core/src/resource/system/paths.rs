@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::accounts::check_name;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
@@ -77,7 +77,7 @@ pub(crate) fn is_anchored(path: &str) -> bool {
 /// When the user is still unknown.
 pub(crate) fn at_new_home(path: &str, env: &Env<'_>) -> Result<Option<String>> {
     let unknown = |user| {
-        Error::invalid(format!("unknown user {user} in {path}")).lacking(Missing::User, user)
+        Error::invalid(format!("unknown user {user} in {path}")).lacking(LackKind::User, user)
     };
     awaited_user(path)
         .map(|user| env.at_home(path).ok_or_else(|| unknown(user)))

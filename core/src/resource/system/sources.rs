@@ -4,7 +4,7 @@
 use alloc::format;
 
 use super::download::Digest;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::FileKind;
 use crate::render::Env;
 
@@ -33,7 +33,7 @@ impl Copied<'_> {
             None => {
                 return Err(fault("does not exist")
                     .about(property)
-                    .lacking(Missing::Path, source));
+                    .lacking(LackKind::Path, source));
             }
             Some(FileKind::Directory) if self.is_directory => return Ok(()),
             Some(_) if self.is_directory => "is not a directory",

@@ -8,7 +8,7 @@ use alloc::string::String;
 
 use super::managed::with_parents;
 use super::real_path;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::{Extent, Writes};
 use crate::text::path;
@@ -49,7 +49,7 @@ pub(crate) fn require_checked_out(source: &str, target: &str, host: &dyn Host) -
          run `git submodule update --init --recursive`, and do not pack it with `git archive`"
     );
     Err(Error::invalid(text)
-        .lacking(Missing::Path, source)
+        .lacking(LackKind::Path, source)
         .about("source"))
 }
 

@@ -15,7 +15,7 @@ use super::diff::LARGEST;
 use super::secret_files::SecretFile;
 use super::words;
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Cause, Error, Kind, Missing, Result, System};
+use crate::error::{Cause, Error, Kind, LackKind, Result, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
@@ -110,7 +110,7 @@ impl Validate {
         }
         let text = format!("program {program} of `validate` not found");
         Err(Error::invalid(text)
-            .lacking(Missing::Program, program)
+            .lacking(LackKind::Program, program)
             .about("validate"))
     }
 

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
@@ -274,7 +274,9 @@ impl Group {
         if self.ensure == Ensure::Absent {
             if let Some(user) = old_gid.and_then(|gid| tables.user_of_group(&gid)) {
                 let text = format!("group {name} is the primary group of user {user}");
-                return Err(Error::invalid(text).lacking(Missing::Removal, &format!("user#{user}")));
+                return Err(
+                    Error::invalid(text).lacking(LackKind::Removal, &format!("user#{user}"))
+                );
             }
             tables.remove(File::Group, name);
             tables.remove(File::Gshadow, name);

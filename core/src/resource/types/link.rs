@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
@@ -161,7 +161,7 @@ impl Resource for Link {
         let path = &*cx.common.name;
         let refuse = |why| {
             let error = Error::invalid(format!("{path} {why}"));
-            Err(error.lacking(Missing::Removal, &format!("file#{path}")))
+            Err(error.lacking(LackKind::Removal, &format!("file#{path}")))
         };
         match host.stat(path)?.map(|found| found.kind) {
             None => Ok(State::Missing),
@@ -222,7 +222,7 @@ impl Resource for Link {
         match missing_parents(&cx.common.name, host)?.first() {
             Some(parent) if !self.parents => {
                 let text = format!("directory {parent} does not exist: `parents: true` creates it");
-                Err(Error::invalid(text).lacking(Missing::Path, parent))
+                Err(Error::invalid(text).lacking(LackKind::Path, parent))
             }
             _ => Ok(()),
         }
@@ -341,7 +341,7 @@ impl Link {
         };
         if let Some(mount) = mounts.first() {
             let refusal = refuse(format!("{mount} is a mount point: unmount it first"));
-            return refusal.map_err(|it| it.lacking(Missing::Removal, &format!("mount#{mount}")));
+            return refusal.map_err(|it| it.lacking(LackKind::Removal, &format!("mount#{mount}")));
         }
         cx.known.run.managed.require_no_failure(path, host)?;
         let mut conflicts = cx.known.run.conflicts.borrow_mut();

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::command;
 use super::optional::{leads_somewhere, list_optional, read_optional, target_optional};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Disks, FileKind, Host, Output, Special};
 use crate::text::{lines, path};
 
@@ -79,7 +79,7 @@ pub(crate) fn not_found(name: &str) -> Error {
         }
         _ => "",
     };
-    Error::invalid(format!("{name} was not found{hint}")).lacking(Missing::Program, name)
+    Error::invalid(format!("{name} was not found{hint}")).lacking(LackKind::Program, name)
 }
 
 /// Fails if the disk is in use. `real` is the disk's path with symlinks resolved.

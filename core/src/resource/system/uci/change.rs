@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::conditions::terms;
 use super::config::{Config, Section, Selector};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::resource::system::document::Revision;
 use crate::text::lines;
 use crate::text::shell::quoted;
@@ -102,10 +102,10 @@ impl Change<'_> {
                 let text = format!("{missing} does not exist{hint}");
                 let mut error = Error::invalid(text).with_missing(&missing);
                 if let Selector::Numbered(kind, _) = name {
-                    error = error.or_missing(Missing::Other, &of_kind(kind));
+                    error = error.or_missing(LackKind::Other, &of_kind(kind));
                 }
                 for (option, value) in name.conditions() {
-                    error = error.or_missing(Missing::Other, &with_option(option, value));
+                    error = error.or_missing(LackKind::Other, &with_option(option, value));
                 }
                 Err(error)
             }

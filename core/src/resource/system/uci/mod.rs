@@ -17,7 +17,7 @@ use alloc::vec::Vec;
 
 use super::document::{Document, Revision};
 use super::text_file::{Edits, TextFile};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::{Known, Writes};
 use crate::value::Text;
@@ -83,7 +83,7 @@ impl UciFile {
         } else {
             format!("{path} does not exist: is its package installed?")
         };
-        Err(Error::invalid(text).lacking(Missing::Path, path))
+        Err(Error::invalid(text).lacking(LackKind::Path, path))
     }
 
     /// The warning about a change of an empty file that the first boot would generate.
@@ -106,7 +106,7 @@ impl UciFile {
         edits: &mut Edits<'a>,
     ) -> Result<()> {
         let explain = |error: Error| {
-            let error = error.or_missing(Missing::Entry, &self.file.path);
+            let error = error.or_missing(LackKind::Entry, &self.file.path);
             match self.first_boot_warning() {
                 Some(hint) => error.with_hint(&hint),
                 None => error,

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Archive as Source, FileKind, Files, Host, Stat};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
@@ -349,14 +349,14 @@ impl Resource for Archive {
         let parent = path::parent(&cx.common.name);
         if steps.contains(&Step::Download) && host.stat_target(&parent)?.is_none() {
             let text = format!("directory {parent} does not exist");
-            return Err(Error::invalid(text).lacking(Missing::Path, &parent));
+            return Err(Error::invalid(text).lacking(LackKind::Path, &parent));
         }
         if steps.contains(&Step::Download)
             && let Some(source) = &address::local_path(self.url.as_str())?
             && host.stat_target(source)?.is_none()
         {
             return Err(
-                Error::invalid(format!("{source} does not exist")).lacking(Missing::Path, source)
+                Error::invalid(format!("{source} does not exist")).lacking(LackKind::Path, source)
             );
         }
         Ok(())

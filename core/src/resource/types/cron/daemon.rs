@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::layout::Settings;
@@ -100,7 +100,7 @@ impl Daemon {
     /// The error for a machine that has no place for jobs.
     pub(super) fn missing() -> Error {
         let text = format!("cron is not installed: neither {FOLDER} nor /etc/crontabs exists");
-        Error::invalid(text).lacking(Missing::Path, FOLDER)
+        Error::invalid(text).lacking(LackKind::Path, FOLDER)
     }
 }
 

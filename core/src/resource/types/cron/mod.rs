@@ -15,7 +15,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
@@ -269,7 +269,7 @@ impl Resource for Cron {
         if self.ensure == Ensure::Present && host.user(&self.user)?.is_none() {
             let missing = format!("user {}", self.user);
             return Err(
-                Error::invalid(format!("unknown {missing}")).lacking(Missing::User, &self.user)
+                Error::invalid(format!("unknown {missing}")).lacking(LackKind::User, &self.user)
             );
         }
         Ok(())
@@ -400,7 +400,7 @@ impl Cron {
         if !daemon.reads_folder && daemon.tables.is_none() {
             let folders = cx.known.layout(host)?.cron_tables.iter().copied();
             return Err(folders.fold(Daemon::missing(), |error, name| {
-                error.or_missing(Missing::Path, name)
+                error.or_missing(LackKind::Path, name)
             }));
         }
         if daemon.dialect == Dialect::BusyBox && self.user.contains('.') {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::read::Unchanged;
 use super::{Action, Exec, Shell, State, tries};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
 use crate::resource::{Done, property};
@@ -86,7 +86,7 @@ pub(super) fn foresee(
     {
         let fault = format!("the working directory {directory} does not exist");
         return Err(Error::invalid(fault)
-            .lacking(Missing::Path, directory)
+            .lacking(LackKind::Path, directory)
             .about("cwd"));
     }
     let program = &*command.program;
@@ -109,8 +109,8 @@ pub(super) fn foresee(
     let fault = with_shell_hint(fault, wanted.command.or(name), shell);
     let fault = paths
         .iter()
-        .fold(fault, |fault, path| fault.or_missing(Missing::Path, path));
-    Err(fault.lacking(Missing::Program, program).about("command"))
+        .fold(fault, |fault, path| fault.or_missing(LackKind::Path, path));
+    Err(fault.lacking(LackKind::Program, program).about("command"))
 }
 
 /// Checks that the `creates` path exists after the command has run.
@@ -158,7 +158,7 @@ pub(super) fn command(
     let user = match &wanted.user {
         None => None,
         Some(name) => Some(host.user(name)?.ok_or_else(|| {
-            Error::invalid(format!("unknown user {name}")).lacking(Missing::User, name)
+            Error::invalid(format!("unknown user {name}")).lacking(LackKind::User, name)
         })?),
     };
     let uid = user.unwrap_or(host.current().0);

@@ -7,7 +7,7 @@ use super::block::{self, After};
 use super::look::source_size;
 use super::shared::SharedFile;
 use super::{Action, Change, Ensure, File, Source, caused_by, owners, settings, tree};
-use crate::error::{Cause, Error, Missing, Result};
+use crate::error::{Cause, Error, LackKind, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
 use crate::resource::system::diff::{Difference, FileChange, Side, is_in_private_directory};
@@ -179,7 +179,7 @@ pub(super) fn prepare(
     let are_made = wanted.parents || wanted.ensure == Ensure::Directory;
     if let (Some(parent), false) = (missing.first(), are_made) {
         let text = format!("directory {parent} does not exist: `parents: true` creates it");
-        return Err(Error::invalid(text).lacking(Missing::Path, parent));
+        return Err(Error::invalid(text).lacking(LackKind::Path, parent));
     }
     let is_local = |source: &&Source<_>| source.address().is_none() && !wanted.is_tree();
     if let Some(source) = wanted.source.as_ref().filter(is_local) {

@@ -7,7 +7,7 @@ use super::{
     Action, Bytes, Ensure, File, Source, State, attributes_differ, block, caused_by, difference,
     number, owners, tree,
 };
-use crate::error::{Cause, Error, Missing, Result};
+use crate::error::{Cause, Error, LackKind, Result};
 use crate::host::{FileKind, Files, Host, Stat, Survey};
 use crate::resource::property::RawText;
 use crate::resource::system::inittab;
@@ -226,7 +226,7 @@ pub(super) fn source_size(source: &str, host: &dyn Files) -> Result<u64> {
         Some(_) => Err(Error::invalid(format!("source {source} is not a file")).about("source")),
         None => {
             let fault = Error::invalid(format!("source {source} does not exist"));
-            Err(fault.lacking(Missing::Path, source).about("source"))
+            Err(fault.lacking(LackKind::Path, source).about("source"))
         }
     }
 }

@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 use super::keep::Keep;
 use super::{File, Source};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat};
 use crate::resource::conflicts::STICKY;
 use crate::resource::system::diff::{Difference, FileChange, Side};
@@ -270,7 +270,7 @@ fn steps(
         }
         None => {
             let text = format!("source {source} does not exist");
-            return Err(Error::invalid(text).lacking(Missing::Path, source));
+            return Err(Error::invalid(text).lacking(LackKind::Path, source));
         }
     }
     if wanted.purge {

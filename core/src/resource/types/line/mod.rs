@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Check, Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
@@ -273,13 +273,13 @@ impl Resource for Line {
         if !file.exists {
             if !self.create {
                 let text = format!("file {path} does not exist: `create: true` creates it");
-                return Err(Error::invalid(text).lacking(Missing::Path, path));
+                return Err(Error::invalid(text).lacking(LackKind::Path, path));
             }
             // The directory is not created, since its owner and mode are not known here.
             let directory = path::parent(&file.path);
             if host.stat_target(&directory)?.is_none() {
                 let text = format!("directory {directory} does not exist");
-                return Err(Error::invalid(text).lacking(Missing::Path, &directory));
+                return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
             }
         }
         if edit.backrefs {

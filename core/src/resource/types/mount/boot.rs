@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::fstab::Fstab;
 use super::{Ensure, Mount, live, openwrt, options};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::system::document::Revision;
 use crate::resource::system::fstab::{FSTAB, redacted};
@@ -116,11 +116,11 @@ impl Mount {
         let section = section.transpose()?.flatten();
         let Some(old) = line.clone().or_else(|| section.clone()) else {
             let text = format!("{FSTAB} has no entry for {path}: give `device` to add one");
-            let error = Error::invalid(text).lacking(Missing::Path, path);
+            let error = Error::invalid(text).lacking(LackKind::Path, path);
             return Err(error
-                .or_missing(Missing::Entry, FSTAB)
-                .or_missing(Missing::Entry, &uci::path("fstab"))
-                .or_missing(Missing::Other, &uci::with_option("target", path)));
+                .or_missing(LackKind::Entry, FSTAB)
+                .or_missing(LackKind::Entry, &uci::path("fstab"))
+                .or_missing(LackKind::Other, &uci::with_option("target", path)));
         };
         let (wanted, mut edits) = (self.amended(&old, cx.common), Edits::default());
         if section.is_none() && is_uci {

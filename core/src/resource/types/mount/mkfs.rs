@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::{Ensure, Mount};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, FileKind, Host};
 use crate::resource::property::read::Block;
 use crate::resource::system::{command, disk, real_path};
@@ -83,7 +83,7 @@ impl Mount {
         self.program(host)?;
         if !disk::is_known(self.kind()) && command::locate("blkid", host).is_none() {
             let text = format!("blkid is needed to recognize {}", self.fstype);
-            return Err(Error::invalid(text).lacking(Missing::Program, "blkid"));
+            return Err(Error::invalid(text).lacking(LackKind::Program, "blkid"));
         }
         Ok(Some(real))
     }
@@ -144,7 +144,7 @@ impl Mount {
         let name = format!("mkfs.{}", self.kind());
         command::locate(&name, host).ok_or_else(|| {
             Error::invalid(format!("{name} was not found: install its package"))
-                .lacking(Missing::Program, &name)
+                .lacking(LackKind::Program, &name)
         })
     }
 }

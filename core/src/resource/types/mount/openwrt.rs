@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::{fstab, live, options};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::entries;
@@ -41,7 +41,7 @@ pub(super) fn plan<'a>(
         }
         Some(_) => {
             let text = "OpenWrt needs the package block-mount to mount a disk at boot";
-            return Err(Error::invalid(text).lacking(Missing::Path, BLOCK));
+            return Err(Error::invalid(text).lacking(LackKind::Path, BLOCK));
         }
     };
     let change = Change {

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Manager, Package, call};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{FileKind, Host};
 
 /// How a manager installs files. In these commands `<name>` is the path.
@@ -63,7 +63,7 @@ pub(super) fn version(
         )));
     }
     match host.stat_target(path)? {
-        None => return Err(fault("does not exist").lacking(Missing::Path, path)),
+        None => return Err(fault("does not exist").lacking(LackKind::Path, path)),
         Some(stat) if stat.kind != FileKind::Regular => return Err(fault("is not a file")),
         Some(_) => {}
     }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::record::Record;
 use super::{Engine, Ensure, Scaffold};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{FileKind, Files};
 use crate::render::{Env, FileTemplates, Language, Severity};
 use crate::resource::property::read::Input;
@@ -128,7 +128,7 @@ fn render_source(
         }
         None => {
             let text = format!("source {directory} does not exist");
-            return Err(Error::invalid(text).lacking(Missing::Path, &directory));
+            return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
         }
     }
     if scaffold.purge && files.list(&directory)?.is_empty() {

@@ -9,7 +9,7 @@ use super::all::Reported;
 use super::init::{Answer, Init, Report};
 use super::unit::{POLL_INTERVAL, SETTLE_TIMEOUT, Unit, has_passed};
 use super::{Ensure, Service, later, links};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::{Context, Occasion};
 
@@ -109,7 +109,7 @@ pub(super) fn observe(
         Answer::Missing if may_miss => Ok(Report::MISSING),
         Answer::Missing => {
             let fault = Error::invalid(format!("service {name} not found"));
-            Err(fault.lacking(Missing::Program, name))
+            Err(fault.lacking(LackKind::Program, name))
         }
         _ => Ok(report),
     };

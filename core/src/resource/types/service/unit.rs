@@ -12,7 +12,7 @@ use super::log;
 use super::related::Related;
 use super::script::Script;
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output, Timestamp};
 use crate::resource::system::command;
 use crate::resource::system::optional::{any, list_optional, unless_refused};
@@ -68,7 +68,7 @@ impl Unit {
             let scripts = host.list(SCRIPTS)?;
             let Some(entry) = scripts.iter().find(|entry| is_its_script(entry)) else {
                 let text = format!("service {name} not found: {SCRIPTS}/{name} does not exist");
-                return Err(Error::invalid(text).lacking(Missing::Program, name));
+                return Err(Error::invalid(text).lacking(LackKind::Program, name));
             };
             unit.script = format!("{SCRIPTS}/{entry}");
         }
@@ -125,7 +125,7 @@ impl Unit {
             .is_some_and(|it| it.mode & 0o111 == 0)
         {
             let text = format!("{} is not executable: give it the mode 0755", self.script);
-            return Err(Error::invalid(text).lacking(Missing::Path, &self.script));
+            return Err(Error::invalid(text).lacking(LackKind::Path, &self.script));
         }
         Ok(())
     }

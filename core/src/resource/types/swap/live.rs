@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{leads_somewhere, read_optional};
 use crate::resource::system::{command, disk};
@@ -131,6 +131,6 @@ pub(super) fn switch_off(path: &str, host: &mut dyn Host) -> Result<()> {
 
 fn program(name: &str, host: &dyn Host) -> Result<String> {
     command::locate(name, host).ok_or_else(|| {
-        Error::invalid(format!("{name} was not found")).lacking(Missing::Program, name)
+        Error::invalid(format!("{name} was not found")).lacking(LackKind::Program, name)
     })
 }

@@ -10,7 +10,7 @@ use super::header::{Header, identity};
 use super::live::{self, Active};
 use super::space::{self, Space, SwapFile};
 use super::{ALL, Ensure, Swap};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::Context;
 use crate::resource::system::disk::{self, SWAP, disks};
@@ -127,7 +127,7 @@ impl Swap {
         let given = self.size.as_ref().map(|size| size.bytes);
         let Some(size) = given.or_else(|| Some(file.as_ref()?.disk.size)) else {
             let text = format!("{path} does not exist: set `size` to create it");
-            return Err(Error::invalid(text).lacking(Missing::Path, path));
+            return Err(Error::invalid(text).lacking(LackKind::Path, path));
         };
         // Keep the existing page size on an offline system, whose pages may differ from this
         // machine's.

@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::header::Header;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, Disk, FileKind, Host, Stat};
 use crate::resource::system::disk::{self, HIBERNATION, SWAP, disks, disks_mut};
 use crate::resource::system::managed::with_parents;
@@ -138,7 +138,7 @@ fn of_file_system(text: String, path: &str, directory: &str) -> Error {
     if parent == directory {
         return error;
     }
-    error.lacking(Missing::Path, &parent)
+    error.lacking(LackKind::Path, &parent)
 }
 
 /// Whether there is enough space for the new file without removing the old one first.

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{FileKind, Host};
 use crate::resource::system::text_file;
 use crate::text::lines;
@@ -69,7 +69,7 @@ impl<'a> Zone<'a> {
              On OpenWrt the packages have names such as zoneinfo-europe",
             self.path
         );
-        Error::invalid(text).lacking(Missing::Path, &self.path)
+        Error::invalid(text).lacking(LackKind::Path, &self.path)
     }
 }
 

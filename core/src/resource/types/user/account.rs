@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::User;
 use super::login::default_shell;
 use super::password::{NO_PASSWORD, SHADOWED};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::accounts::{File, Leftovers, Rules, Tables};
@@ -148,7 +148,7 @@ fn gid_of(group: &str, tables: &Tables) -> Result<String> {
 }
 
 fn missing_group(name: &str) -> Error {
-    Error::invalid(format!("group {name} does not exist")).lacking(Missing::Group, name)
+    Error::invalid(format!("group {name} does not exist")).lacking(LackKind::Group, name)
 }
 
 /// Removes a user from the tables.

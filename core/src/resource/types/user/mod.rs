@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
@@ -383,8 +383,8 @@ impl Resource for User {
         };
         // Record the home directory as missing, since an earlier resource may create or correct it.
         let home = home_of(name, &state.wanted);
-        let error = Error::invalid(text).lacking(Missing::Path, home);
-        Err(error.or_missing(Missing::Removal, &format!("file#{home}")))
+        let error = Error::invalid(text).lacking(LackKind::Path, home);
+        Err(error.or_missing(LackKind::Removal, &format!("file#{home}")))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {

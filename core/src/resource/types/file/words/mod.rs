@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 use super::settings::Edit;
 use super::values::{Setting, fault};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Missing, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::text::nearest::nearest;
 use crate::text::path;
 use crate::value::{NameMap, NameSet, Text, Value};
@@ -231,7 +231,7 @@ pub(super) fn require_root(edit: Edit<'_>) -> Result<()> {
         "{path} does not exist, and the machine may not boot with only the given parameters: \
          correct the path, or add `root` and all other kernel parameters"
     );
-    Err(Error::invalid(text).lacking(Missing::Path, path))
+    Err(Error::invalid(text).lacking(LackKind::Path, path))
 }
 
 /// Rejects names and values that would not parse back unchanged, or would inject another word.
