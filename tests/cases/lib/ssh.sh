@@ -5,7 +5,7 @@ SHORT_TRIAL=40s
 
 # target NAME PORT [LINE OF sshd_config...]: a machine that `ssh NAME` reaches. It has its own name, /srv, /tmp and /run,
 # no ccm, no sftp, and of all programs only a few of BusyBox in its PATH. $SETUP runs on it first.
-# /opt/log/NAME has a line for each login, and the commands that came with it.
+# /opt/log/NAME has a line for each login, and the commands that came with it. slow-line.sh sets $BOARD_ADDRESS and $BEHIND_LINE.
 target() {
     need sshd ssh ssh-keygen busybox nsenter strip
     if [ ! -e /opt/log ]; then
@@ -21,12 +21,12 @@ target() {
         cp ~/.ssh/id_ed25519.pub ~/.ssh/authorized_keys && usermod -p '*' -s /bin/sh root
     fi
     install -m 666 /dev/null "/opt/log/$1"
-    printf '%s\n' "ListenAddress 127.0.0.1:$2" 'PidFile /run/sshd.pid' 'PasswordAuthentication no' "${@:3}" \
+    printf '%s\n' "ListenAddress ${BOARD_ADDRESS:-127.0.0.1}:$2" 'PidFile /run/sshd.pid' 'PasswordAuthentication no' "${@:3}" \
         "ForceCommand printf '%s\n' \"\$SSH_ORIGINAL_COMMAND\" >>/opt/log/$1; ${BANNER:-}PATH=/opt/box exec /opt/box/sh -c \"\$SSH_ORIGINAL_COMMAND\"" >"/etc/ssh/$1.conf"
-    unshare --mount --uts sh -ec "cd /; hostname $1; for dir in /srv /tmp /run /case /opt/laptop; do mount -t tmpfs none \$dir; done
+    ${BEHIND_LINE:-} unshare --mount --uts sh -ec "cd /; hostname $1; for dir in /srv /tmp /run /case /opt/laptop; do mount -t tmpfs none \$dir; done
         chmod 755 /srv /run; mkdir /run/sshd; ${SETUP:-true}; exec /usr/sbin/sshd -D -f /etc/ssh/$1.conf -E /opt/log/$1" &
     echo $! >/opt/log/$1.pid
-    printf 'Host %s\n  HostName 127.0.0.1\n  Port %s\n  HostKeyAlias target\n' "$1" "$2" >>~/.ssh/config
+    printf 'Host %s\n  HostName %s\n  Port %s\n  HostKeyAlias target\n' "$1" "${BOARD_ADDRESS:-127.0.0.1}" "$2" >>~/.ssh/config
     echo "target $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >~/.ssh/known_hosts
     within 10 ssh -o BatchMode=yes "$1" test 1 2>/dev/null || fail "setup: no login at $1"
     : >/opt/log/$1

@@ -112,6 +112,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("size", Package("binutils")),
     ("strip", Package("binutils")),
     ("tar", Package("tar")),
+    ("tc", Package("iproute2")),
     ("ubinize", Package("mtd-utils")),
     ("unzip", Package("unzip")),
     ("valgrind", Package("valgrind")),
