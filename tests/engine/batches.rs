@@ -392,7 +392,7 @@ fn a_batch_has_the_events_diffs_and_files_of_single_writes() {
         diff: true,
         ..Mode::default()
     };
-    for (path, parts, resources) in FORMATS.iter().cycle().take(500) {
+    for (path, parts, resources) in FORMATS.iter().cycle().take(crate::rounds(500)) {
         let text: String = (0..dice.roll(12)).map(|_| pick(parts, &mut dice)).collect();
         let resources: Vec<String> = (0..12).map(|_| pick(resources, &mut dice)).collect();
         let play = |between: &str| {

@@ -46,3 +46,12 @@ mod typed;
 mod undo;
 mod warnings;
 mod wide;
+
+/// The rounds of a random test: `all` with `cargo xtask test --slow`, and otherwise a tenth.
+fn rounds(all: usize) -> usize {
+    if std::env::var_os("CCM_TEST_SLOW").is_some() {
+        all
+    } else {
+        all / 10
+    }
+}

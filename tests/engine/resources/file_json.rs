@@ -161,7 +161,7 @@ fn merged(old: Option<&Json>, patch: &Json) -> Option<Json> {
 fn in_random_files_the_values_read_back_and_nothing_else_changes() {
     let mut dice = Dice(25);
     let parse = |text: &str| serde_json::from_str::<Json>(text).expect(text);
-    for _ in 0..3_000 {
+    for _ in 0..crate::rounds(3_000) {
         let mut members = Vec::new();
         let before = random_object(&mut dice, 3, &mut members);
         let patch = parse(&random_object(&mut dice, 3, &mut Vec::new()));

@@ -55,7 +55,8 @@ impl Shapes {
 
     fn compare(&self) {
         let (mut dice, mut changes) = (Dice(7), 0);
-        for _ in 0..ROUNDS {
+        let rounds = crate::rounds(100);
+        for _ in 0..rounds {
             let (path, file) = (self.choose(self.paths, &mut dice), self.file(&mut dice));
             let first = dice.roll(12);
             let resource = |at| {
@@ -85,11 +86,9 @@ impl Shapes {
                 );
             }
         }
-        assert!(changes > 5 * ROUNDS, "{changes}");
+        assert!(changes > 5 * rounds, "{changes}");
     }
 }
-
-const ROUNDS: usize = 100;
 
 #[test]
 fn keys_of_an_ini_file() {

@@ -62,7 +62,11 @@ pub fn get_needs() -> Outcome {
 /// Runs the tests of the program.
 pub fn run(tier: Tier) -> Outcome {
     let mut cargo = shell::cargo_for_tests("test");
-    cargo.envs((tier == Tier::Quick).then_some(("CCM_TEST_QUICK", "1")));
+    let variable = match tier {
+        Tier::Quick => "CCM_TEST_QUICK",
+        Tier::Slow | Tier::System => "CCM_TEST_SLOW",
+    };
+    cargo.env(variable, "1");
     if !left_out::can_run("the tests of cli and platform", &[isolation::NEED]) {
         cargo.args(["--exclude", "ccm", "--exclude", "ccm-platform"]);
     }
