@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::ensure;
+use anyhow::{anyhow, ensure};
 
 use crate::support::{left_out, rust_src, shell, venv};
 use crate::{Outcome, tidy};
@@ -18,8 +18,19 @@ const PYTHON_PACKAGES: &[(&str, &str)] = &[("ruff", "0.17.8"), ("Jinja2", "3.1.6
 pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
     tidy::run()?;
-    scripts()?;
-    python()?;
+    // Each of these checks keeps only one core busy for most of its time.
+    std::thread::scope(|scope| {
+        let crates = scope.spawn(crates);
+        let others = scripts().and_then(|()| python());
+        others.and(
+            crates
+                .join()
+                .map_err(|_| anyhow!("the lint has panicked"))?,
+        )
+    })
+}
+
+fn crates() -> Outcome {
     clippy(&["--workspace", "--all-targets"])?;
     // `ccm-mini` has no features, and a ccm for one site may have only one of the two clients.
     for features in ["", "http", "nats"] {
@@ -42,6 +53,7 @@ fn scripts() -> Outcome {
     scripts.extend(shell::files(&shell::root().join("tests/docker"), "sh")?);
     let others = [
         ".ci/audit",
+        ".ci/promises",
         ".ci/release",
         ".ci/run",
         ".ci/rust.sh",
