@@ -29,7 +29,7 @@ ends 0 env COLUMNS=80 TERM=xterm NO_COLOR=1 script -qec 'ccm apply --jobs 1 --ho
 says 'status: \u{1b}[2J'; says 'summary  stable  \u{1b}[2J'
 sed -E 's/\x1b\[(K|\?7[lh])//g; s/\r$//; s/\r/\n/g' out.txt >screen.txt
 exits 1 grep -qP '[\x00-\x09\x0b-\x1f]' screen.txt || fail "it has steered the terminal: $(cat -v out.txt)"
-[ "$(grep ^good screen.txt)" = 'good     stable' ] || fail "it speaks for another machine: $(cat screen.txt)"
+[ "$(grep -E '^ ?good' screen.txt)" = 'good     stable' ] || fail "it speaks for another machine: $(cat screen.txt)"
 [[ $(head -1 screen.txt) == diff:* ]] || fail "the diff has no machine: $(cat screen.txt)"
 [[ $(wc -L <screen.txt) -lt 80 && $(wc -l <screen.txt) -lt 30 ]] || fail "too much text: $(cat screen.txt)"
 

@@ -1,5 +1,6 @@
 # sudo asks for a password on one machine, while another has a status line and then finishes.
 # Right: the prompt is still on the screen.
+# Tier: slow
 . "$LIB/ssh.sh"
 need tmux sudo
 echo '127.0.0.1 gate nas' >>/etc/hosts
