@@ -25,6 +25,10 @@ impl Deadline {
         self.remaining().is_none()
     }
 
+    pub(crate) fn later_by(self, duration: Duration) -> Self {
+        self.0.checked_add(duration).map_or(self, Deadline)
+    }
+
     /// The deadline for one of `parts` attempts that share the remaining time equally.
     pub(crate) fn share(self, parts: usize) -> Self {
         let parts = u32::try_from(parts).unwrap_or(u32::MAX).max(1);

@@ -26,6 +26,8 @@ pub struct Client {
     connection: Option<Connection>,
     /// The number of connections so far. Consumers compare it to notice a reconnect.
     epoch: u64,
+    /// See [`Client::set_grace`].
+    grace: Duration,
     backoff: Backoff,
     /// Why the last operation could not connect. The next one may end before its first attempt.
     unreachable: Option<Error>,
@@ -52,6 +54,10 @@ const IDLE: Duration = Duration::from_secs(5);
 /// How long to wait for a PONG before switching to another server, if there is one.
 const ALIVE: Duration = Duration::from_secs(3);
 
+/// How long a lost packet may interrupt a message on a slow line. A repeated request would only
+/// bring the same message again.
+const STALL: Duration = Duration::from_secs(6);
+
 impl Client {
     /// A client that is not yet connected.
     pub fn new(options: Options) -> Self {
@@ -62,6 +68,7 @@ impl Client {
             servers: Servers::default(),
             connection: None,
             epoch: 0,
+            grace: Duration::ZERO,
             backoff: Backoff::default(),
             unreachable: None,
             probe_subject: String::new(),
@@ -300,15 +307,23 @@ impl Client {
         silence: Duration,
         deadline: Deadline,
     ) -> Result<Option<Message>> {
+        let mut wait = deadline.min(Deadline::after(silence));
+        let last = deadline.later_by(self.grace);
         loop {
-            let wait = deadline.min(Deadline::after(silence));
             let message = self.next_of_epoch(subscription, epoch, wait)?;
             let connection = self.connection.as_ref();
-            let is_receiving = connection.is_some_and(|it| it.is_receiving(silence));
-            if message.is_some() || deadline.has_passed() || !is_receiving {
+            let is_receiving = connection.is_some_and(|it| it.is_receiving(silence.max(STALL)));
+            if message.is_some() || last.has_passed() || !is_receiving {
                 return Ok(message);
             }
+            wait = last.min(Deadline::after(Duration::from_secs(1)));
         }
+    }
+
+    /// Lets a reply or a chunk that is still arriving at its deadline take this much longer.
+    #[doc(hidden)]
+    pub fn set_grace(&mut self, grace: Duration) {
+        self.grace = grace;
     }
 
     /// Like [`Client::next`], but returns an error if the connection numbered `epoch` was lost.

@@ -85,6 +85,13 @@ const AGAIN: Duration = Duration::from_secs(2);
 /// The timeout for the next chunk of an object, including any reconnects.
 const PART: Duration = Duration::from_secs(30);
 
+/// The further time for a key or a chunk that is still arriving. With [`PART`], it stays below the
+/// idle timeout of a download's reader.
+const GRACE: Duration = Duration::from_secs(25);
+
+/// The hint for an object that stops arriving.
+const SLOW: &str = "the line is dead, or too slow for the server's write_deadline";
+
 /// The codes of JetStream for "insufficient resources" and "stream is offline".
 const NO_RESOURCES: u32 = 10023;
 const OFFLINE: u32 = 10118;
@@ -168,6 +175,7 @@ impl Nats {
                 Some(client) => client,
                 none => none.insert(context::client(&self.settings)?),
             };
+            client.set_grace(GRACE);
             act(client).map_err(|error| version::add_to(error, client))
         })
     }
@@ -229,13 +237,9 @@ impl Nats {
             });
         }
         out.expect(object.info().size);
-        let broken = |error| {
-            match error {
-    NatsError::Timeout(_) | NatsError::ConnectionLost => explain(error).with_hint(
-        "the line is dead, or too slow for the object's chunks and the server's write_deadline",
-    ),
-    error => explain(error),
-}
+        let broken = |error| match error {
+            NatsError::Timeout(_) | NatsError::ConnectionLost => explain(error).with_hint(SLOW),
+            error => explain(error),
         };
         while let Some(part) = object.next(client, Deadline::after(PART)).map_err(broken)? {
             write(out, &part)?;
