@@ -16,6 +16,9 @@ put /srv/app/defaults 644 'OPTIONS="--token hushD"'
 put /srv/app/dollar.sh 755 "serve --password '\$hushE'"
 put /srv/app/fallback.sh 755 'serve --password "${1:-hushF}"'
 put /srv/app/header.sh 755 "curl -H 'authorization: basic hushG' localhost"
+put /srv/app/Secrets.YAML 644 'telegram_bot: hushH'
+put /srv/app/lines.json 644 '[' '  "--token",' '  "hushI"' ']'
+put /srv/app/arguments 644 --token hushJ
 captures /srv/app
 stable site
 through_git

@@ -15,6 +15,8 @@ put /srv/app/default.yaml 644 'url: postgres://app:${DB_PASSWORD}@db/app' 'login
 put /srv/app/suffix.env 644 'PASSWORD=${DB_PASSWORD}hush'
 put /srv/app/comment.yaml 644 'password: !secret mqtt # hush'
 put /srv/app/both.env 644 DB_PASSWORD=hush 'URL=postgres://app:${DB_PASSWORD}@db/app'
+put /srv/app/Dockerfile 644 'ENV DB_PASSWORD hush' 'ENV URL postgres://app:${DB_PASSWORD}@db/app'
+put /srv/app/mixed.env 644 TOKEN=hush1 SALT=hush2 'URL=postgres://app:${DB_PASSWORD}@db/app'
 captures /srv/app; stable site
 through_git
 ! grep -rq hush clone || fail "in git: $(grep -rl hush clone)"

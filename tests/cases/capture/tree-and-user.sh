@@ -17,7 +17,7 @@ before=$(state old)
 captures --root old /etc/web /srv/www/html/run 'file#/srv/share' 'user#ann'
 [ "$(state old)" = "$before" ] || fail "the capture has changed the card"
 ends 0 ccm capture -o again --root old 'user#ann' 'file#/srv/share' /srv/www/html/run /etc/web /etc/web/icon
-diff -r -I '^# ccm capture ' site again || fail "the same things give another site"
+diff -r site again || fail "the same things give another site"
 stable --root old site
 through_git
 exits 1 grep -r hushhush clone || fail "the password's hash is in git"

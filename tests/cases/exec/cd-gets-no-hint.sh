@@ -16,4 +16,10 @@ for guard in unless onlyif; do
     applies --noop m.yaml
     grep -q 'provider: shell' out.txt || fail "the dry run has no advice for $guard"
     refuses 4 "running $guard"
+    grep -q "running $guard.*provider: shell" out.txt || fail "the error of $guard has no advice"
+done
+
+for properties in 'command: cd /srv' 'command: touch /srv/built, unless: cd /srv'; do
+    manifest <<<"- exec: [build: { $properties }]"
+    refuses 4 'cd needs `provider: shell`; or set `cwd`'
 done

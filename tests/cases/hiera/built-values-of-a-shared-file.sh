@@ -21,3 +21,30 @@ applies m.yaml --diff
 has_text /srv/web 'www.nas.example 92 /srv app:only-for-this-test'
 ccm hiera parse --explain m.yaml >>out.txt 2>&1 || fail "no explanation"
 exits 1 grep -qi only-for-this-test out.txt || fail "the secret is printed"
+
+# site FILES [DATA]: m.yaml lists these shared files, and applies role.yaml.
+site() { strict "  shared_data: [$1]"$'\n'"data: {${2-}}" <<<'- apply: [role.yaml: {}]'; }
+# role [FILES]: role.yaml lists these shared files, and writes `relay`.
+role() { manifest role.yaml <<<'- file: [/srv/out: {content: "{{ Data.relay }}"}]'; echo "  shared_data: [${1-}]" >>role.yaml; }
+
+# A computed name cannot find a key of the same file. A piped name can.
+role; site all.yaml
+echo "data: {stage: live, relay_live: mail, relay: \"{{ Data['relay_' + Data.stage] ?? 'none' }}\"}" >all.yaml
+refuses 1 'relay finds nothing in Data as a whole'
+echo "data: {host: mail, relay: \"{{ 'data.host' | lookup('none') }}\"}" >all.yaml
+applies; has_text /srv/out mail
+
+# The machine gives the missing key or the whole value, also if the role lists the file again.
+echo 'data: {domain: null, relay: "mail.{{ Data.domain }}"}' >all.yaml
+site all.yaml 'relay: fixed'; applies; has_text /srv/out fixed
+role all.yaml; site all.yaml 'domain: nas.example'; applies; has_text /srv/out mail.nas.example
+
+# With a further file, the role loses the machine's value.
+sed -i s/null/example.org/ all.yaml; role 'all.yaml, group.yaml'
+applies; grep -q "domain replaces the caller's own value" out.txt || fail "no warning for the lost value"
+
+# Each value that reads the earlier value of a changed key is named.
+echo 'data: {domain: group.example, www: "www.{{ Data.domain }}", relay: "mx.{{ Data.domain }}"}' >group.yaml
+role; site 'all.yaml, group.yaml'
+refuses 1 'www does not see the domain'
+grep -q 'relay does not see the domain' out.txt || fail "only the first value is named"
