@@ -47,11 +47,12 @@ const USAGE: &str = "usage: cargo xtask TASK
   compat                   the Rust interface of the libraries, against that of the last release
   regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
                            generated sites with the last release and this ccm: files, refreshes, requests, warnings and exit codes
-  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --capture] [--ccm BIN]
+  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --capture | --transfers [--old BIN]] [--ccm BIN]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;
                            --host, beside plain logins; mesh publish of 50 and 500 machines;
-                           local tarballs of 30 and 300 MiB; the wear of a copied directory, beside rsync
+                           local tarballs of 30 and 300 MiB; the wear of a copied directory, beside rsync;
+                           the upload of ccm and a large object, beside the last release
   compare [--ccm BIN] [--reference BIN]
                            the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
   dist [--target T]… [--edition E]… [--record | --install]

@@ -21,6 +21,7 @@ mod since;
 pub mod site;
 pub mod ssh;
 pub mod tarball;
+mod transfers;
 mod undo;
 
 use std::fs;
@@ -75,10 +76,18 @@ pub struct Flags {
     copy: bool,
     #[argh(switch)]
     capture: bool,
+    #[argh(switch)]
+    transfers: bool,
+    #[argh(option)]
+    old: Option<PathBuf>,
 }
 
 pub fn run(flags: Flags) -> Outcome {
     ensure!(flags.network || !flags.faults, "--faults needs --network");
+    ensure!(
+        flags.transfers || flags.old.is_none(),
+        "--old needs --transfers"
+    );
     let ccm = || flags.ccm.clone().map_or_else(release, Ok);
     let kinds = [
         flags.count,
@@ -90,10 +99,11 @@ pub fn run(flags: Flags) -> Outcome {
         flags.tarball,
         flags.copy,
         flags.capture,
+        flags.transfers,
     ];
     ensure!(
         kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
-        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy and --capture cannot be used together"
+        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy, --capture and --transfers cannot be used together"
     );
     match flags {
         Flags { count: true, .. } => count(),
@@ -105,6 +115,9 @@ pub fn run(flags: Flags) -> Outcome {
         Flags { tarball: true, .. } => tarball::run(&ccm()?),
         Flags { copy: true, .. } => copy::run(&ccm()?),
         Flags { capture: true, .. } => capture::run(&ccm()?),
+        Flags {
+            transfers: true, ..
+        } => transfers::run(&ccm()?, flags.old),
         _ => beside_floor(ccm()?),
     }
 }
