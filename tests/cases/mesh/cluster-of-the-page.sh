@@ -32,6 +32,7 @@ stop_all() { kill "${servers[@]}"; wait "${servers[@]}"; }
 has_replicas() { NATS_TIMEOUT=5s nats stream info "$1" --json | jq -e '.config.num_replicas == 3 and ([.cluster.replicas[].current] == [true, true])' >/dev/null; }
 replicated() { for stream; do within 30 has_replicas "$stream" || fail "$stream lacks three replicas"; done; }
 start_all
+curl -s 127.0.0.1:8222/varz | jq -e '.write_deadline == 300e9' >/dev/null || fail "the server drops clients on slow lines"
 
 block 'json admin' >~/.config/nats/context/CCM.json
 mkdir modules/files
