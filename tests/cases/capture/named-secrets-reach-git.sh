@@ -19,6 +19,9 @@ put /srv/app/header.sh 755 "curl -H 'authorization: basic hushG' localhost"
 put /srv/app/Secrets.YAML 644 'telegram_bot: hushH'
 put /srv/app/lines.json 644 '[' '  "--token",' '  "hushI"' ']'
 put /srv/app/arguments 644 --token hushJ
+put /srv/app/remark.yaml 644 command: '  - --token # of the tunnel' '  - hushK'
+put /srv/app/old.yaml 644 '- serve # old: --token hushL'
+put /srv/app/ending.sh 755 'serve --password hushM.key'
 captures /srv/app
 stable site
 through_git

@@ -45,7 +45,10 @@ fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {
     for line in text.split_inclusive(['\n', '\r']) {
         let end = start + line.len();
         match Setting::parse(line.trim_end()).filter(|setting| is_secret_name(setting.name)) {
-            Some(setting) if setting.continues(&text[end..]) => {
+            Some(setting)
+                if setting.continues(&text[end..])
+                    || (setting.rest.starts_with("# ") && has_secret_flag(line, &text[end..])) =>
+            {
                 return Guess::Whole("a secret has several lines");
             }
             Some(setting) if references.is_secret(setting.name, &line[setting.value()]) => {
@@ -217,11 +220,14 @@ fn has_secret_flag(line: &str, below: &str) -> bool {
     let code = line.trim().split(" # ").next().unwrap_or(line);
     let is_continued = code.ends_with(['\\', ',']) || code.starts_with('-');
     let next = is_continued.then(|| below.trim_start().split(['\n', '\r']).next());
-    let texts = [if is_continued { code } else { line }]
-        .into_iter()
-        .chain(next.flatten());
-    let words =
-        texts.flat_map(|text| text.split(|letter: char| letter.is_whitespace() || letter == ','));
+    has_secret_argument(line)
+        || next
+            .flatten()
+            .is_some_and(|next| has_secret_argument(&[code, next].join(" ")))
+}
+
+fn has_secret_argument(text: &str) -> bool {
+    let words = text.split(|letter: char| letter.is_whitespace() || letter == ',');
     let words: Vec<&str> = words
         .filter(|word| !matches!(*word, "" | "-" | "\\"))
         .collect_small();
@@ -244,7 +250,7 @@ fn is_secret_argument(before: &str, word: &str) -> bool {
         && !HARMLESS_FLAGS
             .split(' ')
             .any(|start| flag.starts_with(start))
-        && !matches!(value.rsplit_once('.'), Some((_, "key" | "pem")))
+        && !(flag.ends_with("key") && matches!(value.rsplit_once('.'), Some((_, "key" | "pem"))))
 }
 
 /// Whether a line has the token of an HTTP header, and not a variable for it.
