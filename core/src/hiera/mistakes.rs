@@ -45,16 +45,20 @@ impl Resolved {
     }
 
     /// Adds a warning about one value, unless the document has many already.
-    pub(crate) fn warn_of_value(&mut self, mistake: String, part: Part<'_>) {
+    pub(crate) fn warn_of_value(&mut self, slip: Error, part: Part<'_>) {
         if self.warnings.len() < MOST {
-            self.warn(mistake, part.site());
+            self.warnings
+                .push(part.site().into_iter().fold(slip, Error::at));
         }
     }
 
     /// Warns of the expressions in `part` that have printed `<nil>`.
     pub(crate) fn warn_of_nils(&mut self, env: &Env<'_>, part: Part<'_>) {
         for expression in env.world().take_nils() {
-            self.warn_of_value(printed_nil(&expression, part.source()), part);
+            self.warn_of_value(
+                Error::invalid(printed_nil(&expression, part.source())),
+                part,
+            );
         }
     }
 

@@ -48,3 +48,12 @@ echo 'data: {domain: group.example, www: "www.{{ Data.domain }}", relay: "mx.{{ 
 role; site 'all.yaml, group.yaml'
 refuses 1 'www does not see the domain'
 grep -q 'relay does not see the domain' out.txt || fail "only the first value is named"
+
+# A first file may ask for a key that other machines have in an earlier file.
+echo "data: {relay: \"{{ 'host' in Data ? Data.host : 'none' }}\"}" >all.yaml
+site all.yaml; applies; has_text /srv/out none
+
+# A file that a role lists again follows the machine, and not the role's default.
+echo 'data: {relay: "mail.{{ Data.zone }}"}' >all.yaml; echo 'data: {size: 1}' >group.yaml
+role 'all.yaml, group.yaml'; echo 'data: {zone: default.example}' >>role.yaml
+site all.yaml 'zone: nas.example'; applies; has_text /srv/out mail.nas.example

@@ -201,9 +201,19 @@ impl<'a> Builder<'_, '_, 'a> {
             let value = self.merged(key, self.units[MANIFEST].data().get(key));
             self.finals.insert(key.into(), value);
         }
+        let is_shared = self.is_shared(key);
         let unit = &mut self.units[unit];
-        let of_caller = || unit.view.as_ref()?.file.finals.get(key);
-        let value = self.finals.get(key)?.as_ref().or_else(of_caller)?.clone();
+        // A file that a role lists again keeps what it has read from the caller's manifest.
+        let of_caller = unit
+            .view
+            .as_ref()
+            .and_then(|view| view.file.finals.get(key));
+        let current = self
+            .finals
+            .get(key)?
+            .as_ref()
+            .filter(|_| is_shared || of_caller.is_none());
+        let value = current.or(of_caller)?.clone();
         unit.finals.insert(key.into(), value.clone());
         Some(value)
     }
@@ -368,7 +378,10 @@ impl<'a> Builder<'_, '_, 'a> {
             }
             Some(mistake) => {
                 unit.slips.truncate(earlier_slips);
-                resolved.warn_of_value(mistake, part);
+                // On another machine, a file may come before this first one.
+                let is_plain = node.unit != MANIFEST && reads.has(&[]) && data.is_empty();
+                let slip = Error::invalid(mistake);
+                resolved.warn_of_value(if is_plain { slip.into_plain() } else { slip }, part);
             }
             None if node.unit == MANIFEST => resolved.warn_of_nils(&env, part),
             None => resolved.note_nils(&env, part.source()),
