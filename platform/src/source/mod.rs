@@ -10,7 +10,6 @@ use ccm_core::host::{NetlinkFilter, NetlinkRequest, Network};
 #[cfg(feature = "nats")]
 use ccm_core::registration::{Entry, Filter};
 use ccm_core::text::secret::Secrets;
-#[cfg(feature = "nats")]
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
