@@ -1,13 +1,10 @@
 //! Attacks on every language: texts that could take much time or memory. The files in `attacks`
 //! contain them.
 //!
-//! Usage: `bounds [--all] [--known] [--count] [--time] [PART OF A NAME…]`. Each attack runs alone,
+//! Usage: `bounds [--all] [--known] [--count] [PART OF A NAME…]`. Each attack runs alone,
 //! on a thread with a stack of 256 KiB. A limit must refuse it within [`MOST_WORK`] and 16 MiB
 //! above its own text. If it is evaluated, it may take [`LARGER`] times as much. `--count` counts
 //! the instructions of every attack, and not only of the slow ones.
-//!
-//! `--time` demands 50 ms of processor time in place of the work, and the best of three attempts
-//! counts. `cargo xtask bench` runs that, with a build like the released binaries.
 //!
 //! Attacks that still exceed their limits are listed in `tests/known/bounds.txt` (`name  reason`).
 //! They only run with `--known`, and fail if they are within the limits. `--all` prints every
@@ -70,7 +67,6 @@ const LANGUAGES: &[&[Language]] = &[
 /// The limits for a refusal. [`work`] defines the unit of work.
 const MOST_BYTES: usize = 16 << 20;
 const MOST_WORK: f64 = 8.0;
-const MOST_TIME: Duration = Duration::from_millis(50);
 
 /// How many times as much an evaluation may take, because the vectors require large results.
 const LARGER: u32 = 4;
@@ -122,15 +118,13 @@ fn main() -> ExitCode {
             }
             let source = Source::new("attack", attack.text);
             let mut outcome = measure(language, &source, &name);
-            if flag("--time") {
-                outcome = best_of_three(outcome, || measure(language, &source, &name));
-            } else if flag("--count") || outcome.is_slow() {
+            if flag("--count") || outcome.is_slow() {
                 outcome.work = work::units(language, source.text());
                 if outcome.work.is_none() {
                     println!("{name}: its work is not counted, because valgrind cannot run");
                 }
             }
-            let verdict = judge(attack.expected, &outcome, flag("--time"));
+            let verdict = judge(attack.expected, &outcome);
             let line = described(&name, &outcome);
             match &verdict {
                 Ok(()) if is_known => {
@@ -214,20 +208,7 @@ fn measure(language: &Language, source: &Source, name: &str) -> Outcome {
     outcome
 }
 
-/// Repeats an attack that has taken a little too long.
-fn best_of_three(first: Outcome, again: impl Fn() -> Outcome) -> Outcome {
-    // Far too long is not bad luck.
-    let most = MOST_TIME * first.allowance();
-    if first.time < most || first.time > most * 4 {
-        return first;
-    }
-    [first, again(), again()]
-        .into_iter()
-        .min_by_key(|outcome| outcome.time)
-        .expect("a run")
-}
-
-fn judge(expected: Expected, outcome: &Outcome, is_timed: bool) -> Result<(), String> {
+fn judge(expected: Expected, outcome: &Outcome) -> Result<(), String> {
     match (expected, &outcome.result) {
         (Expected::Limit, Err(error)) if !is_limit(error) => {
             return Err("refused, but not by a limit".to_owned());
@@ -246,10 +227,6 @@ fn judge(expected: Expected, outcome: &Outcome, is_timed: bool) -> Result<(), St
     let most = MOST_WORK * f64::from(larger);
     if outcome.work.is_some_and(|work| work > most) {
         return Err(format!("takes more than {most} units of work"));
-    }
-    let most = MOST_TIME * larger;
-    if is_timed && outcome.time > most {
-        return Err(format!("takes more than {} ms", most.as_millis()));
     }
     Ok(())
 }

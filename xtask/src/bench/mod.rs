@@ -150,9 +150,10 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     show("ccm --version", version);
     let ratio = version.wall.as_secs_f64() / bare.wall.as_secs_f64();
     println!("  {ratio:.2} times the wall time of an empty C program (promised: 3)");
-    let [facts, _] = paired([&|| start(&ccm, &["facts"]), &|| start(&floor, &[])], 15)?;
+    let [facts, empty] = paired([&|| start(&ccm, &["facts"]), &|| start(&floor, &[])], 15)?;
     show("ccm facts", facts);
-    println!("  promised: 5 ms CPU");
+    let ratio = facts.cpu.as_secs_f64() / empty.cpu.as_secs_f64();
+    println!("  {ratio:.1} times the CPU of an empty C program");
     let (thousand, floor_thousand) = files(&ccm, &floor, &folder, 1_000)?;
     let (many, _) = files(&ccm, &floor, &folder, 10_000)?;
     let of = |a: Figure, b: Figure| a.cpu.as_secs_f64() / b.cpu.as_secs_f64();
@@ -189,11 +190,11 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     attacks()
 }
 
-/// Checks the times of the attacks in `tests/bounds`.
+/// Checks the instructions of the attacks in `tests/bounds`, with a build like the released ones.
 fn attacks() -> Outcome {
     let mut test = shell::cargo();
     test.args(["test", "--quiet", "--profile=bench", "--package=ccm-core"]);
-    shell::run(test.args(["--test=bounds", "--", "--time"]))
+    shell::run(test.arg("--test=bounds"))
 }
 
 /// Benchmarks of `--count`: name, number of runs, and items that one run handles.

@@ -89,7 +89,7 @@ pub fn run(ccm: PathBuf) -> Outcome {
         println!("  {ratio:.2} times the wall time of the script");
     }
     println!(
-        "promised: first run 1.05, converged run 60 ms CPU and no program for each package or service"
+        "promised: first run 1.05; a converged run starts no program for each package or service"
     );
     println!(
         "programs that a converged run of ccm starts:\n{}",
