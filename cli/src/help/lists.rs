@@ -163,7 +163,7 @@ const OF_AGENT: &str =
 const FOR_BOOT: &str =
     "the ccm or the script with which the next boot undoes an open trial of `--host`";
 const RECORDS: &str = "what resources have done, or have left unfinished, for the next run";
-const READ_ONLY: &str = "the agent's cache and due refreshes, if the state directory is read-only";
+const READ_ONLY: &str = "the agent's cache, downloads' versions and pending refreshes, if the state directory is read-only";
 const UNTIL_BOOT: &str =
     "the state of trials, remounts, services and WireGuard, until the next boot";
 const KEPT: &str = "what OpenWrt's `sysupgrade` keeps for ccm";

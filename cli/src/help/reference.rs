@@ -71,7 +71,7 @@ fn mark(kind: &Type, property: &str) -> &'static str {
 /// Explains the [`mark`], if a property of the type has it.
 pub(super) fn legend(kind: &Type) -> &'static str {
     if kind.own().any(|row| kind.is_deferred(row.name)) {
-        "\nA property with * is evaluated at the resource's turn, as `control` is, and\n\
+        "\nA property with * is evaluated when the resource runs, as `control` is, and\n\
          any other when its manifest is loaded.\n"
     } else {
         ""
@@ -136,8 +136,8 @@ fn common() -> String {
 const SEE_ALSO: &str = "\nSee also [common properties](common.md).\n";
 
 const AT_ITS_TURN: &str = "
-The conditions of `control`, `goss_rules` and the values of `register_when_stable` are evaluated at \
-the resource's turn, and the rest when its manifest is loaded.
+The conditions of `control`, `goss_rules` and the values of `register_when_stable` are evaluated when \
+the resource runs, and the rest when its manifest is loaded.
 ";
 
 const REFERENCES: &str = "

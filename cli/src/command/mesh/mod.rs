@@ -72,7 +72,7 @@ struct Check {
     /// the external data that the machines get; may be repeated
     #[argh(option, arg_name = "SOURCE")]
     hiera: Vec<String>,
-    /// the record (default: mesh.yaml)
+    /// the roster (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
     mesh: Option<String>,
     /// the folder of modules (default: modules/)
@@ -90,7 +90,7 @@ struct Compose {
     /// a file, or with --all a folder, to write to
     #[argh(option, short = 'o', arg_name = "PATH")]
     output: Option<String>,
-    /// the record (default: mesh.yaml)
+    /// the roster (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
     mesh: Option<String>,
     /// the folder of modules (default: modules/)
@@ -101,11 +101,11 @@ struct Compose {
     node: Option<String>,
 }
 
-/// Prints one rendered fact of a machine.
+/// Prints one roster file of a machine.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "render")]
 struct Render {
-    /// the record (default: mesh.yaml)
+    /// the roster (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
     mesh: Option<String>,
     /// the folder of modules (default: modules/)
@@ -114,7 +114,7 @@ struct Render {
     /// the machine
     #[argh(positional)]
     node: String,
-    /// the fact, as MODULE/FACT
+    /// the roster file, as MODULE/FACT
     #[argh(positional)]
     fact: String,
 }
@@ -138,7 +138,7 @@ apply_command! {
         /// the machine (default: the host name of this one)
         #[argh(option, arg_name = "NAME")]
         node: Option<String>,
-        /// the record (default: mesh.yaml)
+        /// the roster (default: mesh.yaml)
         #[argh(option, arg_name = "SOURCE")]
         mesh: Option<String>,
         /// the folder of modules (default: modules/)

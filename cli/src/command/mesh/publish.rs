@@ -56,7 +56,7 @@ pub(super) struct Publish {
     /// go on while at most this many machines have failed (default: 0)
     #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     max_failed: Option<usize>,
-    /// remove the manifests of machines that the record does not have
+    /// remove the manifests of machines that the roster does not have
     #[argh(switch)]
     prune: bool,
     /// publish without checking the manifests as `ccm check` does
@@ -68,7 +68,7 @@ pub(super) struct Publish {
     /// the number of servers of a cluster that keep the buckets (default: as BUCKET has, or 1)
     #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     replicas: Option<u8>,
-    /// the record (default: mesh.yaml)
+    /// the roster (default: mesh.yaml)
     #[argh(option, arg_name = "SOURCE")]
     mesh: Option<String>,
     /// the folder of modules (default: modules/)
