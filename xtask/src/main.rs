@@ -37,6 +37,8 @@ use crate::support::{flags, isolation, left_out};
 type Outcome = anyhow::Result<()>;
 
 const USAGE: &str = "usage: cargo xtask TASK
+
+every day:
   lint                     formatting, structure, clippy for both editions, documentation, core without std
   tidy                     the structure alone: order of modules, sizes of files
   test [--slow | --system] [--only PART]…
@@ -44,32 +46,28 @@ const USAGE: &str = "usage: cargo xtask TASK
                            with --system also those that need rare programs or virtual machines
   cases [--ccm BIN] [-v] [--slow | --system] [--on SUITE] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
-  compat                   the Rust interface of the libraries, against that of the last release
-  regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
-                           generated sites with the last release and this ccm: files, refreshes, requests, warnings and exit codes
-  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --capture | --transfers [--old BIN]] [--ccm BIN]
-                           time and memory; instructions of each language; a search for quadratic code;
-                           downloads, and servers that fail; a whole machine, beside a shell script;
-                           --host, beside plain logins; mesh publish of 50 and 500 machines;
-                           local tarballs of 30 and 300 MiB; the wear of a copied directory, beside rsync;
-                           the upload of ccm and a large object, beside the last release
-  compare [--ccm BIN] [--reference BIN]
-                           the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
-  dist [--target T]… [--edition E]… [--record | --install]
-                           static binaries, packages, licences, checksums, notes and sizes in dist/VERSION;
-                           or only the binaries, in the folder where --host looks
-  dist --for SITE --target T… [--with PART]…
-                           a static ccm with only the parts that this site uses, in dist/sites
-  emulate [--target T]… [--edition E]… [--only units|vectors|scenarios|network]… [--filter RE]
-                           the tests of other processors, with qemu's user emulation
-  fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N] | --far] [--ccm BIN]
-                           a thousand agents and one server: the time until all of them follow a change; or
-                           agents, the server and the disk fail at random moments;
-                           or the cost of idle agents; or the status of 10,000 machines on a distant server
-  powercut [--ccm BIN] [--quick] [CASE]…
-                           cuts the power, lets calls fail and kills runs at every system call
+  scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--no-network] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
+                           black-box scenarios (default tests/scenarios)
+  vectors [DIR]            test vectors (default tests/vectors)
   slips [SITE] [--ccm BIN] [--strict] [--filter RE] [-v]
                            plants one slip of the author at a time in a correct site; none may pass silently
+  powercut [--ccm BIN] [--quick] [CASE]…
+                           cuts the power, lets calls fail and kills runs at every system call
+  fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
+                           damaged input, a million of each kind; 2,000 seeds of the target `combinations`
+  reference                writes docs/reference and docs/schemas
+  book [--source URL]      the manual as a site with search, in target/book/site; needs mdBook.
+                           Links to files outside docs lead to URL
+
+comparisons with the last release:
+  regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
+                           generated sites with the last release and this ccm: files, refreshes, requests, warnings and exit codes
+  compat                   the Rust interface of the libraries, against that of the last release
+  judge [--only SUBJECT]… [--inputs N] [--seed S] | --ask
+                           generated inputs for the parsers and languages of the last release and of this
+                           tree; or the answers of that release to the lines of the standard input
+
+systems:
   vm [--only CASE]… [--ccm BIN]
                            boots virtual machines that contain nothing but ccm; BIN is for those with x86_64
   initramfs [--only TOOL]… [--ccm BIN]
@@ -95,22 +93,34 @@ const USAGE: &str = "usage: cargo xtask TASK
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
   packaging                follows docs/project/packaging.md: a vendored release build without a network
-  fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
-                           damaged input, a million of each kind; 2,000 seeds of the target `combinations`
-  judge [--only SUBJECT]… [--inputs N] [--seed S] | --ask
-                           generated inputs for the parsers and languages of the last release and of this
-                           tree; or the answers of that release to the lines of the standard input
-  book [--source URL]      the manual as a site with search, in target/book/site; needs mdBook.
-                           Links to files outside docs lead to URL
+  emulate [--target T]… [--edition E]… [--only units|vectors|scenarios|network]… [--filter RE]
+                           the tests of other processors, with qemu's user emulation
+
+benchmarks:
+  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --capture | --transfers [--old BIN]] [--ccm BIN]
+                           time and memory; instructions of each language; a search for quadratic code;
+                           downloads, and servers that fail; a whole machine, beside a shell script;
+                           --host, beside plain logins; mesh publish of 50 and 500 machines;
+                           local tarballs of 30 and 300 MiB; the wear of a copied directory, beside rsync;
+                           the upload of ccm and a large object, beside the last release
+  compare [--ccm BIN] [--reference BIN]
+                           the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
+  fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N] | --far] [--ccm BIN]
+                           a thousand agents and one server: the time until all of them follow a change; or
+                           agents, the server and the disk fail at random moments;
+                           or the cost of idle agents; or the status of 10,000 machines on a distant server
   pictures [--ccm BIN]     draws the pictures of the README: real output, and the figures of `compare`
-  reference                writes docs/reference and docs/schemas
+
+release:
+  dist [--target T]… [--edition E]… [--record | --install]
+                           static binaries, packages, licences, checksums, notes and sizes in dist/VERSION;
+                           or only the binaries, in the folder where --host looks
+  dist --for SITE --target T… [--with PART]…
+                           a static ccm with only the parts that this site uses, in dist/sites
   release VERSION [--target T]… [--edition E]…
                            as `dist`, if version, changelog and checkout are ready for a release,
                            and every binary applies examples/first under qemu
-  rust-src                 installs the source of the standard library, which dist compiles
-  vectors [DIR]            test vectors (default tests/vectors)
-  scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--no-network] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
-                           black-box scenarios (default tests/scenarios)";
+  rust-src                 installs the source of the standard library, which dist compiles";
 
 fn main() -> ExitCode {
     signals::heed();
