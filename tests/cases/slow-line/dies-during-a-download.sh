@@ -9,4 +9,4 @@ distant_web; distant_nats; pulls; slow 64
 mount -t tmpfs -o mode=755 none /srv; echo old >/srv/app; noise app 600000; cp app www
 is_unchanged() { has_text /srv/app old; has_text <(ls -A /srv) app; }
 wants app; dies_after 200000 120 refuses 4 "$WEB/app"; is_unchanged
-wants_object app --chunk-size 65536; dies_after 200000 60 refuses 4 'the line is dead'; is_unchanged
+wants_object app --chunk-size 65536; dies_after 200000 60 refuses 4 obj://FLEET/app; is_unchanged
