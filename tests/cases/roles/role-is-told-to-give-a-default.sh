@@ -5,7 +5,7 @@ echo 'data: { motd: hello }' >>m.yaml
 # advises CODE RESOURCE
 advises() {
     manifest common.yaml <<<"- $2"
-    refuses "$1" 'pass motd in the `data` of the `apply`'
+    refuses "$1" 'pass the key in the `data` of the `apply`'
     ! grep 'give a default' out.txt || fail "a default is advised for $2"
 }
 mkdir go; echo '{{ .data.motd }}' >go/motd
