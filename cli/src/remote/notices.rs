@@ -1,4 +1,4 @@
-//! Tells the user what the work on one machine waits for: in a status line, or else in warnings.
+//! Reports long waits for one machine, in the status line or as warnings.
 
 use std::time::{Duration, Instant};
 

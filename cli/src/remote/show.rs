@@ -29,10 +29,10 @@ pub(super) struct Display<'a> {
     knows_changes: bool,
 }
 
-/// What is known of one machine.
+/// The output state of one machine, and its row in the final table.
 struct Row<'a> {
     name: &'a str,
-    /// The counts of each run, or the reason of its failure. There is one run more for each reboot.
+    /// The counts of each run, or the reason of its failure. Each reboot adds a run.
     summary: String,
     /// The first error of the sender.
     error: Option<String>,

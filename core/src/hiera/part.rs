@@ -222,7 +222,7 @@ impl<'a> Part<'a> {
     }
 }
 
-/// As [`Part::visit_templates`], without copying the members. Each manifest's data is searched so.
+/// As [`Part::visit_templates`], without copying the members. This runs for every manifest.
 fn templates_of_node(node: &Node, visit: &mut dyn FnMut(&str)) {
     if let Some(text) = node.text() {
         if bytes::has(text, b'{') {

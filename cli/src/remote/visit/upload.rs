@@ -63,7 +63,7 @@ impl<'a> Upload<'a> {
         }
     }
 
-    /// The progress, if the target says that so many bytes have `arrived`. It may lie.
+    /// The progress that the target reports, capped at the bytes sent, since its count is untrusted.
     pub(super) fn progress(&self, arrived: u64) -> Option<Progress> {
         Some(Progress {
             received: arrived.min(self.stream.as_ref()?.sent),
