@@ -47,9 +47,18 @@ fn scripts() -> Outcome {
     }
     let cases = shell::root().join("tests/cases");
     let mut scripts = shell::files(&cases, "sh")?;
-    scripts.extend(shell::files(&shell::root().join("tests/reduced"), "sh")?);
-    scripts.extend(shell::files(&shell::root().join("tests/flash"), "sh")?);
-    scripts.extend(shell::files(&shell::root().join("tests/boards"), "sh")?);
+    scripts.extend(shell::files(
+        &shell::root().join("tests/system/reduced"),
+        "sh",
+    )?);
+    scripts.extend(shell::files(
+        &shell::root().join("tests/system/flash"),
+        "sh",
+    )?);
+    scripts.extend(shell::files(
+        &shell::root().join("tests/system/boards"),
+        "sh",
+    )?);
     scripts.extend(shell::files(&shell::root().join("tests/docker"), "sh")?);
     let others = [
         ".ci/audit",

@@ -1,5 +1,5 @@
 # The operator logs in from another network namespace, and applies changes that prevent the next login.
-# Right: the login works again when the trial has run out, and /etc is as before. tests/lockouts limits how long that takes.
+# Right: the login works again when the trial has run out, and /etc is as before. tests/system/lockouts limits how long that takes.
 # Evidence: https://github.com/serokell/deploy-rs/issues/106; sshd(8); nft(8)
 # Tier: system
 . "$LIB/timer.sh"

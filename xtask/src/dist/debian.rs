@@ -1,4 +1,5 @@
-//! The files that Debian's policy demands of a package. lintian judges them in `tests/packages`.
+//! The files that Debian's policy demands of a package. lintian judges them in
+//! `tests/system/packages`.
 
 use std::process::Command;
 

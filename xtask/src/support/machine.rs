@@ -67,7 +67,7 @@ impl Machine {
     }
 
     fn start(root: &Path, ready: &str, namespaces: &[&str]) -> Result<Self> {
-        let script: PathBuf = shell::root().join("tests/vm/machine.sh");
+        let script: PathBuf = shell::root().join("tests/system/vm/machine.sh");
         // The machine also ends if this task is killed.
         let unshare = Command::new("setpriv")
             .args(["--pdeathsig", "KILL", "unshare"])

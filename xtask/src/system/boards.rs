@@ -1,8 +1,8 @@
 //! `cargo xtask boards`: one command takes a board from blank to finished, through real reboots.
 //!
-//! Each script of `tests/boards/cases` gets a new [`Pc`] with a blank second disk, and plays the
-//! operator on its LAN. The script's line `# Systems:` names the systems that it is for.
-//! A script for `arm` gets the image of [`card`] and an empty LAN, and starts qemu itself.
+//! Each script of `tests/system/boards/cases` gets a new [`Pc`] with a blank second disk, and plays
+//! the operator on its LAN. The script's line `# Systems:` names the systems that it is for. A
+//! script for `arm` gets the image of [`card`] and an empty LAN, and starts qemu itself.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -76,7 +76,7 @@ struct Case {
 /// The cases whose name or system is in `only`. If that is empty, all cases.
 fn cases(only: &[String]) -> Result<Vec<Case>> {
     let mut cases = Vec::new();
-    for script in shell::files(&shell::root().join("tests/boards/cases"), "sh")? {
+    for script in shell::files(&shell::root().join("tests/system/boards/cases"), "sh")? {
         let text = fs::read_to_string(&script)?;
         let stem = script.file_stem().unwrap_or_default().display();
         let systems = (text.lines())

@@ -1,6 +1,6 @@
 //! The image of `examples/sd-card` for an ARM board, made on this machine through qemu-user.
 //!
-//! This module gets the parts from Debian, once. The scripts of `tests/boards/arm` put them
+//! This module gets the parts from Debian, once. The scripts of `tests/system/boards/arm` put them
 //! together, and a case of `cargo xtask boards` boots the result.
 
 use std::fs::File;
@@ -58,5 +58,5 @@ fn unpacked(package: &str, architecture: Option<&str>) -> Result<PathBuf> {
 }
 
 fn script(name: &str) -> PathBuf {
-    shell::root().join("tests/boards/arm").join(name)
+    shell::root().join("tests/system/boards/arm").join(name)
 }

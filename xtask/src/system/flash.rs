@@ -1,7 +1,7 @@
 //! `cargo xtask flash`: undoes runs on a full JFFS2 or UBIFS, and cuts the power after runs on FAT.
 //!
 //! qemu boots a BusyBox firmware below an overlay, whose flash is the kernel's `mtdram`. The jobs
-//! are in `tests/flash`. To add one, also name it in [`FULL`] or [`FAT`].
+//! are in `tests/system/flash`. To add one, also name it in [`FULL`] or [`FAT`].
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -114,7 +114,7 @@ fn prepare(folder: &Path, ccm: &Path) -> Outcome {
     if !busybox.join("out/bin/busybox").exists() {
         Suite::open(&busybox, vm::SUITE, Some("amd64"))?.unpack("busybox-static")?;
     }
-    let script = shell::root().join("tests/flash/prepare.sh");
+    let script = shell::root().join("tests/system/flash/prepare.sh");
     shell::run(bash(folder)?.arg(script).arg(kernel).arg(ccm))
 }
 

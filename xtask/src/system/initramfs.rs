@@ -52,7 +52,7 @@ const SHOWS: &[&str] = &[
     "== done",
 ];
 
-/// The exit code of `tests/vm/initramfs.sh` if it is not allowed to mount.
+/// The exit code of `tests/system/vm/initramfs.sh` if it is not allowed to mount.
 const NOT_ALLOWED: i32 = 77;
 
 #[derive(argh::FromArgs)]
@@ -123,7 +123,7 @@ fn made(tool: &Tool, ccm: &Path, kernel: &Path, image: &Path) -> Result<bool> {
     let mut command = Command::new("unshare");
     command
         .args(["-m", "sh"])
-        .arg(root.join("tests/vm/initramfs.sh"))
+        .arg(root.join("tests/system/vm/initramfs.sh"))
         .arg(tool.name)
         .arg(ccm);
     let output = command

@@ -1,7 +1,7 @@
 //! `cargo xtask reduced`: tests the binaries that `dist --for` builds for the examples.
 //!
 //! Four builds are static. The other examples get a build without optimisation, which leaves the
-//! same parts out and takes a fraction of the time. The scripts are in `tests/reduced`.
+//! same parts out and takes a fraction of the time. The scripts are in `tests/system/reduced`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -96,7 +96,7 @@ impl Rig {
                 size <= MOST_BYTES.0 && packed <= MOST_BYTES.1,
                 "the limits are {MOST_BYTES:?}"
             );
-            self.script("reduced/emulated", &ccm)?;
+            self.script("system/reduced/emulated", &ccm)?;
         }
         Ok(())
     }
@@ -106,7 +106,7 @@ impl Rig {
         self.build_static(GUEST, PC)?;
         self.build_static(EARLY, PC)?;
         cases::run_with_files(
-            &shell::root().join("tests/reduced/refusals"),
+            &shell::root().join("tests/system/reduced/refusals"),
             &self.whole,
             &self.folder,
         )
@@ -136,9 +136,9 @@ impl Rig {
         let ccm = self.build_static(GUEST, PC)?;
         let tree = Tree::unpack("openwrt", tarball, &ccm, &self.folder)?;
         for (from, to) in [
-            ("tests/inits/trees/openwrt/.", ""),
+            ("tests/system/inits/trees/openwrt/.", ""),
             ("examples/guest-network/manifest.yaml", "etc/ccm/site.yaml"),
-            ("tests/reduced/on-openwrt.sh", "root/test.sh"),
+            ("tests/system/reduced/on-openwrt.sh", "root/test.sh"),
         ] {
             tree.add(&shell::root().join(from), to)?;
         }
@@ -174,7 +174,7 @@ impl Rig {
             fs::copy(shell::target().join("tasks/ccm"), self.folder.join(example))?;
         }
         bench::site::repository(&self.whole, &self.folder)?;
-        self.script("reduced/same-machine", &self.whole)?;
+        self.script("system/reduced/same-machine", &self.whole)?;
         // These cases also run the services.
         for example in ["nginx", "raspberry-pi", "release"] {
             self.script(

@@ -1,5 +1,5 @@
 //! `cargo xtask rescue`: `--root` on real systems. Its quick tests are in `tests/cases/root`, and
-//! the manifests of these trials in `tests/rescue`.
+//! the manifests of these trials in `tests/system/rescue`.
 
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
@@ -45,7 +45,8 @@ const FAILED: i32 = 4;
 /// change this machine.
 const GUARD: &str = r#"mount --bind "$0" "$0" && mount -o remount,bind,ro / && exec "$@""#;
 
-/// What `tests/rescue/card.yaml` must write: files with a part of their text, and boot links.
+/// What `tests/system/rescue/card.yaml` must write: files with a part of their text, and boot
+/// links.
 const CARD_FILES: &[(&str, &str)] = &[
     ("etc/hostname", "pump7\n"),
     ("etc/motd", "debian on aarch64\n"),
@@ -149,7 +150,7 @@ impl Rig {
         shows(&from_disk()?, &["0644: Repaired pump7.", "== done"])
     }
 
-    /// The disk that `tests/rescue/repair.yaml` describes. It has no mount points.
+    /// The disk that `tests/system/rescue/repair.yaml` describes. It has no mount points.
     fn broken_disk(&self, init: &Path) -> Result<PathBuf> {
         let (root, disk) = (self.folder.join("disk"), self.folder.join("disk.img"));
         // The directory may not exist.
@@ -169,7 +170,7 @@ impl Rig {
 
     /// An initramfs without `/proc`, `/sys`, `/tmp` and a shell.
     fn initramfs(&self, init: &Path) -> Result<Vec<u8>> {
-        let manifest = shell::root().join("tests/rescue/repair.yaml");
+        let manifest = shell::root().join("tests/system/rescue/repair.yaml");
         let (mut out, mut inode) = (Vec::new(), 1);
         for (name, mode, device, data) in [
             ("dev", 0o040_755, (0, 0), Vec::new()),
@@ -202,7 +203,7 @@ impl Rig {
             let master = root.join(format!("usr/share/base-passwd/{name}.master"));
             fs::copy(master, root.join("etc").join(name))?;
         }
-        let manifest = shell::root().join("tests/rescue/card.yaml");
+        let manifest = shell::root().join("tests/system/rescue/card.yaml");
         for code in [CHANGED, STABLE] {
             self.on(&root, &["apply", &manifest.to_string_lossy()], code)?;
         }

@@ -1,5 +1,5 @@
 //! `cargo xtask selinux`: applies a manifest on Debian 13 under qemu, while SELinux enforces its
-//! policy. `tests/selinux` has the scripts.
+//! policy. `tests/system/selinux` has the scripts.
 
 use std::fs;
 use std::path::PathBuf;
@@ -30,7 +30,10 @@ pub fn run(flags: Flags) -> Outcome {
     let (tarball, root) = (folder.join("trixie.tar"), folder.join("root"));
     debian::bootstrap("trixie", "essential", PACKAGES, &tarball)?;
     machine::unpack(&tarball, &root)?;
-    copy(&shell::root().join("tests/selinux"), &root.join("opt/test"))?;
+    copy(
+        &shell::root().join("tests/system/selinux"),
+        &root.join("opt/test"),
+    )?;
     let paths = [root.join("usr/bin/ccm"), shell::ccm(flags.ccm)?];
     shell::run(Command::new("strip").arg("-o").args(paths))?;
     let prepare = ["/bin/sh", "-eu", "/opt/test/prepare.sh"];

@@ -1,5 +1,5 @@
 //! The case `stick` of `cargo xtask vm`: a machine with little memory applies a tarball of 300 MiB
-//! from a read-only disk. `stick` in `tests/vm/init.c` runs ccm and checks the result.
+//! from a read-only disk. `stick` in `tests/system/vm/init.c` runs ccm and checks the result.
 
 use std::fs;
 use std::path::Path;

@@ -1,8 +1,8 @@
 //! A virtual PC with a real system, made from a tarball of its root file system.
 //!
 //! Unpack a [`Tree`], add the files of a test, and boot it. The [`Pc`] runs Debian's kernel and the
-//! system's own init, on a [`Lan`] with no route to anywhere else. `tests/trees` has the scripts that
-//! complete a tree.
+//! system's own init, on a [`Lan`] with no route to anywhere else. `tests/system/trees` has the
+//! scripts that complete a tree.
 //!
 //! | card | the machine | the other end |
 //! |---|---|---|
@@ -56,7 +56,7 @@ impl Tree {
             second_disk: None,
         };
         machine::unpack(tarball, &tree.root)?;
-        tree.add(&shell::root().join("tests/trees/."), "tree")?;
+        tree.add(&shell::root().join("tests/system/trees/."), "tree")?;
         fs::write(tree.root.join("tree/key.pub"), lan::make_key(&tree.key)?)?;
         let mut prepare = Command::new("sh");
         prepare.args(["-eu", "tree/prepare.sh", system]);

@@ -466,7 +466,10 @@ fn many(count: usize) -> String {
 
 /// Compiles the init of a machine, if its source has changed.
 pub fn init(folder: &Path, machine: &Machine) -> Result<PathBuf> {
-    let (source, init) = (shell::root().join("tests/vm/init.c"), folder.join("init"));
+    let (source, init) = (
+        shell::root().join("tests/system/vm/init.c"),
+        folder.join("init"),
+    );
     let time = |path: &Path| fs::metadata(path).and_then(|meta| meta.modified()).ok();
     if time(&init) > time(&source) {
         return Ok(init);

@@ -1,7 +1,7 @@
 //! `cargo xtask wireguard`: a mesh must work after a boot, with the kernel's own WireGuard.
 //!
 //! qemu boots one Debian three times: to set it up, as the hub, and as a machine behind NAT. The
-//! other machines are network namespaces inside it. `tests/wireguard` has the scripts.
+//! other machines are network namespaces inside it. `tests/system/wireguard` has the scripts.
 
 use std::fs;
 use std::path::PathBuf;
@@ -34,7 +34,7 @@ pub fn run(flags: Flags) -> Outcome {
     debian::bootstrap(vm::SUITE, "essential", PACKAGES, &tarball)?;
     machine::unpack(&tarball, &root)?;
     copy(
-        &shell::root().join("tests/wireguard"),
+        &shell::root().join("tests/system/wireguard"),
         &root.join("opt/test"),
     )?;
     let paths = [root.join("usr/bin/ccm"), shell::ccm(flags.ccm)?];

@@ -1,6 +1,6 @@
 //! Trials that lock the operator out of a real sshd, with and without a reboot.
 //!
-//! The manifests and the network of the machines are in `tests/inits/lockout`.
+//! The manifests and the network of the machines are in `tests/system/inits/lockout`.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -48,7 +48,7 @@ enum End {
 
 /// Adds a network and keys to a system that does not run yet.
 pub(super) fn prepare(init: &Init, root: &Path) -> Outcome {
-    let files = shell::root().join("tests/inits/lockout");
+    let files = shell::root().join("tests/system/inits/lockout");
     for folder in ["all", init.name] {
         copy(&files.join(folder).join("."), root)?;
     }

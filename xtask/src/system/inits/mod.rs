@@ -2,9 +2,9 @@
 //!
 //! Each machine is a directory with a small system whose init is the first process of its
 //! namespaces. In it, ccm starts, restarts and stops a daemon, and the agent runs as our packages
-//! and `docs/fleet/agent.md` install it. The files of a machine are in `tests/inits`. Only procd has
-//! stand-ins, since it needs the rest of OpenWrt. Before that, `lockout` tests trials in the same
-//! machine.
+//! and `docs/fleet/agent.md` install it. The files of a machine are in `tests/system/inits`. Only
+//! procd has stand-ins, since it needs the rest of OpenWrt. Before that, `lockout` tests trials in
+//! the same machine.
 //!
 //! With `--openwrt` or `--alpine`, `trees` tests procd or OpenRC on that system instead.
 
@@ -214,7 +214,7 @@ fn test(init: &Init, ccm: &Path, folder: &Path) -> Outcome {
             APPLETS,
         ]))?;
     }
-    let tests = shell::root().join("tests/inits");
+    let tests = shell::root().join("tests/system/inits");
     copy(&tests.join(init.name).join("."), &root)?;
     copy(&tests.join("beacon"), &root.join("usr/sbin"))?;
     copy(&folder.join("ccm"), &root)?;

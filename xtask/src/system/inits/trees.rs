@@ -1,6 +1,6 @@
 //! The real OpenWrt and Alpine, judged from outside: a first boot, trials, a service and the agent.
 //!
-//! The files of the machines are in `tests/inits/trees`.
+//! The files of the machines are in `tests/system/inits/trees`.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -52,7 +52,10 @@ pub(super) const OPENWRT: System = System {
     files: &[
         ("examples/openwrt/uci-defaults", "etc/uci-defaults/99-ccm"),
         ("examples/guest-network/manifest.yaml", "etc/ccm/site.yaml"),
-        ("tests/inits/procd/etc/init.d/beacon", "etc/init.d/beacon"),
+        (
+            "tests/system/inits/procd/etc/init.d/beacon",
+            "etc/init.d/beacon",
+        ),
         ("examples/agent/ccm-agent.procd", "etc/init.d/ccm-agent"),
     ],
     first_boot: has_guest_network,
@@ -76,7 +79,10 @@ pub(super) const OPENWRT: System = System {
 pub(super) const ALPINE: System = System {
     name: "alpine",
     files: &[
-        ("tests/inits/openrc/etc/init.d/beacon", "etc/init.d/beacon"),
+        (
+            "tests/system/inits/openrc/etc/init.d/beacon",
+            "etc/init.d/beacon",
+        ),
         ("examples/agent/ccm-agent.openrc", "etc/init.d/ccm-agent"),
     ],
     first_boot: |_| Ok(()),
@@ -102,7 +108,7 @@ pub(super) fn test(
     folder: &Path,
 ) -> Outcome {
     let tree = Tree::unpack(system.name, tarball, ccm, folder)?;
-    let tests = shell::root().join("tests/inits");
+    let tests = shell::root().join("tests/system/inits");
     tree.add(&tests.join("trees").join(system.name).join("."), "")?;
     tree.add(&tests.join("beacon"), "usr/sbin/beacon")?;
     for (from, to) in system.files {

@@ -1,7 +1,7 @@
 //! `cargo xtask lockouts`: a trial that cuts the operator off must let a new login in again.
 //!
 //! Each row runs in a virtual machine with Debian's kernel, systemd, network managers and firewalls.
-//! The logins come from outside of it. `tests/lockouts/README.md` says how to write a row.
+//! The logins come from outside of it. `tests/system/lockouts/README.md` says how to write a row.
 
 mod image;
 mod trial;
@@ -155,7 +155,7 @@ impl Drop for Rig {
 }
 
 fn data() -> PathBuf {
-    shell::root().join("tests/lockouts")
+    shell::root().join("tests/system/lockouts")
 }
 
 fn name(row: &Path) -> &str {

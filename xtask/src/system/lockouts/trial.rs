@@ -1,5 +1,5 @@
 //! One trial, as the operator sees it from outside. The steps in the machine are those of
-//! `tests/lockouts/step.sh`.
+//! `tests/system/lockouts/step.sh`.
 
 use std::path::PathBuf;
 use std::process::Stdio;

@@ -3,7 +3,7 @@
 //! Each manager installs a version into a directory, upgrades it and removes it. Then `ccm ensure
 //! package` makes it do the same. We make no package for dnf, so a small one is built for it.
 //!
-//! The cases in `tests/packages` then install the packages beside a running agent.
+//! The cases in `tests/system/packages` then install the packages beside a running agent.
 
 mod managers;
 
@@ -62,7 +62,7 @@ pub fn run(flags: Flags) -> Outcome {
     if let Some(mini) = mini {
         write_labels(&now, &folder.join("labels"))?;
         dist::write(&folder.join(dist::MINI.name), &mini, 0o755)?;
-        cases::run_with_files(&shell::root().join("tests/packages"), &ccm, &folder)?;
+        cases::run_with_files(&shell::root().join("tests/system/packages"), &ccm, &folder)?;
     }
     ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
     Ok(())

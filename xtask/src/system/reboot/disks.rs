@@ -1,7 +1,7 @@
 //! The other disks of `cargo xtask reboot`: blank ones, and used ones that must stay as they are.
 //!
 //! RAID and LVM need block devices, so their programs fill the used disks in a virtual machine, once.
-//! The commands are in `tests/reboot/used-disks.sh`.
+//! The commands are in `tests/system/reboot/used-disks.sh`.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -50,7 +50,7 @@ impl Disks {
         let (tarball, root) = (folder.join("tools.tar"), folder.join("tools"));
         machine::system(&tarball, TOOLS)?;
         machine::unpack(&tarball, &root)?;
-        let script = shell::root().join("tests/reboot/used-disks.sh");
+        let script = shell::root().join("tests/system/reboot/used-disks.sh");
         let mut prepare = Command::new("sh");
         prepare.arg("-eu").arg(script).arg(guest.kernel);
         shell::output(prepare.current_dir(&root))?;

@@ -2,7 +2,8 @@
 //!
 //! qemu boots each system three times from a disk, with Debian's kernel and the system's own init.
 //! The first boot applies a manifest with every type. In the second, the system's own tools confirm
-//! each setting. The third has a read-only root. The manifests and the checks are in `tests/reboot`.
+//! each setting. The third has a read-only root. The manifests and the checks are in
+//! `tests/system/reboot`.
 
 mod disks;
 
@@ -25,11 +26,11 @@ use crate::{Outcome, dist};
 /// The file whose words the kernel gets, as from the firmware of a Raspberry Pi.
 const COMMAND_LINE: &str = "boot/cmdline.txt";
 
-/// A system under test. Its commands are in `tests/reboot/systems/NAME.sh`.
+/// A system under test. Its commands are in `tests/system/reboot/systems/NAME.sh`.
 struct System {
     name: &'static str,
     root: Root,
-    /// The service `beacon`: its files in `tests/inits`, and the directory that gets them.
+    /// The service `beacon`: its files in `tests/system/inits`, and the directory that gets them.
     service: (&'static str, &'static str),
 }
 
@@ -128,10 +129,10 @@ impl Rig {
         // The directory may not exist.
         let _ = fs::remove_dir_all(&files);
         packages::write(&dist::release(ccm)?, ccm, &files.join("packages"))?;
-        copy(&shell::root().join("tests/reboot/."), &files)?;
+        copy(&shell::root().join("tests/system/reboot/."), &files)?;
         fs::copy(ccm, files.join("ccm"))?;
         copy(
-            &shell::root().join("tests/trees/alpine-services.sh"),
+            &shell::root().join("tests/system/trees/alpine-services.sh"),
             &files,
         )?;
         let initramfs = disk::empty_initramfs(&folder)?;
@@ -178,7 +179,7 @@ impl Rig {
         let root = self.folder.join(system.name);
         machine::unpack(tarball, &root)?;
         copy(&self.files, &root.join("reboot"))?;
-        let inits = shell::root().join("tests/inits");
+        let inits = shell::root().join("tests/system/inits");
         copy(&inits.join("beacon"), &root.join("usr/sbin"))?;
         copy(&inits.join(system.service.0), &root.join(system.service.1))?;
         let mut prepare = Command::new("sh");
@@ -189,7 +190,7 @@ impl Rig {
         Disk::make(&root)
     }
 
-    /// Boots for one step of `tests/reboot/test.sh`, and returns the console output.
+    /// Boots for one step of `tests/system/reboot/test.sh`, and returns the console output.
     fn boot(&self, system: &System, step: &str, root: &Disk, disks: &Disks) -> Result<String> {
         let (name, line) = (system.name, root.read(COMMAND_LINE)?);
         let words = format!(
@@ -220,7 +221,10 @@ fn summary(console: &str) -> Result<String> {
             .and_then(|name| name.to_str())
             .context("not the name of a type")?;
         let is_covered = name == "mod" || confirmed.contains(&name) || lacking.contains(&name);
-        ensure!(is_covered, "tests/reboot has no check for the type {name}");
+        ensure!(
+            is_covered,
+            "tests/system/reboot has no check for the type {name}"
+        );
     }
     let mut text = format!("confirmed {}", confirmed.join(", "));
     if !lacking.is_empty() {

@@ -1,7 +1,8 @@
 //! `cargo xtask ssh`: `ccm apply --host` to other processors, and to the real OpenWrt and Alpine.
 //!
-//! The cases for other processors are in `tests/ssh`. The real systems boot as a [`Tree`] without
-//! ccm, and get the manifests of `tests/inits/trees`. `router` is OpenWrt on a small flash.
+//! The cases for other processors are in `tests/system/ssh`. The real systems boot as a [`Tree`]
+//! without ccm, and get the manifests of `tests/system/inits/trees`. `router` is OpenWrt on a small
+//! flash.
 
 mod router;
 
@@ -86,7 +87,7 @@ fn processors(ccm: &Path, binaries: Option<&Path>, folder: &Path) -> Outcome {
         }
     }
     dist::binaries::pack(&release, binaries.unwrap_or(folder), folder)?;
-    cases::run_with_files(&shell::root().join("tests/ssh"), ccm, folder)
+    cases::run_with_files(&shell::root().join("tests/system/ssh"), ccm, folder)
 }
 
 /// A ccm on the LAN of a machine that has none.
@@ -101,7 +102,7 @@ impl<'a> Laptop<'a> {
     fn boot(system: &'a str, tree: Tree, ccm: &'a Path, folder: &'a Path) -> Result<Self> {
         tree.remove("usr/bin/ccm")?;
         if system == "openwrt" {
-            let radio = shell::root().join("tests/inits/trees/openwrt/etc/config/wireless");
+            let radio = shell::root().join("tests/system/inits/trees/openwrt/etc/config/wireless");
             tree.add(&radio, "etc/config/wireless")?;
         }
         let pc = tree.boot()?;
@@ -249,7 +250,10 @@ impl<'a> Laptop<'a> {
     }
 
     fn apply(&self, manifest: &str, flags: &[&str]) -> Result<Command> {
-        let path = format!("tests/inits/trees/{}/root/{manifest}.yaml", self.system);
+        let path = format!(
+            "tests/system/inits/trees/{}/root/{manifest}.yaml",
+            self.system
+        );
         let mut ccm = self.ccm(&["apply"])?;
         ccm.args(flags).arg(shell::root().join(path));
         Ok(ccm)

@@ -3,7 +3,7 @@
 EXAMPLES=$CHECKOUT/examples
 export HOME=$PWD PATH=$PWD/bin:$PATH CCM_SSH='ssh -F ssh_config' CCM_NOTICE_AFTER=5s
 mkdir bin; ln -s "$BINARY" bin/ccm
-cp -r "$CHECKOUT/tests/boards/site" .
+cp -r "$CHECKOUT/tests/system/boards/site" .
 # The default key exchange takes seconds on an emulated processor.
 printf '%s\n' 'HostName 192.168.1.1' 'User root' 'IdentityFile key' 'IdentityAgent none' 'UserKnownHostsFile known_hosts' \
     'StrictHostKeyChecking accept-new' 'KexAlgorithms curve25519-sha256' >ssh_config

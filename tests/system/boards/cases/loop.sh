@@ -1,7 +1,7 @@
 # A guard always wants a reboot. Its command, `reboot -f`, neither returns nor closes a connection.
 # Right: --host stops after one reboot, and a boot script and the agent after three.
 # Systems: busybox
-. "$CHECKOUT/tests/boards/lib.sh"
+. "$CHECKOUT/tests/system/boards/lib.sh"
 manifest site/site.yaml <<<'- exec: [reboot -f: {reboots: true, unless: test -e /dev/vda, pure: true}]'
 refuses 4 'after a reboot in this call' --host board site/site.yaml; has_boots 2
 refuses 4 'after a reboot in this call' --host board --confirm-within 10m site/site.yaml; has_boots 3

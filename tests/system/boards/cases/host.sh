@@ -1,7 +1,7 @@
 # One call with --host sets up a board that has no ccm.
 # Right: it reboots once, shows its wait, and exits 0. A second call changes nothing.
 # Systems: busybox debian
-. "$CHECKOUT/tests/boards/lib.sh"
+. "$CHECKOUT/tests/system/boards/lib.sh"
 holds rm /usr/bin/ccm
 applies --host board site/site.yaml; says 'still waiting for the reboot'
 cp out.txt first.txt

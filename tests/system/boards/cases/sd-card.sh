@@ -1,7 +1,7 @@
 # Two ARM boards boot copies of the image of examples/sd-card. They have no uplink, and their clocks are a year late.
 # Right: each names itself after its model, reboots once, and lets root in. --host changes nothing. No key or id is shared.
 # Systems: arm
-. "$CHECKOUT/tests/boards/lib.sh"
+. "$CHECKOUT/tests/system/boards/lib.sh"
 MAC=52:54:00:00:00:00
 ip address add 192.168.1.2/24 dev tap0
 setpriv --pdeathsig KILL dnsmasq --no-daemon --conf-file=/dev/null --port=0 --no-ping --dhcp-leasefile="$PWD/leases" --interface=tap0 \

@@ -20,7 +20,7 @@ mount --bind "$kernel/lib/modules/$version" "$root/lib/modules/$version"
 cp "$kernel/boot/config-$version" $root/boot
 
 install -m 0755 "$ccm" $root/usr/bin/ccm
-chroot $root sh -s -- --remove <"${0%/*}/../support/own-files"
+chroot $root sh -s -- --remove <"${0%/*}/../../support/own-files"
 rm -rf $root/etc/ccm
 mkdir -p $root/etc/ccm
 cp "$examples/early/early.yaml" $root/etc/ccm

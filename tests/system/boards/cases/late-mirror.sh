@@ -1,7 +1,7 @@
 # cloud-init gets the user data of examples/first-boot. The mirror comes after the third run, so at least two minutes late.
 # Right: the machine is upgraded in the same boot, and does not say "Ready." before.
 # Systems: cloud
-. "$CHECKOUT/tests/boards/lib.sh"
+. "$CHECKOUT/tests/system/boards/lib.sh"
 mkdir -p app/DEBIAN mirror
 for version in 1 2; do
     printf '%s\n' 'Package: app' "Version: $version" 'Architecture: all' 'Maintainer: A <a@example.org>' 'Description: test' >app/DEBIAN/control
