@@ -59,7 +59,10 @@ fn scripts() -> Outcome {
         &shell::root().join("tests/system/boards"),
         "sh",
     )?);
-    scripts.extend(shell::files(&shell::root().join("tests/docker"), "sh")?);
+    scripts.extend(shell::files(
+        &shell::root().join("tests/system/docker"),
+        "sh",
+    )?);
     let others = [
         ".ci/audit",
         ".ci/promises",

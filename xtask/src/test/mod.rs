@@ -105,7 +105,7 @@ fn quick_cases() -> Outcome {
 
 /// Runs the cases with a real Docker engine. They need Compose 2, which Debian 12 lacks.
 fn docker() -> Outcome {
-    let folder = shell::root().join("tests/docker");
+    let folder = shell::root().join("tests/system/docker");
     cases::run(read(&["--on", "trixie", &folder.to_string_lossy()])?)
 }
 
