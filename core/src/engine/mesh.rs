@@ -75,9 +75,10 @@ pub(super) fn finish(
     let (common, has_changed) = (&*resource.common, taken.would.is_some());
     let Some(mut tunnel) = tunnel else {
         let is_new = has_changed && !is_dry && common.alias.as_deref() == Some(DROP_IN_ALIAS);
-        return Ok(Vec::from_iter(
-            is_new.then(|| tunnel::load_drop_in(host)).flatten(),
-        ));
+        if !is_new {
+            return Ok(Vec::new());
+        }
+        return Ok(Vec::from_iter(tunnel::load_drop_in(host)));
     };
     let changes = match common.node("content").and_then(|node| node.text()) {
         None => false,

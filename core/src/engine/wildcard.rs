@@ -1,11 +1,12 @@
 //! Wildcard references, in which `*` matches any text, including `/`.
 
+use crate::text::bytes;
 pub(super) use crate::text::wildcard::matches;
 use crate::value::{NameMap, NameSet, Text};
 
 /// Whether `reference` contains a wildcard.
 pub(super) fn is_in(reference: &str) -> bool {
-    reference.contains('*')
+    bytes::has(reference, b'*')
 }
 
 /// The names that match `pattern`. Only names that start with the pattern's literal prefix are

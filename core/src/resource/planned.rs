@@ -399,8 +399,10 @@ impl Planned {
 
 /// `type#name`, or `type#alias (alias)`, as log lines show a resource.
 pub(crate) fn title(kind: &Type, name: &str, alias: Option<&str>) -> String {
-    let end = if alias.is_some() { " (alias)" } else { "" };
-    [kind.name, "#", alias.unwrap_or(name), end].concat()
+    match alias {
+        Some(alias) => [kind.name, "#", alias, " (alias)"].concat(),
+        None => [kind.name, "#", name].concat(),
+    }
 }
 
 /// If a resource failed to list its paths, records that it may write anything below its own path.

@@ -58,6 +58,12 @@ pub fn are_equal(one: &[u8], other: &[u8]) -> bool {
     one.len() == other.len() && (0..words.len()).all(is_equal) && rest == other_rest
 }
 
+/// Compares two keys. Most keys differ in length or in their first letter. In code that is
+/// optimised for size, `==` needs a function call to find that out.
+pub(crate) fn is_same_key(one: &str, other: &str) -> bool {
+    one.len() == other.len() && one.as_bytes().first() == other.as_bytes().first() && one == other
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -37,6 +37,7 @@ use alloc::sync::Arc;
 use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::span::{Site, Source, Span};
+use crate::text::bytes::is_same_key;
 use crate::value::{Map, Text, Value, show};
 
 pub use ccm_parser::Style;
@@ -312,9 +313,7 @@ impl Node {
     /// The entry of a key in a mapping, as [`Node::get`].
     #[must_use]
     pub fn entry(&self, key: &str) -> Option<&Entry> {
-        // Compare the lengths first: in code that is optimised for size, `==` needs a function call
-        // for that.
-        let is_key = |entry: &&Entry| entry.key.len() == key.len() && &*entry.key == key;
+        let is_key = |entry: &&Entry| is_same_key(&entry.key, key);
         self.entries()?.iter().find(is_key)
     }
 

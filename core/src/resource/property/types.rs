@@ -59,6 +59,9 @@ impl PropertyType for Field<Text> {
         at.field()
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Text> {
+        if let Self::Ready(text) = self {
+            return Ok(text.clone());
+        }
         // When only paths are needed, evaluate nothing but `source`. Otherwise, as in the
         // reference, only `content` may evaluate to a list or a map.
         let text = match key {

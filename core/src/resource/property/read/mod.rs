@@ -24,6 +24,7 @@ use crate::render::{
 use crate::resource::property::Schema;
 use crate::resource::{Property, Reference, Type};
 use crate::span::{Site, Source, Span};
+use crate::text::bytes::is_same_key;
 use crate::text::time::duration;
 use crate::value::{Int, Map, Text};
 use crate::yaml::{Entry, Node};
@@ -561,12 +562,6 @@ fn entries<'a>(node: &'a Node, known: &dyn Keys, reading: &Reading<'_>) -> Resul
 fn bit_of(key: &str) -> u64 {
     let first = key.as_bytes().first().copied().unwrap_or(0);
     1 << (key.len().wrapping_mul(35).wrapping_add(first.into()) % 64)
-}
-
-/// Compares two keys. Most keys differ in length or in their first letter. In code that is
-/// optimised for size, `==` needs a function call to find that out.
-fn is_same_key(one: &str, other: &str) -> bool {
-    one.len() == other.len() && one.as_bytes().first() == other.as_bytes().first() && one == other
 }
 
 fn find<'a>(entries: &'a [Entry], key: &str) -> Option<&'a Node> {

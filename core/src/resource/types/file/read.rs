@@ -30,7 +30,9 @@ impl File<Field<Text>> {
         if self.backup && self.ensure == Ensure::Directory {
             return Err(block.fault("backup", "`backup` is only for single files"));
         }
-        if self.comment.trim().is_empty() || self.comment.contains(['\n', '\r']) {
+        if self.into.is_some()
+            && (self.comment.trim().is_empty() || self.comment.contains(['\n', '\r']))
+        {
             return Err(block.fault(
                 "comment",
                 "`comment` must be the file's comment prefix, such as \"#\" or \";\"",
