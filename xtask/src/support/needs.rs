@@ -3,10 +3,9 @@
 //! A need has a name, usually that of a program. Rust tests give it in `#[ignore = "needs …"]`, and
 //! cases after `need`. To add one, add a row to [`NEEDS`].
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, Once, PoisonError};
+use std::sync::{Mutex, Once, OnceLock, PoisonError};
 
 use self::Source::{
     Attributes, ByHand, ForCases, ForSlowCases, Go, History, Isolation, Package, Permission,
@@ -257,13 +256,18 @@ pub fn is_for_system(need: &str) -> bool {
     matches!(source(need), Some(ForSlowCases(_) | History(_) | ByHand(_)))
 }
 
-/// Whether this machine has it, after one attempt to get it.
+/// Whether apt installs this need on this machine.
+pub fn is_package(need: &str) -> bool {
+    matches!(source(need), Some(Package(_)))
+}
+
+/// Whether this machine has it, after one attempt to get it. A caller waits only for its own need.
 pub fn get(need: &str) -> bool {
-    static ANSWERS: Mutex<BTreeMap<String, bool>> = Mutex::new(BTreeMap::new());
-    let mut answers = ANSWERS.lock().unwrap_or_else(PoisonError::into_inner);
-    *answers
-        .entry(need.to_owned())
-        .or_insert_with(|| attempt(need))
+    static ANSWERS: [OnceLock<bool>; NEEDS.len()] = [const { OnceLock::new() }; NEEDS.len()];
+    match NEEDS.iter().position(|(name, _)| *name == need) {
+        Some(row) => *ANSWERS[row].get_or_init(|| attempt(need)),
+        None => attempt(need),
+    }
 }
 
 /// Gets every package that a test may install on this machine, as far as that is possible.
@@ -318,6 +322,8 @@ fn add_target(target: &str) -> Outcome {
 
 fn install(package: &str) -> Outcome {
     static UPDATE: Once = Once::new();
+    static APT: Mutex<()> = Mutex::new(());
+    let _guard = APT.lock().unwrap_or_else(PoisonError::into_inner);
     let apt = |words: &[&str]| {
         let mut apt = Command::new("apt-get");
         apt.env("DEBIAN_FRONTEND", "noninteractive");

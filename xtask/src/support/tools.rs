@@ -62,7 +62,9 @@ impl Tool {
             return Ok(path);
         }
         let mut go = Command::new("go");
-        go.args(["install", &format!("{}@v{}", self.module, self.version)]);
+        // Debug information only slows the build down.
+        go.args(["install", "-gcflags=all=-dwarf=false", "-ldflags=-s -w"]);
+        go.arg(format!("{}@v{}", self.module, self.version));
         shell::run(go.env("GOBIN", shell::tools())).with_context(|| self.advice())?;
         Ok(shell::tools().join(self.name))
     }

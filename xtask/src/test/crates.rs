@@ -47,12 +47,12 @@ pub fn build() -> Outcome {
     shell::run(shell::cargo_for_tests("test").arg("--no-run"))
 }
 
-/// Gets the programs of the usual tests, as far as that is possible.
-pub fn get_needs() -> Outcome {
+/// Installs the packages of the usual tests, as far as that is possible.
+pub fn install_packages() -> Outcome {
     let source = sources(FOLDERS)?;
     let named = ignored(&source)?.into_iter().flat_map(|test| test.needs);
     for need in named.chain([COUNTER]) {
-        if !needs::is_for_system(need) {
+        if needs::is_package(need) {
             needs::get(need);
         }
     }

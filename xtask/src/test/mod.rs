@@ -43,10 +43,10 @@ type Part = (&'static str, &'static [&'static str], fn() -> Outcome);
 /// The parts that run for every change.
 #[rustfmt::skip]
 const USUAL: &[Part] = &[
-    ("build", &[], crates::build),
-    ("crates", &[], || crates::run(Tier::Quick)),
-    ("doc-tests", &[isolation::NEED], crates::documentation),
     ("xtask", &[], crates::xtask),
+    ("build", &[], crates::build),
+    ("doc-tests", &[isolation::NEED], crates::documentation),
+    ("crates", &[], || crates::run(Tier::Quick)),
     ("scenarios", &[], || scenarios::run(read(&["--jobs", "8"])?)),
     ("cases", cases::NEEDS, quick_cases),
     ("powercut", REPLAY, || powercut::run(read(&["--quick"])?)),
@@ -99,7 +99,7 @@ const ZIG: &str = "cargo-zigbuild";
 /// Runs the quick cases, after installing what the tests beside them need: the copies of the cases
 /// must not see this machine in the middle of an installation.
 fn quick_cases() -> Outcome {
-    crates::get_needs()?;
+    crates::install_packages()?;
     cases::run(read(&[])?)
 }
 
@@ -158,17 +158,27 @@ pub fn run(flags: Flags) -> Outcome {
         started: AtomicUsize::new(0),
         total: parts.len(),
     };
+    // Much of the build uses one core, so Go and apt work beside it. A test waits for what it needs.
+    let installation = flags.only.is_empty().then(|| {
+        thread::spawn(|| ["nats-server", "nats"].map(needs::get));
+        thread::spawn(crates::install_packages)
+    });
     let (mut rows, mut lanes) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
     for part @ &(name, needs, _) in parts {
         // Before any lane starts: the copies of the cases must not see an installation under way.
         if !left_out::can_run(&format!("the whole part {name}"), needs) {
             progress.announce(name);
             rows.push((name, Ok("left out".to_owned()), Duration::ZERO));
-        } else if name == "build" {
+        } else if matches!(name, "xtask" | "build") {
             rows.push(progress.row(part));
         } else {
             lanes.entry(lane(part, &flags)).or_default().push(part);
         }
+    }
+    if let Some(thread) = installation {
+        thread
+            .join()
+            .map_err(|_| anyhow!("the installation has panicked"))??;
     }
     if flags.system && lanes.len() > 1 {
         // A single test may need a package that its part does not list.
