@@ -308,12 +308,13 @@ fn version() -> Result<String> {
     Ok(line.trim_end_matches('"').to_owned())
 }
 
-/// The time of the last commit; zero outside a checkout.
+/// `SOURCE_DATE_EPOCH`, or else the time of the last commit; zero outside a checkout.
 fn commit_time() -> u64 {
     let mut git = std::process::Command::new("git");
     git.args(["log", "-1", "--format=%ct"])
         .current_dir(shell::root());
-    shell::output(&mut git)
+    std::env::var("SOURCE_DATE_EPOCH")
+        .or_else(|_| shell::output(&mut git))
         .ok()
         .and_then(|text| text.trim().parse().ok())
         .unwrap_or(0)
