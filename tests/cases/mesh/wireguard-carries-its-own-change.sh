@@ -1,6 +1,6 @@
 # The operator at desk pushes to the hub gw through the tunnel, and removes a laptop. Each machine has its own network namespace.
 # Right: the push survives, also as a trial. The laptop then reaches nobody, unless the trial is undone.
-# Tier: slow
+# Tier: system
 . "$LIB/ssh.sh"
 . "$LIB/wireguard-quick.sh"
 need busybox

@@ -1,6 +1,6 @@
 # The first of three servers loses its peers while an agent is connected to it. It still accepts clients, and has old replicas.
 # Right: everybody who knows another server reads and writes there. Whoever knows only that server can read, but not publish.
-# Tier: slow
+# Tier: system
 . "$LIB/nats-divided.sh"
 cluster 3 1
 context CCM admin "$(urls 1 2 3)"; context BOARD board "$(urls 1 2 3)"

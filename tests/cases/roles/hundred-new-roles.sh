@@ -1,6 +1,6 @@
 # Applies ten and a hundred new roles, each with three files and a refresh.
 # Right: the hundred take at most twelve times the instructions of the ten.
-# Tier: slow
+# Tier: system
 need valgrind
 mkdir role
 manifest role/manifest.yaml <<'EOF'

@@ -1,6 +1,6 @@
 # A trial over ssh changes one file. The flash takes longer for the copy of ccm than the trial's time.
 # Right: the time starts after the copy, and the trial is kept.
-# Tier: slow
+# Tier: system
 . "$LIB/flash.sh"
 . "$LIB/ssh.sh"
 need systemctl strip
