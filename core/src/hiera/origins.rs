@@ -126,8 +126,14 @@ impl Layer<'_> {
         for (key, value) in map.entries() {
             let entry = index.get(key).map(|number| &written[*number]);
             let at = entry.map(|it| it.span).or(at);
+            // The key of a built map may come from a secret.
+            let is_built = self.is_private && !self.source.is_private();
             entries.push((
-                key.clone(),
+                if is_built {
+                    self.secrets.hide(key).into()
+                } else {
+                    key.clone()
+                },
                 self.value(value, entry.map(|it| &it.value), at),
             ));
         }

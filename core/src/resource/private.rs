@@ -12,7 +12,7 @@ use super::property::common::Probe;
 use super::{Common, Details, Fields, HealthCheck, Planned, Ready, Reference, Type};
 use crate::collect::CollectSmall;
 use crate::text::secret::Secrets;
-use crate::value::Text;
+use crate::value::{Map, Text, Value};
 
 impl Planned {
     /// A copy of this resource without private values, for display.
@@ -96,8 +96,30 @@ pub(super) fn hide_fields(fields: &mut Fields, of: &Common) {
     // private data.
     const WORDS: [&str; 4] = ["ensure", "mode", "provider", "type"];
     let names: Vec<&str> = of.typed_texts().chain([&*of.name]).collect_small();
-    for (_, value) in fields.iter_mut().filter(|(key, _)| !WORDS.contains(key)) {
+    for (key, value) in fields.iter_mut().filter(|(key, _)| !WORDS.contains(key)) {
         *value = of.private.hide_in(value, &names);
+        if !of.private.is_empty() && matches!(*key, "data" | "values" | "options" | "headers") {
+            *value = hide_keys(value, of);
+        }
+    }
+}
+
+/// Redacts private values in the keys of a user's maps. A key that the manifest spells out stays.
+fn hide_keys(value: &Value, of: &Common) -> Value {
+    let entry = |(key, inner): (&Text, &Value)| {
+        let (shown, source) = (of.private.hide(key), &of.site.source);
+        let stays = *shown == **key || (!source.is_printed() && source.text().contains(&**key));
+        (
+            if stays { key.clone() } else { shown.into() },
+            hide_keys(inner, of),
+        )
+    };
+    match value {
+        Value::Map(map) => Value::Map(Map::from_entries(map.iter().map(entry).collect_small())),
+        Value::List(items) => {
+            Value::list(items.iter().map(|item| hide_keys(item, of)).collect_small())
+        }
+        scalar => scalar.clone(),
     }
 }
 

@@ -9,8 +9,9 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::manifest::Inputs;
+use crate::text::scan::is_word;
 use crate::text::secret::Secrets;
-use crate::value::{Map, NameMap, NameSet, Text, Value, show};
+use crate::value::{Map, NameMap, NameSet, Text, Value, json, show};
 
 /// The secrets among the values of one manifest.
 pub(super) struct Privacy {
@@ -21,6 +22,8 @@ pub(super) struct Privacy {
     built: NameSet,
     /// The lines that a result may merely copy, from its template or from the data that it reads.
     copied: NameSet,
+    /// The keys that a result may merely copy. They are no secrets, also within a secret in JSON.
+    copied_keys: NameSet,
     /// For each path that a document has read, whether the value has a secret.
     cache: NameMap<bool>,
 }
@@ -33,6 +36,7 @@ impl Privacy {
             private_data: private_data.cloned().unwrap_or_default(),
             built: NameSet::default(),
             copied: NameSet::default(),
+            copied_keys: NameSet::default(),
             cache: NameMap::default(),
         }
     }
@@ -55,6 +59,14 @@ impl Privacy {
             private.add(line)
         });
         let mut is_secret = own.as_ref() == Some(&value);
+        visit_keys(&value, &mut |key| {
+            is_secret |= self.built.contains(key);
+            self.copied_keys.add(key);
+        });
+        let json = value.as_text().and_then(|text| json::parse(text).ok());
+        visit_keys(&json.unwrap_or_default(), &mut |key| {
+            self.copied_keys.add(key)
+        });
         visit_lines(&value, &mut |line| {
             if private.contains(line)
                 || self.built.contains(line)
@@ -78,6 +90,14 @@ impl Privacy {
         {
             self.copied.add(literal);
         }
+        template
+            .split(|letter| !is_word(letter))
+            .for_each(|word| self.copied_keys.add(word));
+        visit_keys(result, &mut |key| {
+            if !self.copied.contains(key) && !self.copied_keys.contains(key) {
+                self.built.add(key);
+            }
+        });
         visit_lines(result, &mut |line| {
             if !self.copied.contains(line) {
                 self.built.add(line);
@@ -112,5 +132,16 @@ fn visit_lines(value: &Value, visit: &mut dyn FnMut(&str)) {
             text.lines().filter(|line| !line.is_empty()).for_each(visit);
         }
         Value::Null | Value::Bool(_) => {}
+    }
+}
+
+/// Visits the keys of all maps in a value.
+fn visit_keys(value: &Value, visit: &mut dyn FnMut(&str)) {
+    for (key, inner) in value.as_map().into_iter().flat_map(Map::iter) {
+        visit(key);
+        visit_keys(inner, visit);
+    }
+    for item in value.as_list().unwrap_or_default() {
+        visit_keys(item, visit);
     }
 }
