@@ -18,6 +18,8 @@ struct Site {
     top: String,
     /// The paths and texts of the shared files.
     files: Vec<(&'static str, &'static str)>,
+    /// Files that only the role lists.
+    unlisted: Vec<(&'static str, &'static str)>,
     role: Option<Role>,
     secrets: Map,
     hiera: Map,
@@ -80,7 +82,7 @@ impl Site {
     /// Returns the machine after a run, and all warnings and errors.
     fn run(&self, key: &str) -> (Memory, String) {
         let mut host = machine();
-        for (path, text) in &self.files {
+        for (path, text) in self.files.iter().chain(&self.unlisted) {
             let folder = if path.starts_with('/') { "" } else { "/site/" };
             host.place_file(&[folder, path].concat(), text);
         }
@@ -450,6 +452,41 @@ overrides: {canary-4471: {seen: secret}}";
             site.role("", "", path).warnings_with("seen", "none");
         }
     }
+}
+
+#[test]
+fn a_level_of_a_role_sees_what_an_inherited_value_is_without_final_values() {
+    let level = "
+data: {size: small}
+hierarchy: {order: ['${ Data.app?.stage ?? `none` }']}
+overrides: {live: {size: large}, canary-4471: {size: secret}}";
+    let with = |top, all| {
+        let mut site = site(top).shared("all", all).role("", "", "levels");
+        site.unlisted.push(("levels", level));
+        site.secrets(TOKEN)
+    };
+    let beside = "data: {app: {stage: live, port: '${ Data.port ?? 80 }'}}";
+    with("data: {port: 80}", beside).gives("size", "large");
+    with("data: {port: 80, app: {stage: test}}", beside).gives("size", "small");
+    with(
+        "data: {env: live}",
+        "data: {app: {stage: '${ Data.env ?? `live` }'}}",
+    )
+    .gives("size", "large");
+    let secret = "data: {app: {stage: '${ Data.token }'}}";
+    with("", secret).warns("size", "small", "app is built from other data");
+    with(secret, beside).warnings_with("size", "small");
+}
+
+#[test]
+fn a_computed_name_beside_an_unset_key_finds_an_earlier_value() {
+    site("data: {forced: null}")
+        .shared("all", "data: {port_web: 80}")
+        .shared(
+            "later",
+            "data: {port: '${ Data.forced ?? Data[`port_` + `web`] }'}",
+        )
+        .gives("port", "80");
 }
 
 #[test]

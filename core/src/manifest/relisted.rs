@@ -114,6 +114,7 @@ fn resolve(
             data: seen.clone(),
             keys: seen.clone(),
             built_keys: context.inherited.built_keys.clone(),
+            layers: context.inherited.layers.clone(),
             ..Shared::default()
         },
         ..context

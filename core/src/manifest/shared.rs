@@ -247,6 +247,7 @@ impl SharedFiles {
             context.build(own, &[])?;
             return Ok(Some(shared));
         }
+        let fixed = own.data().clone();
         let units = context.build(own, &self.0)?;
         let (mut shared, steps) = self.merge(units, own, context)?;
         for step in &steps {
@@ -255,6 +256,7 @@ impl SharedFiles {
                 file: (!step.reads.0.is_empty()).then(|| step.file.yaml.clone()),
                 data: step.data.clone(),
                 seen: step.seen.clone(),
+                fixed: Map::new(),
                 finals: step.finals.clone(),
                 result: shared.data.clone(),
             });
@@ -262,6 +264,7 @@ impl SharedFiles {
         let (own, warnings) = (&own.draft.resolved, &mut own.warnings_of_files);
         shared.layers.push(Layer {
             data: picked(&own.data, &shared.keys),
+            fixed,
             ..Layer::default()
         });
         let search = suspects::Search {

@@ -76,6 +76,8 @@ pub(crate) struct Layer {
     pub(crate) data: Map,
     /// The earlier values that the file has seen, if it reads any.
     pub(crate) seen: Map,
+    /// For a manifest: its own data before any value was built.
+    pub(crate) fixed: Map,
     /// The final values that the file has read.
     pub(crate) finals: Map,
     /// The shared values of the manifest that has resolved the file.

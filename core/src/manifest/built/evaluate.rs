@@ -328,10 +328,11 @@ impl<'a> Builder<'_, '_, 'a> {
         }
         // A shared file finds only earlier values by a computed name.
         let has_no_earlier = self.earlier[node.unit].data.is_empty() && !self.context.is_open;
-        if reads.has(&[]) && (has_no_earlier || !found.is_empty()) {
+        let has_final = found.iter().any(|(_, value)| *value != Value::Null);
+        if reads.has(&[]) && (has_no_earlier || has_final) {
             gap = Some(Gap::AllData);
         }
-        if is_built || found.iter().any(|(_, value)| *value != Value::Null) {
+        if is_built || has_final {
             self.units[node.unit].built_keys.insert(node.key.clone());
         }
         (overlay::layered(found, &self.earlier[node.unit].data), gap)
@@ -378,8 +379,9 @@ impl<'a> Builder<'_, '_, 'a> {
             }
             Some(mistake) => {
                 unit.slips.truncate(earlier_slips);
-                // On another machine, a file may come before this first one.
-                let is_plain = node.unit != MANIFEST && reads.has(&[]) && data.is_empty();
+                // The name may be that of an earlier value, here or on another machine.
+                let may_be_earlier = data.is_empty() || !self.earlier[node.unit].data.is_empty();
+                let is_plain = node.unit != MANIFEST && reads.has(&[]) && may_be_earlier;
                 let slip = Error::invalid(mistake);
                 resolved.warn_of_value(if is_plain { slip.into_plain() } else { slip }, part);
             }

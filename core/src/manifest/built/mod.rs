@@ -212,6 +212,36 @@ impl Context<'_> {
         }
     }
 
+    /// The inherited values as they are without any final value. This resolves the callers' files
+    /// again, so it is only done if one of the `files` needs a built key in that form.
+    fn confined_of_callers(self, files: &[SharedFile]) -> Result<Map> {
+        let (inputs, built, mut data) = (self.inputs, &self.inherited.built_keys, Map::new());
+        let mut reads = files.iter().flat_map(|file| &file.confined_reads.0);
+        if !reads.any(|path| {
+            path.first()
+                .map_or(!built.is_empty(), |key| built.contains(key))
+        }) {
+            return Ok(data);
+        }
+        let layers = &self.inherited.layers;
+        for (at, layer) in layers.iter().enumerate() {
+            let manifest = layers[at..].iter().find(|layer| layer.path.is_none());
+            let own = picked(&manifest.unwrap_or(layer).fixed, &data);
+            let seen = merge::only_maps(data.clone(), own);
+            data = match &layer.file {
+                Some(file) => {
+                    let (file, slips) = (hiera::Document::of_parsed(file)?, Rc::default());
+                    let unit =
+                        Unit::begin(&file, Some(&seen), files, inputs, &slips, &|_, _| true)?;
+                    merge::only_maps(data, unit.data().clone())
+                }
+                None if layer.path.is_some() => merge::only_maps(data, layer.data.clone()),
+                None => seen,
+            };
+        }
+        Ok(data)
+    }
+
     fn begin_files<'a>(
         self,
         manifest: &Unit<'a>,
@@ -226,8 +256,9 @@ impl Context<'_> {
         // The keys whose earlier values are not known yet.
         let mut waiting = inherited.built_keys.clone();
         manifest.postponed.keys().for_each(|key| waiting.add(key));
+        let confined = self.confined_of_callers(files)?;
         for key in inherited.built_keys.iter() {
-            data.insert(key.clone(), Value::Null);
+            data.insert(key.clone(), confined.get(key).cloned().unwrap_or_default());
         }
         for (at, file) in files.iter().enumerate() {
             let view = View {
