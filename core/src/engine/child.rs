@@ -32,7 +32,7 @@ use crate::text::folder::Folder;
 use crate::text::secret::hide_credentials;
 use crate::text::sha256;
 use crate::value::Text;
-use crate::yaml::Node;
+use crate::yaml::{Entry, Node};
 
 /// A child manifest that is parsed, but not evaluated yet.
 pub(super) struct Child<'a> {
@@ -176,11 +176,16 @@ pub(super) fn is_mistyped(
         } else {
             // An error about the whole resource may come from its name or any property.
             let is_general = place == item.span || place == item.body.span;
-            let mut parts = maps.map(|map| map.span).chain([item.span]);
+            let mut parts = maps.clone().map(|map| map.span).chain([item.span]);
             if is_general {
                 parts.all(is_literal)
             } else {
+                // So may an error that names another property, as in "`mkfs` needs `device`".
+                let mut entries = maps.flat_map(|map| map.entries().unwrap_or_default());
+                let is_cause =
+                    |entry: &Entry| text.contains(&*entry.key) && !is_literal(entry.value.span);
                 is_literal(place)
+                    && (text.starts_with("unknown property") || !entries.any(is_cause))
             }
         }
     })

@@ -38,3 +38,5 @@ for lack in '"{{ Data.path ?? `` }}": {content: x, replace: false}' \
     manifest setup.yaml <<<"- file: [$lack]"
     touch /srv/app/key; applies; has_text <(ls /srv/app) a
 done
+manifest setup.yaml <<<"$SEED"$'\n''- mount: [/mnt/x: {ensure: mounted, device: "{{ Data.disk ?? `` }}", fstype: ext4, mkfs: true}]'
+touch /srv/app/stray; applies; has_text <(ls /srv/app) a
