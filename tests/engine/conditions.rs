@@ -163,6 +163,7 @@ fn a_condition_with_the_wrong_answer_warns() {
 fn the_nearest_right_conditions_hold_without_a_word() {
     for condition in [
         "succeeds(['blkid', Data.disk])",
+        "!succeeds(['docker', 'Tags[].[[Key,Value]]', '[[ Item -gt 0 ]]'])",
         "!succeeds(['docker', '{{.State}} {{ .data.key }} {{end}} [[Item]] {{ Database }}'])",
         "fileExists(template('/{{ Data.disk }}'))",
         "fileExists('/' + replace(file('/sda'), '{{ Data.disk }}', Item))",

@@ -219,6 +219,7 @@ impl<'a> Search<'a> {
 /// as `shellQuote(`. Returns the position of the variable with its members.
 fn variable(code: &mut Cursor<'_>, takes_dot: bool) -> Option<Span> {
     let may_be_shell = code.looking_at("${") && !code.looking_at("${ ");
+    let is_jet = code.looking_at("[[");
     ["{{", "${", "[["].iter().find(|left| code.eat_str(left))?;
     let mut function = "";
     loop {
@@ -237,9 +238,13 @@ fn variable(code: &mut Cursor<'_>, takes_dot: bool) -> Option<Span> {
         let is_same =
             |own: &&str| *own == name || ((is_key || has_dot) && own.eq_ignore_ascii_case(name));
         let is_of_shell = may_be_shell && !has_member && function.is_empty();
-        // `[[Item]]` is a table of TOML.
-        let is_table = !has_member && code.looking_at("]]");
-        return (VARIABLES.iter().any(is_same) && !is_of_shell && !is_table)
+        // `[[Item]]` is TOML, `[[Key,Value]]` JMESPath, and `[[ Item -gt 0 ]]` bash.
+        let is_foreign = is_jet
+            && !has_member
+            && function.is_empty()
+            && !code.looking_at(" ]]")
+            && !code.looking_at(" |");
+        return (VARIABLES.iter().any(is_same) && !is_of_shell && !is_foreign)
             .then(|| code.span(start));
     }
 }
