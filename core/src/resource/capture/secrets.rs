@@ -298,7 +298,13 @@ fn has_inner_secret(line: &str, references: &References) -> bool {
             None if sign == ">" && !after.starts_with("<![CDATA[") => after.split('<').next(),
             None => after.split([' ', '\t', ',', '&', '=', '"', '\'']).next(),
         };
-        references.is_secret(name, value.unwrap_or_default().trim_end())
+        let value = value.unwrap_or_default().trim_end();
+        // A shell joins a reference with the text after a quote, as in `"${TOKEN}"x`.
+        let rest = after.split_once(value).map_or("", |(_, rest)| rest);
+        let is_joined = rest
+            .trim_start_matches(QUOTES)
+            .starts_with(|next: char| !next.is_whitespace() && !",;&)]}<>/".contains(next));
+        references.is_secret(name, value) || (is_joined && references.has(value))
     })
 }
 
