@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Result};
-use crate::names::Fuel;
+use crate::names::{Fuel, Notice};
+use crate::span::{Source, Span};
 use crate::value::{Text, Value};
 
 use super::{Builtin, Call, Check, Overload, Type, counted, refused};
@@ -377,6 +378,13 @@ fn sort(call: &mut Call<'_>) -> Result<Val> {
         Some(order) => descending(order)?,
         None => false,
     };
+    if matches!(call.argument(0), Val::Plain(Value::Map(map)) if !map.is_empty()) {
+        let notice =
+            Notice::Plain("sort() of a map gives an empty list: write keys(MAP), which is sorted");
+        call.scope
+            .functions
+            .notice(notice, Source::anonymous("").at(Span::point(0)))?;
+    }
     let (items, fuel) = (call.argument(0).items(), call.scope.fuel);
     let Some(items) = items.filter(|items| !matches!(items, Items::Bytes(_))) else {
         return Ok(Val::list(Vec::new()));
