@@ -415,7 +415,10 @@ fn read_manifest(
         }
         Err(error) if error.missing().is_some() => Content::Unknown(Gap::Missing),
         Err(error)
-            if is_skipped && !is_remote(name) && is_mistyped(name, &error, &env, &run, stage) =>
+            if crate::parts::WRITES_FILES
+                && is_skipped
+                && !is_remote(name)
+                && is_mistyped(name, &error, &env, &run, stage) =>
         {
             Content::Unknown(Gap::Mistyped)
         }

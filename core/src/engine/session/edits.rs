@@ -14,6 +14,7 @@ use crate::engine::event::Properties;
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Plan, Stage, wildcard};
 use crate::host::Host;
+use crate::parts::WRITES_FILES;
 use crate::resource::{Planned, Reference, TYPES, Type};
 use crate::text::path;
 use crate::value::{NameMap, NameSet};
@@ -38,7 +39,7 @@ impl Session {
         event: &Event,
         host: &dyn Host,
     ) {
-        if !event.outcome.changed {
+        if !WRITES_FILES || !event.outcome.changed {
             return;
         }
         for key in self.keys_of(resource, event, host) {
@@ -103,7 +104,7 @@ pub(in crate::engine) fn warn_of_missed_edits(
     stage: &mut Stage<'_>,
 ) {
     let session = &*stage.session;
-    if session.edits.0.is_empty() || subscriber.common.subscribe.is_empty() {
+    if !WRITES_FILES || session.edits.0.is_empty() || subscriber.common.subscribe.is_empty() {
         return;
     }
     let refreshed = match event.and_then(|event| Some((event, event.properties.as_ref()?))) {
