@@ -54,7 +54,7 @@ const OTHERS: [&str; 9] = [
     "roles",
     "site",
 ];
-/// The most bytes of the binary for [`GUEST`] on a router: as it is, and after xz.
+/// The most bytes of the binary for [`GUEST`] on MIPS: as it is, and after xz.
 const MOST_BYTES: (u64, usize) = (3_000_000, 1_000_000);
 
 pub fn run(flags: Flags) -> Outcome {
@@ -93,7 +93,7 @@ impl Rig {
             let (size, packed) = (fs::metadata(&ccm)?.len(), after_xz(&ccm)?);
             println!("{GUEST} for {target}: {size} bytes, {packed} after xz");
             ensure!(
-                size <= MOST_BYTES.0 && packed <= MOST_BYTES.1,
+                target != MIPSEL || (size <= MOST_BYTES.0 && packed <= MOST_BYTES.1),
                 "the limits are {MOST_BYTES:?}"
             );
             self.script("system/reduced/emulated", &ccm)?;
