@@ -38,7 +38,8 @@ _ccm() {
 @ARGUMENTS@        *) ;;
     esac
     case "$at $previous" in
-@VALUES@        @VALUED@) return ;;
+@VALUES@        *' --host') COMPREPLY=($(compgen -W "$(sed -n '/[^[:alnum:][:space:]._-]/d; s/^[[:space:]]*[Hh]ost[[:space:]]//p' ~/.ssh/config 2>/dev/null)" -A hostname -- "$word")); return ;;
+        @VALUED@) return ;;
         *) [[ $word == -* ]] && words=$flags ;;
     esac
     COMPREPLY=($(compgen -W "$words" -- "$word"))
@@ -84,7 +85,7 @@ complete -o default -F _ccm ccm
 pub(super) fn zsh(positions: &[Position]) -> String {
     const SCRIPT: &str = r#"#compdef ccm
 _ccm() {
-    local at='' word
+    local at='' word previous=$words[CURRENT-1]
     local -a flags commands values
     local -i i arguments=0
     for ((i = 2; i < CURRENT; i++)); do
@@ -101,11 +102,13 @@ _ccm() {
     case "$at $arguments" in
 @ARGUMENTS@        (*) ;;
     esac
-    case "$at $words[CURRENT-1]" in
-@VALUES@        (@VALUED@) _files; return ;;
+    compset -P 1 '--*=' && previous=${IPREFIX%=}
+    case "$at $previous" in
+@VALUES@        (*' --host') compset -P '*@'; _ssh_hosts; return ;;
+        (@VALUED@) _files; return ;;
         (*) ;;
     esac
-    if [[ $words[CURRENT] == -* ]]; then
+    if [[ $PREFIX == -* ]]; then
         _describe -o flag flags
     elif (( $#values )); then
         compadd -a values
@@ -208,6 +211,9 @@ end
             let values = position.values.iter().find(|(name, _)| *name == flag.long);
             let value = match (syntax::value(flag), values) {
                 (None, _) => String::new(),
+                (Some(_), None) if flag.long == "--host" => {
+                    " -x -a '(__fish_complete_user_at_hosts)'".to_owned()
+                }
                 (Some(_), None) => " -r".to_owned(),
                 (Some(_), Some((_, words))) => format!(" -x -a '{}'", words.join(" ")),
             };

@@ -183,7 +183,7 @@ fn of_type(kind: &Type) -> Value {
         if property.name == "provider" && !offers.is_empty() {
             let names: Vec<&str> = offers.iter().map(|offer| offer.name).collect_small();
             // Other names stay valid: a resource that is skipped may have any provider.
-            schema = words_or(&names, SCALAR);
+            schema = words_or(&names, r#"{"not": {"type": ["array", "object"]}}"#);
             schema.insert("description", property.about.trim());
         }
         properties.insert(property.name, schema);
@@ -264,6 +264,10 @@ fn of_property(property: &Property) -> Value {
     };
     schema.insert("description", property.about.trim());
     if let Some(default) = (property.default)() {
+        // With only a default, an editor would complete `parents` to `parents: false`.
+        if let Value::Bool(default) = default {
+            schema.insert("examples", vec![Value::Bool(!default)]);
+        }
         schema.insert("default", default);
     }
     Value::Map(schema)
@@ -280,7 +284,7 @@ fn of(schema: Schema) -> Map {
         // Apart from the keywords, accept only a template.
         Schema::Words(words, None) => words_or(
             words,
-            r#"{"type": "string", "pattern": "\\{\\{|\\$\\{"}, {"type": "null"}"#,
+            r#"{"type": ["string", "null"], "pattern": "\\{\\{|\\$\\{"}"#,
         ),
         Schema::Flag => or_expression("boolean", "true or false"),
         // With `integer` first, an editor would complete `uid` to `uid: 0`.
@@ -320,7 +324,8 @@ fn or_expression(kind: &str, expected: &str) -> Map {
     schema
 }
 
-/// Builds a schema that accepts the `words`, and the alternatives in `others`.
+/// Builds a schema that accepts the `words`, and the schema `others`. With a third alternative, or
+/// with a `title` at the top, an editor's hover would start with a list of titles.
 fn words_or(words: &[&str], others: &str) -> Map {
     let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect_small();
     let words = words.join(", ");

@@ -23,6 +23,7 @@ in_zsh() {
         zpty -wn shell "$1"; zpty -r shell' zsh "$1"$'\t\cT' >/dev/null
     awk '{ print $NF }' line.txt
 }
+mkdir -p ~/.ssh; printf 'Host %s\n' '*' 'nas gatehouse' >~/.ssh/config
 while IFS=: read -r line word; do
     for shell in bash fish zsh; do
         got=$("in_$shell" "$line" </dev/null)
@@ -46,5 +47,11 @@ ccm help mesh pub:publish
 ccm reg wa:watch
 ccm ensure svc web sto:stopped
 ccm apply --format js:json
+ccm apply --host gateh:gatehouse
 ccm mesh apply --registration-destination je:jetstream
 LINES
+touch board.yaml
+for word in --format=json --facts=board.yaml --host=root@gatehouse; do
+    got=$(in_zsh "ccm apply ${word%??}" </dev/null)
+    [ "$got" = "$word" ] || fail "zsh offers '$got' for $word"
+done

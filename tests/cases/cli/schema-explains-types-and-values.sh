@@ -10,4 +10,6 @@ has "a message for each pattern of a property" '[.. | .properties? | objects | .
 # The editor inserts 0 for a property whose first type is a number: `uid: 0` is root.
 has "integers without a suggested 0" '[.. | .type? | arrays | select(index("integer"))] | length > 5 and all(.[0] == "string")'
 has "text without the offers true and false" '[.definitions.file.properties.owner, .properties.ccm.properties.pre_message | ., .anyOf[]? | .type] | flatten | index("string") and (index("boolean") | not)'
+has "a second proposal for a switch, so that its default is not inserted" '.definitions.file.properties.parents.examples == [true]'
+has "a hover without a repeated title" 'has("title") | not'
 [ -z "$lacks" ] || fail "the schema lacks:$lacks"
