@@ -112,8 +112,12 @@ fn composed_files_create_their_parent_directories() {
     let facts = &example[..example.find("resources:").unwrap()];
     let path = folder.path("etc/dnsmasq.d/mesh.conf");
     let module = facts.replace(
-        "path: /etc/dnsmasq.d/mesh.conf",
-        &format!("path: {path}\n    {}", owner().replace(", ", "\n    ")),
+        "path: /etc",
+        &format!(
+            "{}\n    path: {}",
+            owner().replace(", ", "\n    "),
+            folder.path("etc")
+        ),
     );
     std::fs::create_dir_all(folder.path("modules/dnsmasq")).unwrap();
     folder.file("modules/dnsmasq/module.yaml", module);
