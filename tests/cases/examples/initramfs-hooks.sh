@@ -26,6 +26,12 @@ for call in initramfs-tools/hook 'dracut/module-setup.sh; install' 'mkinitcpio/i
     has_text packed.txt 'early.yaml site.pub'
 done
 
+install -m 600 /dev/null /etc/ccm/site.yaml
+for mask in 0022:1 0077:0; do
+    DESTDIR=$(mktemp -d) ends 0 sh -c "umask ${mask%:*}; . $examples/initramfs-tools/hook"
+    has_text <(grep -c 'every user can read /etc/ccm/site.yaml' out.txt) "${mask#*:}"
+done
+
 # Secrets are decrypted with the key on the root.
 need age age-keygen
 mkdir -p "$root/etc/choria/ccm"; quietly age-keygen -o "$root/etc/choria/ccm/identity"

@@ -31,6 +31,7 @@ initramfs-tools)
     install -D -m 0755 "$examples/initramfs-tools/init-bottom" $root/etc/initramfs-tools/scripts/init-bottom/ccm
     echo MODULES=list >$root/etc/initramfs-tools/conf.d/ccm-test
     printf '%s\n' virtio_pci virtio_blk >$root/etc/initramfs-tools/modules
+    echo UMASK=0077 >>$root/etc/initramfs-tools/initramfs.conf
     chroot $root mkinitramfs -o /initramfs "$version"
     ;;
 dracut)
@@ -45,4 +46,5 @@ dracut)
     exit 1
     ;;
 esac
+[ "$(stat -c %a $root/initramfs)" = 600 ] || { echo "other users can read the initramfs" >&2; exit 1; }
 cp $root/initramfs "$output"
