@@ -49,6 +49,27 @@ fn drifted() -> Folder {
 }
 
 #[test]
+fn no_marks_stand_below_a_secret_for_another_property() {
+    let folder = site(&["file: {name: DIR/a, content: hush, owner: no-such-user}"]);
+    let text = shown(&folder, &[], &UTF8, 80);
+    assert!(
+        text.contains("unknown user") && text.contains("(not shown"),
+        "{text}"
+    );
+    assert!(!text.contains('^') && !text.contains("hush"), "{text}");
+}
+
+#[test]
+fn mesh_check_reports_its_success_only_on_a_terminal() {
+    let folder = user_folder();
+    folder.file("mesh.yaml", "nodes: {gw: {}}\n");
+    let call = || user(&folder, &["mesh", "check"]);
+    assert_eq!(screen(&mut call(), 80).1.trim(), "No mistakes found.");
+    let piped = call().output().unwrap();
+    assert!(piped.status.success() && piped.stdout.is_empty());
+}
+
+#[test]
 fn a_terminal_shows_what_differed_and_one_line_of_summary() {
     let folder = drifted();
     assert_eq!(
@@ -100,7 +121,7 @@ fn a_failure_shows_its_output_its_place_and_what_was_skipped() {
         "exec: {name: ill, command: /bin/true, health_checks: [{name: c, command: \"sh -c 'echo slow; exit 2'\"}]}",
     ]);
     let text = shown(&folder, &[], &UTF8, 80);
-    let start = "failed   exec#bad   exit code 3 not in allowed returns [0]\n           stdout: no\n  m.yaml:3:";
+    let start = "failed   exec#bad   the command ended with exit code 3\n           stdout: no\n  m.yaml:3:";
     assert!(text.starts_with(start), "{text}");
     assert!(
         text.contains("\nskipped  exec#next  requires exec#bad\nfailed "),

@@ -103,7 +103,7 @@ fn a_machine_that_the_record_lacks_is_refused() {
     let fault = mesh.compose("node01", &mesh.network()).unwrap_err();
     assert_eq!(
         fault.to_string(),
-        "the record has no machine node01, did you mean node001?"
+        "the roster has no machine node01, did you mean node001?"
     );
     let fault = mesh.render("node001", "network/names").unwrap_err();
     assert_eq!(

@@ -39,7 +39,7 @@ pub(super) const FLAGS: &[Row] = &[
     // Capture.
     ("capture", "--out --dir --dest --to --output-dir", "--output"),
     ("capture", "--all --path --file --package --packages --service --services --user --users",
-     "name each thing, as in `ccm capture --host USER@NAME -o DIR /etc/ssh package#jq user#ann`"),
+     "name each thing, as in `ccm capture --host USER@NAME -o DIR /etc/ssh 'package#jq' 'user#ann'`"),
     // Dry runs and output.
     DRY_RUN,
     ("check", "-n -D --noop --dry-run --diff", PREVIEW),

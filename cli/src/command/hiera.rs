@@ -48,7 +48,7 @@ struct Parse {
     /// print each value with the file, line and level that set it; private values are hidden
     #[argh(switch)]
     explain: bool,
-    /// data merged over the result; may be repeated
+    /// data merged over the result, after values are built; may be repeated
     #[argh(option, short = 'D', arg_name = "K=V")]
     data: Vec<String>,
     /// a YAML or JSON file of data merged over the result

@@ -66,7 +66,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     (
         "ccm capture",
         "
-    ccm capture -o site /etc/motd package#chrony service#chrony user#ann
+    ccm capture -o site /etc/motd 'package#chrony' 'service#chrony' 'user#ann'
     ccm capture -o gate --host root@gate /etc/hosts",
     ),
     (

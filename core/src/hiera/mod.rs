@@ -393,6 +393,16 @@ impl Resolved {
         self.rules.get(first).map_or(&[], |rule| &rule.path)
     }
 
+    /// Names the overrides that have the top-level key of a failure, as the end of a sentence.
+    pub(crate) fn levels_of(&self, failure: &Failure) -> String {
+        let key = self.path_of(failure).first();
+        let has_key = |level: &&UsedLevel| key.is_some_and(|key| level.keys.contains(key));
+        let levels = self.levels.iter().filter(has_key).take(3);
+        levels
+            .map(|level| format!("; see the override {}", level.name))
+            .collect_small()
+    }
+
     /// Checks that the data satisfies all rules.
     ///
     /// # Errors
@@ -405,7 +415,10 @@ impl Resolved {
         let mut sentences: Vec<String> = failures
             .iter()
             .take(SHOWN)
-            .flat_map(Failure::sentences)
+            .flat_map(|failure| {
+                let levels = self.levels_of(failure);
+                failure.sentences().map(move |sentence| sentence + &levels)
+            })
             .collect_small();
         if failures.len() > SHOWN {
             sentences.push(format!("and {} more keys", failures.len() - SHOWN));

@@ -252,6 +252,6 @@ const NOTHING_PRINTED: &str = "if it prints to standard error, add 2>&1. To allo
 const FINAL_NUL: &str = "the result of output() ends with a NUL byte, which files and comparisons \
                          keep: remove it, as in output(`tr -d '\\0' </proc/device-tree/model`)";
 const TOO_EARLY: &str = "cannot be called while the top manifest is loaded: call it in a role, \
-                         which is loaded at its turn, and leave the resources that it needs here";
+                         which is loaded when it runs, and leave the resources that it needs here";
 const IN_DATA: &str = "cannot be called from text that may be data: an inline template, a \
                        computed path outside the manifest's folder, or printed resources";

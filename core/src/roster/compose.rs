@@ -236,7 +236,7 @@ impl Mesh {
     fn machine(&self, node: &str) -> Result<&Machine> {
         self.record.machine(node).ok_or_else(|| {
             Error::invalid(format!(
-                "the record has no machine {node}{}",
+                "the roster has no machine {node}{}",
                 hint(node, self.record.names())
             ))
         })

@@ -38,10 +38,11 @@ fn a_command_runs_at_each_run_and_its_exit_code_is_the_proof() {
         .unwrap_err()
         .to_string();
     assert!(
-        error.contains("exit code 1 not in allowed returns [0]"),
+        error.contains("the command ended with exit code 1"),
         "{error}"
     );
-    assert!(apply("exec: {name: /bin/true, returns: [1, 2]}", &mut host).is_err());
+    let error = apply("exec: {name: /bin/true, returns: [1, 2]}", &mut host).unwrap_err();
+    assert!(error.to_string().contains("not in allowed returns [1, 2]"));
     assert!(apply("exec: {name: /bin/false, returns: [1, 2]}", &mut host).is_ok());
 }
 

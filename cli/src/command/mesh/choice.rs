@@ -13,7 +13,7 @@ pub(super) fn selected<'m>(only: &[String], record: &'m Record) -> Result<Vec<&'
         let name = name.trim();
         if record.machine(name).is_none() {
             let near = hint(name, record.names());
-            let text = format!("--only: the record has no machine {name:?}{near}");
+            let text = format!("--only: the roster has no machine {name:?}{near}");
             return Err(Error::invalid(text));
         }
         named.insert(name.into());

@@ -187,6 +187,10 @@ impl Check {
             let lacking = |sites: &Sites<'_>| sites.lacking(node, check, &host).ok();
             Ok(sites.as_ref().and_then(lacking).unwrap_or_default())
         });
+        // Scripts may take any output for a mistake.
+        if passes && console.out.is_terminal() {
+            console.out.text("No mistakes found.\n");
+        }
         Ok(if passes { exit::SUCCESS } else { exit::FAILURE })
     }
 }

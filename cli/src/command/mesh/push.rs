@@ -27,7 +27,7 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     };
     let nodes = selected(&call.take("--only"), mesh.record())?;
     if nodes.is_empty() {
-        return Err(Error::invalid("the mesh record has no machines"));
+        return Err(Error::invalid("the roster has no machines"));
     }
     let mut settings = Settings::take(&mut call, true, console)?;
     settings.batches = batches(&mut call, nodes.len())?;

@@ -96,7 +96,7 @@ properties! {
     ///
     /// ## Reboots
     ///
-    /// With `reboots: true`, a due command stops the run, and runs last. ccm exits 8 until the
+    /// With `reboots: true`, a pending command stops the run, and runs last. ccm exits 8 until the
     /// machine has booted. `--host` and the agent then [go on by themselves](../reboots.md).
     ///
     /// ## Undo

@@ -47,8 +47,7 @@ properties! {
     /// `host.info.hostname` or `host.info.fqdn`.
     ///
     /// `/etc/hosts` is not changed. That run also warns if the file has only the old name, and no
-    /// resource corrects it. On Debian, add a `line` for `/etc/hosts` with
-    /// `pattern: '^127\.0\.1\.1\s'` and `line: "127.0.1.1 {{ Data.name }}"`.
+    /// resource corrects it. The cookbook has the `line` for Debian.
     pub struct Hostname {
         /// the only possible state
         ensure: Ensure = Ensure::Present,

@@ -41,7 +41,7 @@ impl User {
         })
     }
 
-    /// Whether this is the login of `--host`, with `only_keys` and without `authorized_keys`.
+    /// Whether this is the account of `--host`, with `only_keys` and without `authorized_keys`.
     pub(super) fn closes_login(&self, common: &Common, host: &dyn Host) -> bool {
         self.only_keys
             && common.node("authorized_keys").is_none()

@@ -81,11 +81,11 @@ properties! {
     /// the file. If the home directory is the cause, the resource fails.
     ///
     /// ccm warns if `only_keys` removes the last key because `authorized_keys` is missing or an
-    /// expression gives none. For the login of `--host`, the resource fails instead, unless an
+    /// expression gives none. For the account of `--host`, the resource fails instead, unless an
     /// earlier resource gives another account a key; without `authorized_keys`, a later one counts
     /// too. A literal `[]` always removes all keys.
     ///
-    /// A new `home` moves no files, so ccm warns if all keys stay behind. For the login of
+    /// A new `home` moves no files, so ccm warns if all keys stay behind. For the account of
     /// `--host`, the resource fails instead, unless another resource is a command, or writes in or
     /// above the new home.
     ///
