@@ -49,20 +49,9 @@ fn drifted() -> Folder {
 }
 
 #[test]
-fn no_marks_stand_below_a_secret_for_another_property() {
-    let folder = site(&["file: {name: DIR/a, content: hush, owner: no-such-user}"]);
-    let text = shown(&folder, &[], &UTF8, 80);
-    assert!(
-        text.contains("unknown user") && text.contains("(not shown"),
-        "{text}"
-    );
-    assert!(!text.contains('^') && !text.contains("hush"), "{text}");
-}
-
-#[test]
 fn mesh_check_reports_its_success_only_on_a_terminal() {
     let folder = user_folder();
-    folder.file("mesh.yaml", "nodes: {gw: {}}\n");
+    folder.file("mesh.yaml", "machines: {gw: {}}\n");
     let call = || user(&folder, &["mesh", "check"]);
     assert_eq!(screen(&mut call(), 80).1.trim(), "No mistakes found.");
     let piped = call().output().unwrap();

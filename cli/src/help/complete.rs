@@ -38,7 +38,7 @@ _ccm() {
 @ARGUMENTS@        *) ;;
     esac
     case "$at $previous" in
-@VALUES@        *' --host') COMPREPLY=($(compgen -W "$(sed -n '/[^[:alnum:][:space:]._-]/d; s/^[[:space:]]*[Hh]ost[[:space:]]//p' ~/.ssh/config 2>/dev/null)" -A hostname -- "$word")); return ;;
+@VALUES@        *' --host') COMPREPLY=($(compgen -W "$(sed -n 's/#.*//; s/[^[:space:]]*[^[:alnum:][:space:]._-][^[:space:]]*//g; s/^[[:space:]]*[Hh]ost[[:space:]]//p' ~/.ssh/config 2>/dev/null)" -A hostname -- "$word")); return ;;
         @VALUED@) return ;;
         *) [[ $word == -* ]] && words=$flags ;;
     esac

@@ -180,12 +180,14 @@ pub(super) fn is_mistyped(
             if is_general {
                 parts.all(is_literal)
             } else {
-                // So may an error that names another property, as in "`mkfs` needs `device`".
-                let mut entries = maps.flat_map(|map| map.entries().unwrap_or_default());
-                let is_cause =
-                    |entry: &Entry| text.contains(&*entry.key) && !is_literal(entry.value.span);
+                // A property may also need one that is computed, as in "`mkfs` needs a `device`".
+                let needed = text.split_once("` needs ").map_or("", |(_, rest)| rest);
+                let is_needed = |entry: &&Entry| needed.contains(&*entry.key);
+                let entries = maps.flat_map(|map| map.entries().unwrap_or_default());
                 is_literal(place)
-                    && (text.starts_with("unknown property") || !entries.any(is_cause))
+                    && entries
+                        .filter(is_needed)
+                        .all(|entry| is_literal(entry.value.span))
             }
         }
     })

@@ -59,6 +59,7 @@ pub(super) fn broken(
         let sentences: Vec<String> = failure.sentences().collect_small();
         let text = sentences.join("\n");
         let error = match callers.split_last() {
+            None if is_external => Error::invalid(text),
             None => Error::invalid(text + &own.levels_of(failure)),
             Some(_) if is_external => Error::invalid(text + ", as given by the external data"),
             Some((caller, outer)) if is_given => {

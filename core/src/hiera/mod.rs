@@ -399,7 +399,7 @@ impl Resolved {
         let has_key = |level: &&UsedLevel| key.is_some_and(|key| level.keys.contains(key));
         let levels = self.levels.iter().filter(has_key).take(3);
         levels
-            .map(|level| format!("; see the override {}", level.name))
+            .map(|level| format!("; the override {} has that key", level.name))
             .collect_small()
     }
 

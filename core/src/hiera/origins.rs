@@ -128,12 +128,9 @@ impl Layer<'_> {
             let at = entry.map(|it| it.span).or(at);
             // The key of a built map may come from a secret.
             let is_built = self.is_private && !self.source.is_private();
+            let hidden = is_built.then(|| self.secrets.hidden_key(key, entries.len()));
             entries.push((
-                if is_built {
-                    self.secrets.hide(key).into()
-                } else {
-                    key.clone()
-                },
+                hidden.flatten().unwrap_or_else(|| key.clone()),
                 self.value(value, entry.map(|it| &it.value), at),
             ));
         }

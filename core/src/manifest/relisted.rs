@@ -41,7 +41,7 @@ pub(super) fn build_again(
         if seen == shared.layers[at].seen && finals == shared.layers[at].finals {
             continue;
         }
-        let resolved = resolve(step.file, &shared.layers[at], &seen, finals, context);
+        let resolved = resolve(step.file, &shared.layers, at, &seen, finals, context);
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
         let may_have_changed = |path: &[String]| {
@@ -92,15 +92,18 @@ fn current_finals(layer: &Layer, shared: &Shared, inputs: &Inputs<'_>) -> Map {
     finals
 }
 
-/// Resolves the file of a layer alone, and returns its `data` and `finals`. A final value that the
+/// Resolves the file of one layer alone, and returns its `data` and `finals`. A final value that the
 /// file has given itself is built again too.
 fn resolve(
     file: &SharedFile,
-    layer: &Layer,
+    layers: &[Layer],
+    at: usize,
     seen: &Map,
     finals: Map,
     context: Context<'_>,
 ) -> Result<Layer> {
+    let mut others = layers.to_vec();
+    let layer = others.remove(at);
     let mut from_elsewhere = Map::new();
     for (key, _) in finals.iter() {
         for path in differences(&layer.data, &finals, key) {
@@ -114,7 +117,7 @@ fn resolve(
             data: seen.clone(),
             keys: seen.clone(),
             built_keys: context.inherited.built_keys.clone(),
-            layers: context.inherited.layers.clone(),
+            layers: others,
             ..Shared::default()
         },
         ..context
@@ -124,6 +127,9 @@ fn resolve(
         ..file.clone()
     }];
     let unit = context.build(&mut Unit::empty(), &files)?.pop();
+    if let Some(missed) = unit.as_ref().and_then(|unit| unit.missed_value(seen)) {
+        return Err(missed);
+    }
     Ok(unit.map_or_else(Layer::default, |unit| Layer {
         data: unit.data().clone(),
         finals: unit.finals(),

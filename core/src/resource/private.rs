@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use super::property::common::Probe;
 use super::{Common, Details, Fields, HealthCheck, Planned, Ready, Reference, Type};
 use crate::collect::CollectSmall;
-use crate::text::secret::Secrets;
+use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Map, Text, Value};
 
 impl Planned {
@@ -104,18 +104,21 @@ pub(super) fn hide_fields(fields: &mut Fields, of: &Common) {
     }
 }
 
-/// Redacts private values in the keys of a user's maps. A key that the manifest spells out stays.
+/// Redacts the entries of a user's maps whose keys are private, unless the manifest spells them out.
 fn hide_keys(value: &Value, of: &Common) -> Value {
-    let entry = |(key, inner): (&Text, &Value)| {
-        let (shown, source) = (of.private.hide(key), &of.site.source);
-        let stays = *shown == **key || (!source.is_printed() && source.text().contains(&**key));
-        (
-            if stays { key.clone() } else { shown.into() },
-            hide_keys(inner, of),
-        )
-    };
+    let source = &of.site.source;
+    let entry =
+        |(number, (key, inner)): (usize, (&Text, &Value))| match of.private.hidden_key(key, number)
+        {
+            Some(hidden) if source.is_printed() || !source.text().contains(&**key) => {
+                (hidden, REDACTED.into())
+            }
+            _ => (key.clone(), hide_keys(inner, of)),
+        };
     match value {
-        Value::Map(map) => Value::Map(Map::from_entries(map.iter().map(entry).collect_small())),
+        Value::Map(map) => Value::Map(Map::from_entries(
+            map.iter().enumerate().map(entry).collect_small(),
+        )),
         Value::List(items) => {
             Value::list(items.iter().map(|item| hide_keys(item, of)).collect_small())
         }

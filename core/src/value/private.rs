@@ -47,6 +47,15 @@ impl Secrets {
         }
     }
 
+    /// What to show for the key of a map's entry with this `number`, if the key has a secret. A short
+    /// secret must be the whole key, since a user `admin` says nothing of `admin_port`.
+    pub(crate) fn hidden_key(&self, key: &str, number: usize) -> Option<Text> {
+        let has_secret = self
+            .found_in(key)
+            .any(|secret| secret.len() >= key.len().min(12));
+        has_secret.then(|| format!("{REDACTED}_{number}").into())
+    }
+
     pub(crate) fn hide_member(&self, value: &Value, names: &[&str]) -> Value {
         let is_number = matches!(value, Value::Int(_) | Value::Float(_));
         if is_number && self.has(&show::text(value)) {

@@ -23,7 +23,7 @@ in_zsh() {
         zpty -wn shell "$1"; zpty -r shell' zsh "$1"$'\t\cT' >/dev/null
     awk '{ print $NF }' line.txt
 }
-mkdir -p ~/.ssh; printf 'Host %s\n' '*' 'nas gatehouse' >~/.ssh/config
+mkdir -p ~/.ssh; printf 'Host %s\n' '*' 'nas gatehouse *.lan' >~/.ssh/config
 while IFS=: read -r line word; do
     for shell in bash fish zsh; do
         got=$("in_$shell" "$line" </dev/null)

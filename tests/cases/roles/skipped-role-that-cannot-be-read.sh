@@ -29,6 +29,7 @@ for resources in "$ROLE"$'\n'"$PURGE" "$PURGE"$'\n'"$ROLE"; do
 done
 for fault in '/srv/app/key: {content: x, replce: false}' '/srv/app/key: {content: "{{ 1 }}", replace: false, mode: rw}' \
     '/srv/app/key: {content: x, replace: false, owner: "{{ user }}"}' '/srv/app/key: {replace: false, owner: "{{ 0 }}"}' \
+    '/srv/app/key: {content: "{{ 1 }}", replace: false, '{template,source}': x}' \
     'srv/app/key: {content: x, replace: false}' 'defaults: {ensure: presnt}, /srv/app/key: {replace: false}'; do
     manifest setup.yaml <<<"- file: [$fault]"
     touch /srv/app/key; warns 'is invalid'; has_text <(ls /srv/app) $'a\nkey'

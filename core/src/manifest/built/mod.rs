@@ -227,19 +227,34 @@ impl Context<'_> {
         for (at, layer) in layers.iter().enumerate() {
             let manifest = layers[at..].iter().find(|layer| layer.path.is_none());
             let own = picked(&manifest.unwrap_or(layer).fixed, &data);
-            let seen = merge::only_maps(data.clone(), own);
+            let with_own = merge::only_maps(data.clone(), own);
             data = match &layer.file {
                 Some(file) => {
+                    let seen = self.with_confined(&layer.seen, &with_own);
                     let (file, slips) = (hiera::Document::of_parsed(file)?, Rc::default());
                     let unit =
                         Unit::begin(&file, Some(&seen), files, inputs, &slips, &|_, _| true)?;
                     merge::only_maps(data, unit.data().clone())
                 }
                 None if layer.path.is_some() => merge::only_maps(data, layer.data.clone()),
-                None => seen,
+                None => with_own,
             };
         }
         Ok(data)
+    }
+
+    /// Replaces the values in `data` that the callers have built by those of `confined`.
+    fn with_confined(self, data: &Map, confined: &Map) -> Map {
+        let mut result = data.clone();
+        for key in self
+            .inherited
+            .built_keys
+            .iter()
+            .filter(|key| data.get(key).is_some())
+        {
+            result.insert(key.clone(), confined.get(key).cloned().unwrap_or_default());
+        }
+        result
     }
 
     fn begin_files<'a>(
@@ -252,14 +267,11 @@ impl Context<'_> {
             return Ok(units);
         }
         let secrets = inputs.external().and_then(Map::secrets);
-        let (mut data, mut keys) = (inherited.data.clone(), inherited.keys.clone());
+        let mut data = self.with_confined(&inherited.data, &self.confined_of_callers(files)?);
+        let mut keys = inherited.keys.clone();
         // The keys whose earlier values are not known yet.
         let mut waiting = inherited.built_keys.clone();
         manifest.postponed.keys().for_each(|key| waiting.add(key));
-        let confined = self.confined_of_callers(files)?;
-        for key in inherited.built_keys.iter() {
-            data.insert(key.clone(), confined.get(key).cloned().unwrap_or_default());
-        }
         for (at, file) in files.iter().enumerate() {
             let view = View {
                 file,

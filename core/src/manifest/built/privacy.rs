@@ -63,7 +63,11 @@ impl Privacy {
             is_secret |= self.built.contains(key);
             self.copied_keys.add(key);
         });
-        let json = value.as_text().and_then(|text| json::parse(text).ok());
+        let is_given = |text: &&str| !text.lines().any(|line| self.built.contains(line));
+        let json = value
+            .as_text()
+            .filter(is_given)
+            .and_then(|text| json::parse(text).ok());
         visit_keys(&json.unwrap_or_default(), &mut |key| {
             self.copied_keys.add(key)
         });

@@ -301,9 +301,9 @@ fn has_inner_secret(line: &str, references: &References) -> bool {
         let value = value.unwrap_or_default().trim_end();
         // A shell joins a reference with the text after a quote, as in `"${TOKEN}"x`.
         let rest = after.split_once(value).map_or("", |(_, rest)| rest);
-        let is_joined = rest
-            .trim_start_matches(QUOTES)
-            .starts_with(|next: char| !next.is_whitespace() && !",;&)]}<>/".contains(next));
+        let rest = rest.strip_prefix(QUOTES).unwrap_or(rest);
+        let rest = rest.trim_start_matches([',', ';', ')', ']', '}', '/', '>']);
+        let is_joined = rest.starts_with(|next: char| !next.is_whitespace() && next != '<');
         references.is_secret(name, value) || (is_joined && references.has(value))
     })
 }
