@@ -110,7 +110,7 @@ fn a_failure_shows_its_output_its_place_and_what_was_skipped() {
         "exec: {name: ill, command: /bin/true, health_checks: [{name: c, command: \"sh -c 'echo slow; exit 2'\"}]}",
     ]);
     let text = shown(&folder, &[], &UTF8, 80);
-    let start = "failed   exec#bad   the command ended with exit code 3\n           stdout: no\n  m.yaml:3:";
+    let start = "failed   exec#bad   exit code 3 not in allowed returns [0]\n           stdout: no\n  m.yaml:3:";
     assert!(text.starts_with(start), "{text}");
     assert!(
         text.contains("\nskipped  exec#next  requires exec#bad\nfailed "),

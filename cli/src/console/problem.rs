@@ -133,12 +133,6 @@ pub(crate) fn snippet(text: &mut String, site: &Site, private: &Private, screen:
     let mut column = site.position().column as usize - 1;
     if let Some(secret) = secret_from(site) {
         let visible = &line[..secret];
-        // The place may be a later property on that line, so a mark below the secret would mislead.
-        if column > visible.chars().count() + 1 && visible.contains('{') {
-            return text.push_str(&format!(
-                "{place} |  (not shown: this line may have a secret)\n"
-            ));
-        }
         column = column.min(visible.chars().count() + 1);
         line = format!("{visible} {REDACTED}").into();
     }

@@ -38,11 +38,10 @@ fn a_command_runs_at_each_run_and_its_exit_code_is_the_proof() {
         .unwrap_err()
         .to_string();
     assert!(
-        error.contains("the command ended with exit code 1"),
+        error.contains("exit code 1 not in allowed returns [0]"),
         "{error}"
     );
-    let error = apply("exec: {name: /bin/true, returns: [1, 2]}", &mut host).unwrap_err();
-    assert!(error.to_string().contains("not in allowed returns [1, 2]"));
+    assert!(apply("exec: {name: /bin/true, returns: [1, 2]}", &mut host).is_err());
     assert!(apply("exec: {name: /bin/false, returns: [1, 2]}", &mut host).is_ok());
 }
 

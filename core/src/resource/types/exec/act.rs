@@ -190,9 +190,8 @@ pub(super) fn command(
 #[cold]
 pub(super) fn bad_exit(output: &Output, allowed: &[i32]) -> Error {
     let code = output.code;
-    let text = match allowed {
-        [0] => format!("the command ended with exit code {code}"),
-        _ => format!("exit code {code} not in allowed returns {allowed:?}"),
-    };
-    Error::invalid(text).with_output(said(output))
+    Error::invalid(format!(
+        "exit code {code} not in allowed returns {allowed:?}"
+    ))
+    .with_output(said(output))
 }
