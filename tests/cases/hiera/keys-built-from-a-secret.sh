@@ -20,7 +20,7 @@ for command in 'hiera parse --explain' 'apply --noop --diff --format json' 'appl
     exits 1 grep -iE 'only-for-|another-canary' out.txt || fail "$command prints a secret"
     grep -q account out.txt || fail "$command hides a key of the JSON"
 done
-has_text /srv/role '{"ONLY-FOR-THIS-TEST":true,"only-for-this-test":true}'
+has_text <(tr -d ' \n' </srv/role) '{"ONLY-FOR-THIS-TEST":true,"only-for-this-test":true}'
 
 # Public keys may contain a short secret, or equal it. Their values stay as hidden as they were.
 echo 'data: {user: admin, method: password}' >secret.yaml
