@@ -22,7 +22,7 @@ pub(super) struct Privacy {
     built: NameSet,
     /// The lines that a result may merely copy, from its template or from the data that it reads.
     copied: NameSet,
-    /// The keys that a result may merely copy. They are no secrets, also within a secret in JSON.
+    /// The keys of the inputs, including those of a secret in JSON. They are not redacted.
     copied_keys: NameSet,
     /// For each path that a document has read, whether the value has a secret.
     cache: NameMap<bool>,
