@@ -31,6 +31,9 @@ for mask in 0022:1 0077:0; do
     DESTDIR=$(mktemp -d) ends 0 sh -c "umask ${mask%:*}; . $examples/initramfs-tools/hook"
     has_text <(grep -c 'every user can read /etc/ccm/site.yaml' out.txt) "${mask#*:}"
 done
+rm /etc/ccm/site.yaml; mkdir -m 700 /etc/ccm/private; install -m 644 /dev/null /etc/ccm/private/site.yaml
+DESTDIR=$(mktemp -d) ends 0 sh -c "umask 0022; . $examples/initramfs-tools/hook"
+has_text <(grep -c 'every user can read /etc/ccm/private/site.yaml' out.txt) 1
 
 # Secrets are decrypted with the key on the root.
 need age age-keygen

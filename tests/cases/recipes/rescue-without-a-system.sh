@@ -16,7 +16,7 @@ follow '/proc is not mounted'
 has_text /srv/bare/etc/motd Welcome
 changed_only 'added /srv/bare/@(ccm|site.tgz|etc|etc/motd)'
 
-stand_in update-initramfs
+stand_in update-initramfs; mkdir -p /etc/initramfs-tools/conf.d
 recipe rescue 'In an initramfs'
 ln -s /checkout/examples .
 mapfile -t commands <excerpt.txt
