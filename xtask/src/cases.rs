@@ -187,9 +187,13 @@ fn runner(cases: &[PathBuf], wants_all: bool, system: Option<&Path>) -> Result<C
 }
 
 /// Passes on what the runner prints, and notes the cases that it skips. Those of `test --system`
-/// count only with `wants_all`.
+/// count only with `wants_all`. The error repeats the failures, since a long log is often cut off.
 fn follow(runner: &mut Command, wants_all: bool) -> Outcome {
+    let mut failures = String::new();
     let status = shell::follow(runner, |line| {
+        if line.starts_with("FAIL  ") {
+            failures.extend(["\n", line]);
+        }
         passed::add(usize::from(line.starts_with("ok    ")));
         if let Some((case, need)) = skipped(line)
             && (wants_all || !needs::is_for_system(need))
@@ -199,7 +203,7 @@ fn follow(runner: &mut Command, wants_all: bool) -> Outcome {
     })?;
     ensure!(
         matches!(status.code(), Some(0 | SKIPPED)),
-        "some cases failed"
+        "some cases failed{failures}"
     );
     Ok(())
 }
