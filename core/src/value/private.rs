@@ -47,12 +47,9 @@ impl Secrets {
         }
     }
 
-    /// What to show for the key of a map's entry with this `number`, if the key has a secret. A short
-    /// secret must be the whole key, since a user `admin` says nothing of `admin_port`.
+    /// What to show for the key of a map's entry with this `number`, if the key has a secret.
     pub(crate) fn hidden_key(&self, key: &str, number: usize) -> Option<Text> {
-        let has_secret = self
-            .found_in(key)
-            .any(|secret| secret.len() >= key.len().min(12));
+        let has_secret = self.found_in(key).next().is_some();
         has_secret.then(|| format!("{REDACTED}_{number}").into())
     }
 

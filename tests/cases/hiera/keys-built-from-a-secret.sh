@@ -22,9 +22,14 @@ for command in 'hiera parse --explain' 'apply --noop --diff --format json' 'appl
 done
 has_text <(tr -d ' \n' </srv/role) '{"ONLY-FOR-THIS-TEST":true,"only-for-this-test":true}'
 
-# Public keys may contain a short secret, or equal it. Their values stay as hidden as they were.
-echo 'data: {user: admin, method: password}' >secret.yaml
-echo 'data: {rights: {admin_port: 81, password: another-canary}}' >all.yaml
-strict $'  secrets: [secret.yaml]\n  shared_data: [all.yaml]' <<<'- apply: [role.yaml: {data: {rights: "{{ Data.rights }}"}}]'
-applies --format json m.yaml; grep '"type":"apply"' out.txt >event.txt
-grep -q '"admin_port":81' event.txt && exits 1 grep another-canary event.txt || fail "$(cat event.txt)"
+# A resource builds a key from a short secret. A key that the manifest spells out may contain a secret too.
+echo 'data: {user: admin, pin: k7x2, method: password}' >secret.yaml
+echo 'data: {rights: {port: 81, password: another-canary}}' >all.yaml
+strict $'  secrets: [secret.yaml]\n  shared_data: [all.yaml]' <<'EOF'
+- file: [/srv/doors.json: {into: json, values: {"door_{{ Data.pin }}": 1, admin_port: 82}}]
+- apply: [role.yaml: {data: {rights: "{{ Data.rights }}"}}]
+EOF
+applies --format json m.yaml; grep -e '"type":"apply"' -e doors.json out.txt >event.txt
+grep -q '"port":81' event.txt && grep -q '"admin_port":' event.txt || fail "$(cat event.txt)"
+exits 1 grep -e another-canary -e k7x2 event.txt || fail "an event shows a secret"
+has_text <(tr -d ' \n' </srv/doors.json | grep -o door_k7x2) door_k7x2
