@@ -41,7 +41,25 @@ pub(super) fn build_again(
         if seen == shared.layers[at].seen && finals == shared.layers[at].finals {
             continue;
         }
-        let resolved = resolve(step.file, &shared.layers, at, &seen, finals, context);
+        let is_from_here =
+            |other: usize| other >= at && steps.iter().any(|step| step.file.layer == Some(other));
+        let (mut from_here, mut visible) = (Vec::new(), Vec::new());
+        for (other, layer) in shared.layers.iter().enumerate() {
+            let side = if is_from_here(other) {
+                &mut from_here
+            } else {
+                &mut visible
+            };
+            side.push(layer.clone());
+        }
+        let resolved = resolve(
+            step.file,
+            &shared.layers[at],
+            visible,
+            &seen,
+            finals,
+            context,
+        );
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
         let may_have_changed = |path: &[String]| {
@@ -54,10 +72,13 @@ pub(super) fn build_again(
                 resolved.data
             }
             Err(error) => {
-                for (key, value) in layer.data.iter().filter(|(key, _)| outdated.contains(key)) {
-                    let error = error.copy().doing(format!("{key} keeps its earlier value"));
-                    add_outdated(&[String::from(&**key)], value, &error, &mut shared.suspects);
-                }
+                suspect_outdated(
+                    &from_here,
+                    outdated,
+                    &error,
+                    inputs.host,
+                    &mut shared.suspects,
+                );
                 continue;
             }
         };
@@ -96,14 +117,12 @@ fn current_finals(layer: &Layer, shared: &Shared, inputs: &Inputs<'_>) -> Map {
 /// file has given itself is built again too.
 fn resolve(
     file: &SharedFile,
-    layers: &[Layer],
-    at: usize,
+    layer: &Layer,
+    visible: Vec<Layer>,
     seen: &Map,
     finals: Map,
     context: Context<'_>,
 ) -> Result<Layer> {
-    let mut others = layers.to_vec();
-    let layer = others.remove(at);
     let mut from_elsewhere = Map::new();
     for (key, _) in finals.iter() {
         for path in differences(&layer.data, &finals, key) {
@@ -117,7 +136,7 @@ fn resolve(
             data: seen.clone(),
             keys: seen.clone(),
             built_keys: context.inherited.built_keys.clone(),
-            layers: others,
+            layers: visible,
             ..Shared::default()
         },
         ..context
@@ -135,6 +154,33 @@ fn resolve(
         finals: unit.finals(),
         ..Layer::default()
     }))
+}
+
+/// Adds suspects for the `outdated` keys of the first layer, and for what the others build from them.
+fn suspect_outdated(
+    layers: &[Layer],
+    mut outdated: NameSet,
+    error: &Error,
+    files: &dyn Files,
+    to: &mut Vec<Rc<Suspect>>,
+) {
+    for (at, layer) in layers.iter().enumerate() {
+        let is_outdated = |path: &[String]| path.first().is_some_and(|key| outdated.contains(key));
+        let keys = match &layer.file {
+            _ if at == 0 => outdated.clone(),
+            Some(file) => keys_reading(file, &is_outdated, files),
+            None => NameSet::default(),
+        };
+        for (key, value) in layer.data.iter().filter(|(key, _)| keys.contains(key)) {
+            let error = error.copy().doing(format!("{key} keeps its earlier value"));
+            add_outdated(&[String::from(&**key)], value, &error, to);
+        }
+        // A key that this layer simply replaces is up to date for the next layers.
+        let left = outdated
+            .iter()
+            .filter(|key| matches!(layer.data.get(key), None | Some(Value::Map(_))));
+        outdated = left.chain(keys.iter()).cloned().collect();
+    }
 }
 
 /// Adds a suspect for each value in `value`, since a later file may replace only a part of a map.

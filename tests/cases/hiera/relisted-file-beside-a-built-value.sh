@@ -13,6 +13,16 @@ echo 'data: {n: 2}' >two.yaml
 echo 'data: {n: 1, out: "p{{ Data.port ?? 80 }}"}' >all.yaml
 echo 'data: {out: "{{ Data.out }}-{{ Data.n }}"}' >/srv/local.yaml
 gives /srv/local.yaml p80-2
+echo 'data: {out: "{{ Data.out }}+x"}' >later.yaml
+gives '/srv/local.yaml, later.yaml' p80-2+x
+
+# The file cannot follow the key. A value that is built from its result gets a warning, unless that result is replaced first.
+echo 'data: {n: 1, url: "h{{ Data.n ?? 1 }}"}' >all.yaml
+echo 'data: {out: "{{ Data.url }}-{{ Data.n }}"}' >/srv/local.yaml
+warns 'out keeps its earlier value'
+echo 'data: {out: fixed}' >fixed.yaml; sed -i 's/later.yaml/fixed.yaml, &/' m.yaml inner.yaml
+ends 0 ccm apply m.yaml; has_text /srv/out fixed+x
+exits 1 grep 'earlier value' out.txt || fail "a warning about a replaced value"
 
 echo 'data: {n: 1, out: none, app: {stage: live, port: "{{ Data.port ?? 80 }}"}}' >all.yaml
 echo "data: {app: {stage: \"{{ Data.n == 1 ? 'live' : 'test' }}\"}}" >stage.yaml
