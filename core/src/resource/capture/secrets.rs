@@ -299,13 +299,18 @@ fn has_inner_secret(line: &str, references: &References) -> bool {
             None => after.split([' ', '\t', ',', '&', '=', '"', '\'']).next(),
         };
         let value = value.unwrap_or_default().trim_end();
-        // A shell joins a reference with the text after a quote, as in `"${TOKEN}"x`.
         let rest = after.split_once(value).map_or("", |(_, rest)| rest);
-        let rest = rest.strip_prefix(QUOTES).unwrap_or(rest);
-        let rest = rest.trim_start_matches([',', ';', ')', ']', '}', '/', '>']);
-        let is_joined = rest.starts_with(|next: char| !next.is_whitespace() && next != '<');
-        references.is_secret(name, value) || (is_joined && references.has(value))
+        references.is_secret(name, value) || (references.has(value) && is_joined(line, rest))
     })
+}
+
+/// Whether a shell joins a word with the `rest` of its line, as in `"${TOKEN}"x`.
+fn is_joined(line: &str, rest: &str) -> bool {
+    let earlier = &line[..line.len() - rest.len()];
+    let closes = |quote: char| QUOTES.contains(&quote) && earlier.matches(quote).count() % 2 == 1;
+    let rest = rest.strip_prefix(closes).unwrap_or(rest);
+    let rest = rest.trim_start_matches([',', ';', ')', ']', '}', '/', '>']);
+    rest.starts_with(|next: char| !next.is_whitespace() && next != '<')
 }
 
 fn is_of_name(letter: char) -> bool {
