@@ -558,10 +558,14 @@ fn entries<'a>(node: &'a Node, known: &dyn Keys, reading: &Reading<'_>) -> Resul
     }
 }
 
-/// Hashes a key to one bit of a 64-bit mask, as in a Bloom filter.
+/// Hashes a key to one bit of a 64-bit mask, as in a Bloom filter. Its length and first letter would
+/// not tell `content` from `comment` and `control`.
 fn bit_of(key: &str) -> u64 {
-    let first = key.as_bytes().first().copied().unwrap_or(0);
-    1 << (key.len().wrapping_mul(35).wrapping_add(first.into()) % 64)
+    let bytes @ [.., last] = key.as_bytes() else {
+        return 1;
+    };
+    let letters = 2 * usize::from(bytes[bytes.len() / 2]) + usize::from(*last);
+    1 << (key.len().wrapping_mul(35).wrapping_add(letters) % 64)
 }
 
 fn find<'a>(entries: &'a [Entry], key: &str) -> Option<&'a Node> {
