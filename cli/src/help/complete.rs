@@ -17,6 +17,10 @@ const FISH_ALIAS: &str = "            case '@ALIAS@'\n                set at '@N
 /// treating `=` as a separate word.
 pub(super) fn bash(positions: &[Position]) -> String {
     const SCRIPT: &str = r#"# bash completion of ccm
+_ccm_ssh_hosts() {
+    sed -n 's/#.*//; s/^[[:space:]]*[Hh]ost[[:space:]]//p' ~/.ssh/config 2>/dev/null |
+        tr ' \t\r' '\n\n\n' | grep -x '[[:alnum:]._-]*'
+}
 _ccm() {
     local at='' arguments=0 flags='' words='' word previous i
     for ((i = 1; i < COMP_CWORD; i++)); do
@@ -38,7 +42,7 @@ _ccm() {
 @ARGUMENTS@        *) ;;
     esac
     case "$at $previous" in
-@VALUES@        *' --host') COMPREPLY=($(compgen -W "$(sed -n 's/#.*//; s/[^[:space:]]*[^[:alnum:][:space:]._-][^[:space:]]*//g; s/^[[:space:]]*[Hh]ost[[:space:]]//p' ~/.ssh/config 2>/dev/null)" -A hostname -- "$word")); return ;;
+@VALUES@        *' --host') COMPREPLY=($(compgen -W "$(_ccm_ssh_hosts)" -A hostname -- "$word")); return ;;
         @VALUED@) return ;;
         *) [[ $word == -* ]] && words=$flags ;;
     esac
