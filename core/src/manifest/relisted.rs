@@ -15,6 +15,7 @@ use super::overlay::{Sources, with_external};
 use super::reads::Reads;
 use super::shared::{SharedFile, Step};
 use super::suspects::{differ_at, differences, entries, find, insert};
+use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Files;
 use crate::render::{Layer, Severity, Shared, Suspect};
@@ -41,25 +42,23 @@ pub(super) fn build_again(
         if seen == shared.layers[at].seen && finals == shared.layers[at].finals {
             continue;
         }
-        let is_from_here =
-            |other: usize| other >= at && steps.iter().any(|step| step.file.layer == Some(other));
-        let (mut from_here, mut visible) = (Vec::new(), Vec::new());
-        for (other, layer) in shared.layers.iter().enumerate() {
-            let side = if is_from_here(other) {
-                &mut from_here
-            } else {
-                &mut visible
-            };
-            side.push(layer.clone());
-        }
-        let resolved = resolve(
-            step.file,
-            &shared.layers[at],
-            visible,
-            &seen,
-            finals,
-            context,
-        );
+        let is_listed = |layer: usize| steps.iter().any(|step| step.file.layer == Some(layer));
+        // The file sees what later layers have set, unless they extend its own values.
+        let resolve_below = |end: usize| {
+            let visible = (0..end).filter(|&other| other < at || !is_listed(other));
+            let layers = visible
+                .map(|other| shared.layers[other].clone())
+                .collect_small();
+            resolve(
+                step.file,
+                &shared.layers[at],
+                layers,
+                &seen,
+                finals.clone(),
+                context,
+            )
+        };
+        let resolved = resolve_below(shared.layers.len()).or_else(|_| resolve_below(at));
         let shared = Rc::make_mut(&mut shared);
         let layer = &mut shared.layers[at];
         let may_have_changed = |path: &[String]| {
@@ -72,13 +71,7 @@ pub(super) fn build_again(
                 resolved.data
             }
             Err(error) => {
-                suspect_outdated(
-                    &from_here,
-                    outdated,
-                    &error,
-                    inputs.host,
-                    &mut shared.suspects,
-                );
+                suspect_outdated(shared, at, &outdated, &is_listed, &error, inputs.host);
                 continue;
             }
         };
@@ -156,30 +149,40 @@ fn resolve(
     }))
 }
 
-/// Adds suspects for the `outdated` keys of the first layer, and for what the others build from them.
+/// Adds suspects for the `outdated` keys of the layer `first`, and for what the role's later files
+/// build from them.
 fn suspect_outdated(
-    layers: &[Layer],
-    mut outdated: NameSet,
+    shared: &mut Shared,
+    first: usize,
+    outdated: &NameSet,
+    is_listed: &dyn Fn(usize) -> bool,
     error: &Error,
     files: &dyn Files,
-    to: &mut Vec<Rc<Suspect>>,
 ) {
-    for (at, layer) in layers.iter().enumerate() {
-        let is_outdated = |path: &[String]| path.first().is_some_and(|key| outdated.contains(key));
-        let keys = match &layer.file {
-            _ if at == 0 => outdated.clone(),
-            Some(file) => keys_reading(file, &is_outdated, files),
-            None => NameSet::default(),
+    let mut found: Vec<Rc<Suspect>> = Vec::new();
+    for (at, layer) in shared.layers.iter().enumerate().skip(first) {
+        let is_outdated = |read: &[String]| {
+            found.iter().any(|suspect| {
+                suspect
+                    .path
+                    .iter()
+                    .zip(read)
+                    .all(|(one, other)| one == other)
+            })
         };
+        let keys = match &layer.file {
+            _ if at == first => outdated.clone(),
+            Some(file) if is_listed(at) => keys_reading(file, &is_outdated, files),
+            _ => NameSet::default(),
+        };
+        // A value that this layer replaces is up to date from here on.
+        found.retain(|suspect| find(&layer.data, &suspect.path).is_none());
+        let known = found.len();
         for (key, value) in layer.data.iter().filter(|(key, _)| keys.contains(key)) {
             let error = error.copy().doing(format!("{key} keeps its earlier value"));
-            add_outdated(&[String::from(&**key)], value, &error, to);
+            add_outdated(&[String::from(&**key)], value, &error, &mut found);
         }
-        // A key that this layer simply replaces is up to date for the next layers.
-        let left = outdated
-            .iter()
-            .filter(|key| matches!(layer.data.get(key), None | Some(Value::Map(_))));
-        outdated = left.chain(keys.iter()).cloned().collect();
+        shared.suspects.extend_from_slice(&found[known..]);
     }
 }
 

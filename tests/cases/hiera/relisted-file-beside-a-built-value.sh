@@ -15,13 +15,20 @@ echo 'data: {out: "{{ Data.out }}-{{ Data.n }}"}' >/srv/local.yaml
 gives /srv/local.yaml p80-2
 echo 'data: {out: "{{ Data.out }}+x"}' >later.yaml
 gives '/srv/local.yaml, later.yaml' p80-2+x
+# The role lists only the first of the two files.
+echo 'data: {out: "{{ Data.out }}-{{ Data.n }}", other: "z{{ Data.n }}"}' >/srv/local.yaml
+lists inner.yaml /srv/local.yaml 'file: [/srv/out: {content: "{{ Data.other }}"}]'
+applies; has_text /srv/out z2
 
-# The file cannot follow the key. A value that is built from its result gets a warning, unless that result is replaced first.
-echo 'data: {n: 1, url: "h{{ Data.n ?? 1 }}"}' >all.yaml
-echo 'data: {out: "{{ Data.url }}-{{ Data.n }}"}' >/srv/local.yaml
-warns 'out keeps its earlier value'
-echo 'data: {out: fixed}' >fixed.yaml; sed -i 's/later.yaml/fixed.yaml, &/' m.yaml inner.yaml
-ends 0 ccm apply m.yaml; has_text /srv/out fixed+x
+# A file cannot follow the key. What is built from its old value gets a warning, unless that value is replaced first.
+echo 'data: {n: 1, sizes: [a, b]}' >all.yaml
+echo 'data: {app: {size: "{{ Data.sizes[Data.n] }}"}}' >size.yaml
+echo 'data: {sizes: [a, b, c]}' >more.yaml
+echo 'data: {app: {size: big}}' >fixed.yaml
+echo 'data: {out: "{{ Data.app.size }}"}' >later.yaml
+gives 'size.yaml, more.yaml, later.yaml' b
+grep -q 'out keeps its earlier value' out.txt || fail "no warning about the old value"
+gives 'size.yaml, more.yaml, fixed.yaml, later.yaml' big
 exits 1 grep 'earlier value' out.txt || fail "a warning about a replaced value"
 
 echo 'data: {n: 1, out: none, app: {stage: live, port: "{{ Data.port ?? 80 }}"}}' >all.yaml
