@@ -16,6 +16,7 @@ put /srv/app/suffix.env 644 'PASSWORD=${DB_PASSWORD}hush'
 put /srv/app/comment.yaml 644 'password: !secret mqtt # hush'
 for end in hush /hush '",hush"' "'  hush'"; do put "/srv/app/joined${#end}.sh" 644 'env A=1 PASSWORD="${DB_PASSWORD}"'"$end run"; done
 put /srv/app/opened.sh 644 'env A=1 PASSWORD=${DB_PASSWORD}" hush" run'
+put /srv/app/apostrophe.sh 644 "env A=\"it's\" PASSWORD=\${DB_PASSWORD}' hush' run"
 put /srv/app/both.env 644 DB_PASSWORD=hush 'URL=postgres://app:${DB_PASSWORD}@db/app'
 put /srv/app/Dockerfile 644 'ENV DB_PASSWORD hush' 'ENV URL postgres://app:${DB_PASSWORD}@db/app'
 put /srv/app/mixed.env 644 TOKEN=hush1 SALT=hush2 'URL=postgres://app:${DB_PASSWORD}@db/app'

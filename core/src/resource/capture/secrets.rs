@@ -306,9 +306,15 @@ fn has_inner_secret(line: &str, references: &References) -> bool {
 
 /// Whether a shell joins a word with the `rest` of its line, as in `"${TOKEN}"x`.
 fn is_joined(line: &str, rest: &str) -> bool {
-    let earlier = &line[..line.len() - rest.len()];
-    let closes = |quote: char| QUOTES.contains(&quote) && earlier.matches(quote).count() % 2 == 1;
-    let rest = rest.strip_prefix(closes).unwrap_or(rest);
+    let mut open = None;
+    for letter in line[..line.len() - rest.len()].chars() {
+        if QUOTES.contains(&letter) && open.is_none_or(|quote| quote == letter) {
+            open = open.xor(Some(letter));
+        }
+    }
+    let rest = open
+        .and_then(|quote| rest.strip_prefix(quote))
+        .unwrap_or(rest);
     let rest = rest.trim_start_matches([',', ';', ')', ']', '}', '/', '>']);
     rest.starts_with(|next: char| !next.is_whitespace() && next != '<')
 }
