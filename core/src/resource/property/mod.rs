@@ -437,14 +437,17 @@ fn needed(block: &Block<'_>, key: &str, schema: Schema) -> Error {
 
 /// The requested `ensure` value, for events. [`PropertyType::NONE`] is shown as empty text, so in
 /// that case the word from the manifest is used.
-pub(crate) fn requested(ensure: Text, block: &Block<'_>) -> Text {
+pub(crate) fn requested(read: &dyn Fn() -> Text, block: &Block<'_>) -> Text {
+    // The usual words mean the same in each type that has them. Share the text of the manifest.
+    if let Some(written) = block.node("ensure").and_then(|node| node.shared_text())
+        && matches!(&**written, "present" | "absent" | "directory")
+    {
+        return written.clone();
+    }
+    let ensure = read();
     match &*ensure {
         "" => block.filled("ensure").ok().flatten().unwrap_or(ensure),
-        // Share the text of the manifest, which is in memory anyway.
-        word => match block.node("ensure").and_then(|node| node.shared_text()) {
-            Some(written) if **written == *word => written.clone(),
-            _ => ensure,
-        },
+        _ => ensure,
     }
 }
 
