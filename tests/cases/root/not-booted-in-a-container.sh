@@ -3,7 +3,8 @@
 . "$LIB/builders.sh"
 need setpriv
 small_system image; with_name; cp -r site image
-inside() { unshare -mpf sh -c 'mount -t proc proc image/proc && mount --rbind /dev image/dev && exec setpriv --bounding-set -sys_admin chroot image "$@"' - "$@"; }
+# The image has its programs in /bin, which this system's PATH may lack.
+inside() { PATH=$PATH:/bin unshare -mpf sh -c 'mount -t proc proc image/proc && mount --rbind /dev image/dev && exec setpriv --bounding-set -sys_admin chroot image "$@"' - "$@"; }
 ends 0 inside ccm apply --not-booted /site
 is_prepared image
 manifest image/m.yaml <<<'- file: [/name: {content: "{{ Facts.host.info.hostname }}"}]'
