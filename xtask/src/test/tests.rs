@@ -14,7 +14,8 @@ const DRY_RUN: &str =
 /// The names of the parts that `cargo xtask test` runs with these flags.
 fn chosen(words: &[&str]) -> Vec<&'static str> {
     let flags: Flags = read(words).unwrap();
-    assert!(flags.slow || flags.system, "{words:?}");
+    let is_linear = words == ["--system", "--only", "linear"];
+    assert!(is_linear || (flags.slow && !flags.system), "{words:?}");
     let all = parts(&flags);
     let chosen = choose(&all, |(name, ..)| name, &flags.only).unwrap();
     chosen.iter().map(|(name, ..)| *name).collect()
