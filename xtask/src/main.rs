@@ -42,7 +42,7 @@ every day:
   lint                     formatting, structure, clippy for both editions, documentation, core without std
   tidy                     the structure alone: order of modules, sizes of files
   test [--slow | --system] [--only PART]…
-                           the usual tests; with --slow all that CI runs;
+                           the usual tests; with --slow all that a plain .ci/run runs;
                            with --system also those that need rare programs or virtual machines
   cases [--ccm BIN] [-v] [--slow | --system] [--on SUITE] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
