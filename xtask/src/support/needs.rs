@@ -69,6 +69,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::FOURTH.program, History(&tools::FOURTH)),
     (tools::FIFTH.program, History(&tools::FIFTH)),
     (tools::SIXTH.program, History(&tools::SIXTH)),
+    (tools::SEVENTH.program, History(&tools::SEVENTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("i686-unknown-linux-gnu", RustTarget),
     ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),

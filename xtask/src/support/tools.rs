@@ -86,11 +86,19 @@ pub struct Release {
 }
 
 /// All releases, the oldest first.
-pub const RELEASES: [Release; 7] = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, RELEASED];
+pub const RELEASES: [Release; 8] = [
+    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, RELEASED,
+];
 
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "e9ce8cf62f247c4146842472874a71c369b5d97e",
+};
+
+/// The seventh release.
+pub const SEVENTH: Release = Release {
+    program: "ccm-0.7.0",
     commit: "c8f97fa5da690d50583fcff0601c0bda1c0fe7b1",
 };
 

@@ -1,0 +1,4 @@
+# As copy-of-the-login-keys.sh, with the seventh release.
+# Tier: system
+released=ccm-0.7.0
+. "$DATA/copy-of-the-login-keys.sh"

@@ -1,0 +1,4 @@
+# As large-bundle.sh, with the seventh release.
+# Tier: system
+released=ccm-0.7.0
+. "$DATA/large-bundle.sh"

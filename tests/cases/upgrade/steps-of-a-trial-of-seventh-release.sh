@@ -1,0 +1,4 @@
+# As steps-of-a-trial.sh, with the seventh release.
+# Tier: system
+released=ccm-0.7.0
+. "$DATA/steps-of-a-trial.sh"

@@ -1,0 +1,4 @@
+# As wireguard-backlog.sh, with the seventh release.
+# Tier: system
+released=ccm-0.7.0
+. "$DATA/wireguard-backlog.sh"
