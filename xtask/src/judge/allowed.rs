@@ -23,11 +23,7 @@ pub enum Verdict {
 
 type Rule = (&'static str, fn(&Case) -> bool);
 
-const RULES: &[Rule] = &[
-    ("reworded-refusal", is_reworded_refusal),
-    ("last-comment", drops_last_comment),
-    ("outer-pipe", splits_at_outer_pipe),
-];
+const RULES: &[Rule] = &[("reworded-refusal", is_reworded_refusal)];
 
 impl Case<'_> {
     pub fn verdict(&self) -> Verdict {
@@ -65,19 +61,6 @@ fn is_reworded_refusal(case: &Case) -> bool {
     matches!(lines, [Some(old), Some(new)] if old == new || old == "0")
 }
 
-/// jet drops a comment after the last action, which the release has printed.
-fn drops_last_comment(case: &Case) -> bool {
-    let marks = |answer: &str| answer.matches("{*").count();
-    matches!(case.words()[..], ["jet", template, ..] if SPACED_COMMENT.is_match(template))
-        && case.new.starts_with("ok ")
-        && marks(case.new) < marks(case.old)
-}
-
-/// After `#.`, the release has misread a `|` that follows a count, a multipath or a quote.
-fn splits_at_outer_pipe(case: &Case) -> bool {
-    matches!(case.words()[..], ["lookup" | "gjson", path, ..] if MISREAD_PIPE.is_match(path))
-}
-
 /// Whether a path or a document leaves a bracket or a quote open.
 fn is_unclosed(text: &str) -> bool {
     let (mut closers, mut bytes) = (Vec::new(), text.bytes());
@@ -100,9 +83,6 @@ fn pattern(text: &str) -> Regex {
     Regex::new(text).expect("a valid pattern")
 }
 
-static SPACED_COMMENT: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?s)\{\*(\s.*)?\s\*\}"));
-static MISREAD_PIPE: LazyLock<Regex> =
-    LazyLock::new(|| pattern(r#"(?s)#.*\..*(#\\*|[(\[{"].*)\|"#));
 static VERSION: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"^(\d+:)?\d[[:alnum:].+~^_]*(-[[:alnum:].+~^_]+)*$"));
 static APK_VERSION: LazyLock<Regex> = LazyLock::new(|| {
@@ -122,11 +102,6 @@ mod tests {
             ("expr (", "refused 1 a", "refused 0 a", Wrong),
             ("expr (", "refused 1 a", "ok 1", Wrong),
             ("expr (", "panic", "panic", Wrong),
-            ("jet {*\t*}", "ok {*", "ok ", Allowed("last-comment")),
-            ("jet {*\t*}", "ok ", "ok {*", Wrong),
-            ("jet {*,.*}", "ok {*", "ok ", Wrong),
-            ("gjson #.a.#|0", "ok []", "ok 1", Allowed("outer-pipe")),
-            ("gjson #.a|0", "ok []", "ok 1", Wrong),
             ("pow 4 1.5", "ok 8.0", "ok 7.999999999999999", Wrong),
         ];
         for (words, old, new, verdict) in rows {
