@@ -61,3 +61,16 @@ esac
 M
     [ ! -e /usr/bin/docker ] || mount --bind /usr/local/bin/docker /usr/bin/docker
 }
+# serve NAME [TEXT]: serves ./www, after it has written this line to www/NAME.
+# That file gets a fixed time. So its entity tag depends only on its size, and hides a change of its content.
+serve() {
+    [ $# = 1 ] || echo "$2" >"www/$1"
+    touch -d @1700000000 "www/$1"
+    listens 80 || { busybox httpd -p 127.0.0.1:80 -h www && soon listens 80; }
+}
+# at_uptime SECONDS COMMAND...: the kernel tells the command that the machine has booted so long ago.
+at_uptime() { unshare --time --boottime=$(($1 - $(cut -d. -f1 /proc/uptime))) --fork "${@:2}"; }
+# read_only_state: from now on, nothing can be written below /var/lib.
+read_only_state() { mkdir -p /var/lib && mount --bind -o ro /var/lib /var/lib; }
+# chunked_list: prints 140 KB, in which no two chunks are equal.
+chunked_list() { seq -f %099g 1400; }

@@ -24,7 +24,8 @@ for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,r
     network steps aborted refreshes-{all,last} answers runlevels roles-{all,last,skipped} etc-{undo,stays,cut} \
     cron owed secrets-{kept,killed} accounts commands script-{systemd,procd,busybox} repository \
     redacted image-{plain,reproducible} fresh_start renamed wireguard submodule \
-    waiting-{ordered,owed} reboot_loop partial-{open,kept,closed} large captured patterns staged compose; do
+    waiting-{ordered,owed} reboot_loop partial-{open,kept,closed} large captured patterns staged compose \
+    built not_booted-{plain,reproducible} refused_download read_only_download unfit_archive captured_keys chunks; do
     on "$state" "release=$2; for file in /compat/states{,_*}.sh; do . \$file; done; ${state/-/ }"
     mkdir "$to/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"

@@ -9,7 +9,7 @@ fn in_state(name: &str, script: &str) {
 }
 
 /// Finishes the refreshes of `secret_site`, each of which must have run once by then.
-const FINISH_REFRESHES: &str = r#"
+pub(super) const FINISH_REFRESHES: &str = r#"
     grep -r REDACTED /var/lib/ccm/pending; holds ran test-only-1
     mkdir late
     ccm apply site

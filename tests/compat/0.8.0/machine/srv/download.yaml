@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - file: {name: /srv/copy, ensure: present, source: "obj://PLAIN/gw.yaml"}

@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - file: {name: /srv/version, ensure: present, source: version, backup: true}

@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - file: {name: /srv/word, ensure: present, content: "{{ Data.word }}"}

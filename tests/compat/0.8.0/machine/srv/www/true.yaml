@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - exec: {name: /bin/true}

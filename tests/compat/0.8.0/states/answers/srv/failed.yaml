@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - package: {name: failed, ensure: present, provider: apt, answers: {failed/host: gw, failed/word: test-only}}

@@ -1,0 +1,1 @@
+machines: {gw: {modules: [list]}}

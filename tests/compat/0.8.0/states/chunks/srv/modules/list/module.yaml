@@ -1,0 +1,1 @@
+resources: [file: {name: /srv/list, source: modules/list/list}]

@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - cron: {name: tidy, schedule: '1 2 * * *', command: echo 2}

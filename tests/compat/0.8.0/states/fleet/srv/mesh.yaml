@@ -1,0 +1,1 @@
+machines: {gw: {modules: [good]}, nas: {modules: [bad]}}

@@ -1,0 +1,1 @@
+resources: [exec: {name: /bin/false}]

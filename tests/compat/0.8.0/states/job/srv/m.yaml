@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - service: {name: lists, ensure: running, provider: sysv}

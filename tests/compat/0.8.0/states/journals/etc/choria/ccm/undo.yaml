@@ -1,0 +1,3 @@
+always: true
+max_runs: 3
+max_size: 1M

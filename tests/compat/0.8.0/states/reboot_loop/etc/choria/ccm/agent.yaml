@@ -1,0 +1,2 @@
+manifests: [obj://FLEET/gw]
+report: kv://FLEET_STATUS

@@ -1,0 +1,1 @@
+data: {one: test-only-1, two: test-only-2}

@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - file: {name: /etc/hostname, ensure: present, content: "new\n"}

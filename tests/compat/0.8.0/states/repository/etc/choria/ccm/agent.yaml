@@ -1,0 +1,1 @@
+manifests: [http://127.0.0.1/repo.ccm, obj://FLEET/gw]

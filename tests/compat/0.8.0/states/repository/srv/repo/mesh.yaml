@@ -1,0 +1,1 @@
+machines: {gw: {modules: [motd], manifest: hosts/gw}, nas: {manifest: hosts/nas}}

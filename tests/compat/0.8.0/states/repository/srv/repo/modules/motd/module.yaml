@@ -1,0 +1,1 @@
+resources: [file: {name: /srv/out.motd, ensure: present, source: motd}]

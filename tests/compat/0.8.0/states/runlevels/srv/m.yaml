@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - service: {name: web, enable: false, provider: openrc}

@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - file: {name: /srv/conf, ensure: present, content: "new\n"}

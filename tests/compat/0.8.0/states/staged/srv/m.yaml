@@ -1,0 +1,3 @@
+ccm:
+  resources:
+    - file: {name: /srv/www, ensure: directory, source: files, recurse: true}

@@ -1,0 +1,4 @@
+ccm:
+  resources:
+    - exec: {name: /bin/false, creates: /srv/ready, undo: /bin/true}
+    - apply: {name: role}
