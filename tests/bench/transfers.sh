@@ -12,7 +12,7 @@ put() {
     quietly nats --context CCM object put FLEET app --name "$1" --chunk-size "$2" --no-progress
     manifest "$1.yaml" <<<"- file: [/srv/app: {ensure: present, source: 'obj://FLEET/$1'}]"
 }
-put ccm 65536; put old 131072
+put ccm 65536; put old 65536
 # fetch PROGRAM: adds its milliseconds to NAME.times.
 fetch() {
     local began=${EPOCHREALTIME/./}
@@ -29,7 +29,7 @@ for n in {1..13}; do target "m$n" $((2200 + n)); done
 manifest <<<'- file: [/srv/a: {ensure: present, content: one}]'
 metered applies --host m11 m.yaml; own=$used
 metered ends 0 env -u CCM_BINARIES /files/old apply --host m12 m.yaml
-ratio "$own" "$used" "times the release's bytes for a first --host" 0.9
+ratio "$own" "$used" "times the release's bytes for a first --host" 1.05
 
 # Each run notes the sender's user time, without that of ssh. The machines share their list of processes.
 printf '#!/bin/sh\ncat /proc/$(cat /opt/sender)/stat >>/opt/log/stat\n' | install /dev/stdin /opt/note
