@@ -255,7 +255,6 @@ const PRIVATE: [(&str, &str); 6] = [
     ("run", "/run"),
     ("state", "/var/lib/ccm"),
     ("bin", "/usr/local/bin"),
-    // Last, because the folder itself may be below it.
     ("home", "/root"),
 ];
 
@@ -319,7 +318,8 @@ impl Machine {
     }
 
     fn run(&self, command: &str) -> String {
-        let mounts = PRIVATE.map(|(name, at)| format!("mount --bind {} {at}; ", self.0.path(name)));
+        // The folder may be below one of these directories. So the sources must stay relative.
+        let mounts = PRIVATE.map(|(name, at)| format!("mount --no-canonicalize -B {name} {at}; "));
         let shell = if self.1 {
             "script /dev/null -qc"
         } else {
@@ -335,6 +335,7 @@ impl Machine {
             .args([&format!("--net=/proc/{network}/ns/net"), "unshare"])
             .args(["--mount", "--uts", "--propagation", "private", "sh", "-c"])
             .args([&script, command])
+            .current_dir(self.0.path(""))
             .env_clear()
             .env("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin")
             .env("HOME", "/root")
