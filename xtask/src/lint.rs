@@ -86,7 +86,7 @@ fn scripts() -> Outcome {
     Ok(())
 }
 
-/// Checks the Python of the examples with ruff, and all but its tests with mypy.
+/// Checks the Python of the examples and the cases with ruff, and all but the tests with mypy.
 fn python() -> Outcome {
     if !left_out::can_run("the lint of Python", &["pip3", "mypy"]) {
         return Ok(());
@@ -98,6 +98,7 @@ fn python() -> Outcome {
         shell::run(command.arg(shell::root().join(folder)))
     };
     ruff(&["check", "--select=F"], "examples/roles")?;
+    ruff(&["check", "--select=F"], "tests/cases")?;
     ruff(&["check"], "examples/from-ansible")?;
     ruff(&["format", "--check"], "examples/from-ansible")?;
     let mut scripts = shell::files(&shell::root().join("examples/roles"), "py")?;
