@@ -17,6 +17,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::names::Fuel;
 use crate::text::shell;
+use crate::text::words::commands;
 use crate::value::{Text, Value, refused_lookup};
 
 /// The state of the two functions, which a top manifest shares with all its roles.
@@ -185,10 +186,15 @@ fn warning(command: &Value, answer: &Result<Text>, host: &dyn Host) -> Option<&'
 /// Whether /bin/sh is dash, and may misread a script without failing: after `&>`, dash always
 /// succeeds. Quoted text and here-documents may be meant for bash.
 pub(crate) fn needs_bash(script: &str, host: &dyn Host) -> bool {
-    let bare = super::without_texts(script);
-    let lines = bare.split("<<").take(1).flat_map(str::lines);
-    let mut code = lines.filter_map(|line| line.split('#').next());
-    code.any(|code| code.contains(" &>") || code.contains("[[ "))
+    let commands = commands(script);
+    let documents = commands
+        .iter()
+        .position(|command| command.bare.contains("<<"));
+    let code = commands
+        .iter()
+        .take(documents.map_or(usize::MAX, |at| at + 1));
+    code.filter_map(|command| command.bare.split("<<").next())
+        .any(|code| code.contains(" &>") || code.contains("[[ "))
         && host
             .read_link("/bin/sh")
             .is_ok_and(|shell| shell.ends_with("dash"))
@@ -212,8 +218,8 @@ fn words(command: &Value) -> Option<Vec<String>> {
 fn relative_program<'a>(command: &'a Value, host: &dyn Host) -> Option<&'a str> {
     let words: Vec<&str> = match command {
         Value::Text(line) => {
-            let line = line.trim_start().trim_start_matches("! ");
-            let first = line.split(['\n', ';', '&', '|', '<', '>']).next()?;
+            let first = commands(line).first()?.text.trim_start_matches("! ");
+            let first = first.split(['<', '>']).next()?;
             first.split_whitespace().take(2).collect_small()
         }
         _ => command

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use super::Ready;
 use super::exec::Exec;
 use super::service::{Ensure, Service, Services};
-use super::system::command;
+use super::system::{acting, command};
 use super::undo::{Step, Undo};
 use crate::host::Host;
 
@@ -42,7 +42,7 @@ const PROGRAMS: [Program; 14] = [
         files: "config/dropbear,default/dropbear,conf.d/dropbear,dropbear/*_host_key,\
                 systemd/system/dropbear.s*.conf",
         services: "dropbear",
-        commands: "reload_config",
+        commands: "",
     },
     Program {
         files: "network/interfaces,network/interfaces.d/*",
@@ -68,12 +68,12 @@ const PROGRAMS: [Program; 14] = [
     Program {
         files: "config/network",
         services: "network",
-        commands: "reload_config,ifup",
+        commands: "ifup",
     },
     Program {
         files: "nftables.conf,nftables*.nft,nftables*.conf,sysconfig/nftables.conf,config/firewall",
         services: "nftables,firewall",
-        commands: "nft *-f,nft *list ruleset >,reload_config,fw4 re,fw3 re",
+        commands: "nft *-f,nft *list ruleset >,fw4 re,fw3 re",
     },
     Program {
         files: "iptables/rules.v4,iptables/rules.v6,iptables/*-save,sysconfig/ip*tables",
@@ -107,6 +107,8 @@ const PROGRAMS: [Program; 14] = [
 pub(super) const SSHD_CONFIG: Programs = 1;
 const SSH: Programs = 0b111;
 const FIREWALLS: Programs = 0b11_1111 << 8;
+/// The programs that have a file in OpenWrt's `/etc/config`.
+const OF_UCI: Programs = 0b1_1000_0100;
 /// The service and socket units of the ssh servers, in start order.
 pub(super) const SERVERS: &str = "ssh.socket,sshd.socket,dropbear.socket,ssh,sshd,dropbear";
 /// Path fragments that identify the symlinks which enable a service at boot.
@@ -123,7 +125,7 @@ const LOGIN_FILES: &str = "passwd,passwd-,shadow,shadow-,group,group-,gshadow,gs
                            hosts,hostname,resolv.conf,config/system";
 /// Words and programs that accompany a check, and reload nothing.
 const BESIDE_CHECKS: &str = "echo,printf,logger,grep,tee,cat,cp,mv,rm,mkdir,install,touch,test,[,\
-                             exit,set,true,false,fi,},1,2";
+                             exit,set,true,false,fi,}";
 /// Fragments of commands that validate or store settings without applying them.
 const CHECKS: &str = "sshd -t,sshd -T,nft -c,nft --check,-restore --test,fw4 check,netplan generate,\
                       daemon-reload,nmcli c*load,nmcli* mod,uci commit,--permanent,--dry-run";
@@ -139,6 +141,8 @@ pub(crate) type Programs = u64;
 pub(crate) struct Effect {
     /// The programs that load their configuration because of the change.
     pub(crate) reads: Programs,
+    /// The programs that `reload_config` may reload later, if it notices their change.
+    pub(crate) reads_later: Programs,
     /// Whether the change runs an unknown command or service, which is assumed to load the files
     /// that it subscribes to.
     pub(crate) is_trusted: bool,
@@ -155,14 +159,15 @@ impl Effect {
         let mut effect = Self::default();
         if let Some(line) = command_line(resource) {
             let mut stopped = 0;
-            let commands = line.split([';', '&', '|', '\n']);
-            let has_check = commands.clone().any(is_check);
-            effect.mounts = has_part(line, "mount *-a,swapon *-a");
-            for command in commands {
-                // Skip the pieces that splitting `&&`, `2>&1` and `|| true` leaves behind.
-                let is_empty = matches!(command.trim(), "" | "1" | "true" | "exit 1");
-                if is_empty || is_check(command) {
+            let commands = acting::commands(line);
+            let has_check = commands.iter().any(|command| is_check(command));
+            for command in &commands {
+                effect.mounts |= has_part(command, "mount *-a,swapon *-a");
+                if matches!(&**command, "true" | "exit 1") || is_check(command) {
                     continue;
+                }
+                if command.contains("reload_config") {
+                    effect.reads_later = OF_UCI;
                 }
                 let named = named_by(command, &|_| true);
                 if has_part(command, "stop,disable*--now,ufw *disable,ufw *reset") {
@@ -186,7 +191,7 @@ impl Effect {
                 (false, ran) => effect.disables = ran.is_some() && own & !FIREWALLS != 0,
             }
         }
-        effect.is_trusted &= effect.reads == 0;
+        effect.is_trusted &= effect.reads | effect.reads_later == 0;
         effect
     }
 }
@@ -201,21 +206,13 @@ pub(super) fn checks_sshd(command: &str) -> bool {
         let flags = flags.trim_start_matches(['4', '6', 'd', 'e', 'q', 'D']);
         flags.starts_with(['t', 'T', 'G'])
     };
-    let mut words = words(command);
+    let mut words = acting::words(command);
     words.any(|word| word == "sshd")
         && words.any(|word| word.strip_prefix('-').is_some_and(is_test))
 }
 
 fn is_beside_check(command: &str) -> bool {
-    let is_syntax = |word| matches!(word, "" | "sh" | "bash" | "-c" | "then" | "else" | "{");
-    let program = words(command).find(|word| !is_syntax(*word));
-    program.is_none_or(|program| is_among(program, BESIDE_CHECKS))
-}
-
-/// The words of a command, with paths reduced to their last part.
-fn words(command: &str) -> impl Iterator<Item = &str> {
-    let words = command.split([' ', '\t', '"', '\'', '(', ')']);
-    words.map(|word| word.rsplit_once('/').map_or(word, |(_, name)| name))
+    acting::program(command).is_none_or(|program| is_among(program, BESIDE_CHECKS))
 }
 
 /// The command line of `resource` if it is an `exec`.
@@ -450,6 +447,10 @@ mod tests {
     #[test]
     fn the_sets_of_programs_agree_with_the_table() {
         assert_eq!(read_by("restart sshd dropbear"), SSH);
+        assert_eq!(
+            all(&|row| row.files.split(',').any(|file| file.starts_with("config/"))),
+            OF_UCI
+        );
         assert_eq!(
             read_by("restart nftables iptables ufw firewalld"),
             FIREWALLS

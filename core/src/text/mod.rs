@@ -36,7 +36,8 @@
 //! - [`passwd`], [`mount_table`] and [`os_release`] read the files of accounts, mounts and releases
 //! - `kernel_parameter` has the notation of `sysctl`; `netlink` has the kernel's network messages
 //! - `ssh_config` finds the blocks of OpenSSH's configuration; `ssh_key` reads public keys
-//! - [`shell`] quotes for the shell; `operators` finds shell syntax in a command without a shell
+//! - [`shell`] quotes for the shell; `words` reads a command line; `operators` finds shell syntax in
+//!   a command without a shell
 //! - `stand_in` recognises placeholder files, such as a pointer of Git LFS
 //!
 //! Output:
@@ -95,6 +96,8 @@ pub mod unicode;
 #[doc(hidden)]
 pub mod walk;
 pub(crate) mod wildcard;
+#[doc(hidden)]
+pub mod words;
 
 /// A text cut to 80 characters, for a message.
 #[must_use]

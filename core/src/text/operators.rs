@@ -4,8 +4,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use crate::collect::CollectSmall;
 use crate::text::path;
+use crate::text::words::{commands, without_quoted};
 
 /// The warning about a command line that may need a shell.
 pub(crate) fn warning(line: &str) -> Option<String> {
@@ -39,11 +39,8 @@ fn message(line: &str, operator: fn(&str) -> Option<&'static str>) -> Option<Str
     let mut words = words.filter(|word| !is_find || *word != ";");
     let first = operator(program).filter(|it| *it != "~");
     let operator = first.or_else(|| words.find_map(operator))?;
-    let program = line
-        .split_whitespace()
-        .next()?
-        .split(['=', ';', '&'])
-        .next()?;
+    let first = commands(line).first().map_or(line, |command| command.text);
+    let program = first.split_whitespace().next()?.split('=').next()?;
     Some(format!(
         "{operator} is an argument of {program}: a command with {operator} needs {PROVIDER}"
     ))
@@ -71,27 +68,6 @@ fn sure_operator(word: &str) -> Option<&'static str> {
     ["&&", "||", "|", ">", ">>", "<"]
         .into_iter()
         .find(|it| *it == sign)
-}
-
-/// Replaces quotes and all quoted or escaped characters with `_`, so that they are not mistaken for
-/// operators.
-fn without_quoted(line: &str) -> String {
-    let (mut quote, mut is_escaped) = (None, false);
-    let hide = |letter: char| {
-        match (quote, letter) {
-            (None, '\n') if is_escaped => {
-                is_escaped = false;
-                return ' ';
-            }
-            _ if is_escaped => is_escaped = false,
-            (None | Some('"'), '\\') => is_escaped = true,
-            (None, '"' | '\'') => quote = Some(letter),
-            (None, _) => return letter,
-            (Some(open), _) => quote = Some(open).filter(|open| *open != letter),
-        }
-        '_'
-    };
-    line.chars().map(hide).collect_small()
 }
 
 const PROVIDER: &str = "`provider: shell`";

@@ -18,3 +18,6 @@ silent() {
         exits 1 grep -i warn out.txt || fail "$command warns: $(grep -im1 warn out.txt)"
     done
 }
+# warned TEXT: the last call has logged a warning with this text. unwarned: it has logged none.
+warned() { grep level=WARN out.txt | grep -qF -- "$1" || fail "no warning has '$1': $(head -n 3 out.txt)"; }
+unwarned() { exits 1 grep level=WARN out.txt || fail "a needless warning: $(grep -m1 level=WARN out.txt)"; }

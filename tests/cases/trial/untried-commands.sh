@@ -39,9 +39,10 @@ is untried 'systemctl enable --now nftables' /etc/nftables.conf
 is untried 'systemctl start nftables' /etc/nftables.conf
 is tried 'systemctl stop nftables && systemctl start nftables' /etc/nftables.conf
 
+echo '#!/bin/sh' | install /dev/stdin /usr/bin/ufw
 printf '#\nENABLED=no\n' >/etc/ufw/ufw.conf
-is tried 'echo ufw --force enable' /etc/ufw/before.rules
+is tried 'ufw --force enable' /etc/ufw/before.rules
 printf '#\nENABLED=yes\n' >/etc/ufw/ufw.conf
-is untried 'echo ufw --force enable' /etc/ufw/before.rules
-is untried 'echo ufw allow 80' /etc/ufw/before.rules
-is tried 'echo ufw reload' /etc/ufw/before.rules
+is untried 'ufw --force enable' /etc/ufw/before.rules
+is untried 'ufw allow 80' /etc/ufw/before.rules
+is tried 'ufw reload' /etc/ufw/before.rules

@@ -2,6 +2,7 @@
 # Tier: slow
 need systemctl
 mkdir -p /etc/ssh/sshd_config.d role
+echo '#!/bin/sh' | install /dev/stdin /usr/bin/mock
 sshd='- file: {name: /etc/ssh/sshd_config.d/a.conf, alias: config, ensure: present, content: new}'
 other='- file: {name: /srv/other, alias: config, ensure: present, content: new}'
 follows() { echo "- exec: {name: $1, refreshonly: true, subscribe: ['$2']}"; }
@@ -13,20 +14,20 @@ warnings() {
     mv out.txt run.txt; ends 0 ccm undo
 }
 warnings 2 "$sshd" '- file: {name: /etc/nftables.conf, ensure: present, content: new}'
-warnings 0 "$sshd" "$(follows 'echo own script' 'file#/etc/ssh/*')"
-warnings 0 "$sshd" "$(runs 'echo systemctl reload ssh')"
-warnings 1 "$sshd" "$(runs 'echo systemctl reload ssh')" "$(runs 'sed -i s/new/newer/ /etc/ssh/sshd_config.d/a.conf')"
-warnings 1 "$sshd" "$(follows 'echo sshd -t' file#config)"
+warnings 0 "$sshd" "$(follows 'mock own script' 'file#/etc/ssh/*')"
+warnings 0 "$sshd" "$(runs 'mock systemctl reload ssh')"
+warnings 1 "$sshd" "$(runs 'mock systemctl reload ssh')" "$(runs 'sed -i s/new/newer/ /etc/ssh/sshd_config.d/a.conf')"
+warnings 1 "$sshd" "$(follows 'mock sshd -t' file#config)"
 for check in '/usr/sbin/sshd -f /etc/a -t' 'sshd -qt && echo ok' 'sshd -f a -T | grep -q port'; do
-    warnings 1 "$sshd" "$(follows "echo $check" file#config)"
+    warnings 1 "$sshd" "$(follows "mock $check" file#config)"
 done
-warnings 0 "$sshd" "$(follows 'echo sshd -f a -t && systemctl reload ssh' file#config)"
+warnings 0 "$sshd" "$(follows 'mock sshd -f a -t && systemctl reload ssh' file#config)"
 exits 1 grep 'cannot tell' run.txt || fail "a reload is doubted"
-warnings 0 "$sshd" "$(follows 'echo sshd -f a -t && /opt/own-script' file#config)"
+warnings 0 "$sshd" "$(follows 'mock sshd -f a -t && /opt/own-script' file#config)"
 grep -q 'a.conf changes, and ccm cannot tell' run.txt || fail "an unknown command is trusted silently"
 mkdir -p /etc/systemd/network; touch /etc/ssh/{sshd_config,ssh_host_rsa_key} /etc/systemd/network/a.network
 for row in 0:ssh/sshd_config 1:ssh/ssh_host_rsa_key 1:systemd/network/a.network; do
     warnings "${row%:*}" "- file: {name: /etc/${row#*:}, ensure: present, mode: '0640'}" "$(runs "chmod 660 /etc/${row#*:}")"
 done
-printf '%s\n' "$other" "$(follows 'echo own script' file#config)" | manifest role/manifest.yaml
+printf '%s\n' "$other" "$(follows 'mock own script' file#config)" | manifest role/manifest.yaml
 warnings 1 "$sshd" '- apply: {name: role/manifest.yaml}'

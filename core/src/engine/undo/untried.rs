@@ -91,7 +91,7 @@ impl Uses {
     }
 
     /// For each changed file, the programs that have yet to read it; and the programs that have
-    /// read their files. With `trusts`, an unknown subscriber counts as a reload.
+    /// read their files. With `trusts`, an unknown subscriber and `reload_config` count as reloads.
     fn files(&self, journal: Option<&Changes>, trusts: bool) -> (NameMap<Programs>, Programs) {
         // For each change, the programs whose files it has changed or subscribes to.
         let mut concerns = Vec::<Programs>::new();
@@ -107,11 +107,11 @@ impl Uses {
                 concerns[at] |= programs;
                 files.insert(path.as_str().into(), programs);
             }
-            let Effect { reads, .. } = change.effect;
-            let reads = if trusts && change.effect.is_trusted {
-                followed
-            } else {
-                reads
+            let effect = &change.effect;
+            let reads = match (trusts, effect.is_trusted) {
+                (false, _) => effect.reads,
+                (true, false) => effect.reads | effect.reads_later,
+                (true, true) => followed,
             };
             if reads != 0 {
                 read |= reads;
@@ -123,11 +123,15 @@ impl Uses {
 
     fn doubts(&self, journal: &Changes) -> Vec<String> {
         let (mut all, unread) = (Vec::new(), self.files(Some(journal), true).0);
+        let later = (self.all.iter()).fold(0, |all, change| all | change.effect.reads_later);
         for (path, programs) in self.files(Some(journal), false).0.iter() {
             if *programs != 0 && unread.get(path) == Some(&0) {
+                let doubt = match programs & later {
+                    0 => "ccm cannot tell whether its subscriber reloads the program that reads it",
+                    _ => "reload_config may reload its program only after the trial is confirmed",
+                };
                 all.push(format!(
-                    "{path} changes, and ccm cannot tell whether its subscriber reloads the \
-                     program that reads it. To be sure, let that program's service subscribe"
+                    "{path} changes, and {doubt}. To be sure, let that program's service subscribe"
                 ));
             }
         }

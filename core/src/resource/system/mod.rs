@@ -39,6 +39,7 @@
 //! - `tunnel` makes the WireGuard interface of a mesh follow its file
 
 pub(crate) mod accounts;
+pub(crate) mod acting;
 pub(crate) mod backup;
 pub(crate) mod boot;
 pub(crate) mod command;
@@ -74,4 +75,3 @@ pub(crate) mod tunnel;
 pub(crate) mod uci;
 pub(crate) mod validate;
 pub(crate) mod volatile;
-pub mod words;

@@ -13,7 +13,6 @@ use core::time::Duration;
 use super::command::{environment, said};
 use super::diff::LARGEST;
 use super::secret_files::SecretFile;
-use super::words;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Cause, Error, Kind, LackKind, Result, System};
 use crate::host::{Command, Host, Processes};
@@ -22,6 +21,7 @@ use crate::resource::property::{PropertyType, Purpose, Schema, ready};
 use crate::text::operators;
 use crate::text::path;
 use crate::text::secret::Secrets;
+use crate::text::words;
 use crate::value::{NameSet, Text, Value};
 
 /// Maximum time for a validation.

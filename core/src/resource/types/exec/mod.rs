@@ -40,7 +40,8 @@ use guards::{decide, observe};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
 pub use crate::resource::system::command::environment;
-pub use crate::resource::system::words;
+#[doc(inline)]
+pub use crate::text::words;
 pub(crate) use reboot::RebootCommand;
 pub use shell::{SHELLS, Shell};
 pub(crate) use undo::Stored;

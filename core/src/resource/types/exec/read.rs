@@ -16,11 +16,11 @@ use crate::resource::Common;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Path, PropertyType, Purpose, Schema, TextValue, ready};
-use crate::resource::system::words;
 use crate::text::folder::Folder;
 use crate::text::path;
 use crate::text::pattern::Pattern;
 use crate::text::secret::{REDACTED, Secrets};
+use crate::text::words;
 use crate::value::{Text, Value};
 
 /// Rejects a command line with an unclosed quote. ccm does not parse full shell syntax, so with

@@ -12,7 +12,7 @@ use crate::need;
 use crate::render::Field;
 use crate::resource::property::read::Block;
 use crate::resource::{Common, Planned, Ready, offer};
-use crate::text::path;
+use crate::text::{path, words};
 use crate::value::Text;
 
 /// A command that is kept until the run has ended.
@@ -99,7 +99,7 @@ pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>
 }
 
 /// Whether `ccm ensure` has generated the resource.
-fn is_from_flags(common: &Common) -> bool {
+pub(super) fn is_from_flags(common: &Common) -> bool {
     !common.site.source.is_public()
 }
 
@@ -108,13 +108,7 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
         "" => ("name", &*common.name),
         line => ("command", line),
     };
-    if line
-        .split([';', '&', '\n'])
-        .flat_map(|part| part.split("||"))
-        .any(is_reboot)
-        && !common.gives("reboots")
-        && !is_from_flags(common)
-    {
+    if has_reboot(line) && !common.gives("reboots") && !is_from_flags(common) {
         let text = "this command reboots in the middle of the run, even after a failure, and may \
                     do so at each start: add `reboots: true`";
         let warning = Error::invalid(text).at(common.place(key));
@@ -122,8 +116,22 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
     }
 }
 
-/// Whether a simple command is `reboot`, `systemctl reboot` or `shutdown -r`.
-fn is_reboot(line: &str) -> bool {
+/// Whether a line has a command that reboots. What follows a pipe is more likely part of a pattern.
+fn has_reboot(line: &str) -> bool {
+    // Most lines need no closer look.
+    if !line.contains("reboot") && !line.contains("shutdown") {
+        return false;
+    }
+    let mut is_piped = false;
+    words::commands(line).iter().any(|command| {
+        !core::mem::replace(&mut is_piped, command.is_piped) && is_reboot(command.text)
+    })
+}
+
+/// Whether a simple command is `reboot`, `systemctl reboot` or `shutdown -r`, or passes a script
+/// with one of them to a shell. Each level of quotes at least doubles the quotes or backslashes of
+/// the next, which bounds the recursion.
+fn is_reboot(command: &str) -> bool {
     const PREFIXES: [&str; 9] = [
         "",
         "bash",
@@ -135,13 +143,21 @@ fn is_reboot(line: &str) -> bool {
         "systemctl",
         "then",
     ];
-    let mut words = line
-        .split_whitespace()
-        .map(|word| word.trim_matches(['"', '\'', '(', ')']))
-        .skip_while(|word| word.starts_with('-') || PREFIXES.contains(&path::name(word)));
-    match words.next().map(path::name) {
-        Some("reboot") => true,
-        Some("shutdown") => words.any(|word| word.starts_with("-r") || word == "--reboot"),
+    let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
+    let words = words::split(command).unwrap_or_default();
+    let mut words = words
+        .iter()
+        .map(|word| word.trim_matches(['(', ')']))
+        .skip_while(|word| {
+            word.starts_with('-') || (!is_script(word) && PREFIXES.contains(&path::name(word)))
+        });
+    let Some(first) = words.next() else {
+        return false;
+    };
+    match path::name(first) {
+        _ if is_script(first) => has_reboot(first),
+        "reboot" => true,
+        "shutdown" => words.any(|word| word.starts_with("-r") || word == "--reboot"),
         _ => false,
     }
 }

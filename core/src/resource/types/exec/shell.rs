@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::error::Result;
-use crate::resource::system::words;
+use crate::text::words;
 
 /// A provider of `exec`.
 pub trait Shell: fmt::Debug + Sync {

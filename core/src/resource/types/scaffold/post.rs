@@ -13,7 +13,7 @@ use crate::host::{Command, Host};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
 use crate::resource::system::command::{environment, said};
-use crate::resource::system::words;
+use crate::text::words;
 use crate::text::{glob, path};
 use crate::value::{Map, Text, Value};
 

@@ -4,7 +4,7 @@ use alloc::string::String;
 
 use super::super::read::is_name;
 use super::Bare;
-use crate::resource::system::words;
+use crate::text::words;
 
 pub(super) fn read(value: &str) -> Bare {
     if !is_assignment(value) {
