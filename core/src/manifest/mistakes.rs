@@ -91,12 +91,13 @@ pub(super) fn no_properties(entry: &Entry, source: &Source) -> Option<Error> {
         let kind = &entry.key;
         // Ansible's short form: `name=nginx state=present`.
         let has_pairs = name.contains('=') && &**kind != "exec";
-        let name = if has_pairs {
-            "NAME, PROPERTY: VALUE"
+        let text = if has_pairs {
+            format!("{kind} needs properties: write \"{kind}: {{name: NAME, PROPERTY: VALUE}}\"")
+        } else if &**kind == "package" && name.contains(',') {
+            format!("{kind} needs a list: write \"{kind}: [{name}]\"")
         } else {
-            name
+            format!("{kind} needs properties: write \"{kind}: {{name: {name}}}\"")
         };
-        let text = format!("{kind} needs properties: write \"{kind}: {{name: {name}}}\"");
         Error::invalid(text).at(source.at(entry.value.span))
     })
 }

@@ -99,6 +99,11 @@ impl Known {
         }
     }
 
+    /// Tells the types whether the run is a trial.
+    pub(crate) fn set_trial(&self, is_trial: bool) {
+        self.packages.is_trial.set(is_trial);
+    }
+
     /// Notes that a resource has run or was skipped.
     pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
         (resource.kind.behaviour.on_end)(resource, is_skipped, self);

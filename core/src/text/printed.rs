@@ -27,6 +27,22 @@ pub fn condensed(output: &str) -> String {
     lines.collect_small::<Vec<String>>().join("\n")
 }
 
+/// Cuts the middle out of each long line. Redact the text first, since a cut secret is not found.
+pub(crate) fn shortened(text: &str) -> String {
+    let mut shown = String::new();
+    for line in text.split_inclusive('\n') {
+        let mut letters = line.char_indices();
+        match (letters.nth(HALF_LINE), letters.nth_back(HALF_LINE)) {
+            (Some((from, _)), Some((to, _))) => shown.extend([&line[..from], "…", &line[to..]]),
+            _ => shown.push_str(line),
+        }
+    }
+    shown
+}
+
+/// How many characters stay at each end of a long line.
+const HALF_LINE: usize = 300;
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -59,6 +59,10 @@ impl Names {
 }
 
 impl Recorder {
+    pub(in crate::engine) fn is_trial(&self) -> bool {
+        matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial))
+    }
+
     /// Makes `resource` the current resource before it is applied: notes its names, its files, and
     /// which of these files do not exist yet.
     pub(in crate::engine) fn look_at(
@@ -88,7 +92,7 @@ impl Recorder {
         private: &Secrets,
         host: &dyn Host,
     ) -> Result<Option<String>> {
-        let is_trial = matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial));
+        let is_trial = self.is_trial();
         let id = private.hide(&hide_credentials(&resource.id())).into_owned();
         let mut warning = None;
         if is_trial && (undo.acts() || !is_dry) {

@@ -33,7 +33,8 @@
 //!
 //! The running machine:
 //!
-//! - `command` helps to run commands; [`words`] splits a command line
+//! - `command` helps to run commands; `relay` passes their warnings on
+//! - `acting` finds the commands of a line that do more than print
 //! - `processes` lists processes
 //! - `disk` finds block devices, and decides whether they may be formatted
 //! - `tunnel` makes the WireGuard interface of a mesh follow its file
@@ -64,6 +65,7 @@ pub(crate) mod paths;
 pub(crate) mod processes;
 pub(crate) mod purge;
 pub(crate) mod real_path;
+pub(crate) mod relay;
 pub(crate) mod secret_files;
 pub(crate) mod settings;
 pub(crate) mod sources;

@@ -5,12 +5,14 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::read::Unchanged;
+use super::reboot::is_from_flags;
 use super::{Action, Exec, Shell, State, tries};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
-use crate::resource::{Done, property};
+use crate::resource::system::relay;
+use crate::resource::{Common, Done, Known, property};
 use crate::text::{operators, path};
 
 /// Runs the command.
@@ -23,6 +25,7 @@ pub(super) fn carry_out(
     name: &str,
     action: Action,
     shell: &dyn Shell,
+    known: &Known,
     host: &mut dyn Host,
 ) -> Result<Done> {
     if action == Action::AskGuard {
@@ -31,7 +34,9 @@ pub(super) fn carry_out(
     let line = wanted.command.or(name);
     let mut command = command(wanted, name, line, shell, host)?;
     command.stream = wanted.logoutput;
-    if let Some(Unchanged::Output(_)) = wanted.unchanged_if {
+    // On a running machine, a command may run every hour, and print secrets that ccm does not know.
+    let relays = host.is_offline() && !wanted.logoutput;
+    if relays || matches!(wanted.unchanged_if, Some(Unchanged::Output(_))) {
         command.keep = SEARCHED;
     }
     let advised = |error| with_shell_hint(error, line, shell);
@@ -43,8 +48,14 @@ pub(super) fn carry_out(
     if !wanted.accepts(output.code) {
         return Err(advised(bad_exit(&output, wanted.allowed())));
     }
+    let mut warnings = Vec::from_iter(shell_hint(line, shell));
+    if relays {
+        let mut lines = Vec::new();
+        relay::add_notable(&output, &mut lines);
+        warnings.extend(relay::redacted("the command", &lines, known, host));
+    }
     Ok(Done {
-        warnings: shell_hint(line, shell).into_iter().collect_small(),
+        warnings,
         exit_code: Some(output.code),
         had_no_effect,
         ..Done::default()
@@ -64,6 +75,14 @@ pub(super) fn with_shell_hint(error: Error, line: &str, shell: &dyn Shell) -> Er
         }
         None => error,
     }
+}
+
+/// Names the flag for a command of `ccm ensure` that has reached its time limit, which has a default.
+pub(super) fn with_timeout_hint(error: Error, wanted: &Exec, common: &Common) -> Error {
+    if tries::has_timed_out(&error) && wanted.timeout.is_some() && is_from_flags(common) {
+        return error.with_hint("--timeout sets that limit");
+    }
+    error
 }
 
 /// Checks in a dry run that the working directory and the program exist.
@@ -136,7 +155,7 @@ pub(super) fn verify(wanted: &Exec, done: &Done, host: &dyn Host) -> Result<Stat
 /// How many bytes of each stream are kept for an error. Repeated lines are shown once, so more than
 /// the last few lines may fit into the message.
 pub(super) const KEPT: usize = 16 * TAIL;
-/// Bytes of each stream that `unchanged_if` searches.
+/// Bytes of each stream that are searched for `unchanged_if`, and for warnings.
 const SEARCHED: usize = 1 << 20;
 
 pub(super) fn command(

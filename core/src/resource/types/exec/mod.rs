@@ -88,6 +88,14 @@ properties! {
     /// - if the manifest is inside a folder that you apply with `--host` or `--manifest`, or
     ///   pack as a bundle.
     ///
+    /// ## Output
+    ///
+    /// ccm shows the output of a command only if it fails, or with `logoutput`. Give that property
+    /// to update-initramfs and grub-install, which warn of a broken boot and still succeed.
+    ///
+    /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a plain
+    /// warning, as [for packages](package.md#warnings-of-packages).
+    ///
     /// ## Retries
     ///
     /// With `tries`, the command is repeated after a timeout, or an exit code that is not in
@@ -134,7 +142,8 @@ properties! {
         /// the exit code, or a regular expression for the output, that means "nothing changed"; ^$
         /// matches empty output
         unchanged_if: Option<Unchanged>,
-        /// the time limit, after which the command and all its processes are ended
+        /// the time limit, after which the command and all its processes are ended; by default
+        /// none, but 1m for `ccm ensure` without `--root`
         timeout: Option<Time>,
         /// do not run the command if this path exists
         creates: Option<Path<T>>,
@@ -298,7 +307,8 @@ impl Resource for Exec {
             // The command runs after the end of the run.
             return self.foresee(cx, action, host).map(|()| Done::default());
         }
-        carry_out(self, &cx.common.name, *action, *cx.provider, host)
+        let done = carry_out(self, &cx.common.name, *action, *cx.provider, cx.known, host);
+        done.map_err(|error| act::with_timeout_hint(error, self, cx.common))
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {

@@ -4,7 +4,7 @@ use alloc::format;
 use core::time::Duration;
 
 use super::Exec;
-use crate::error::{Cause, Kind, Result};
+use crate::error::{Cause, Error, Kind, Result};
 use crate::host::{Command, Host, Output};
 use crate::render::Field;
 use crate::resource::property::read::Block;
@@ -51,10 +51,12 @@ pub(super) fn run(exec: &Exec, command: &Command, host: &mut dyn Host) -> Result
 fn needs_retry(exec: &Exec, result: &Result<Output>) -> bool {
     match result {
         Ok(output) => !exec.accepts(output.code),
-        Err(error) => {
-            matches!(error.kind(), Kind::System(system) if system.cause == Cause::TimedOut)
-        }
+        Err(error) => has_timed_out(error),
     }
+}
+
+pub(super) fn has_timed_out(error: &Error) -> bool {
+    matches!(error.kind(), Kind::System(system) if system.cause == Cause::TimedOut)
 }
 
 /// The default of `try_sleep`.

@@ -5,6 +5,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::debconf::Given;
+use super::known::Scope;
 use super::manager::ALL_MANAGERS;
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
@@ -73,12 +75,21 @@ pub(super) fn run(words: &[String], host: &mut dyn Host) -> Result<Output> {
 
 /// As [`run`]. If apt asks for `dpkg --configure -a`, as after a power cut, runs that and tries
 /// again.
-pub(super) fn run_after_repair(line: &[String], host: &mut dyn Host) -> Result<Output> {
+pub(super) fn run_after_repair(
+    line: &[String],
+    answers: &Given,
+    scope: Scope<'_>,
+    host: &mut dyn Host,
+) -> Result<Output> {
     let output = run(line, host)?;
     if output.code == 0 || !says(&output, &["dpkg --configure -a"]) {
         return Ok(output);
     }
-    run(&words("dpkg --force-confold --configure -a", &[], ""), host)?;
+    let mut repair = run(&words("dpkg --force-confold --configure -a", &[], ""), host)?;
+    if repair.code == 0 {
+        answers.hide(&mut repair, scope, host);
+        scope.known.relay(&repair);
+    }
     run(line, host)
 }
 

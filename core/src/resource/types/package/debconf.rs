@@ -53,6 +53,7 @@ enum Stage {
 }
 
 /// The debconf answers to redact, because package scripts may print them during a transaction.
+#[derive(Default)]
 pub(super) struct Given(Vec<Answers>);
 
 /// Preseeds the answers for a transaction's packages, and for later resources whose packages may be
@@ -358,6 +359,7 @@ impl<'a> Debconf<'a> {
         if output.code != 0 {
             return Err(call::failed(verb, self.name, program, &output));
         }
+        self.scope.known.relay(&output);
         Ok(())
     }
 

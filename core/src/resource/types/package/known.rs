@@ -16,8 +16,9 @@ use super::steps::Step;
 use super::{ALL, Manager, Package, archives};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Error;
-use crate::host::Host;
+use crate::host::{Host, Output};
 use crate::resource::system::manifests::Manifests;
+use crate::resource::system::relay;
 use crate::resource::{Common, Context, Ready, Resource};
 use crate::value::{NameMap, Text};
 
@@ -40,10 +41,16 @@ pub struct Known {
     pub(super) made: RefCell<Vec<Step>>,
     /// The packages whose answers were set for their installation.
     pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    /// Whether the date of the lists was compared with the clock.
+    pub(super) has_checked_clock: AssertUnwindSafe<Cell<bool>>,
+    /// Whether the run is a trial.
+    pub(crate) is_trial: AssertUnwindSafe<Cell<bool>>,
     /// Whether a resource has used apt, other than in a dry run.
     pub(super) uses_apt: Cell<bool>,
     /// Warnings for the next package that reports a change.
     pub(super) warnings: RefCell<Vec<String>>,
+    /// The warnings and errors that the manager has printed while it succeeded, for the same package.
+    pub(super) printed: AssertUnwindSafe<RefCell<Vec<String>>>,
 }
 
 #[derive(Debug, Default)]
@@ -217,6 +224,11 @@ impl Known {
 
     pub(super) fn warn(&self, text: String) {
         self.warnings.borrow_mut().push(text);
+    }
+
+    /// Keeps the warnings in the output of a successful command. Hide its answers first.
+    pub(super) fn relay(&self, output: &Output) {
+        relay::add_notable(output, &mut self.printed.borrow_mut());
     }
 }
 

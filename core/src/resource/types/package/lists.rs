@@ -71,6 +71,22 @@ pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host
         || any(failure_mark(host), |mark| is_visible(mark, host))?)
 }
 
+/// A warning, once in a run, if the lists are dated after the clock and so never seem old. They are
+/// not fetched for that, since a device may be far from its mirror.
+pub(super) fn clock_warning(scope: Scope<'_>, host: &dyn Host) -> Option<String> {
+    let lists = scope.manager.lists.as_ref()?;
+    if latest(scope).is_some() || scope.known.has_checked_clock.replace(true) {
+        return None;
+    }
+    // Ignore errors: `are_due` has read the same files.
+    let fetched = lists.fetched(host).ok()??;
+    (fetched.seconds.saturating_sub(host.now().seconds) > 3600).then(|| {
+        "the package lists are dated after the clock, so they count as new, and upgrades may be \
+         missing: set the clock, or write `refresh: 0s`"
+            .into()
+    })
+}
+
 /// Whether the lists are up to date, so that a name missing from them is in no repository.
 pub(super) fn are_complete(scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
     Ok(!are_due(None, scope, host)? && latest(scope).is_none_or(|fetch| fetch.failure.is_none()))

@@ -29,6 +29,7 @@ use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, PropertyType, Time, check_default_ensure, properties};
+use crate::resource::system::relay;
 use crate::resource::system::sweep::Sweep;
 use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::{
@@ -112,6 +113,13 @@ properties! {
     /// download fails, ccm keeps a package that the uplink or login may need, such as
     /// `dnsmasq`.
     ///
+    /// ## Warnings of packages
+    ///
+    /// A package may warn that the machine will not boot, and still succeed. So each line of the
+    /// manager's output with the word `warning:` or `error:`, in any letter case, becomes a plain
+    /// warning. ccm shows up to 20 for a resource, without the secrets that it knows. The first
+    /// package of a transaction gets the lines of all.
+    ///
     /// ## Upgrade everything
     ///
     /// `"*"` with `ensure: latest` upgrades all packages, after fetching lists older than
@@ -119,6 +127,9 @@ properties! {
     /// stay. ccm refuses this with opkg, and on OpenWrt also with apk: use sysupgrade there.
     ///
     /// If no source at all can be reached and nothing is upgraded, the resource fails.
+    ///
+    /// Write `refresh: 0s` if your site brings the repository, or if the machine has no reliable
+    /// clock. Lists that are dated after the clock count as new, and `latest` warns of them.
     ///
     /// ccm skips an upgrade that would change a held or pinned package, or contradict another
     /// `package` resource. With apk, the resource fails instead.
@@ -356,6 +367,9 @@ impl Resource for Package {
         }
         cx.known.packages.made.replace(made);
         done.warnings = cx.known.packages.warnings.take();
+        let (speaker, printed) = (cx.provider.offer.name, cx.known.packages.printed.take());
+        done.warnings
+            .extend(relay::redacted(speaker, &printed, cx.known, host));
         Ok(done)
     }
 
@@ -439,7 +453,7 @@ impl Resource for Package {
         removal.or_else(|| seen.left_out.clone())
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let is_ignored = !self.answers.is_empty() && !cx.provider.has_debconf;
         let warning = || {
             format!(
@@ -447,7 +461,11 @@ impl Resource for Package {
                 cx.provider.offer.name
             )
         };
-        is_ignored.then(warning).into_iter().collect_small()
+        let mut warnings = Vec::from_iter(is_ignored.then(warning));
+        if self.ensure == Ensure::Latest && self.file().is_none() && !seen.is_outdated {
+            warnings.extend(lists::clock_warning(cx.into(), host));
+        }
+        warnings
     }
 
     fn deltas(

@@ -19,8 +19,10 @@ use crate::host::Host;
 pub(super) fn check(name: &str) -> Result<(), String> {
     let plain = |letter: u8| letter.is_ascii_alphanumeric() || b"._+:~-".contains(&letter);
     if !name.bytes().all(plain) {
-        let hint = if name.contains([' ', ',']) {
-            "; for several packages write `each: [a, b]` and the name \"{{ Item }}\""
+        let hint = if name.contains('/') {
+            "; to install a file, give the package's own name, and the path in `source`"
+        } else if name.contains([' ', ',']) {
+            "; list several packages as in `package: [less, curl]`"
         } else if name.contains('=') {
             "; write the version in `ensure`"
         } else {

@@ -130,8 +130,11 @@ impl State {
             manager,
         );
         let installed = found.as_ref().filter(|found| found.is_installed());
+        // A trial could not undo the mark, and leaves it to the next plain run.
+        let is_trial = scope.known.is_trial.get();
         let mut seen = Self {
             is_dependency: !removes
+                && !is_trial
                 && any(installed, |it| marks::is_dependency(name, it, scope, host))?,
             is_held: any(installed, |it| hold::is_held(it, scope, host))?,
             found,

@@ -35,6 +35,7 @@ struct Transaction<'a> {
     set_aside: Option<Vec<String>>,
     /// The cache of the current attempt, if apt must not use that of the machine.
     cache: Option<PrivateCache>,
+    answers: debconf::Given,
 }
 
 /// Makes changes that [`Change::fits`] has accepted. Returns the end of the manager's output.
@@ -54,13 +55,14 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
         skips_recommended: false,
         set_aside: None,
         cache: None,
+        answers: debconf::Given::default(),
     };
     transaction.add(changes);
     if !first.verb.installs() {
         replacement::download(changes, &transaction.others, scope, host)?;
     }
     archives::prepare(scope, host);
-    let answers = debconf::prepare(changes, &transaction.others, scope, host)?;
+    transaction.answers = debconf::prepare(changes, &transaction.others, scope, host)?;
     let mut reached = transaction.others.clone();
     let is_cheap = scope.database(host).is_cheap();
     reached.retain(|it| is_cheap && !it.is_ahead() && guard::is_reached(it, scope, host));
@@ -74,7 +76,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     replacement::finish(&transaction.changes, scope, host);
     let held = transaction.hold_again(host);
     let mut output = output?;
-    answers.hide(&mut output, scope, host);
+    transaction.answers.hide(&mut output, scope, host);
     if output.code != 0 {
         let names: Vec<&str> = changes.iter().map(|it| &*it.name).collect_small();
         let error = call::failed(
@@ -89,6 +91,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
             error
         });
     }
+    scope.known.relay(&output);
     lists::note_installation(scope);
     if transaction.skips_recommended {
         scope.known.warn(NO_RECOMMENDED.into());
@@ -346,7 +349,12 @@ impl Transaction<'_> {
     /// Runs the package manager with the extra `options`.
     fn execute(&self, options: &str, host: &mut dyn Host) -> Result<Output> {
         let words = self.words(options, host);
-        Ok(self.record(call::run_after_repair(&words, host)?))
+        Ok(self.record(call::run_after_repair(
+            &words,
+            &self.answers,
+            self.scope,
+            host,
+        )?))
     }
 
     /// Records which packages came from a repository, and warns of any other packages that were

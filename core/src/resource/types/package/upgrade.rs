@@ -314,7 +314,8 @@ impl<'a> Upgrade<'a> {
             archives::prepare(scope, host);
             let answers = debconf::prepare(&[], &others, scope, host)?;
             let line = [scope.manager.program(), &plan.line, scope.manager.options].join(" ");
-            let mut output = call::run_after_repair(&call::words(&line, &[], ""), host)?;
+            let words = call::words(&line, &[], "");
+            let mut output = call::run_after_repair(&words, &answers, scope, host)?;
             let is_lacking = lists::lacks_package(&output);
             if is_lacking && !is_renewed && lists::renew(scope, host)? {
                 is_renewed = true;
@@ -329,6 +330,7 @@ impl<'a> Upgrade<'a> {
                     error
                 });
             }
+            scope.known.relay(&output);
             lists::note_installation(scope);
             said = command::said(&output);
             for name in steps::arriving(&plan.steps) {

@@ -4,7 +4,6 @@
 //! loads no rules. So a service with a row in [`Init::checks`](super::Init) is checked in every
 //! run. Scripts report skipped settings only on standard error, so those lines become warnings.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,8 +15,8 @@ use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Host, Output};
 use crate::resource::Context;
+use crate::resource::system::relay;
 use crate::text::printed::condensed;
-use crate::value::Text;
 
 /// Checks the configuration of a service that should run now or after the next boot. Returns the
 /// check's warnings.
@@ -73,26 +72,14 @@ pub(super) fn warnings(output: &Output) -> Vec<String> {
         return Vec::new();
     }
     let text = condensed(&String::from_utf8_lossy(&output.stderr));
-    let mut seen = BTreeSet::new();
-    let mut lines = text
-        .lines()
-        .map(str::trim)
-        .filter(|line| !line.is_empty() && !is_harmless(line) && seen.insert(Text::from(*line)));
-    let shown = lines.by_ref().take(MAX_LINES);
-    let mut warnings: Vec<String> = shown
-        .map(|it| format!("the service says: {it}"))
-        .collect_small();
-    let more = lines.count();
-    warnings.extend((more > 0).then(|| format!("the service has printed {more} more lines")));
-    warnings
+    let lines = text.lines().map(str::trim);
+    let mut lines = lines.filter(|line| !line.is_empty() && !is_harmless(line));
+    relay::warnings("the service", &mut lines)
 }
 
 fn is_harmless(line: &str) -> bool {
     HARMLESS.iter().any(|part| line.contains(part))
 }
-
-/// The maximum number of lines that become warnings.
-const MAX_LINES: usize = 20;
 
 /// Substrings of harmless init script messages, which do not become warnings.
 const HARMLESS: [&str; 28] = [

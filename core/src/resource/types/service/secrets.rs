@@ -9,7 +9,9 @@ use super::unit::text_of;
 use crate::error::Error;
 use crate::host::{FileKind, Host};
 use crate::resource::system::diff::is_private_file;
+use crate::resource::system::relay;
 use crate::resource::{Context, Known};
+use crate::text::printed::shortened;
 use crate::text::secret::Secrets;
 
 pub(super) fn hide(
@@ -50,24 +52,13 @@ pub(super) fn redact(
     host: &dyn Host,
 ) -> Error {
     let secrets = for_text(&error.to_string(), related, known, host);
-    error.reworded(|text| {
-        let mut shown = String::new();
-        for line in secrets.hide_except(text, &[name]).split_inclusive('\n') {
-            let mut letters = line.char_indices();
-            match (letters.nth(HALF_LINE), letters.nth_back(HALF_LINE)) {
-                (Some((from, _)), Some((to, _))) => shown.extend([&line[..from], "…", &line[to..]]),
-                _ => shown.push_str(line),
-            }
-        }
-        shown
-    })
+    error.reworded(|text| shortened(&secrets.hide_except(text, &[name])))
 }
 
 /// Collects the secrets to redact from `text`: secret properties of earlier resources, private
 /// data, and the lines of related files that are not world-readable.
 fn for_text(text: &str, related: &Related, known: &Known, host: &dyn Host) -> Secrets {
-    let mut secrets = known.run.conflicts.borrow().secrets_in(text);
-    secrets.merge(&host.private_values());
+    let mut secrets = relay::secrets_in(text, known, host);
     for path in &related.paths(known, host) {
         let is_file =
             matches!(host.stat_target(path), Ok(Some(file)) if file.kind == FileKind::Regular);
@@ -81,6 +72,3 @@ fn for_text(text: &str, related: &Related, known: &Known, host: &dyn Host) -> Se
     }
     secrets
 }
-
-/// How many characters stay at each end of a long line.
-const HALF_LINE: usize = 300;

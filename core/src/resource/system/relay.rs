@@ -1,0 +1,102 @@
+//! Passes on what other programs print while they succeed, as plain warnings.
+//!
+//! update-initramfs and GRUB's package warn that a disk will not boot, and exit 0. There is no list
+//! of harmless lines: it would age, and might hide the line that matters.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::collect::CollectSmall;
+use crate::host::{Host, Output};
+use crate::resource::Known;
+use crate::text::printed::shortened;
+use crate::text::scan::is_word;
+use crate::text::secret::Secrets;
+use crate::value::NameSet;
+
+/// Adds the lines of both streams that have the word `warning:` or `error:`, in any letter case.
+/// Both count, since apt passes the errors of its scripts on as standard output.
+pub(crate) fn add_notable(output: &Output, lines: &mut Vec<String>) {
+    for stream in [&output.stdout, &output.stderr] {
+        let text = String::from_utf8_lossy(stream);
+        let notable = text.split(['\n', '\r']).filter(|line| is_notable(line));
+        lines.extend(notable.map(|line| String::from(line.trim())));
+    }
+}
+
+fn is_notable(line: &str) -> bool {
+    let line = line.to_ascii_lowercase();
+    let starts_word = |before: &str| {
+        let colour = before.trim_end_matches(|letter| matches!(letter, '0'..='9' | ';' | 'm'));
+        !before.ends_with(is_word) || colour.ends_with("\x1b[")
+    };
+    let mut found = ["warning:", "error:"]
+        .iter()
+        .flat_map(|word| line.match_indices(word));
+    found.any(|(at, _)| starts_word(&line[..at]))
+}
+
+/// The warnings for the [notable](add_notable) lines of `speaker`, without their secrets.
+pub(crate) fn redacted(
+    speaker: &str,
+    lines: &[String],
+    known: &Known,
+    host: &dyn Host,
+) -> Vec<String> {
+    let mut warnings = warnings(speaker, &mut lines.iter().map(String::as_str));
+    if !warnings.is_empty() {
+        let secrets = secrets_in(&warnings.join("\n"), known, host);
+        for text in &mut warnings {
+            *text = shortened(&secrets.hide(text));
+        }
+    }
+    warnings
+}
+
+/// A warning for each different line, up to a limit.
+pub(crate) fn warnings(speaker: &str, lines: &mut dyn Iterator<Item = &str>) -> Vec<String> {
+    let mut seen = NameSet::default();
+    let mut lines = lines.filter(|line| seen.insert((*line).into()));
+    let shown = lines.by_ref().take(MAX_LINES);
+    let mut warnings: Vec<String> = shown
+        .map(|line| format!("{speaker} says: {line}"))
+        .collect_small();
+    let more = lines.count();
+    warnings.extend((more > 0).then(|| format!("{speaker} has printed {more} more lines")));
+    warnings
+}
+
+/// The secrets that a program may quote in `text`: private data, and the secret properties of
+/// earlier resources.
+pub(crate) fn secrets_in(text: &str, known: &Known, host: &dyn Host) -> Secrets {
+    let mut secrets = known.run.conflicts.borrow().secrets_in(text);
+    secrets.merge(&host.private_values());
+    secrets
+}
+
+/// The maximum number of lines that become warnings.
+const MAX_LINES: usize = 20;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_whole_words_count() {
+        for line in [
+            "cryptsetup: WARNING: target 'disk' not found",
+            "grub-install: error: cannot find EFI directory.",
+            "\x1b[1;33mWarning:\x1b[0m no initramfs",
+        ] {
+            assert!(is_notable(line), "{line}");
+        }
+        for line in [
+            "Setting up libgpg-error0:amd64 (1.46-1) ...",
+            "a.py:3: SyntaxWarning: invalid escape sequence",
+            "0 errors: 0 warnings",
+        ] {
+            assert!(!is_notable(line), "{line}");
+        }
+    }
+}
