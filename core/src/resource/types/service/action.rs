@@ -232,7 +232,15 @@ fn change_run(
         mark::set(unit, verb, host)?;
     } else if verb != Verb::Stop {
         let (since, process) = (host.monotonic(), rules.process(unit, host)?);
-        later.add(unit, Step::Check { since, process });
+        let may_respawn = verb == Verb::Reload && rules.may_respawn_after_reload();
+        later.add(
+            unit,
+            Step::Check {
+                since,
+                process,
+                may_respawn,
+            },
+        );
     }
     Ok(done)
 }

@@ -12,7 +12,7 @@ use core::time::Duration;
 use super::action::Verb;
 use super::init::{Answer, Init, Report};
 use super::inits::systemd;
-use super::unit::Unit;
+use super::unit::{POLL_INTERVAL, Unit, has_passed};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::{Known, Writes};
@@ -20,6 +20,11 @@ use crate::value::Text;
 
 /// How long a daemon must have run before its start counts as a success.
 const PROBATION: Duration = Duration::from_secs(1);
+/// How long to wait for a respawn. procd pauses for 5 seconds.
+const RESPAWN_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long a daemon that has died once must run. On a slow router, a daemon needs more than
+/// [`PROBATION`] to refuse its configuration.
+const SECOND_PROBATION: Duration = Duration::from_secs(5);
 
 /// State shared by the services of a run: what was started or stopped, and whether other resources
 /// have changed files or run commands.
@@ -57,6 +62,8 @@ pub(super) enum Step {
     Check {
         since: Duration,
         process: Option<u32>,
+        /// Whether the daemon may die once: see [`await_respawn`].
+        may_respawn: bool,
     },
     /// Stop, restart or reload the service that runs ccm, which may end this process.
     Act(Verb),
@@ -133,6 +140,19 @@ impl Later {
         matches!(step, Some(Step::Act(_) | Step::Queued))
     }
 
+    /// Whether the current service, which has died, runs again after the one respawn that it may have.
+    pub(super) fn recovers(&mut self, host: &dyn Host) -> Result<bool> {
+        let Some(FollowUp {
+            unit,
+            step: Step::Check { may_respawn, .. },
+            ..
+        }) = &mut self.current
+        else {
+            return Ok(false);
+        };
+        Ok(core::mem::take(may_respawn) && await_respawn(unit, host)?)
+    }
+
     /// Whether the current resource has a deferred stop, restart or reload.
     pub(crate) fn owes_command(&self) -> bool {
         self.current.as_ref().is_some_and(FollowUp::ends_run)
@@ -184,7 +204,11 @@ impl FollowUp {
                 }
                 unit.init.rules.act_detached(unit, verb, host)
             }
-            Step::Check { since, process } => {
+            Step::Check {
+                since,
+                process,
+                may_respawn,
+            } => {
                 host.sleep(
                     since
                         .saturating_add(PROBATION)
@@ -194,7 +218,8 @@ impl FollowUp {
                     script: unit.script.clone(),
                     ..self.unit.clone()
                 };
-                check(unit, process, later.commands == self.commands, host).map_err(|it| {
+                let was_left_alone = later.commands == self.commands;
+                check(unit, process, was_left_alone, may_respawn, host).map_err(|it| {
                     super::secrets::redact(it, &unit.name, &unit.related, known, host)
                 })
             }
@@ -204,11 +229,20 @@ impl FollowUp {
 
 /// Checks that a daemon has survived its start. If `was_left_alone` is false, a later command may
 /// have stopped, restarted or removed the daemon on purpose, so only a crash is an error.
-fn check(unit: &Unit, process: Option<u32>, was_left_alone: bool, host: &dyn Host) -> Result<()> {
+fn check(
+    unit: &Unit,
+    process: Option<u32>,
+    was_left_alone: bool,
+    may_respawn: bool,
+    host: &dyn Host,
+) -> Result<()> {
     let report = match unit.runs(host) {
         Err(_) if !was_left_alone => return Ok(()),
         report => report?,
     };
+    if may_respawn && report.answer == Answer::Failing && await_respawn(unit, host)? {
+        return Ok(());
+    }
     let first = process.filter(|_| was_left_alone);
     let word = match report.answer {
         Answer::Yes | Answer::Soon if unit.init.rules.has_respawned(unit, first, host)? => {
@@ -223,4 +257,20 @@ fn check(unit: &Unit, process: Option<u32>, was_left_alone: bool, host: &dyn Hos
         "failed to reach desired state: service has stopped again ({word}), expected running"
     );
     Err(Error::invalid(text).with_output(unit.explain(host)))
+}
+
+/// Waits until the init system has started a dead daemon again. Returns whether it then stays up.
+fn await_respawn(unit: &Unit, host: &dyn Host) -> Result<bool> {
+    let ends_within = |answer: Answer, limit: Duration| -> Result<bool> {
+        let began = host.monotonic();
+        while unit.runs(host)?.answer == answer {
+            if has_passed(limit, began, host) {
+                return Ok(false);
+            }
+            host.sleep(POLL_INTERVAL);
+        }
+        Ok(true)
+    };
+    Ok(ends_within(Answer::Failing, RESPAWN_TIMEOUT)?
+        && !ends_within(Answer::Yes, SECOND_PROBATION)?)
 }

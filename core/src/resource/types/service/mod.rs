@@ -113,6 +113,9 @@ properties! {
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.
     ///
+    /// On OpenWrt, a valid reload can end a daemon once. ccm then waits for procd to start it
+    /// again, and fails only if it dies a second time.
+    ///
     /// OpenWrt's `firewall` fails if `fw4 check` refuses its rules, since the next boot would
     /// load none.
     ///

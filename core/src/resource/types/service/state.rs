@@ -175,6 +175,9 @@ pub(super) fn verify(
             return Ok(state);
         };
         if host.is_offline() || has_passed(timeout, began, host) {
+            if state.runs.answer == Answer::Failing && later::of(cx.known).recovers(host)? {
+                continue;
+            }
             return Err(not_reached(remaining, &state, cx, host));
         }
         host.sleep(POLL_INTERVAL);

@@ -94,6 +94,11 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
         Ok(false)
     }
 
+    /// Whether a valid reload can end the daemon once, so that it runs only after a respawn.
+    fn may_respawn_after_reload(&self) -> bool {
+        false
+    }
+
     /// Whether stopping `unit` would end this run.
     fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
         own::is_own(unit, &unit.script_text(host)?, host)

@@ -160,6 +160,11 @@ impl Rules for Procd {
         listed.map_or_else(|| process::of_script(unit, host), |pid| Ok(Some(pid)))
     }
 
+    /// dnsmasq's script restarts the daemon and then sends HUP, which ends it while it starts.
+    fn may_respawn_after_reload(&self) -> bool {
+        true
+    }
+
     /// Runs the script's `enable` or `disable`, and removes stale links: `enable` leaves the link
     /// of an earlier `START`, and `disable` finds only links with two digits.
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
