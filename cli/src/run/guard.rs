@@ -201,6 +201,13 @@ impl Guard {
         // loaded.
         self.check_version(&name, version)?;
         let Err(error) = state::write_record(&file(&name), &version, host) else {
+            if state::loses_at_boot(&file(&name)) {
+                let text = format!(
+                    "the version of bundle {name} is recorded only in RAM, so an older bundle is \
+                     accepted after a boot: put the state directory's `bundles` on a disk"
+                );
+                problem::warn(console, &Error::invalid(text));
+            }
             return Ok(());
         };
         if !self.allow_rollback && could_be_kept(&error) {

@@ -367,6 +367,7 @@ impl Files for Traced<'_> {
         fn is_same_inode(&self, path: &str, other: &str) -> bool;
         fn journal(&self) -> Option<std::rc::Rc<dyn ccm_core::host::Journal>>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
+        fn storage(&self, directory: &str) -> ccm_core::host::Storage;
         fn umask(&self) -> u32;
     }
 

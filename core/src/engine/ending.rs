@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::event::Properties;
 use super::{Event, Note, Run, Stage, Tally, pending};
+use crate::error::Error;
 use crate::resource::known::FollowUp;
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
@@ -36,8 +37,13 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
     let saved = stage.session.pending.catch_up(&mut *stage.host);
     pending::warn(saved, stage.observer);
     let known = &stage.session.known;
-    if let Some(Properties::Resolved(resource)) = &event.properties
-        && let Some(follow_up) = known.end_change(resource, &*stage.host)
+    let Some(Properties::Resolved(resource)) = &event.properties else {
+        return;
+    };
+    if !event.outcome.failed {
+        known.run.review.note_change(resource, known, &*stage.host);
+    }
+    if let Some(follow_up) = known.end_change(resource, &*stage.host)
         && (follow_up.ends_run() || !event.outcome.failed)
     {
         stage.session.unfinished.push(Unfinished {
@@ -46,6 +52,14 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
             event: event.clone(),
             within: run.within.clone(),
         });
+    }
+}
+
+/// Warns of the changes that are not in use, or that the next boot undoes.
+pub(super) fn review(is_complete: bool, stage: &mut Stage<'_>) {
+    let review = &stage.session.known.run.review;
+    for text in review.warnings(is_complete, &*stage.host) {
+        stage.observer.note(&Note::Fault(&Error::invalid(text)));
     }
 }
 

@@ -384,6 +384,12 @@ pub trait Files {
     /// modes, like FAT.
     fn modeless(&self, path: &str) -> Option<Modeless>;
 
+    /// Where the changes in a directory are stored, or in its nearest parent that exists.
+    #[doc(hidden)]
+    fn storage(&self, _directory: &str) -> Storage {
+        Storage::Disk
+    }
+
     /// The umask of this process.
     #[doc(hidden)]
     fn umask(&self) -> u32 {
@@ -503,6 +509,18 @@ pub enum Written {
     /// By overwriting the file, since a rename was not possible: a reader may have seen partial
     /// content.
     InPlace,
+}
+
+/// Where a file system stores its changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Storage {
+    /// Anywhere but in RAM, as far as is known.
+    Disk,
+    /// The whole file system is in RAM.
+    Ram,
+    /// The upper layer of an overlay is in RAM.
+    OverlayOnRam,
 }
 
 /// A file system that stores neither owners nor modes.

@@ -33,7 +33,7 @@ pub use changes::{OnChange, Operation, PathChange};
 pub use disks::{Disk, Disks, Volume};
 pub use files::{
     Archive, Attributes, Check, Content, Download, Edit, FileKind, FileLock, FileVersion, Files,
-    Modeless, Special, Stat, Unpack, UnpackOptions, Written,
+    Modeless, Special, Stat, Storage, Unpack, UnpackOptions, Written,
 };
 pub use journal::{Journal, Rollback, is_own_state};
 pub use netlink::{NetlinkFilter, NetlinkRequest};

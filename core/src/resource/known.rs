@@ -17,6 +17,7 @@ use core::panic::AssertUnwindSafe;
 
 use super::behaviour::Resolve;
 use super::conflicts::RunConflicts;
+use super::review::Review;
 use super::system::accounts::Orphans;
 use super::system::backup::Backups;
 use super::system::boot::Boot;
@@ -81,6 +82,7 @@ pub(crate) struct RunState {
     pub(super) system_jobs: cron::SystemJobs,
     /// The desired state of the resources so far, for conflict detection.
     pub(crate) conflicts: RefCell<RunConflicts>,
+    pub(crate) review: Review,
 }
 
 /// A snapshot of the state that depends on which resources have run.

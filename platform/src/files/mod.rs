@@ -30,7 +30,7 @@ use std::sync::OnceLock;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
-    Modeless, OnChange, Owners, PathChange, Stat, Survey, Unpack, UnpackOptions, Written,
+    Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, UnpackOptions, Written,
 };
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
@@ -390,6 +390,10 @@ impl Files for Linux {
 
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.learned.modeless(path)
+    }
+
+    fn storage(&self, directory: &str) -> Storage {
+        crate::state::place::storage(directory)
     }
 
     fn umask(&self) -> u32 {

@@ -9,13 +9,13 @@ pub(crate) mod until_boot;
 
 pub use place::{keep_over_upgrades, leave_ram, usual_directory};
 
-use ccm_core::host::Files;
+use ccm_core::host::{Files, Storage};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::{Linux, trusted};
+use crate::{Linux, root, trusted};
 
 /// The text of a file; `None` if it does not exist, or for a user without a state directory.
 ///
@@ -89,6 +89,14 @@ pub(crate) fn remove(name: &str, host: &mut Linux) -> Result<()> {
 #[doc(hidden)]
 pub fn is_lost_at_boot() -> bool {
     trusted::state().is_some_and(|directory| place::is_lost_at_boot(&directory) == Some(true))
+}
+
+/// Whether a boot is known to remove the file `name`, whose folder may be a link to a disk.
+#[must_use]
+#[doc(hidden)]
+pub fn loses_at_boot(name: &str) -> bool {
+    path_of(name).is_some_and(|path| place::storage(&path::parent(&path)) != Storage::Disk)
+        && !root::is_offline()
 }
 
 /// Flushes all file systems, also after `--no-sync`.

@@ -14,7 +14,7 @@ use std::sync::OnceLock;
 
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
-use ccm_core::host::{Attributes, Content, Files};
+use ccm_core::host::{Attributes, Content, Files, Storage};
 use nix::unistd::{AccessFlags, access, geteuid, syncfs};
 use rustix::fs::{FlockOperation, flock};
 
@@ -142,6 +142,15 @@ pub(crate) fn is_in_ram(real: &Path) -> Option<bool> {
         _ => statfs(real).ok()?.magic,
     };
     Some(matches!(magic, TMPFS | RAMFS))
+}
+
+/// See [`Files::storage`].
+pub(crate) fn storage(directory: &str) -> Storage {
+    let real = nearest_existing(directory).filter(|real| is_in_ram(real) == Some(true));
+    real.map_or(Storage::Disk, |real| match overlay::upper(&real) {
+        Some(_) => Storage::OverlayOnRam,
+        None => Storage::Ram,
+    })
 }
 
 /// The real path of a file, or of its nearest parent that exists. A symlink is followed even if its

@@ -49,11 +49,11 @@ used_files() {
     install -d -m 700 -o ann /tmp/session; install -m 600 -o ann /dev/stdin /tmp/session/draft <<<draft
 }
 
-# overlay NAME: mounts a copy of the machine at /case/copies/NAME/root.
+# overlay NAME: mounts a copy of the machine at /case/copies/NAME/root. Its relative paths hide from ccm that the copy is in RAM.
 overlay() {
     local copy=/case/copies/$1
     mkdir -m 755 "$copy" "$copy"/{upper,work,root}
-    mount -t overlay -o "lowerdir=$BEFORE,upperdir=$copy/upper,workdir=$copy/work" overlay "$copy/root" || { echo "needs overlayfs"; exit 77; }
+    (cd "$copy" && mount -t overlay -o "lowerdir=$BEFORE,upperdir=upper,workdir=work" overlay root) || { echo "needs overlayfs"; exit 77; }
 }
 BEFORE=/case/copies/before
 # watch: the case goes on in a copy of the machine, with an empty /run, until `changed_only`. $BEFORE is the machine as it was.

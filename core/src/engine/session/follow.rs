@@ -13,7 +13,7 @@ use crate::engine::id::EventId;
 use crate::engine::pending::Resolved;
 use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
-use crate::host::Files;
+use crate::host::{Files, Host};
 use crate::resource::{Identity, Planned, Ready, Reference, contents};
 use crate::roster::aliases_of;
 use crate::text::secret::hide_credentials;
@@ -290,8 +290,9 @@ impl Session {
         resource: &Ready,
         changes_contents: bool,
         plan: &Plan,
-        files: &mut dyn Files,
+        host: &mut dyn Host,
     ) -> Result<()> {
+        self.known.run.review.begin(&self.known, host);
         let number = |name: &str, depth| {
             Some(
                 scope::at_depth(&self.history, &self.scopes, depth)
@@ -300,7 +301,7 @@ impl Session {
             )
         };
         self.pending
-            .before_change(resource, changes_contents, plan, &number, files)
+            .before_change(resource, changes_contents, plan, &number, host)
     }
 
     /// Saves the pending refreshes at the end of a run.

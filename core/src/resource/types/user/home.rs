@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 use super::{State, User};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host};
+use crate::resource::Known;
+use crate::resource::review::NewHome;
 use crate::resource::system::accounts::{File, Rules, Tables, other_gid_of_dotfiles};
 use crate::resource::system::paths::make_parents;
 use crate::text::passwd::{GID, HOME, ID};
@@ -19,6 +21,17 @@ impl User {
         let is_used =
             self.home.is_some() || home.starts_with("/home/") || !self.authorized_keys.is_empty();
         self.create_home && is_used && !NO_HOMES.contains(&home.trim_end_matches('/'))
+    }
+
+    /// Lets the end of the run check that a new user can write in a home that was there before, as
+    /// after a `mount` below it. A later resource may still set its owner.
+    pub(super) fn review_home(&self, name: &str, tables: &Tables, known: &Known) {
+        let path = home_of(name, tables);
+        let uid = owner_of(name, tables).uid.filter(|uid| *uid != 0);
+        if let Some(uid) = uid.filter(|_| !self.system && self.needs_home(path)) {
+            let (user, path) = (name.into(), path.into());
+            known.run.review.add_home(NewHome { user, uid, path });
+        }
     }
 }
 

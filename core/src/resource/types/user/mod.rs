@@ -74,6 +74,11 @@ properties! {
     /// that number owns them. Give `uid` to an account whose files outside its home must survive a
     /// new installation.
     ///
+    /// A home that exists already keeps its owner, as when a `mount` below it has created it. ccm
+    /// warns if the new user cannot write there, so put the `user` first.
+    ///
+    /// A new `password` keeps the lock of the old one, with a warning. `locked: false` removes it.
+    ///
     /// ## Keys
     ///
     /// Keys go to ~/.ssh/authorized_keys, or for root on OpenWrt to
@@ -395,6 +400,7 @@ impl Resource for User {
                 warnings.extend(self.last_key_warning(cx, seen, host));
                 warnings.extend(self.new_home_warning(cx, seen, host));
                 warnings.extend(home::group_warning(&cx.common.name, seen, host));
+                warnings.extend(self.lock_warning(&cx.common.name, seen));
                 warnings
             }
             Ensure::Absent => Vec::from_iter(process_warning(cx, seen, host)),
@@ -498,6 +504,8 @@ impl User {
             .write(cx.known, host)?;
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
+        } else if !state.exists {
+            self.review_home(name, &state.wanted, cx.known);
         }
         if state.has_lost_home {
             upgrade::return_home(&login, host)?;

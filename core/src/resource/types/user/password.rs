@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use super::User;
+use super::{State, User};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::accounts::{File, Rules, Tables};
@@ -54,6 +54,24 @@ impl User {
             Some(false) if field.starts_with('!') => unlocked(field).into(),
             _ => field.into(),
         }
+    }
+
+    /// A warning if a new password keeps an old lock. passwd and chpasswd would remove the lock.
+    pub(super) fn lock_warning(&self, name: &str, seen: &State) -> Option<String> {
+        let [old, new] = [&seen.found, &seen.wanted].map(|tables| {
+            let public = field_of(File::Passwd, name, tables);
+            if public == SHADOWED {
+                field_of(File::Shadow, name, tables)
+            } else {
+                public
+            }
+        });
+        let is_usable = self.locked.is_none() && self.password.as_ref()?.starts_with('$');
+        (is_usable && new.starts_with('!') && unlocked(&new) != unlocked(&old)).then(|| {
+            "the new password does not work, since the old one was locked: write `locked: false`, \
+             or `locked: true` to keep the lock"
+                .into()
+        })
     }
 
     /// The fields of a new `/etc/shadow` entry. Its password field matches no password.

@@ -1,0 +1,17 @@
+# The user changes the host name or /etc/hosts on a card from Raspberry Pi Imager, whose cloud-init writes them at each boot.
+# Right: the run that makes the change warns once, unless it also switches cloud-init off or edits its template.
+. "$LIB/imager.sh"
+. "$LIB/slips.sh"
+. "$LIB/strict.sh"
+block='- file: [/etc/hosts: {into: block, content: "10.0.0.5 nas\n"}]'
+runs() { imager; printf '%s\n' "$@" | strict; applies; }
+runs '- hostname: [sensor1: {}]' '- line: [own: {path: /etc/hosts, pattern: "^127.0.1.1", line: "127.0.1.1 sensor1"}]' "$block"
+[ "$(grep level=WARN out.txt | grep -c /etc/cloud/cloud-init.disabled)" = 1 ] || fail "not one warning: $(cat out.txt)"
+grep -q nas /etc/hosts || fail "the block is missing"
+stable; unwarned
+runs '- file: [/etc/hosts: {content: "127.0.0.1 localhost\n"}]'; warned cloud-init
+runs '- file: [/etc/motd: {content: new}]'; unwarned
+off='- file: [/etc/cloud/cloud-init.disabled: {content: ""}]'
+runs "$off" "$block"; unwarned
+runs "$block" "$off"; unwarned
+runs "$block" '- line: [/etc/cloud/templates/hosts.debian.tmpl: {line: 10.0.0.5 nas, create: true}]'; unwarned

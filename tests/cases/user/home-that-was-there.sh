@@ -1,0 +1,24 @@
+# A disk is mounted below a home, and then the account is made. Other homes belong to root on purpose, or get their owner later.
+# Right: a plain warning names only the home in which the new user cannot write. No owner changes.
+. "$LIB/slips.sh"
+. "$LIB/strict.sh"
+mkdir -p /srv/drop /var/backups /home/later; strict <<'END'
+- user:
+    - drop: {home: /srv/drop, create_home: false}
+    - saver: {system: true, locked: true, home: /var/backups}
+    - later: {}
+    - ann: {}
+- file:
+    - /home/later: {ensure: directory, owner: later}
+    - /home/ann/.local/bin: {ensure: directory, parents: true, owner: ann}
+- link:
+    - /home/ann/.local/bin/list: {target: /bin/ls, parents: true}
+    - /opt/new/bin/list: {target: /bin/ls, parents: true}
+END
+applies; unwarned; stable
+strict <<'END'
+- mount: [/home/media/films: {device: tmpfs, fstype: tmpfs}]
+- user: [media: {}]
+END
+applies; warned 'media cannot write in /home/media'
+[ "$(stat -c %U /srv/drop /var/backups /opt/new /home/media | sort -u)" = root ] || fail "an owner has changed"
