@@ -1,11 +1,9 @@
 //! `ccm ensure uci --reload`: builds a second resource that reloads the affected services.
 
+use ccm_core::resource::uci;
 use ccm_core::value::{Map, Value};
 
 /// Returns the type and properties of the reload resource for the `uci` resource `name`.
-///
-/// OpenWrt's `reload_config` is not used, because it only detects changes since its own last call.
-/// It would miss a setting that was changed, reloaded by other means, and then changed back.
 pub(super) fn resource(name: &str) -> (&'static str, Value) {
     let file = name.split('.').next().unwrap_or_default();
     let mut properties = Map::new();
@@ -24,10 +22,8 @@ pub(super) fn resource(name: &str) -> (&'static str, Value) {
         properties.insert("on_change", "reload");
         return ("service", properties.into());
     }
-    // procd reloads each service that has a trigger for the file.
-    let event = format!(r#"{{"type": "config.change", "data": {{"package": "{file}"}} }}"#);
     properties.insert("name", format!("reload {file}"));
-    properties.insert("command", format!("ubus call service event '{event}'"));
+    properties.insert("command", uci::change_event(file));
     properties.insert("refreshonly", true);
     properties.insert("timeout", "1m");
     ("exec", properties.into())

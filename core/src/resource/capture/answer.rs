@@ -12,7 +12,7 @@
 //! | `member` | user, gid, group |
 //! | `key` | user, a line of `authorized_keys` |
 //! | `left out` | what, why |
-//! | `openwrt` | whether it has the service `firewall` |
+//! | `openwrt` | those of [`RELOADED`] that it has |
 //! | `end` | the number of bytes before this line, which shows whether any were lost |
 //!
 //! Numbers are decimal. A string is empty if there is no such value.
@@ -64,6 +64,14 @@ impl<'a> Answer<'a> {
 pub(crate) fn flag(value: bool) -> &'static str {
     if value { "true" } else { "false" }
 }
+
+/// The services of OpenWrt that a login or the LAN needs, each with its files in `/etc/config`.
+pub(super) const RELOADED: [(&str, &[&str]); 4] = [
+    ("network", &["network", "wireless"]),
+    ("firewall", &["firewall"]),
+    ("dnsmasq", &["dhcp"]),
+    ("dropbear", &["dropbear"]),
+];
 
 /// The size above which a sender need not keep an answer.
 pub const MAX_ANSWER: usize = 32 << 20;

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::answer::{Answer, flag};
+use super::answer::{Answer, RELOADED};
 use super::exclusions::{Exclusion, IfNamed, SQLITE};
 use super::names::{Names, parents, refusal};
 use crate::error::{Error, Result};
@@ -25,10 +25,13 @@ pub fn read(names: &Names, host: &dyn Host, print: &mut dyn FnMut(&str)) -> Resu
     let failed =
         |kind, name: &str, error: Error| refusal(&[kind, name].concat(), &error.to_string());
     if known.layout(host)?.settings == Settings::Uci {
-        answer.add(&[
-            "openwrt",
-            flag(host.stat("/etc/init.d/firewall")?.is_some()),
-        ]);
+        let mut fields = Vec::from(["openwrt"]);
+        for (service, _) in RELOADED {
+            if host.stat(&["/etc/init.d/", service].concat())?.is_some() {
+                fields.push(service);
+            }
+        }
+        answer.add(&fields);
     }
     for name in names.packages.iter() {
         package(name, host, &mut answer).map_err(|error| failed("package#", name, error))?;

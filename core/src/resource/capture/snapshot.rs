@@ -28,7 +28,8 @@ pub(super) struct Snapshot {
     /// The reason for each thing that is left out.
     pub(super) left_out: NameMap<String>,
     pub(super) is_openwrt: bool,
-    pub(super) has_firewall: bool,
+    /// The services of `answer::RELOADED` that the machine has.
+    pub(super) reloaded: NameSet,
 }
 
 pub(super) struct Permissions {
@@ -118,8 +119,9 @@ impl Snapshot {
             }
             ["key", user, key] => _ = self.users.get_mut(user)?.keys.insert(key.into()),
             ["left out", what, reason] => _ = self.left_out.insert(what.into(), reason.into()),
-            ["openwrt", has_firewall] => {
-                (self.is_openwrt, self.has_firewall) = (true, has_firewall.parse().ok()?);
+            ["openwrt", ref services @ ..] => {
+                self.is_openwrt = true;
+                services.iter().for_each(|name| self.reloaded.add(name));
             }
             _ => return None,
         }

@@ -11,6 +11,7 @@ use crate::collect::CollectSmall;
 use crate::resource::capture::secrets::{Guess, guess};
 use crate::resource::capture::snapshot::{File, Snapshot};
 use crate::resource::system::uci;
+use crate::text::secret::Secrets;
 use crate::text::stand_in::StandIn;
 use crate::text::{path, sha256};
 use crate::value::NameMap;
@@ -31,6 +32,12 @@ pub(super) fn store(
     } else {
         guess(path::name(path), &text)
     };
+    let guess = match guess {
+        Guess::Values(values) if repeats_secret(&text, &values, &draft.distinctive) => {
+            Guess::Whole("it repeats a secret")
+        }
+        guess => guess,
+    };
     let content = match guess {
         Guess::Values(values) if values.is_empty() => {
             return Some(copy(path, &file.content, properties, draft));
@@ -48,6 +55,39 @@ pub(super) fn store(
         ));
     });
     Some(properties.template("content", &content.ok()?))
+}
+
+/// The secret values of all files that are unlike a word, and so are secret wherever they occur.
+pub(super) fn distinctive_secrets(snapshot: &Snapshot) -> Secrets {
+    let mut found = Vec::new();
+    for (path, file) in snapshot.files.iter() {
+        let text = str::from_utf8(&file.content).unwrap_or_default();
+        match guess(path::name(path), text) {
+            Guess::Values(values) => found.extend(values.into_iter().map(|(_, at)| &text[at])),
+            // As in `db_password.txt`.
+            Guess::Whole(_) if !text.trim().contains('\n') => found.push(text.trim()),
+            Guess::Whole(_) => {}
+        }
+    }
+    found.retain(|value| {
+        value.len() >= 12 && value.contains(|letter: char| letter.is_ascii_digit())
+    });
+    let mut secrets = Secrets::default();
+    secrets.add_all(&found);
+    secrets
+}
+
+/// Whether a text still has one of the `secrets` without its `values`.
+fn repeats_secret(text: &str, values: &[(&str, Range<usize>)], secrets: &Secrets) -> bool {
+    let starts = [0]
+        .into_iter()
+        .chain(values.iter().map(|(_, value)| value.end));
+    let ends = values
+        .iter()
+        .map(|(_, value)| value.start)
+        .chain([text.len()]);
+    let mut parts = starts.zip(ends).map(|(start, end)| &text[start..end]);
+    parts.any(|part| secrets.found_in(part).next().is_some())
 }
 
 fn is_uci(path: &str, text: &str) -> bool {

@@ -23,6 +23,7 @@ use super::snapshot::Snapshot;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::resource::system::managed::with_parents;
+use crate::text::secret::Secrets;
 use crate::value::NameMap;
 use copies::Copies;
 use escape::shown;
@@ -65,6 +66,7 @@ impl Site {
             warnings: warnings(&snapshot),
             copies: Copies::new(&snapshot),
             secrets: SecretData::default(),
+            distinctive: content::distinctive_secrets(&snapshot),
             notes: NameMap::default(),
         };
         for (what, reason) in snapshot.left_out.iter() {
@@ -156,6 +158,8 @@ struct Draft {
     warnings: Vec<String>,
     copies: Copies,
     secrets: SecretData,
+    /// See [`content::distinctive_secrets`].
+    distinctive: Secrets,
     /// The label, subject and text of each note, sorted by all three.
     notes: NameMap<(&'static str, String, String)>,
 }

@@ -139,6 +139,24 @@ pub(crate) fn parse(file: &[u8]) -> Result<Config> {
     Config::parse(&Rc::new(file.into()))
 }
 
+/// Whether `text` is a valid name for a file or section type: one or more ASCII letters, digits,
+/// `_` or `-`.
+pub(crate) fn is_name(text: &str) -> bool {
+    let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_-".contains(&letter);
+    !text.is_empty() && text.bytes().all(is_plain)
+}
+
+/// The command that makes procd reload each service that has a trigger for `file`. It does not wait.
+///
+/// OpenWrt's `reload_config` only detects changes since its own last call. It would miss a setting
+/// that was changed, reloaded by other means, and then changed back.
+#[must_use]
+pub fn change_event(file: &str) -> String {
+    format!(
+        r#"ubus call service event '{{"type": "config.change", "data": {{"package": "{file}"}} }}'"#
+    )
+}
+
 /// The path of the UCI configuration `name`, such as `/etc/config/network` for `network`.
 pub(crate) fn path(name: &str) -> String {
     format!("{DIRECTORY}/{name}")

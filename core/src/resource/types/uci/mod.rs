@@ -48,6 +48,8 @@ use path::{Path, is_line, is_name};
 use purge::Purge;
 #[doc(hidden)]
 pub use status::look;
+#[doc(hidden)]
+pub use uci::change_event;
 
 properties! {
     /// Sets an option of OpenWrt, or a section with its options.
@@ -71,6 +73,9 @@ properties! {
     ///
     /// ccm writes the files in `/etc/config`, so no commit is needed. Let a `service` subscribe
     /// to the change, as in `subscribe: ["uci#dhcp.*"]`, or use `ccm ensure uci --reload`.
+    ///
+    /// A reload of `network` reaches neither WireGuard's peers nor a newly installed protocol, so
+    /// ccm warns of such a change. The cookbook has the two commands that do.
     ///
     /// ## Name a section
     ///

@@ -4,6 +4,7 @@
 //! that are lists by nature, such as `network`, `device` and `proto`, match by each of their words.
 
 use crate::resource::system::uci::Selector;
+pub(super) use crate::resource::system::uci::is_name;
 use crate::value::NameSet;
 
 /// The parts of `file.section.option`.
@@ -49,13 +50,6 @@ fn selector(text: &str) -> Option<Selector<'_>> {
         [(option, value)] => Selector::ByOption(kind, option, value),
         _ => several,
     })
-}
-
-/// Whether `text` is a valid name for a file or section type: one or more ASCII letters, digits,
-/// `_` or `-`.
-pub(super) fn is_name(text: &str) -> bool {
-    let is_plain = |letter: u8| letter.is_ascii_alphanumeric() || b"_-".contains(&letter);
-    !text.is_empty() && text.bytes().all(is_plain)
 }
 
 /// Whether a value is a single line. OpenWrt also treats a NUL byte as the end of a line.

@@ -1,0 +1,15 @@
+# Scripts repeat the passwords of a Compose file, a private .env and a file of one word. Other values that look secret are ordinary words.
+# Right: git gets no password, and the site changes nothing. A file that only shares an ordinary word stays a plain copy.
+. "$LIB/capture.sh"
+put /srv/app/compose.yaml 644 services: '  db:' '    environment:' '      MYSQL_ROOT_PASSWORD: Vq7mXc2LpR9tWz4h' '      POSTGRES_PASSWORD: postgres'
+put /srv/app/.env 600 API_TOKEN=Hk3sLm8dQw1zXc5v SORT_KEY=configuration
+put /srv/app/db_password.txt 644 Zr6tYu2iOp9aSd4f
+put /srv/app/backup.sh 755 'mysqldump -uroot -pVq7mXc2LpR9tWz4h app'
+put /srv/app/ping.sh 755 'curl -u ann:Hk3sLm8dQw1zXc5v example.org'
+put /srv/app/restore.sh 755 'mysql -pZr6tYu2iOp9aSd4f'
+put /srv/app/both.sh 755 PASSWORD=Nb5vCx1zLk8jHg3f 'mysql -pNb5vCx1zLk8jHg3f'
+put /srv/app/README 644 'The configuration of postgres.'
+captures /srv/app; stable site
+exits 1 grep -rlE --exclude=secrets.yaml 'Vq7m|Hk3s|Zr6t|Nb5v' site said.txt || fail "git gets a password"
+grep -q 'backup.sh .*repeats a secret' said.txt || fail "no reason is given: $(cat said.txt)"
+cmp -s {,site/files}/srv/app/README && [ -e site/files/srv/app/compose.yaml.templ ] || fail "too much is secret"
