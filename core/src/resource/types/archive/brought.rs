@@ -1,4 +1,5 @@
-//! An archive that came to the machine by other means, such as `file` or scp.
+//! An archive that the records do not describe: it came by other means, such as `file` or scp, or
+//! its record is lost.
 //!
 //! Without a record and `creates`, only the archive's own files show whether it was unpacked. It is
 //! unpacked if none of them exists, so nothing is overwritten.
@@ -8,7 +9,7 @@ use alloc::string::String;
 
 use super::{Archive, record};
 use crate::error::Result;
-use crate::host::{Host, Unpack};
+use crate::host::{FileKind, Host, Unpack};
 use crate::resource::Known;
 use crate::text::address;
 
@@ -60,6 +61,52 @@ pub(super) fn need(wanted: &Archive, name: &str, known: &Known, host: &dyn Host)
         _ if is_of_other_user(wanted, name, host)? => Need::Replace,
         _ => need,
     })
+}
+
+/// Whether the stored archive `name` differs from its local source. That shows a new release even if
+/// the record is lost, or describes the other slot of a device with two roots.
+pub(super) fn is_other_release(
+    wanted: &Archive,
+    name: &str,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<bool> {
+    let Some(source) = comparable_source(wanted, name, host)? else {
+        return Ok(false);
+    };
+    // A source that is gone counts as unchanged.
+    if !matches!(host.same(name, &source), Ok(false)) {
+        return Ok(false);
+    }
+    // Several archives may be stored under one name, and only the last one stays there.
+    let is_alone = || {
+        known
+            .run
+            .manifests
+            .borrow()
+            .writers(name, known, host)
+            .count()
+            < 2
+    };
+    Ok(record::is_latest_here(wanted, name, known, host)?.unwrap_or_else(is_alone))
+}
+
+/// The path of a local source, if only its content tells the release, and the stored archive is
+/// there. An archive may have been emptied to save room.
+pub(super) fn comparable_source(
+    wanted: &Archive,
+    name: &str,
+    host: &dyn Host,
+) -> Result<Option<String>> {
+    if wanted.checksum.is_some() || wanted.cleanup || address::is_remote(wanted.url.as_str()) {
+        return Ok(None);
+    }
+    match host.stat(name)? {
+        Some(found) if found.kind == FileKind::Regular && found.size > 0 => {
+            address::local_path(wanted.url.as_str())
+        }
+        _ => Ok(None),
+    }
 }
 
 /// Whether the file `name` belongs neither to root, nor to the user who runs ccm, nor to `owner`.

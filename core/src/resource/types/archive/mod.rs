@@ -22,7 +22,7 @@ use crate::resource::system::managed::with_parents;
 use crate::resource::system::sources::Copied;
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Extent, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Done, Extent, Known, Offer, Resource, Wants, Writes, member,
 };
 use crate::text::{address, path};
 use crate::value::{Map, Text};
@@ -66,6 +66,9 @@ properties! {
     /// when another archive has replaced its program. Without a `checksum`, ccm compares the
     /// address, or the content of a local file. No old file is removed, and existing
     /// directories keep their owner and mode.
+    ///
+    /// With `cleanup`, no stored archive shows the old release if ccm's state is lost, as in a new
+    /// root slot. So put the version into `creates`.
     ///
     /// Without `creates`, an archive that is already there is unpacked if none of its files exists.
     ///
@@ -138,6 +141,14 @@ impl Behaviour for Archive {
             to.has(Noun::The("unpacked content"), &path);
             to.names_parents(&path);
         }
+    }
+
+    // A later role may store its archive under the same name.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        matches!(
+            brought::comparable_source(self, &common.name, host),
+            Ok(Some(_))
+        ) && matches!(record::exists(&common.name, known, host), Ok(false))
     }
 
     fn unpacked_file(&self) -> Option<&str> {
@@ -240,7 +251,8 @@ impl Resource for Archive {
         Ok(State {
             need,
             is_outdated: self.ensure == Ensure::Present
-                && record::is_outdated(self, path, cx.known, host)?,
+                && (record::is_outdated(self, path, cx.known, host)?
+                    || brought::is_other_release(self, path, cx.known, host)?),
             has_no_directory,
             found,
             digest,

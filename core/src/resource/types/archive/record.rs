@@ -134,11 +134,25 @@ pub(super) fn is_outdated(
 
 /// Whether there is a record of the archive `name`.
 pub(super) fn exists(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+    Ok(latest_place(name, known, host)?.is_some())
+}
+
+/// Whether the latest archive of this name was unpacked where `wanted` is; `None` without a record.
+pub(super) fn is_latest_here(
+    wanted: &Archive,
+    name: &str,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<Option<bool>> {
+    Ok(latest_place(name, known, host)?.map(|place| place == place_hash(wanted)))
+}
+
+fn latest_place(name: &str, known: &Known, host: &dyn Host) -> Result<Option<String>> {
     let Some(file) = file(host) else {
-        return Ok(false);
+        return Ok(None);
     };
-    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?;
-    Ok(records.is_some_and(|records| records.by_name.get(name).is_some()))
+    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
+    Ok(find(&records.by_name, name).map(|record| record.place.into()))
 }
 
 /// Writes an in-progress marker, so that the work is retried if ccm is killed before [`finish`].
