@@ -11,7 +11,7 @@ use crate::console::logger::{Console, Level};
 use crate::console::problem;
 
 /// Directories that hold parts of the system, and often have a partition of their own.
-const PARTS: [&str; 4] = ["/boot", "/home", "/usr", "/var"];
+const PARTS: [&str; 6] = ["/boot", "/efi", "/home", "/root", "/usr", "/var"];
 
 /// The file that makes SELinux label all files at the next boot.
 const RELABEL: &str = "/.autorelabel";

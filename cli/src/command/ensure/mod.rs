@@ -84,6 +84,11 @@ impl Ensure {
         let mut setup = Setup::new(self.all_options(), console)?;
         setup.catch_up()?;
         let properties = self.properties(kind, &flags, setup.host())?;
+        if kind.name == "file" && root::is_entered() && is_own_source(&properties, setup.host()) {
+            let text = "--source is the file itself, since an absolute path leads into the folder of \
+                        --root: for a file of the running machine, give a relative path";
+            problem::warn(console, &Error::invalid(text));
+        }
         let mut resources = vec![(kind.name, Value::Map(properties))];
         if flags.has("reload") && !root::is_entered() {
             resources.push(reload::resource(&self.name));
@@ -154,7 +159,8 @@ impl Ensure {
                 properties.insert("name", absolute(&self.name)?);
             }
             "file" => self.file(&mut properties, flags, host)?,
-            "exec" => default(&mut properties, "timeout", "1m"),
+            // A repair, such as `dpkg --configure -a`, must not be ended halfway.
+            "exec" if !root::is_entered() => default(&mut properties, "timeout", "1m"),
             "package" => package(&mut properties, flags)?,
             "uci" if flags.has("option") || flags.has("list") => {
                 properties.insert("options", uci_options(flags)?);
@@ -238,6 +244,15 @@ impl Ensure {
         }
         Ok(())
     }
+}
+
+/// Whether a file is to be copied from itself.
+fn is_own_source(properties: &Map, files: &impl Files) -> bool {
+    let text = |key| properties.get(key).and_then(Value::as_text);
+    let source = text("source").and_then(|source| address::local_path(source).ok()?);
+    (source.zip(text("name"))).is_some_and(|(source, name)| {
+        path::is_absolute(&source) && files.is_same_inode(&source, name)
+    })
 }
 
 /// Converts the YAML given with `--values`, making sure that numbers keep their digits in the
