@@ -110,6 +110,8 @@ pub enum Notice<'a> {
     List(&'a [Value]),
     /// A map is printed as `map[a:b]`.
     Map,
+    /// An empty text is printed.
+    Empty,
     /// A text is used as a condition.
     Condition(&'a [u8]),
     /// A text is compared with a value of another type.

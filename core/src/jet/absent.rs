@@ -88,7 +88,7 @@ impl Runtime<'_> {
             .notice(notice, self.template.source.at(span))
     }
 
-    /// Reports that null, a list or a map becomes text.
+    /// Reports that null, a list, a map or an empty text is printed.
     pub(super) fn notice_printed(&self, value: &Val, span: Span) -> Result<()> {
         match value {
             Val::Inside(Value::Null) => self.notice(Notice::Placeholder("<nil>"), span),
@@ -103,6 +103,9 @@ impl Runtime<'_> {
             | Val::Texts(items) => self.notice(Notice::List(items), span),
             Val::Plain(Value::Map(_)) | Val::Inside(Value::Map(_)) => {
                 self.notice(Notice::Map, span)
+            }
+            Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) if text.is_empty() => {
+                self.notice(Notice::Empty, span)
             }
             _ => Ok(()),
         }

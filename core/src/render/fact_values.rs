@@ -1,4 +1,5 @@
-//! Warns of a fact that is compared with another tool's word for it, as in `kernelArch == "amd64"`.
+//! Warns of a fact that has another value than its reader expects: an empty address, or another word
+//! than in `kernelArch == "amd64"`.
 //!
 //! Such a condition holds on no machine. The warning comes only on a machine that the word
 //! describes, since that is where the result is wrong.
@@ -39,6 +40,25 @@ impl Env<'_> {
                 let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
                 self.slip(Severity::Plain, Error::invalid(text).at(site_of(span)));
             }
+        }
+    }
+
+    /// Warns if `code` has printed the address of a machine without a default route. Code with an
+    /// empty string allows for that, and a level is skipped then.
+    #[inline(never)]
+    pub(super) fn printed_nothing(&self, code: &str, site: &dyn Fn() -> Site) {
+        let mut facts = ["network.default_ipv4", "network.default_ipv6"].into_iter();
+        if let Some(fact) = facts.find(|fact| code.contains(fact))
+            && !code.contains("''")
+            && !code.contains("\"\"")
+            && !self.is_level
+            && self.is_local()
+        {
+            let text = format!(
+                "the fact {fact} is empty, since this machine has no default route: compare it with \
+                 \"\", or put it into a value of `data` with `# @require`"
+            );
+            self.slip(Severity::Plain, Error::invalid(text).at(site()));
         }
     }
 

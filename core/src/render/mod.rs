@@ -464,6 +464,12 @@ impl<'a> Env<'a> {
         let slips = &self.world.slips;
         if let Ok(value) = &result {
             slips.ciphertext.refuse_in_value(value)?;
+            if value.as_text() == Some("") {
+                let code = text.get(expression.inner.clone()).unwrap_or("");
+                self.printed_nothing(code, &|| {
+                    Source::anonymous(code).at(Span::new(0, code.len()))
+                });
+            }
         }
         let result = result.and_then(|value| match value {
             Value::List(_) | Value::Map(_) if self.passes_on => Ok(value),

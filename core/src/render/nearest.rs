@@ -121,7 +121,9 @@ impl Env<'_> {
         match known_in(self.variables(), path, Use::Value) {
             Known::Missing(nearest) => {
                 if let Some(target) = &self.world.target {
-                    target.add_missing(path, nearest.is_some());
+                    let is_unrelated =
+                        || matches!(self.world.known_path(path), Known::Missing(None));
+                    target.add_missing(path, nearest.is_some() && !is_unrelated());
                 }
                 match path.split_once('.') {
                     Some(("Facts" | "facts", _)) => meant_fact(self.world.facts(), path),
@@ -145,13 +147,7 @@ pub fn meant_fact(facts: &Value, path: &str) -> Option<String> {
     if let Some(ours) = hints::fact(name) {
         return Some(format!("{root}.{ours}"));
     }
-    // A single word is often a site's own fact: `role` does not mean `virtualizationRole`.
-    near.filter(|near| match near.rsplit_once('.') {
-        Some((parent, last)) if parent != root && !name.contains('.') => {
-            last.eq_ignore_ascii_case(name)
-        }
-        _ => true,
-    })
+    near
 }
 
 fn known_in(variables: &[(&str, Value)], path: &str, purpose: Use) -> Known {
@@ -164,7 +160,10 @@ fn known_in(variables: &[(&str, Value)], path: &str, purpose: Use) -> Known {
         return Known::Fine;
     };
     let misplaced = || {
-        let found = elsewhere(top, rest)?;
+        let found = match root {
+            "Facts" | "facts" => fact_elsewhere(top, rest)?,
+            _ => elsewhere(top, rest)?,
+        };
         (purpose == Use::Value || is_related(top, rest, &found)).then(|| format!("{root}.{found}"))
     };
     let mut value = top;
@@ -196,12 +195,24 @@ fn known_in(variables: &[(&str, Value)], path: &str, purpose: Use) -> Known {
 /// Whether more than the end of a name links the missing fact `path` to the fact `found`. So
 /// `site.name` does not stand for `hostname`, but `os.family` stands for `platformFamily`.
 fn is_related(facts: &Value, path: &str, found: &str) -> bool {
-    let Some((first, rest)) = path.split_once('.') else {
+    let Some((first, rest)) = path.split_once('.').filter(|_| hints::fact(path).is_none()) else {
         return true;
     };
     found.contains(first)
         || found.strip_prefix("host.info.") == Some(rest)
-        || elsewhere(facts, first).is_some_and(|other| other.contains('.'))
+        || fact_elsewhere(facts, first).is_some_and(|other| other.contains('.'))
+}
+
+/// As [`elsewhere`], but leaves out what is more likely a site's own fact. `role` does not mean
+/// `virtualizationRole`, and `model` not that of `host.board`, which only some machines have.
+fn fact_elsewhere(facts: &Value, path: &str) -> Option<String> {
+    let found = elsewhere(facts, path)?;
+    let is_own = match found.rsplit_once('.') {
+        _ if found.starts_with("host.board") => !path.starts_with("host."),
+        Some((_, last)) if !path.contains('.') => !last.eq_ignore_ascii_case(path),
+        _ => false,
+    };
+    (!is_own || hints::fact(path).is_some()).then_some(found)
 }
 
 /// Searches all levels for the first key that ends with the last component of `path`. For example,

@@ -309,6 +309,9 @@ impl Env<'_> {
             Notice::Placeholder(placeholder) => self.placeholder(placeholder, site),
             Notice::List(items) => self.printed_list(items, site, &|error| error),
             Notice::Map => self.printed_map(site, &|error| error),
+            Notice::Empty => {
+                self.printed_nothing(site.span.of(site.source.text()), &|| site.clone())
+            }
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(_, Value::Null) => self.null_is_not_empty(site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),

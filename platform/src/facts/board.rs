@@ -22,7 +22,13 @@ pub(super) fn facts(roots: &Roots) -> Option<Value> {
             ["product_serial", "board_serial"],
         ),
     ] {
-        let of_dmi = || files.into_iter().find_map(|file| first(dmi(file)?));
+        let of_dmi = || {
+            let mut values = files.into_iter().filter_map(|file| first(dmi(file)?));
+            let product = values.next()?;
+            let real =
+                is_placeholder(&product).then(|| values.find(|value| !is_placeholder(value)));
+            real.flatten().or(Some(product))
+        };
         if let Some(value) = tree(property).and_then(first).or_else(of_dmi) {
             board.insert(key, value);
         }
@@ -40,18 +46,17 @@ fn strings(property: &str) -> impl Iterator<Item = Value> {
     all.filter(|text| !text.is_empty()).map(Value::from)
 }
 
-/// Whether facts have `host.board.compatible`.
-pub(super) fn has_compatible(facts: &Map) -> bool {
-    let board = || facts.get("host")?.as_map()?.get("board")?.as_map();
-    board().is_some_and(|board| board.get("compatible").is_some())
-}
-
-/// Removes `host.board.compatible`, so that a user's list replaces it and is not joined with it.
-pub(super) fn remove_compatible(facts: &mut Map) -> Option<()> {
-    let mut host = facts.get("host")?.as_map()?.clone();
-    let mut board = host.get("board")?.as_map()?.clone();
-    board.remove("compatible");
-    host.insert("board", board);
-    facts.insert("host", host);
-    Some(())
+/// Whether a PC's maker has left a field of DMI as it was in the firmware's template.
+fn is_placeholder(value: &Value) -> bool {
+    const PLACEHOLDERS: [&str; 5] = [
+        "System Product Name",
+        "System Serial Number",
+        "To Be Filled By O.E.M.",
+        "Default string",
+        "0123456789",
+    ];
+    let text = value.as_text().unwrap_or_default();
+    PLACEHOLDERS
+        .iter()
+        .any(|known| known.eq_ignore_ascii_case(text))
 }

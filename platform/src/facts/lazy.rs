@@ -13,7 +13,7 @@ use std::time::Instant;
 use ccm_core::render::has_ciphertext;
 use ccm_core::value::{LazyMap, Map, Value, merge};
 
-use super::{Family, Options, Roots, board, gather};
+use super::{Family, Options, Roots, gather};
 use crate::root;
 
 /// A builder for a run's facts, which merges facts from files and flags over the system's.
@@ -85,9 +85,7 @@ impl Lazy {
     /// Deep-merges `over` into these facts. Values in `over` win.
     pub fn merge(&mut self, over: Map) {
         over.iter().for_each(|(key, _)| self.include(key));
-        if board::has_compatible(&over) && !board::has_compatible(&self.supplied) {
-            board::remove_compatible(&mut self.known);
-        }
+        drop_gathered_lists(&mut self.known, &over, Some(&self.supplied), "");
         self.supplied = merge::deep_maps(std::mem::take(&mut self.supplied), over.clone());
         self.known = merge::deep_maps(std::mem::take(&mut self.known), over);
     }
@@ -138,6 +136,31 @@ impl Lazy {
             all: OnceLock::new(),
             outline: OnceLock::new(),
         }))
+    }
+}
+
+/// Removes the gathered lists that those of `over` replace: in an image all of them, since they
+/// describe the builder, and otherwise only the board's names. Lists that the user has `supplied` are
+/// joined. `path` leads to these maps. The nesting limit of documents bounds the recursion.
+fn drop_gathered_lists(known: &mut Map, over: &Map, supplied: Option<&Map>, path: &str) {
+    for (key, value) in over.iter() {
+        let (own, path) = (
+            supplied.and_then(|map| map.get(key)),
+            [path, ".", key].concat(),
+        );
+        match (known.get(key), value) {
+            (Some(Value::Map(inner)), Value::Map(over)) => {
+                let mut inner = inner.clone();
+                drop_gathered_lists(&mut inner, over, own.and_then(Value::as_map), &path);
+                known.insert(key.clone(), inner);
+            }
+            (Some(_), _) if own.is_none() && value.as_list().is_some() => {
+                if root::is_offline() || path == ".host.board.compatible" {
+                    known.remove(key);
+                }
+            }
+            _ => {}
+        }
     }
 }
 

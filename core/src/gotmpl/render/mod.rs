@@ -242,6 +242,7 @@ impl<'a> Renderer<'a> {
 
     fn print(&mut self, value: &Val<'a>, span: Span) -> Result<()> {
         match value {
+            Val::Text(text) if text.as_slice().is_empty() => self.notice(Notice::Empty, span),
             Val::Text(text) => self.write(text.as_slice()),
             Val::Absent | Val::Nil => {
                 self.notice(Notice::Placeholder("<no value>"), span)?;
