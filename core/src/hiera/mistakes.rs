@@ -7,11 +7,12 @@ use super::{Level, Part, Resolved};
 use crate::error::Error;
 use crate::render::{
     Env, Severity, TextKind, argument_warning, expressions, mistake_in, script_argument,
-    value_mistake,
+    value_mistake, variable_of,
 };
 use crate::span::{Source, Span};
+use crate::text::bytes;
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
-use crate::yaml::{Node, Style};
+use crate::yaml::{Entry, Node, Style};
 
 impl Resolved {
     /// Warns of probable mistakes in the values of a section, including levels that this machine
@@ -44,6 +45,22 @@ impl Resolved {
         }
     }
 
+    /// Warns of the keys in and below `node` that are not what they seem: a number with other digits,
+    /// or an expression. The nesting limit of documents bounds the recursion.
+    pub(super) fn warn_of_keys(&mut self, node: &Node, source: &Source) {
+        for item in node.items().unwrap_or_default() {
+            self.warn_of_keys(item, source);
+        }
+        for entry in node.entries().unwrap_or_default() {
+            if let Some(mistake) = key_mistake(entry, source).filter(|_| self.warnings.len() < MOST)
+            {
+                let warning = Error::invalid(mistake).at(source.at(entry.span));
+                self.warnings.push(warning.into_plain());
+            }
+            self.warn_of_keys(&entry.value, source);
+        }
+    }
+
     /// Adds a warning about one value, unless the document has many already.
     pub(crate) fn warn_of_value(&mut self, slip: Error, part: Part<'_>) {
         if self.warnings.len() < MOST {
@@ -65,7 +82,7 @@ impl Resolved {
     /// Reports the expressions that have printed `<nil>` so far.
     pub(crate) fn note_nils(&mut self, env: &Env<'_>, source: &Source) {
         for expression in env.world().take_nils() {
-            if !reads_data(&expression) {
+            if !reads("Data", &expression) {
                 self.warn(printed_nil(&expression, source), None);
             } else if env.world().has_data() {
                 // Without any data, the read has a warning of its own.
@@ -176,22 +193,39 @@ fn in_yaml(node: &Node, source: &Source) -> Option<String> {
     mistake_in(node, source)
 }
 
+fn key_mistake(entry: &Entry, source: &Source) -> Option<&'static str> {
+    let (key, written) = (&*entry.key, entry.span.of(source.text()));
+    let is_number =
+        |text: &str| text.starts_with(|first| matches!(first, '0'..='9' | '+' | '-' | '.'));
+    if is_number(key) && is_number(written) && key != written {
+        return Some(CHANGED_NUMBER);
+    }
+    (bytes::has(key, b'{') && use_of("Data", key).or(use_of("Facts", key)).is_some()).then_some(
+        "a key in data is not evaluated, and keeps its braces: use a list of maps, and put the \
+         expression into a value",
+    )
+}
+
 /// Finds the first expression in `text` that refers to `Data`.
 pub(crate) fn use_of_data(text: &str) -> Option<&str> {
+    use_of("Data", text)
+}
+
+fn use_of<'t>(variable: &str, text: &'t str) -> Option<&'t str> {
     let found = expressions(text).ok()?.into_iter();
     found
         .filter_map(|found| text.get(found.inner))
-        .find(|expression| reads_data(expression))
+        .find(|expression| reads(variable, expression))
 }
 
-/// Whether an expression has `Data` or `lookup('data.…')` outside of quotes.
-fn reads_data(mut rest: &str) -> bool {
+/// Whether an expression has a variable such as `Data`, or `lookup('data.…')`, outside of quotes.
+fn reads(variable: &str, mut rest: &str) -> bool {
     let ends_path = |letter: char| !letter.is_alphanumeric() && !"._".contains(letter);
     loop {
         let (code, quoted) = rest.split_at(rest.find(['"', '\'', '`']).unwrap_or(rest.len()));
         if code
             .split(ends_path)
-            .any(|path| path == "Data" || path.starts_with("Data."))
+            .any(|path| path.split('.').next() == Some(variable))
         {
             return true;
         }
@@ -201,7 +235,8 @@ fn reads_data(mut rest: &str) -> bool {
         let Some((literal, after)) = literal else {
             return false;
         };
-        if code.trim_end().ends_with("lookup(") && literal.starts_with("data.") {
+        let root = literal.split_once('.').map(|(root, _)| root);
+        if code.trim_end().ends_with("lookup(") && root == variable_of(variable) {
             return true;
         }
         rest = after;

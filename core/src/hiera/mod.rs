@@ -239,13 +239,17 @@ impl Document {
         }
         resolved.overlay(options.data_overrides.clone());
         resolved.check_extent()?;
-        for section in [data_key, "overrides"]
-            .into_iter()
-            .filter_map(|key| root.get(key))
-        {
+        let sections = [data_key, "overrides"];
+        for section in sections.into_iter().filter_map(|key| root.get(key)) {
             resolved.warn_of_values(section, has_data);
         }
         if let Self::Yaml(document) = self {
+            for section in sections
+                .into_iter()
+                .filter_map(|key| document.root().get(key))
+            {
+                resolved.warn_of_keys(section, document.source());
+            }
             rules::collect(document, asked, resolved);
             // The parser of manifests gives these warnings itself.
             if root.get("ccm").is_none() {
