@@ -43,8 +43,13 @@ ccm:
     - module:
         - i2c-dev: {}
 
-    # The cloud-init of Raspberry Pi OS 13 can reset the name and /etc/hosts at each boot.
-    # An empty file /etc/cloud/cloud-init.disabled prevents that.
+    # The cloud-init of Raspberry Pi OS 13 can reset the name and /etc/hosts at each boot. It is
+    # needed only once, to create the account from the Imager.
+    - file:
+        - /etc/cloud/cloud-init.disabled:
+            content: ""
+            control: { if: "fileExists('/var/lib/cloud/instance')" }
+
     - hostname:
         - "{{ Data.name }}": {}
 

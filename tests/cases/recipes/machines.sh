@@ -13,6 +13,15 @@ edited /etc/hostname "-$old" +sensor1
 edited /etc/hosts "-127.0.1.1 $old" $'+127.0.1.1\tsensor1'
 hostname "$old"; changed_only
 
+# The card has not booted yet, and then it has.
+recipe cookbook 'A Raspberry Pi that keeps its name'
+mkdir -p /etc/cloud; rm -rf /var/lib/cloud
+follow; changed_only
+recipe cookbook 'A Raspberry Pi that keeps its name'
+mkdir -p /var/lib/cloud/instance
+follow; holds test -f /etc/cloud/cloud-init.disabled
+changed_only 'added /etc/cloud/cloud-init.disabled'
+
 recipe cookbook 'A read-only root'
 manifest site.yaml <<'END'
 - file: [/etc/motd: {ensure: present, content: "New\n"}]
