@@ -63,6 +63,9 @@ pub(super) const FLAGS: &[Row] = &[
     // The manifest and its data.
     ("apply check", "-f -m -c --file --config --playbook --source --dir --url",
      "write the manifest without a flag"),
+    ("apply", "--checksum --sha256", "give `checksum` to an `apply` resource, or sign a bundle"),
+    ("apply", "--roster --mesh", "use `ccm mesh apply`"),
+    ("apply", "--health-check-only --health-checks", "--monitor-only"),
     ("apply check", "--stdin --execute", "the manifest - means standard input"),
     ("apply check", "--strict", "write `strict: true` below `ccm:` in the manifest"),
     ("apply", "--fail-fast --fail-on-error --stop-on-error --failhard",

@@ -34,6 +34,9 @@ properties! {
     ///
     /// ## Limits
     ///
+    /// The directories that `parents` creates belong to the caller. For a link in another user's
+    /// home, first create its directory with `file` and an `owner`.
+    ///
     /// `remove_directory` moves nothing to the target. It is refused if the directory contains
     /// a mount, the target, ccm's state or a path of an earlier resource. After any resource
     /// has failed, only an empty directory is removed.

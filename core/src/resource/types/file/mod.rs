@@ -113,6 +113,8 @@ properties! {
     /// mode 0755, and those of a directory get its `mode` within 0755: so a private directory gets
     /// private parents. Existing parents do not change.
     ///
+    /// Unlike with mkdir, a new directory does not inherit setgid. To get it, write `mode: "2775"`.
+    ///
     /// In a copied directory, programs get x where `mode` has r. Without `mode`, the copy keeps
     /// the modes of the source, and warns if that opens a private path. An existing sticky
     /// directory, such as /tmp, keeps its mode unless its source is sticky too.

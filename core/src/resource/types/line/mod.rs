@@ -58,6 +58,8 @@ properties! {
     ///
     /// If no line matches, the line is added. Comments start with `#`, `;`, `//` or `-- `.
     ///
+    /// `after` only places a new line: a match above it, as in another section, still counts.
+    ///
     /// A match above `before`, or above a `Match` block of sshd, wins over any below. See also
     /// docs/reference/editing.md.
     pub struct Line<T> {

@@ -63,7 +63,8 @@ properties! {
     /// With `device`, the whole entry is replaced, so repeat old options such as `nofail`.
     /// Without `device`, only the given fields of an existing entry change, and `ro` for `/`
     /// takes effect at the next boot. `options` replaces all old options except those that say
-    /// what is mounted, such as `subvol` and `bind`.
+    /// what is mounted, such as `subvol` and `bind`. To change only a UUID, use `line` with
+    /// `backrefs`.
     ///
     /// ## Format a disk
     ///
