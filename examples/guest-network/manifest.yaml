@@ -58,8 +58,14 @@ ccm:
           ip: "{{ ipaddr(Data.router, Item.host) | ipaddr('address') }}"
 
     - uci:
+        # With `device`, the rules also hold while the network comes up.
         - "firewall.@zone[name=guest]":
-            options: { network: [guest], input: REJECT, output: ACCEPT, forward: REJECT }
+            options:
+              network: [guest]
+              input: REJECT
+              output: ACCEPT
+              forward: REJECT
+              device: [br-guest]
         - firewall.guest_wan:
             kind: forwarding
             options: { src: guest, dest: wan }
