@@ -371,6 +371,10 @@ pub const FEATURES: &[Feature] = &[
         Writes("stars", "{{ jet('stars.jet') }}"),
         Resource("exec: [mark retired: {ensure: absent}]"),
     ]),
+    feature("keys of data are meant as they are read, and an address may be empty", &[
+        Own("by_number: {010: eight, 'for {{ Facts.other }}': program}"),
+        Writes("numbers", "{{ toJSON(Data.by_number) }} {{ Facts.network.default_ipv6 }}"),
+    ]),
 ];
 
 /// The last release refuses these, although they are right. They join [`FEATURES`] after a release

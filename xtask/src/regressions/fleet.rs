@@ -270,6 +270,7 @@ mod tests {
             "right conditions look mistyped",
             "a line needs no refresh beside a wildcard",
             "a command is absent, and jet ends with the stars of a shell",
+            "keys of data are meant as they are read, and an address may be empty",
         ] {
             assert!(is_met(name, |machine| !machine.has_tarball), "{name}");
             assert!(is_met(name, |machine| machine.has_tarball), "{name}");

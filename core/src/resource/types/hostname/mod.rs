@@ -49,6 +49,8 @@ properties! {
     /// `/etc/hosts` is not changed. That run also warns if the file has only the old name, and no
     /// resource corrects it. The cookbook has the `line` for Debian.
     ///
+    /// On OpenWrt, dnsmasq answers for the old name until it is reloaded, so let it subscribe.
+    ///
     /// cloud-init can bring the old name back at the next boot, as on a card from Raspberry Pi
     /// Imager. To switch it off, create the empty file `/etc/cloud/cloud-init.disabled`.
     pub struct Hostname {
