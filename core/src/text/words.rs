@@ -84,10 +84,16 @@ pub(crate) struct SimpleCommand<'a> {
 }
 
 impl SimpleCommand<'_> {
-    /// Whether the command's output may reach another program or a file. `>&2` does neither.
+    /// Whether the command's output may reach another program or a file.
     pub(crate) fn passes_output(&self) -> bool {
         let mut targets = self.bare.split('>').skip(1);
-        self.is_piped || targets.any(|target| !target.starts_with('&'))
+        let is_shown_or_dropped = |target: &str| {
+            let starts = ["&", "/dev/null", "/dev/std"];
+            starts
+                .iter()
+                .any(|start| target.trim_ascii_start().starts_with(start))
+        };
+        self.is_piped || !targets.all(is_shown_or_dropped)
     }
 
     /// Whether an argument runs a command, as `$(…)` does.
@@ -125,6 +131,18 @@ pub(crate) fn commands(line: &str) -> Vec<SimpleCommand<'_>> {
         start = at + end.len();
     }
     commands
+}
+
+/// Whether the word at `at` follows a flag such as `-c` or `-ec`, as the script of a shell does.
+pub(crate) fn follows_script_flag(words: &[String], at: usize) -> bool {
+    let flag = words[..at].last().and_then(|word| word.strip_prefix('-'));
+    flag.is_some_and(|letters| letters.ends_with('c') && !letters.starts_with('-'))
+}
+
+/// A command that [`split`] refuses, with spaces for its quotes. An apostrophe in a here-document
+/// may have been paired with a later quote, and have hidden the commands between them.
+pub(crate) fn without_quotes(command: &str) -> String {
+    command.replace(['\'', '"', '\\'], " ")
 }
 
 /// Masks the quotes and all quoted or escaped characters of a command that runs without a shell, so

@@ -16,6 +16,7 @@ warnings() {
 line='line: [/etc/fstab: {line: /dev/sdz9 /data ext4 noauto}]'
 warnings 1 "$line"
 warnings 1 'exec: [sed -i s/defaults/ro/ /etc/fstab: {undo: "true"}]'
-warnings 0 "$line" 'exec: [echo mount -a: {undo: "true"}]'
+warnings 0 "$line" 'exec: [mount -a -t nfs: {undo: "true"}]'
+warnings 1 "$line" 'exec: [echo mount -a: {undo: "true"}]'
 warnings 0 'mount: [/mnt: {device: tmpfs, fstype: tmpfs}]'
 warnings 0 'file: [/etc/fstab: {ensure: present, mode: "0640"}]'

@@ -22,8 +22,12 @@ fn add_commands(line: &str, passes_output: bool, found: &mut Vec<String>) {
     let passes_output = passes_output || commands.iter().any(passes_output_of_group);
     for command in commands {
         let passes_output = passes_output || command.passes_output();
-        let prints = matches!(program(command.text), Some("echo" | "printf" | "logger"));
-        match script_in(&command) {
+        let Ok(words) = words::split(command.text) else {
+            add_commands(&words::without_quotes(command.text), passes_output, found);
+            continue;
+        };
+        let prints = program(command.text).is_some_and(|program| MESSAGES.contains(&program));
+        match script_in(&words).filter(|script| script.len() < command.text.len()) {
             _ if prints && !passes_output && !command.substitutes() && is_plain(&command) => {}
             Some(script) => add_commands(&script, passes_output, found),
             None => found.push(command.text.into()),
@@ -44,16 +48,26 @@ fn passes_output_of_group(command: &SimpleCommand<'_>) -> bool {
 }
 
 /// A command without one level of quotes, if these may hold a script, as in `sh -c 'a && b'`.
-fn script_in(command: &SimpleCommand<'_>) -> Option<String> {
-    let words = words::split(command.text).ok()?;
-    let is_script = |word: &String| word == "-c" || words::commands(word).len() > 1;
-    let script = words.iter().any(is_script).then(|| words.join(" "))?;
-    (script.len() < command.text.len()).then_some(script)
+fn script_in(words: &[String]) -> Option<String> {
+    let (mut script, mut has_script) = (String::new(), false);
+    for (at, word) in words.iter().enumerate() {
+        if words::follows_script_flag(words, at) || words::commands(word).len() > 1 {
+            has_script = true;
+            script += word;
+        } else {
+            // In another argument, the sign starts no comment.
+            script += &word.replace('#', "_");
+        }
+        script.push(' ');
+    }
+    script.pop();
+    has_script.then_some(script)
 }
 
 /// The name of the program that a simple command runs, also through a shell or sudo.
 pub(crate) fn program(command: &str) -> Option<&str> {
-    words(command).find(|word| !BEFORE_PROGRAM.split(' ').any(|known| known == *word))
+    let is_prefix = |word: &str| BEFORE_PROGRAM.split(' ').any(|known| known == word);
+    words(command).find(|word| !word.starts_with('-') && !is_prefix(word))
 }
 
 /// The words of a command, with paths reduced to their last part.
@@ -63,7 +77,9 @@ pub(crate) fn words(command: &str) -> impl Iterator<Item = &str> {
     names.filter(|name| !name.is_empty())
 }
 
-const BEFORE_PROGRAM: &str = "sh bash -c sudo then else do {";
+const BEFORE_PROGRAM: &str = "sh bash sudo then else do {";
+/// The programs that do nothing with their arguments but show them.
+const MESSAGES: [&str; 5] = [":", "echo", "logger", "printf", "wall"];
 
 #[cfg(test)]
 mod tests {
@@ -76,7 +92,8 @@ mod tests {
             "/usr/bin/logger -t site 'saved; reload sshd' # and restart ssh",
             "printf '%s\\n' 'run `service ssh reload`' >&2",
             "sh -c 'echo \"restart ssh; thanks\"'",
-            "sudo echo reload ssh",
+            "sudo -n echo reload ssh",
+            "bash -ec 'wall reload ssh >/dev/null'",
         ] {
             assert_eq!(commands(line), [""; 0], "{line}");
         }
@@ -94,6 +111,8 @@ mod tests {
             "echo \"$(service ssh reload)\"",
             "echo \"now #1\" && service ssh reload",
             "{ echo service ssh reload; echo true; } | sh",
+            "cat <<END\nit's\nEND\nsshd -t\nservice ssh reload\necho 'done'",
+            "systemd-run --description 'ticket #12' sh -c 'service ssh reload'",
             "sh <<END\n# it's time\nsshd -t\nservice ssh reload\nEND",
             "cat <<END\nit's\nEND\nsshd -t\nservice ssh reload\necho that\\'s all",
         ] {

@@ -144,7 +144,15 @@ fn is_reboot(command: &str) -> bool {
         "then",
     ];
     let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
-    let words = words::split(command).unwrap_or_default();
+    let Ok(words) = words::split(command) else {
+        return has_reboot(&words::without_quotes(command));
+    };
+    // Any program may start the shell. With a single command, `-c` may as well belong to grep.
+    let is_wrapped =
+        |at| words::follows_script_flag(&words, at) && words::commands(&words[at]).len() > 1;
+    if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at])) {
+        return true;
+    }
     let mut words = words
         .iter()
         .map(|word| word.trim_matches(['(', ')']))
