@@ -79,20 +79,34 @@ pub(super) fn is_other_release(
         return Ok(false);
     }
     // Several archives may be stored under one name, and only the last one stays there.
-    let is_alone = || {
-        known
-            .run
-            .manifests
-            .borrow()
-            .writers(name, known, host)
-            .count()
-            < 2
+    let is_alone = known
+        .run
+        .manifests
+        .borrow()
+        .writers(name, known, host)
+        .count()
+        < 2;
+    Ok(is_alone
+        && record::is_latest_here(wanted, name, known, host)? != Some(false)
+        && !is_stub(wanted, name, host))
+}
+
+/// Whether the stored file is no archive. It may have been replaced to save room.
+fn is_stub(wanted: &Archive, name: &str, host: &dyn Host) -> bool {
+    // No member exists below a directory that is missing.
+    let how = Unpack {
+        into: "/nonexistent/ccm",
+        last: None,
+        uid: None,
+        gid: None,
     };
-    Ok(record::is_latest_here(wanted, name, known, host)?.unwrap_or_else(is_alone))
+    let options = wanted.unpack_options(name);
+    wanted.extract_parent.is_some()
+        && !matches!(host.is_never_unpacked(name, &how, &options), Ok(true))
 }
 
 /// The path of a local source, if only its content tells the release, and the stored archive is
-/// there. An archive may have been emptied to save room.
+/// there and not empty.
 pub(super) fn comparable_source(
     wanted: &Archive,
     name: &str,
