@@ -31,6 +31,18 @@ pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
     }
 }
 
+/// The values of the secret settings, without quotes and comments, also if the whole file is secret.
+pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &'a str> + use<'a> {
+    let (is_list, references) = (is_list_of_secrets(file, text), References::of(text));
+    text.split(['\n', '\r']).filter_map(move |line| {
+        let setting = Setting::parse(line.trim_end())?;
+        let value = line[setting.value()].split(" #").next()?;
+        let value = value.trim_end().trim_matches(QUOTES);
+        let is_secret = is_secret_name(setting.name) && references.is_secret(setting.name, value);
+        (is_list || is_secret).then_some(value)
+    })
+}
+
 fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {
     if PRIVATE_KEYS.iter().any(|mark| text.contains(mark)) {
         return Guess::Whole("it has a private key");

@@ -8,7 +8,7 @@ use core::ops::Range;
 use super::list::Properties;
 use super::{Draft, LEFT_OUT, SECRET, escape};
 use crate::collect::CollectSmall;
-use crate::resource::capture::secrets::{Guess, guess};
+use crate::resource::capture::secrets::{Guess, guess, values_in};
 use crate::resource::capture::snapshot::{File, Snapshot};
 use crate::resource::system::uci;
 use crate::text::secret::Secrets;
@@ -61,17 +61,23 @@ pub(super) fn store(
 pub(super) fn distinctive_secrets(snapshot: &Snapshot) -> Secrets {
     let mut found = Vec::new();
     for (path, file) in snapshot.files.iter() {
-        let text = str::from_utf8(&file.content).unwrap_or_default();
-        match guess(path::name(path), text) {
-            Guess::Values(values) => found.extend(values.into_iter().map(|(_, at)| &text[at])),
-            // As in `db_password.txt`.
-            Guess::Whole(_) if !text.trim().contains('\n') => found.push(text.trim()),
-            Guess::Whole(_) => {}
+        let text = String::from_utf8_lossy(&file.content);
+        let (name, word) = (path::name(path), text.trim());
+        found.extend(values_in(name, &text).map(String::from));
+        // As in `db_password.txt`.
+        if !word.contains('\n')
+            && (file.is_private || matches!(guess(name, &text), Guess::Whole(_)))
+        {
+            found.push(word.into());
         }
     }
-    found.retain(|value| {
-        value.len() >= 12 && value.contains(|letter: char| letter.is_ascii_digit())
-    });
+    let is_distinctive =
+        |value: &&str| value.len() >= 12 && value.contains(|letter: char| letter.is_ascii_digit());
+    let found: Vec<&str> = found
+        .iter()
+        .map(String::as_str)
+        .filter(is_distinctive)
+        .collect_small();
     let mut secrets = Secrets::default();
     secrets.add_all(&found);
     secrets
