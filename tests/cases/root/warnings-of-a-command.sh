@@ -4,7 +4,7 @@
 . "$LIB/strict.sh"
 disk
 program disk/sbin/update-initramfs <<'END'
-echo "cryptsetup: WARNING: target 'disk' not found in /etc/crypttab" >&2
+printf '%s\n' "cryptsetup: WARNING: target 'disk' not " '    found in /etc/crypttab' >&2
 echo "cryptsetup: WARNING: target 'disk' not found in /etc/crypttab"
 echo 'Found a kernel' >&2
 printf 'grub-probe: error: \033[2Jno device\n'
@@ -19,10 +19,17 @@ strict <<'END'
 END
 applies --root disk --hiera secrets.yaml m.yaml
 [ -e disk/boot/initrd.img ] || fail "the command did not run"
-warned "the command says: cryptsetup: WARNING: target 'disk' not found"; warned 'no device'; warned 'neither REDACTED nor REDACTED'
+warned "the command says: cryptsetup: WARNING: target 'disk' not found in /etc/crypttab"; warned 'no device'; warned 'neither REDACTED nor REDACTED'
 [ "$(grep -c level=WARN out.txt)" = 3 ] || fail "not three warnings: $(grep level=WARN out.txt)"
 for text in 'Found a kernel' tr0ub4dor hush-from $'\033'; do lacks "$text"; done
 stable --root disk --hiera secrets.yaml m.yaml; unwarned
+
+echo 'key = hush-from-a-copy' | install -m 600 /dev/stdin key
+strict <<'END'
+- file: [/etc/key: {source: key, mode: "0600"}]
+- exec: [/sbin/update-initramfs: {refreshonly: true, subscribe: ["file#/etc/key"]}]
+END
+applies --root disk m.yaml; warned 'nor REDACTED'; lacks hush-from
 
 repairs exec /sbin/update-initramfs --logoutput; unwarned
 program disk/sbin/flood <<<'for n in $(seq 50); do echo "Error: $n"; done'

@@ -33,7 +33,8 @@
 //!
 //! The running machine:
 //!
-//! - `command` helps to run commands; `relay` passes their warnings on
+//! - `command` helps to run commands; `relay` passes their warnings on, without the private lines
+//!   of the files that `related` finds
 //! - `acting` finds the commands of a line that do more than print
 //! - `processes` lists processes
 //! - `disk` finds block devices, and decides whether they may be formatted
@@ -65,6 +66,7 @@ pub(crate) mod paths;
 pub(crate) mod processes;
 pub(crate) mod purge;
 pub(crate) mod real_path;
+pub(crate) mod related;
 pub(crate) mod relay;
 pub(crate) mod secret_files;
 pub(crate) mod settings;

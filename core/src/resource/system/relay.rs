@@ -7,9 +7,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::diff::is_private_file;
+use super::related::Related;
 use crate::collect::CollectSmall;
-use crate::host::{Host, Output};
-use crate::resource::Known;
+use crate::host::{FileKind, Host, Output};
+use crate::resource::{Common, Known};
 use crate::text::printed::shortened;
 use crate::text::scan::is_word;
 use crate::text::secret::Secrets;
@@ -20,9 +22,24 @@ use crate::value::NameSet;
 pub(crate) fn add_notable(output: &Output, lines: &mut Vec<String>) {
     for stream in [&output.stdout, &output.stderr] {
         let text = String::from_utf8_lossy(stream);
-        let notable = text.split(['\n', '\r']).filter(|line| is_notable(line));
-        lines.extend(notable.map(|line| String::from(line.trim())));
+        let mut rest = text
+            .split(['\n', '\r'])
+            .filter(|line| !line.is_empty())
+            .peekable();
+        while let Some(first) = rest.find(|line| is_notable(line)) {
+            let mut line = String::from(first.trim());
+            while let Some(more) = rest.next_if(|next| is_folded(next)) {
+                line.extend([" ", more.trim()]);
+            }
+            lines.push(line);
+        }
     }
+}
+
+/// Whether a line continues the one before. cryptsetup folds its messages, and indents by four spaces.
+fn is_folded(line: &str) -> bool {
+    let text = line.strip_prefix("    ");
+    text.is_some_and(|text| !text.starts_with(' ') && !is_notable(text))
 }
 
 fn is_notable(line: &str) -> bool {
@@ -41,12 +58,13 @@ fn is_notable(line: &str) -> bool {
 pub(crate) fn redacted(
     speaker: &str,
     lines: &[String],
+    common: &Common,
     known: &Known,
     host: &dyn Host,
 ) -> Vec<String> {
     let mut warnings = warnings(speaker, &mut lines.iter().map(String::as_str));
     if !warnings.is_empty() {
-        let secrets = secrets_in(&warnings.join("\n"), known, host);
+        let secrets = secrets_in(&warnings.join("\n"), &Related::of(common), known, host);
         for text in &mut warnings {
             *text = shortened(&secrets.hide(text));
         }
@@ -63,18 +81,34 @@ pub(crate) fn warnings(speaker: &str, lines: &mut dyn Iterator<Item = &str>) -> 
         .map(|line| format!("{speaker} says: {line}"))
         .collect_small();
     let more = lines.count();
-    warnings.extend((more > 0).then(|| format!("{speaker} has printed {more} more lines")));
+    warnings.extend(
+        (more > 0).then(|| format!("{speaker} has printed {more} more lines of this kind")),
+    );
     warnings
 }
 
-/// The secrets that a program may quote in `text`: private data, and the secret properties of
-/// earlier resources.
-pub(crate) fn secrets_in(text: &str, known: &Known, host: &dyn Host) -> Secrets {
+/// The secrets that a program may quote in `text`: private data, the secret properties of earlier
+/// resources, and the lines of related files that are not world-readable.
+pub(crate) fn secrets_in(text: &str, related: &Related, known: &Known, host: &dyn Host) -> Secrets {
     let mut secrets = known.run.conflicts.borrow().secrets_in(text);
     secrets.merge(&host.private_values());
+    for path in &related.paths(known, host) {
+        let is_file =
+            matches!(host.stat_target(path), Ok(Some(file)) if file.kind == FileKind::Regular);
+        if is_file && is_private_file(path, host) {
+            let content = host.read(path, MAX_FILE).unwrap_or_default();
+            let mut lines = Secrets::default();
+            lines.add_all(&[&String::from_utf8_lossy(&content)]);
+            lines
+                .found_in(text)
+                .for_each(|line| secrets.add_all(&[line]));
+        }
+    }
     secrets
 }
 
+/// The size of the largest file whose lines are looked for.
+const MAX_FILE: u64 = 1 << 20;
 /// The maximum number of lines that become warnings.
 const MAX_LINES: usize = 20;
 

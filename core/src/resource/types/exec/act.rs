@@ -22,7 +22,7 @@ use crate::text::{operators, path};
 /// `returns`. The error has the end of its output.
 pub(super) fn carry_out(
     wanted: &Exec,
-    name: &str,
+    common: &Common,
     action: Action,
     shell: &dyn Shell,
     known: &Known,
@@ -31,6 +31,7 @@ pub(super) fn carry_out(
     if action == Action::AskGuard {
         return Ok(Done::default());
     }
+    let name = &*common.name;
     let line = wanted.command.or(name);
     let mut command = command(wanted, name, line, shell, host)?;
     command.stream = wanted.logoutput;
@@ -52,7 +53,7 @@ pub(super) fn carry_out(
     if relays {
         let mut lines = Vec::new();
         relay::add_notable(&output, &mut lines);
-        warnings.extend(relay::redacted("the command", &lines, known, host));
+        warnings.extend(relay::redacted("the command", &lines, common, known, host));
     }
     Ok(Done {
         warnings,

@@ -90,8 +90,9 @@ properties! {
     ///
     /// ## Output
     ///
-    /// ccm shows the output of a command only if it fails, or with `logoutput`. Give that property
-    /// to update-initramfs and grub-install, which warn of a broken boot and still succeed.
+    /// On a running machine, ccm shows the output of a command only if it fails, or with `logoutput`.
+    /// Give that property to update-initramfs and grub-install, which warn of a broken boot and
+    /// still succeed.
     ///
     /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a plain
     /// warning, as [for packages](package.md#warnings-of-packages).
@@ -307,7 +308,7 @@ impl Resource for Exec {
             // The command runs after the end of the run.
             return self.foresee(cx, action, host).map(|()| Done::default());
         }
-        let done = carry_out(self, &cx.common.name, *action, *cx.provider, cx.known, host);
+        let done = carry_out(self, cx.common, *action, *cx.provider, cx.known, host);
         done.map_err(|error| act::with_timeout_hint(error, self, cx.common))
     }
 

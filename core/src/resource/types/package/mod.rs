@@ -117,8 +117,8 @@ properties! {
     ///
     /// A package may warn that the machine will not boot, and still succeed. So each line of the
     /// manager's output with the word `warning:` or `error:`, in any letter case, becomes a plain
-    /// warning. ccm shows up to 20 for a resource, without the secrets that it knows. The first
-    /// package of a transaction gets the lines of all.
+    /// warning. ccm shows up to 20 for a resource, without the secrets that it knows, such as
+    /// answers of type `password`. The first package of a transaction gets the lines of all.
     ///
     /// ## Upgrade everything
     ///
@@ -368,8 +368,9 @@ impl Resource for Package {
         cx.known.packages.made.replace(made);
         done.warnings = cx.known.packages.warnings.take();
         let (speaker, printed) = (cx.provider.offer.name, cx.known.packages.printed.take());
-        done.warnings
-            .extend(relay::redacted(speaker, &printed, cx.known, host));
+        done.warnings.extend(relay::redacted(
+            speaker, &printed, cx.common, cx.known, host,
+        ));
         Ok(done)
     }
 

@@ -8,13 +8,13 @@ use super::all::Reported;
 use super::init::{Answer, Boots};
 use super::inits::systemd;
 use super::later::{self, Step};
-use super::related::Related;
 use super::state::{State, observe};
 use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::related::Related;
 use crate::resource::{Context, Done, Occasion};
 
 /// The changes that a service needs.

@@ -47,7 +47,6 @@ mod log;
 mod mark;
 mod own;
 mod process;
-mod related;
 mod script;
 mod secrets;
 mod state;

@@ -4,15 +4,12 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Service;
-use super::related::Related;
-use super::unit::text_of;
 use crate::error::Error;
-use crate::host::{FileKind, Host};
-use crate::resource::system::diff::is_private_file;
+use crate::host::Host;
+use crate::resource::system::related::Related;
 use crate::resource::system::relay;
 use crate::resource::{Context, Known};
 use crate::text::printed::shortened;
-use crate::text::secret::Secrets;
 
 pub(super) fn hide(
     mut warnings: Vec<String>,
@@ -20,7 +17,7 @@ pub(super) fn hide(
     host: &dyn Host,
 ) -> Vec<String> {
     if !warnings.is_empty() {
-        let secrets = for_text(
+        let secrets = relay::secrets_in(
             &warnings.join("\n"),
             &Related::of(cx.common),
             cx.known,
@@ -51,24 +48,6 @@ pub(super) fn redact(
     known: &Known,
     host: &dyn Host,
 ) -> Error {
-    let secrets = for_text(&error.to_string(), related, known, host);
+    let secrets = relay::secrets_in(&error.to_string(), related, known, host);
     error.reworded(|text| shortened(&secrets.hide_except(text, &[name])))
-}
-
-/// Collects the secrets to redact from `text`: secret properties of earlier resources, private
-/// data, and the lines of related files that are not world-readable.
-fn for_text(text: &str, related: &Related, known: &Known, host: &dyn Host) -> Secrets {
-    let mut secrets = relay::secrets_in(text, known, host);
-    for path in &related.paths(known, host) {
-        let is_file =
-            matches!(host.stat_target(path), Ok(Some(file)) if file.kind == FileKind::Regular);
-        if is_file && is_private_file(path, host) {
-            let mut lines = Secrets::default();
-            lines.add_all(&[&text_of(path, host).unwrap_or_default()]);
-            lines
-                .found_in(text)
-                .for_each(|line| secrets.add_all(&[line]));
-        }
-    }
-    secrets
 }

@@ -9,13 +9,13 @@ use super::action::Verb;
 use super::init::{Answer, Boots, Init, Question, Report, SCRIPTS};
 use super::inits::runit;
 use super::log;
-use super::related::Related;
 use super::script::Script;
 use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output, Timestamp};
 use crate::resource::system::command;
 use crate::resource::system::optional::{any, list_optional, unless_refused};
+use crate::resource::system::related::Related;
 use crate::text::path;
 
 /// A service of an init system.

@@ -1,4 +1,4 @@
-//! Finds the files behind a service's `subscribe` and `require`, which its daemon may quote.
+//! Finds the files behind a resource's `subscribe` and `require`, which its program may quote.
 //!
 //! References are matched in all roles, since one file too many only hides its private lines.
 
@@ -12,15 +12,15 @@ use crate::roster::aliases_of;
 use crate::text::{path, wildcard};
 use crate::value::Text;
 
-/// The references of a service.
+/// The references of a resource.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Related {
+pub(crate) struct Related {
     subscribe: Vec<Reference>,
     require: Vec<Reference>,
 }
 
 impl Related {
-    pub(super) fn of(common: &Common) -> Self {
+    pub(crate) fn of(common: &Common) -> Self {
         Self {
             subscribe: common.subscribe.clone(),
             require: common.require.clone(),
@@ -29,7 +29,7 @@ impl Related {
 
     /// The paths that the related resources manage, and those in a subscribed directory. A
     /// directory that is only required may hold the daemon's log, which must not be hidden.
-    pub(super) fn paths(&self, known: &Known, host: &dyn Host) -> BTreeSet<Text> {
+    pub(crate) fn paths(&self, known: &Known, host: &dyn Host) -> BTreeSet<Text> {
         let mut paths = BTreeSet::new();
         for (references, is_subscribed) in [(&self.subscribe, true), (&self.require, false)] {
             visit_paths(references, known, host, &mut |path, extent| {
