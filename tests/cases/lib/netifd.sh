@@ -16,7 +16,9 @@ echo '{'
 for state in /run/procd/*; do
     case $4 in *"\"${state##*/}\""* | '') ;; *) continue ;; esac
     [ -e "$state/up" ] && runs=true || runs=false
-    echo "$comma \"${state##*/}\": {\"instances\": {\"one\": {\"running\": $runs, \"respawn\": {}}}}"; comma=,
+    instances="\"instances\": {\"one\": {\"running\": $runs, \"respawn\": {}}}"
+    [ "${state##*/}" != firewall ] || instances=
+    echo "$comma \"${state##*/}\": {$instances}"; comma=,
 done
 echo '}'
 END
