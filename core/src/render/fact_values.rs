@@ -55,8 +55,8 @@ impl Env<'_> {
             && self.is_local()
         {
             let text = format!(
-                "the fact {fact} is empty, since this machine has no default route: compare it with \
-                 \"\", or put it into a value of `data` with `# @require`"
+                "the fact {fact} is empty, since this machine has no default route: add `?? ''` to \
+                 allow that, or put it into a value of `data` with `# @require`"
             );
             self.slip(Severity::Plain, Error::invalid(text).at(site()));
         }

@@ -14,6 +14,7 @@ for content in "${printed[@]}"; do writes "$content"; warned 'network.default_ip
 ends 0 ccm check m.yaml; lacks 'is empty'
 
 writes "{{ template('tested.jet') }}"; unwarned
+writes "{{ Facts.network.default_ipv4 ?? '' }}"; unwarned
 writes "{{ Facts.network.default_ipv4 != '' ? Facts.network.default_ipv4 : '127.0.0.1' }}"; unwarned; has_text /srv/app.conf 127.0.0.1
 printf '%s\n' data: '  # @require' '  address: "{{ Facts.network.default_ipv4 }}"' >>m.yaml
 refuses 1 'is required'

@@ -15,7 +15,8 @@ for other in '' "$(follows 'ifup lan')" "$(follows 'echo ifup wg0')"; do
     vpn phone <<<"$other"; applies; warned '`ifup wg0`'; admits phone tablet
     vpn phone tablet </dev/null; applies
 done
-for restart in "$(follows 'ifup wg0')" "$(follows '/etc/init.d/network restart')"; do
+for restart in "$(follows 'ifup wg0')" "$(follows '/etc/init.d/network restart')" \
+    "$(follows 'sh -c "for name in wg0; do ifup $name; done"')"; do
     vpn phone <<<"$restart"; applies; unwarned; admits phone
     stable; unwarned
     vpn phone tablet <<<"$restart"; applies; unwarned; admits phone tablet

@@ -3,12 +3,14 @@
 . "$LIB/ram.sh"
 changes() { printf '%s\n' "- file: [$1: {content: $RANDOM-$RANDOM}]" "${@:2}" | manifest; applies; }
 changes /etc/motd; unwarned
+touch /srv/kept; ln -s /srv/kept /etc/linked
 in_ram /etc /var/lib
 manifest <<<'- file: [/etc/motd: {content: new}, /etc/issue: {content: new}]'
 applies --noop m.yaml; unwarned
 applies --remount / m.yaml; [ "$(grep level=WARN out.txt | grep -c 'keeps its changes in RAM')" = 1 ] || fail "not one warning: $(cat out.txt)"
 stable; unwarned
 changes /srv/data; unwarned
+ends 0 ccm ensure line new --path /etc/linked --line new; unwarned; has_text /srv/kept new
 changes /run/flag '- exec: ["true": {}]'; unwarned
 ends 0 ccm ensure file /etc/issue absent; warned RAM
 mkdir -p /var/lib/card/etc; ends 0 ccm ensure --root /var/lib/card file /etc/motd --content new; unwarned
@@ -17,4 +19,4 @@ cp -a /etc /ram/copy; quietly mount --bind /ram/copy /etc
 changes /etc/motd; unwarned
 mkdir /etc/lbu; echo '#!/bin/sh' | install /dev/stdin /usr/local/bin/lbu
 changes /etc/motd; warned '`lbu commit`'
-changes /etc/motd '- exec: [lbu commit -d: {refreshonly: true, subscribe: ["file#*"]}]'; unwarned
+changes /etc/motd '- exec: [env LBU_MEDIA=usb lbu commit -d: {refreshonly: true, subscribe: ["file#*"]}]'; unwarned

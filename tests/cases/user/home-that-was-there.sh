@@ -2,13 +2,15 @@
 # Right: a plain warning names only the home in which the new user cannot write. No owner changes.
 . "$LIB/slips.sh"
 . "$LIB/strict.sh"
-mkdir -p /srv/drop /var/backups /home/later; strict <<'END'
+mkdir -p /srv/drop /srv/sftp /var/backups /home/later; strict <<'END'
 - user:
     - drop: {home: /srv/drop, create_home: false}
     - saver: {system: true, locked: true, home: /var/backups}
+    - sftp: {home: /srv/sftp}
     - later: {}
     - ann: {}
 - file:
+    - /srv/sftp: {ensure: directory, owner: root}
     - /home/later: {ensure: directory, owner: later}
     - /home/ann/.local/bin: {ensure: directory, parents: true, owner: ann}
 - link:

@@ -1,5 +1,5 @@
-//! With `manage_etc_hosts`, cloud-init writes `/etc/hosts` at each boot, with its own host name.
-//! Raspberry Pi Imager sets that option, and no drop-in can override it.
+//! cloud-init can undo changes of the host name and of `/etc/hosts` at each boot, if its user data has
+//! `hostname` or `manage_etc_hosts`. Raspberry Pi Imager sets both, and no drop-in can override them.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,29 +10,51 @@ use crate::resource::system::optional::exists;
 use crate::resource::system::text_file;
 use crate::resource::{Known, Ready};
 
-/// The content of [`PATHS`] before the first change.
+/// The files that cloud-init may write.
 #[derive(Debug)]
-pub(super) struct Files([Vec<u8>; 2]);
+pub(super) struct Files {
+    /// The content of [`PATHS`] before the first change.
+    before: [Vec<u8>; 2],
+    manages_hosts: bool,
+}
 
 impl Files {
-    /// `None` unless cloud-init manages `/etc/hosts`. All its templates name the option in a comment.
+    /// `None` unless cloud-init manages one of the files.
     pub(super) fn watch(host: &dyn Host) -> Option<Self> {
-        let files = is_enabled(host).then(|| read(host))?;
-        let is_managed = String::from_utf8_lossy(&files[0]).contains("manage_etc_hosts");
-        is_managed.then_some(Self(files))
+        let before = is_enabled(host).then(|| read(host))?;
+        // All templates of cloud-init name the option in a comment.
+        let manages_hosts = String::from_utf8_lossy(&before[0]).contains("manage_etc_hosts");
+        (manages_hosts || sets_name(host)).then_some(Self {
+            before,
+            manages_hosts,
+        })
     }
 
     pub(super) fn warning(&self, host: &dyn Host) -> Option<String> {
         let now = read(host);
-        let changed = (0..PATHS.len()).find(|at| self.0[*at] != now[*at])?;
+        let (first, reason) = if self.manages_hosts {
+            (0, "/etc/hosts names manage_etc_hosts")
+        } else {
+            (1, "its user data sets the host name")
+        };
+        let changed = (first..PATHS.len()).find(|at| self.before[*at] != now[*at])?;
         is_enabled(host).then(|| {
             format!(
-                "cloud-init may undo the change of {} at the next boot, since it has \
-                 manage_etc_hosts: to switch it off, create the empty file {DISABLED}",
+                "cloud-init may undo the change of {} at the next boot, since {reason}: to switch it \
+                 off, create the empty file {DISABLED}",
                 PATHS[changed]
             )
         })
     }
+}
+
+/// Whether the user data of the last boot gives a name. cloud-init sets that again when
+/// `/etc/hosts` leads it to another full name.
+fn sets_name(host: &dyn Host) -> bool {
+    let data =
+        text_file::read("/var/lib/cloud/instance/cloud-config.txt", host).unwrap_or_default();
+    let data = String::from_utf8_lossy(&data);
+    data.contains("\nhostname:") && !data.contains("\npreserve_hostname: true")
 }
 
 /// Whether a resource edits cloud-init's template, as the comment in `/etc/hosts` advises.

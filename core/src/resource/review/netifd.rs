@@ -51,12 +51,11 @@ impl Loaded {
             let has = |wanted: &str| acting::words(&command).any(|word| word == wanted);
             if has("network") && acting::words(&command).any(restarts) {
                 *self = Self::read(host);
-            } else if ["ifup", "ifdown", "syncconf", "setconf"]
-                .into_iter()
-                .any(has)
-            {
+            } else if command.contains("network.interface.") || RESTARTS.into_iter().any(has) {
                 for (name, now) in peers(host).unwrap_or_default().iter() {
-                    if has(name) || has("-a") {
+                    let is_named = has(name) || has("-a") || command.contains('$');
+                    let is_called = has(&format!("network.interface.{name}")) && has("down");
+                    if is_called || (is_named && RESTARTS.into_iter().any(has)) {
                         self.peers.insert(name.clone(), now.clone());
                     }
                 }
@@ -76,9 +75,9 @@ impl Loaded {
         for (name, peers) in now.peers.iter() {
             if self.peers.get(name).is_some_and(|loaded| loaded != peers) {
                 warnings.push(format!(
-                    "the peers of {name} have changed, but a reload does not reach WireGuard, so a \
-                     removed peer still gets in: let the command `ifup {name}` subscribe to the \
-                     peers, and run it once now"
+                    "the peers of {name} have changed, but a reload does not reach WireGuard, so the \
+                     old list still decides who gets in: let the command `ifup {name}` subscribe to \
+                     the peers, and run it once now"
                 ));
             }
         }
@@ -108,4 +107,6 @@ fn peers(host: &dyn Host) -> Option<NameMap<String>> {
     Some(peers)
 }
 
+/// The words of a command that makes an interface read its peers.
+const RESTARTS: [&str; 4] = ["ifup", "ifdown", "syncconf", "setconf"];
 const PROTOCOLS: &str = "/lib/netifd/proto";

@@ -6,7 +6,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use crate::host::{Host, Storage};
+use crate::host::{FileKind, Host, Storage};
 use crate::resource::access::command_line;
 use crate::resource::system::optional::exists;
 use crate::resource::system::volatile::VOLATILE;
@@ -44,7 +44,13 @@ impl Changes {
                 .any(|command| is_commit(command));
         } else if !self.are_unsaved {
             let writes = resource.writes(known, host);
-            let mut paths = writes.iter();
+            // An edit through a symlink names both paths, and changes only the target.
+            let is_passed = |path: &str| {
+                let is_link =
+                    matches!(host.stat(path), Ok(Some(it)) if it.kind == FileKind::Symlink);
+                is_link && writes.iter().count() > 1
+            };
+            let mut paths = writes.iter().filter(|(path, _)| !is_passed(path));
             self.are_unsaved = resource.kind.installs
                 || paths.any(|(path, extent)| self.is_lost(path, extent, host));
         }
@@ -76,6 +82,6 @@ impl Changes {
 
 /// Whether a command saves the changes of a diskless Alpine.
 fn is_commit(command: &str) -> bool {
-    acting::program(command) == Some("lbu")
-        && acting::words(command).any(|word| matches!(word, "commit" | "ci"))
+    let has = |wanted| acting::words(command).any(|word| word == wanted);
+    has("lbu_commit") || (has("lbu") && (has("commit") || has("ci")))
 }

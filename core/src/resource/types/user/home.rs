@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 use super::{State, User};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host};
-use crate::resource::Known;
 use crate::resource::review::NewHome;
 use crate::resource::system::accounts::{File, Rules, Tables, other_gid_of_dotfiles};
 use crate::resource::system::paths::make_parents;
+use crate::resource::{Known, Planned};
 use crate::text::passwd::{GID, HOME, ID};
 
 impl User {
@@ -28,7 +28,13 @@ impl User {
     pub(super) fn review_home(&self, name: &str, tables: &Tables, known: &Known) {
         let path = home_of(name, tables);
         let uid = owner_of(name, tables).uid.filter(|uid| *uid != 0);
-        if let Some(uid) = uid.filter(|_| !self.system && self.needs_home(path)) {
+        // The home of an SFTP chroot must belong to root.
+        let sets_owner = |it: &Planned| &*it.common.name == path && it.common.gives("owner");
+        let manifests = known.run.manifests.borrow();
+        let is_meant = manifests
+            .all()
+            .any(|manifest| manifest.resources.iter().any(sets_owner));
+        if let Some(uid) = uid.filter(|_| !self.system && self.needs_home(path) && !is_meant) {
             let (user, path) = (name.into(), path.into());
             known.run.review.add_home(NewHome { user, uid, path });
         }
