@@ -255,7 +255,9 @@ class Translator(unittest.TestCase):
 
     def test_ccm_has_every_fact(self):
         _, log = self.apply(["".join("{{ " + name + " }}" for name in j2jet.FACTS)])
-        self.assertNotIn("0.jet", log)
+        # The machine of the test may have no default route.
+        others = [line for line in log.splitlines() if "has no default route" not in line]
+        self.assertNotIn("0.jet", "\n".join(others))
 
     def test_statements_keep_their_own_lines(self):
         jet, _ = self.translate("a\n{% for user in item %}\n  {{ user.name }};\n{% endfor %}\n")

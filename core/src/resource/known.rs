@@ -101,7 +101,7 @@ impl Known {
         }
     }
 
-    /// Tells the types whether the run is a trial.
+    /// Records whether the run is a trial.
     pub(crate) fn set_trial(&self, is_trial: bool) {
         self.packages.is_trial.set(is_trial);
     }

@@ -1,6 +1,6 @@
 //! Reads a command line like a shell: its words, and its simple commands.
 //!
-//! This is no grammar of the shell. Expansions, keywords and here-documents are ordinary text.
+//! This is not a full shell parser. Expansions, keywords and here-documents are ordinary text.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -139,10 +139,10 @@ pub(crate) fn follows_script_flag(words: &[String], at: usize) -> bool {
     flag.is_some_and(|letters| letters.ends_with('c') && !letters.starts_with('-'))
 }
 
-/// A command that [`split`] refuses, with spaces for its quotes. An apostrophe in a here-document
-/// may have been paired with a later quote, and have hidden the commands between them.
+/// A command that [`split`] refuses, with spaces for its quotes and the `#` in them. An apostrophe in a
+/// here-document may have been paired with a later quote, and hide the commands between them.
 pub(crate) fn without_quotes(command: &str) -> String {
-    command.replace(['\'', '"', '\\'], " ")
+    command.replace(['\'', '"', '\\', '#'], " ")
 }
 
 /// Masks the quotes and all quoted or escaped characters of a command that runs without a shell, so

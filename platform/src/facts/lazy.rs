@@ -154,10 +154,12 @@ fn drop_gathered_lists(known: &mut Map, over: &Map, supplied: Option<&Map>, path
                 drop_gathered_lists(&mut inner, over, own.and_then(Value::as_map), &path);
                 known.insert(key.clone(), inner);
             }
-            (Some(_), _) if own.is_none() && value.as_list().is_some() => {
-                if root::is_offline() || path == ".host.board.compatible" {
-                    known.remove(key);
-                }
+            (Some(_), _)
+                if own.is_none()
+                    && value.as_list().is_some()
+                    && (root::is_offline() || path == ".host.board.compatible") =>
+            {
+                known.remove(key);
             }
             _ => {}
         }

@@ -11,6 +11,7 @@ manifest <<END
 - archive:
     - $(entry empty)
     - $(entry stub)
+    - /data/plain.tgz: {url: stub.tgz}
     - $(entry pinned "checksum: '$(sha256sum <pinned.tgz | cut -c1-64)'")
     - $(entry equal)
     - $(entry cleaned 'cleanup: true')
@@ -18,6 +19,6 @@ manifest <<END
 END
 applies
 for name in "${names[@]}"; do has_text "/opt/$name/run" "$name"; echo edited >"/opt/$name/run"; done
-: >/data/empty.tgz; echo unpacked >/data/stub.tgz; rm gone.tgz; echo newer >build/pinned/run; tar czf pinned.tgz -C build pinned
+: >/data/empty.tgz; echo unpacked | tee /data/stub.tgz >/data/plain.tgz; rm gone.tgz; echo newer >build/pinned/run; tar czf pinned.tgz -C build pinned
 stable; rm -r /var/lib/ccm; stable
 for name in "${names[@]}"; do has_text "/opt/$name/run" edited; done

@@ -1,4 +1,4 @@
-# /var/lib is RAM. On OpenWrt, /etc then keeps the state. With Yocto's read-only-rootfs, a boot loses the version of a bundle.
+# The machine has /var/lib in RAM. On OpenWrt, /etc then keeps the state. With Yocto's read-only-rootfs, a boot loses the version of a bundle.
 # Right: ccm warns of that loss, unless the versions are linked to a disk. Dated or numbered names get no warning.
 . "$LIB/slips.sh"
 mkdir -p site /data/bundles; manifest site/manifest.yaml <<<'- file: [/data/app.conf: {content: new}]'

@@ -8,11 +8,11 @@ put /srv/app/backup.sh 755 'mysqldump -uroot -pVq7mXc2LpR9tWz4h app'
 put /srv/app/ping.sh 755 'curl -u ann:Hk3sLm8dQw1zXc5v example.org'
 put /srv/app/restore.sh 755 'mysql -pZr6tYu2iOp9aSd4f'
 put /srv/app/both.sh 755 PASSWORD=Nb5vCx1zLk8jHg3f 'mysql -pNb5vCx1zLk8jHg3f'
-put /srv/app/secrets.yaml 644 'nas: Jd4kPw7eRt2yBn6m # the share'
-put /srv/app/url.env 644 DB_PASSWORD=Gf8hQa3sWe5dTy1u URL=postgres://ann:other@db/app
+put /srv/app/secrets.yaml 644 'nas: Jd4kPw7eRt2yBn6m # the share' 'host: 192.168.1.100'
+put /srv/app/url.env 644 $'DB_PASSWORD=Gf8hQa3sWe5dTy1u\t# old' URL=postgres://ann:other@db/app
 put /srv/app/phrase 600 Cx9vLo4iKm7jUh2n
 for secret in Jd4kPw7eRt2yBn6m Gf8hQa3sWe5dTy1u Cx9vLo4iKm7jUh2n; do put "/srv/app/use-$((++scripts)).sh" 755 "mysql -p$secret"; done
-put /srv/app/README 644 'The configuration of postgres.'
+put /srv/app/README 644 'The configuration of postgres at 192.168.1.100.'
 captures /srv/app; stable site
 exits 1 grep -rlE --exclude=secrets.yaml 'Vq7m|Hk3s|Zr6t|Nb5v|Jd4k|Gf8h|Cx9v' site said.txt || fail "git gets a password"
 grep -q 'backup.sh .*repeats a secret' said.txt || fail "no reason is given: $(cat said.txt)"

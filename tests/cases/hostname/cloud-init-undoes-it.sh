@@ -22,3 +22,5 @@ with_data '- hostname: [sensor1: {}]' 'hostname: pi'; warned 'its user data sets
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: true'; unwarned
 with_data '- hostname: [sensor1: {}]' 'timezone: UTC'; unwarned
 with_data "$block" 'hostname: pi'; unwarned
+with_data '- hostname: [sensor1: {}]' 'hostname: sensor1'; unwarned
+with_data $'- hostname: [sensor1: {}]\n- file: [/etc/cloud/cloud.cfg.d/99-name.cfg: {content: "preserve_hostname: true", parents: true}]' 'hostname: pi'; unwarned

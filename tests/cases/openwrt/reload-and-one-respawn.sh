@@ -9,8 +9,9 @@ echo 'reload_service() { start_service; cp /run/script /run/answers; }' >>/etc/i
 # reloads CODE ENSURE STATE...
 reloads() {
     /etc/init.d/dnsmasq start; printf '%s\n' "${@:3}" >/run/script; : >/run/answers
+    host=$((host + 1))
     manifest <<END
-- uci: ["dhcp.@host[name=nas]": {options: {ip: 192.168.1.$((++host))}}]
+- uci: ["dhcp.@host[name=nas]": {options: {ip: 192.168.1.$host}}]
 - service: [dnsmasq: {ensure: $2, on_change: reload, subscribe: ["uci#dhcp.*"]}]
 END
     ends "$1" ccm apply m.yaml

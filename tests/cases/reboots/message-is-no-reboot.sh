@@ -2,7 +2,7 @@
 . "$LIB/slips.sh"
 checks() { manifest <<<"- exec: [step: {provider: shell, command: $(jq -n --arg line "$1" '$line')}]"; ends 0 ccm check m.yaml; }
 need jq
-for command in "echo 'saved; reboot to finish'" 'true # later; reboot' "wall \"done && reboot soon\"" "last | grep -E 'a|reboot'" "grep -c 'reboot now' log"; do
+for command in "echo 'saved; reboot to finish'" 'true # later; reboot' "wall \"done && reboot soon\"" "last | grep -E 'a|reboot'" "grep -Ec 'reboot|shutdown' log"; do
     checks "$command"; lacks 'reboots: true'
 done
 for command in 'sync; reboot' 'true && sudo systemctl reboot' "sh -c 'sleep 1; /sbin/reboot'" '(sleep 1; shutdown -r now) &' "bash -c 'reboot'" \

@@ -7,7 +7,7 @@ program disk/sbin/update-initramfs <<'END'
 printf '%s\n' "cryptsetup: WARNING: target 'disk' not " '    found in /etc/crypttab' >&2
 echo "cryptsetup: WARNING: target 'disk' not found in /etc/crypttab"
 echo 'Found a kernel' >&2
-printf 'grub-probe: error: \033[2Jno device\n'
+printf 'grub-probe: error: \033[2Jno device \n    Found a kernel\n'
 echo "Warning: neither $API_TOKEN nor $(cat /etc/key 2>/dev/null) is used" >&2
 seq 30000
 touch /boot/initrd.img

@@ -36,7 +36,11 @@ pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &
     let (is_list, references) = (is_list_of_secrets(file, text), References::of(text));
     text.split(['\n', '\r']).filter_map(move |line| {
         let setting = Setting::parse(line.trim_end())?;
-        let value = line[setting.value()].split(" #").next()?;
+        let value = line[setting.value()]
+            .split(" #")
+            .next()?
+            .split("\t#")
+            .next()?;
         let value = value.trim_end().trim_matches(QUOTES);
         let is_secret = is_secret_name(setting.name) && references.is_secret(setting.name, value);
         (is_list || is_secret).then_some(value)

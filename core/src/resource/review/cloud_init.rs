@@ -19,12 +19,12 @@ pub(super) struct Files {
 }
 
 impl Files {
-    /// `None` unless cloud-init manages one of the files.
+    /// `None` unless cloud-init runs at the boot.
     pub(super) fn watch(host: &dyn Host) -> Option<Self> {
         let before = is_enabled(host).then(|| read(host))?;
         // All templates of cloud-init name the option in a comment.
         let manages_hosts = String::from_utf8_lossy(&before[0]).contains("manage_etc_hosts");
-        (manages_hosts || sets_name(host)).then_some(Self {
+        Some(Self {
             before,
             manages_hosts,
         })
@@ -38,7 +38,7 @@ impl Files {
             (1, "its user data sets the host name")
         };
         let changed = (first..PATHS.len()).find(|at| self.before[*at] != now[*at])?;
-        is_enabled(host).then(|| {
+        (is_enabled(host) && (self.manages_hosts || sets_other_name(&now[1], host))).then(|| {
             format!(
                 "cloud-init may undo the change of {} at the next boot, since {reason}: to switch it \
                  off, create the empty file {DISABLED}",
@@ -48,13 +48,26 @@ impl Files {
     }
 }
 
-/// Whether the user data of the last boot gives a name. cloud-init sets that again when
-/// `/etc/hosts` leads it to another full name.
-fn sets_name(host: &dyn Host) -> bool {
-    let data =
-        text_file::read("/var/lib/cloud/instance/cloud-config.txt", host).unwrap_or_default();
-    let data = String::from_utf8_lossy(&data);
-    data.contains("\nhostname:") && !data.contains("\npreserve_hostname: true")
+/// Whether the user data of the last boot gives another name than `wanted`. cloud-init sets it again
+/// when `/etc/hosts` leads to another full name.
+fn sets_other_name(wanted: &[u8], host: &dyn Host) -> bool {
+    let text = |path: &str| {
+        let bytes = text_file::read(path, host).unwrap_or_default();
+        format!("\n{}", String::from_utf8_lossy(&bytes))
+    };
+    let preserves = |path: &str| text(path).contains("\npreserve_hostname: true");
+    let wanted = String::from_utf8_lossy(wanted);
+    let data = text(USER_DATA);
+    let mut names = data
+        .lines()
+        .filter_map(|line| line.strip_prefix("hostname:"));
+    let drop_ins = host.list(DROP_INS).unwrap_or_default();
+    names.any(|name| name.trim() != wanted.trim())
+        && !preserves(USER_DATA)
+        && !preserves(SETTINGS)
+        && !drop_ins
+            .iter()
+            .any(|name| preserves(&format!("{DROP_INS}/{name}")))
 }
 
 /// Whether a resource edits cloud-init's template, as the comment in `/etc/hosts` advises.
@@ -66,7 +79,7 @@ pub(super) fn changes_template(resource: &Ready, known: &Known, host: &dyn Host)
 
 fn is_enabled(host: &dyn Host) -> bool {
     let has = |path| matches!(exists(path, host), Ok(true));
-    has("/etc/cloud/cloud.cfg") && !has(DISABLED) && !has("/run/cloud-init/disabled")
+    has(SETTINGS) && !has(DISABLED) && !has("/run/cloud-init/disabled")
 }
 
 fn read(host: &dyn Host) -> [Vec<u8>; 2] {
@@ -74,4 +87,7 @@ fn read(host: &dyn Host) -> [Vec<u8>; 2] {
 }
 
 const PATHS: [&str; 2] = ["/etc/hosts", "/etc/hostname"];
+const SETTINGS: &str = "/etc/cloud/cloud.cfg";
+const DROP_INS: &str = "/etc/cloud/cloud.cfg.d";
+const USER_DATA: &str = "/var/lib/cloud/instance/cloud-config.txt";
 const DISABLED: &str = "/etc/cloud/cloud-init.disabled";

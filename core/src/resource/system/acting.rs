@@ -111,7 +111,7 @@ mod tests {
             "echo \"$(service ssh reload)\"",
             "echo \"now #1\" && service ssh reload",
             "{ echo service ssh reload; echo true; } | sh",
-            "cat <<END\nit's\nEND\nsshd -t\nservice ssh reload\necho 'done'",
+            "cat <<END\nit's\nEND\nsshd -t\necho \"#2\" && service ssh reload\necho 'done'",
             "systemd-run --description 'ticket #12' sh -c 'service ssh reload'",
             "sh <<END\n# it's time\nsshd -t\nservice ssh reload\nEND",
             "cat <<END\nit's\nEND\nsshd -t\nservice ssh reload\necho that\\'s all",

@@ -1,7 +1,7 @@
 //! Passes on what other programs print while they succeed, as plain warnings.
 //!
-//! update-initramfs and GRUB's package warn that a disk will not boot, and exit 0. There is no list
-//! of harmless lines: it would age, and might hide the line that matters.
+//! update-initramfs and GRUB's package warn that a disk will not boot, and exit 0. Harmless lines
+//! are not filtered: a list of them would go out of date, and might hide the line that matters.
 
 use alloc::format;
 use alloc::string::String;
@@ -22,24 +22,21 @@ use crate::value::NameSet;
 pub(crate) fn add_notable(output: &Output, lines: &mut Vec<String>) {
     for stream in [&output.stdout, &output.stderr] {
         let text = String::from_utf8_lossy(stream);
-        let mut rest = text
-            .split(['\n', '\r'])
-            .filter(|line| !line.is_empty())
-            .peekable();
+        let mut rest = text.lines().flat_map(|line| line.split('\r')).peekable();
         while let Some(first) = rest.find(|line| is_notable(line)) {
-            let mut line = String::from(first.trim());
-            while let Some(more) = rest.next_if(|next| is_folded(next)) {
-                line.extend([" ", more.trim()]);
+            let mut line = String::from(first);
+            while let Some(more) = rest.next_if(|next| is_folded(&line, next)) {
+                line += more.trim_start();
             }
-            lines.push(line);
+            lines.push(line.trim().into());
         }
     }
 }
 
-/// Whether a line continues the one before. cryptsetup folds its messages, and indents by four spaces.
-fn is_folded(line: &str) -> bool {
-    let text = line.strip_prefix("    ");
-    text.is_some_and(|text| !text.starts_with(' ') && !is_notable(text))
+/// Whether `next` continues a message that cryptsetup has folded after a space, and indented.
+fn is_folded(message: &str, next: &str) -> bool {
+    let is_unfinished = message.contains("cryptsetup: ") && message.ends_with(' ');
+    is_unfinished && message.len() < 500 && next.starts_with("    ")
 }
 
 fn is_notable(line: &str) -> bool {

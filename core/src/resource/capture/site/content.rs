@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::net::IpAddr;
 use core::ops::Range;
 
 use super::list::Properties;
@@ -71,8 +72,12 @@ pub(super) fn distinctive_secrets(snapshot: &Snapshot) -> Secrets {
             found.push(word.into());
         }
     }
-    let is_distinctive =
-        |value: &&str| value.len() >= 12 && value.contains(|letter: char| letter.is_ascii_digit());
+    let is_distinctive = |value: &&str| {
+        (12..=4096).contains(&value.len())
+            && value.contains(|letter: char| letter.is_ascii_digit())
+            && !value.contains(char::is_control)
+            && value.parse::<IpAddr>().is_err()
+    };
     let found: Vec<&str> = found
         .iter()
         .map(String::as_str)

@@ -19,7 +19,7 @@ use crate::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks, DnsQuestion,
     FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Journal, Modeless, NetlinkFilter,
     NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes, Processes, Stat, Stop,
-    Survey, Timestamp, Unpack, UnpackOptions, Written,
+    Storage, Survey, Timestamp, Unpack, UnpackOptions, Written,
 };
 use crate::text::secret::Secrets;
 use crate::text::{path, sha256};
@@ -150,6 +150,7 @@ impl Files for Preview<'_> {
     forward_to_host! {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn disk_errors(&self) -> usize;
+        fn storage(&self, directory: &str) -> Storage;
         fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
         fn read_link(&self, path: &str) -> Result<String>;
         fn state_directory(&self) -> Option<String>;

@@ -79,19 +79,15 @@ pub(super) fn is_other_release(
         return Ok(false);
     }
     // Several archives may be stored under one name, and only the last one stays there.
-    let is_alone = known
-        .run
-        .manifests
-        .borrow()
-        .writers(name, known, host)
-        .count()
-        < 2;
-    Ok(is_alone
-        && record::is_latest_here(wanted, name, known, host)? != Some(false)
-        && !is_stub(wanted, name, host))
+    let manifests = known.run.manifests.borrow();
+    Ok(
+        record::is_latest_here(wanted, name, known, host)? != Some(false)
+            && !is_stub(wanted, name, host)
+            && manifests.writers(name, known, host).count() < 2,
+    )
 }
 
-/// Whether the stored file is no archive. It may have been replaced to save room.
+/// Whether the stored file is not an archive. It may have been replaced to save room.
 fn is_stub(wanted: &Archive, name: &str, host: &dyn Host) -> bool {
     // No member exists below a directory that is missing.
     let how = Unpack {
@@ -101,11 +97,10 @@ fn is_stub(wanted: &Archive, name: &str, host: &dyn Host) -> bool {
         gid: None,
     };
     let options = wanted.unpack_options(name);
-    wanted.extract_parent.is_some()
-        && !matches!(host.is_never_unpacked(name, &how, &options), Ok(true))
+    !matches!(host.is_never_unpacked(name, &how, &options), Ok(true))
 }
 
-/// The path of a local source, if only its content tells the release, and the stored archive is
+/// The path of a local source, if only its content identifies the release, and the stored archive is
 /// there and not empty.
 pub(super) fn comparable_source(
     wanted: &Archive,

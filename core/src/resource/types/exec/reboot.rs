@@ -147,9 +147,15 @@ fn is_reboot(command: &str) -> bool {
     let Ok(words) = words::split(command) else {
         return has_reboot(&words::without_quotes(command));
     };
-    // Any program may start the shell. With a single command, `-c` may as well belong to grep.
-    let is_wrapped =
-        |at| words::follows_script_flag(&words, at) && words::commands(&words[at]).len() > 1;
+    // Any program may start the shell. Without a sequence of commands, `-c` may as well be grep's.
+    let is_sequence = |word: &str| {
+        words::commands(word)
+            .iter()
+            .rev()
+            .skip(1)
+            .any(|it| !it.is_piped)
+    };
+    let is_wrapped = |at| words::follows_script_flag(&words, at) && is_sequence(&words[at]);
     if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at])) {
         return true;
     }
