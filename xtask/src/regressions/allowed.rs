@@ -13,7 +13,12 @@ pub struct Rule {
     pub diverges: bool,
 }
 
-pub const ALLOWED: &[Rule] = &[];
+pub const ALLOWED: &[Rule] = &[Rule {
+    name: "own role",
+    reason: "the warning about a missing fact `role` no longer suggests `virtualizationRole`",
+    covers: drops_suggestion,
+    diverges: false,
+}];
 
 /// A key of [`Run::results`] that differs in the last of these runs.
 pub struct Difference<'a> {
@@ -27,6 +32,13 @@ impl Difference<'_> {
     pub fn values(&self) -> (&[String], &[String]) {
         (last(self.old).get(self.key), last(self.new).get(self.key))
     }
+}
+
+/// The new run gives the same warning just as often, without the suggestion.
+fn drops_suggestion(found: &Difference<'_>) -> bool {
+    let suggestion = "did you mean Facts.host.info.virtualizationRole? ";
+    let shorter = found.key.replace(suggestion, "");
+    shorter != found.key && last(found.new).get(&shorter) == found.values().0
 }
 
 fn last(runs: &[Run]) -> &Run {
