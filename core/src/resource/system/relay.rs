@@ -78,9 +78,7 @@ pub(crate) fn warnings(speaker: &str, lines: &mut dyn Iterator<Item = &str>) -> 
         .map(|line| format!("{speaker} says: {line}"))
         .collect_small();
     let more = lines.count();
-    warnings.extend(
-        (more > 0).then(|| format!("{speaker} has printed {more} more lines of this kind")),
-    );
+    warnings.extend((more > 0).then(|| format!("{speaker} has printed {more} more lines")));
     warnings
 }
 
