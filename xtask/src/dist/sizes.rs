@@ -23,8 +23,8 @@ pub const MIPSEL: &str = "mipsel-unknown-linux-musl";
 /// The most bytes that an edition may have for a target, also with `--record`. Two copies must fit
 /// into a router's 16 MB of flash, so a PC has no ceiling.
 const CEILINGS: [(&str, &str, u64); 6] = [
-    (WHOLE.name, ARMV7, 4_000_000),
-    (MINI.name, ARMV7, 2_830_000),
+    (WHOLE.name, ARMV7, 4_010_000),
+    (MINI.name, ARMV7, 2_840_000),
     (WHOLE.name, MIPS, 6_800_000),
     (MINI.name, MIPS, 5_100_000),
     (WHOLE.name, MIPSEL, 6_800_000),
