@@ -96,7 +96,6 @@ pub mod unicode;
 #[doc(hidden)]
 pub mod walk;
 pub(crate) mod wildcard;
-#[doc(hidden)]
 pub mod words;
 
 /// A text cut to 80 characters, for a message.
