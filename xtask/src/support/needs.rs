@@ -101,6 +101,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("mcopy", Package("mtools")),
     ("minisign", Package("minisign")),
     ("mke2fs", Package("e2fsprogs")),
+    ("mkfs.exfat", Package("exfatprogs")),
     ("mkfs.ext4", Package("e2fsprogs")),
     ("mkswap", Package("util-linux")),
     ("mmdebstrap", Package("mmdebstrap")),
