@@ -3,7 +3,7 @@
 //! `mistakes.txt` has common mistakes in the format of `messages.txt`. The expected text is the line,
 //! the column and the message of each finding.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
@@ -91,7 +91,9 @@ fn all_examples_are_accepted() {
     let manifests = folders.flat_map(|it| [it.join("manifest.yaml"), it.join("early.yaml")]);
     let manifests: Vec<_> = manifests.filter(|it| it.exists()).collect();
     assert!(manifests.len() >= 5, "{manifests:?}");
-    for manifest in manifests {
+    // The example for sticks lacks the user's public key. `tests/cases/stick` checks it.
+    let is_whole = |manifest: &&PathBuf| !manifest.ends_with("stick/manifest.yaml");
+    for manifest in manifests.iter().filter(is_whole) {
         let folder = Folder::new();
         let needs_key = manifest.ends_with("guest-network/manifest.yaml");
         let key = folder.file(

@@ -70,6 +70,7 @@ fn scripts() -> Outcome {
         ".ci/run",
         ".ci/rust.sh",
         ".ci/without-overlay",
+        "examples/stick/ccm-stick",
         "tests/support/smoke",
     ];
     scripts.extend(shell::files(&shell::root().join("examples/roles"), "sh")?);

@@ -1,0 +1,37 @@
+# A user without root collects packages for an ARM device, whose sources name keys that the laptop lacks.
+# Right: apt checks the signatures, and takes the device's processor. After any failure, the old pool is still there.
+need gpg gpg-agent
+. "$LIB/debs-role.sh"
+rm /srv/main/*
+for processor in armhf riscv64; do ARCH=$processor deb main app 1; done
+deb other tool 1
+export GNUPGHOME=/case/gnupg; mkdir -m 700 gnupg
+# sign SOURCE KEYRING
+sign() {
+    publish "$1"; mkdir -p "${2%/*}"
+    quietly gpg --batch --passphrase '' --quick-gen-key "$1" ed25519 sign; gpg --export "$1" >"$2"
+    printf 'Suite: %s\nDate: %s\nSHA256:\n %s %s Packages\n' "$1" "$(date -Ru)" "$(sha256sum <"/srv/$1/Packages" | cut -c -64)" "$(wc -c <"/srv/$1/Packages")" |
+        gpg -u "$1" --clearsign >"/srv/$1/InRelease"
+}
+sign main devices/apt/keyrings/main.gpg; sign other devices/keyrings/other.gpg
+mkdir devices/apt/{sources.list.d,apt.conf.d}
+echo 'deb [signed-by=/etc/apt/keyrings/main.gpg] file:/srv/main ./' >devices/apt/sources.list
+printf '%s\r\n' 'Types: deb' 'URIs: file:///srv/other' 'Suites: ./' 'Signed-By: /usr/share/keyrings/other.gpg' >devices/apt/sources.list.d/other.sources
+echo 'APT::Update::Pre-Invoke {"touch /tmp/hook";};' | tee devices/apt/apt.conf.d/hook >/etc/apt/apt.conf.d/hook
+sed -i -e "s/^Architecture: $(dpkg --print-architecture)/Architecture: armhf/" -e 's/$/\r/' devices/first.status
+mv devices 'my devices'; chmod 755 /case; chown -R nobody site
+fetch() { ends "$1" setpriv --reuid nobody --regid nogroup --clear-groups site/debs/fetch.sh 'my devices' "${@:2}"; }
+# fails CODE TEXT PACKAGE...
+fails() {
+    fetch "$1" "${@:3}"; grep -qF "$2" out.txt || fail "no '$2' in: $(cat out.txt)"
+    has_pool 'Packages app_1_armhf.deb tool_1_all.deb'
+    [ "$(ls site/debs | xargs)" = 'fetch.sh manifest.yaml pool' ] || fail "the role has: $(ls site/debs)"
+}
+
+fetch 0 app tool; has_pool 'Packages app_1_armhf.deb tool_1_all.deb'
+[ ! -e /tmp/hook ] || fail "a hook of apt has run"
+fails 100 'E: Unable to locate package tol' app tol
+rm /srv/other/*.deb; fails 100 'Failed to fetch' app tool
+cp my*/apt/keyrings/main.gpg my*/keyrings/other.gpg; fails 100 NO_PUBKEY app
+: >'my devices/first.status'; fails 1 'lacks the package dpkg' app
+rm my*/first.status; fails 1 'has no NAME.status' app
