@@ -35,3 +35,24 @@ impl Deadline {
         Deadline::after(self.remaining().unwrap_or_default() / parts)
     }
 }
+
+/// The time limits of a login. Each step has its own limit, so that a silent server is left after
+/// one step, while a distant server can take several.
+#[derive(Clone, Copy)]
+pub(crate) struct Steps {
+    each: Duration,
+    end: Deadline,
+}
+
+impl Steps {
+    /// Gives each step the time that is left until `first`. No step goes on after `end`.
+    pub(crate) fn new(first: Deadline, end: Deadline) -> Self {
+        let each = first.remaining().unwrap_or_default();
+        Steps { each, end }
+    }
+
+    /// The deadline of a step that starts now.
+    pub(crate) fn start(self) -> Deadline {
+        self.end.min(Deadline::after(self.each))
+    }
+}

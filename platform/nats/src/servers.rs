@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use crate::address::ServerAddress;
 use crate::connection::Connection;
-use crate::deadline::Deadline;
+use crate::deadline::{Deadline, Steps};
 use crate::error::{Error, Result};
 use crate::options::Options;
 use crate::transport::resolve;
@@ -61,8 +61,8 @@ struct Fallback {
 /// The shortest and longest pause after a search without success.
 const PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(20));
 
-/// The connection timeout for an announced server, whose address may be in an unreachable private
-/// network.
+/// The timeout for each step of a login at an announced server, whose address may be in an
+/// unreachable private network.
 const ANNOUNCED: Duration = Duration::from_secs(3);
 
 impl Servers {
@@ -170,7 +170,8 @@ impl Servers {
             return None;
         }
         let place = server.at(address);
-        Connection::open(options, &server, &place, &[], deadline.share(2)).ok()
+        let half = deadline.share(2);
+        Connection::open(options, &server, &place, &[], Steps::new(half, half)).ok()
     }
 
     /// Connects to a server of the cluster of `old` that was not tried yet. It leaves half of the
@@ -192,8 +193,8 @@ impl Servers {
             .filter(|place| !is_configured(place, options));
         let announced = announced.filter_map(|place| Some((self.origin.as_ref()?, place)));
         for (server, place) in configured.chain(announced) {
-            let limit = deadline.share(2).min(Deadline::after(ANNOUNCED));
-            while let Ok(new) = Connection::open(options, server, place, &search.addresses, limit) {
+            let steps = Steps::new(deadline.share(2).min(Deadline::after(ANNOUNCED)), deadline);
+            while let Ok(new) = Connection::open(options, server, place, &search.addresses, steps) {
                 let cluster = new.cluster();
                 // Another cluster has other data.
                 if cluster.name == old.cluster().name && !search.ids.contains(&cluster.server_id) {
@@ -216,7 +217,8 @@ impl Servers {
             if server.to_string() == silent {
                 continue;
             }
-            match Connection::open(options, server, server, &[], deadline.share(shares - index)) {
+            let steps = Steps::new(deadline.share(shares - index), deadline);
+            match Connection::open(options, server, server, &[], steps) {
                 result @ (Ok(_) | Err(Error::Cancelled)) => return result,
                 Err(reason) if error.is_temporary() => error = reason,
                 Err(reason) => lasting = Some(std::mem::replace(&mut error, reason)),
@@ -235,9 +237,9 @@ impl Servers {
             if place.to_string() == silent || is_configured(place, options) {
                 continue;
             }
-            let limit = deadline.min(Deadline::after(ANNOUNCED));
+            let steps = Steps::new(Deadline::after(ANNOUNCED), deadline);
             if let result @ (Ok(_) | Err(Error::Cancelled)) =
-                Connection::open(options, origin, place, &[], limit)
+                Connection::open(options, origin, place, &[], steps)
             {
                 return result;
             }

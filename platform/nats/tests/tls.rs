@@ -1,11 +1,13 @@
 //! TLS against a real server, with certificates made when the test runs.
 
 use std::io;
+use std::time::Duration;
 
 use ccm_nats::jetstream::object_stream;
-use ccm_nats::{Client, ConnectError, Error, Options, Tls, TlsMode};
+use ccm_nats::{CancelCheck, Client, ConnectError, Error, Options, Tls, TlsMode};
 
 use crate::support::certificates::Certificates;
+use crate::support::proxy::{self, Fault};
 use crate::support::{NONE, PATIENCE, Server, Test, load, milliseconds, noise, soon};
 
 /// Connects to a server as `localhost`.
@@ -127,5 +129,20 @@ fn a_download_over_tls_continues_after_the_server_was_killed() -> Test {
     }
     assert!(received == content);
     assert!(load(&mut client, "files", "a", PATIENCE)? == content);
+    Ok(())
+}
+
+#[test]
+#[ignore = "needs nats-server"]
+fn a_handshake_may_take_longer_than_the_interval_of_a_cancel_check() -> Test {
+    let certificates = Certificates::new()?;
+    let server = Server::with(&certificates.configuration("timeout: 120"))?;
+    let url = proxy::start(server.port, Fault::Delay(Duration::from_millis(300)))?;
+    let mut options = Options::new(&url.replace("nats://127.0.0.1", "tls://localhost"))?;
+    options.tls = certificates.tls(TlsMode::IfRequired);
+    options.is_cancelled = Some(CancelCheck::new(|| false));
+    let mut client = Client::new(options);
+    client.connect(soon())?;
+    assert!(client.is_encrypted() && client.login_time() >= Duration::from_millis(900));
     Ok(())
 }

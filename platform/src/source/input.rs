@@ -138,7 +138,11 @@ impl<'a> Input<'a> {
         let (name, file_name) = (item.to_string(), item.name().to_owned());
         let started = crate::root::outside(|| machine.nats.download(item, known))?;
         Ok(Self::of_download(
-            machine, started, name, file_name, PATIENCE,
+            machine,
+            started,
+            name,
+            file_name,
+            crate::net::nats::PATIENCE,
         ))
     }
 

@@ -28,6 +28,8 @@ pub struct Client {
     epoch: u64,
     /// See [`Client::set_grace`].
     grace: Duration,
+    /// See [`Client::login_time`].
+    login_time: Duration,
     backoff: Backoff,
     /// Why the last operation could not connect. The next one may end before its first attempt.
     unreachable: Option<Error>,
@@ -69,6 +71,7 @@ impl Client {
             connection: None,
             epoch: 0,
             grace: Duration::ZERO,
+            login_time: Duration::ZERO,
             backoff: Backoff::default(),
             unreachable: None,
             probe_subject: String::new(),
@@ -350,8 +353,15 @@ impl Client {
     }
 
     /// The configuration of this client.
-    pub(crate) fn options(&self) -> &Options {
+    #[doc(hidden)]
+    pub fn options(&self) -> &Options {
         &self.options
+    }
+
+    /// The time that the last successful login took, which shows the delay of the line.
+    #[doc(hidden)]
+    pub fn login_time(&self) -> Duration {
+        self.login_time
     }
 
     /// A new subject for replies to this client alone.

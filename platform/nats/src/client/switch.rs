@@ -55,6 +55,7 @@ impl Client {
             command::subscribe(&mut connection.output, &queue.subject, *number)?;
         }
         self.epoch += 1;
+        self.login_time = connection.login_time;
         self.connection = Some(connection);
         Ok(())
     }

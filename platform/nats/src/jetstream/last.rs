@@ -22,6 +22,8 @@ const BATCH: u32 = 2048;
 const QUEUES: usize = 8;
 /// If a multi-message reply stalls for this long, its server is assumed to have failed.
 const SILENCE: Duration = Duration::from_secs(3);
+/// The timeout of a read restarts after this many bytes, which take four seconds at 35 kbit/s.
+const PORTION: usize = 16 << 10;
 /// The header with the time at which a message was stored.
 const TIME: &str = "Nats-Time-Stamp";
 
@@ -58,7 +60,7 @@ impl Client {
     /// appears once, even if it is updated during the read. The `Nats-Time-Stamp` header says when
     /// the message was stored.
     ///
-    /// To allow for large streams, the timeout restarts after each mebibyte received.
+    /// To allow for large streams, the timeout restarts after each 16 KiB received.
     ///
     /// # Errors
     /// When the stream does not exist, or the messages exceed eight times the size limit of a
@@ -215,7 +217,7 @@ struct Found {
     bytes: usize,
     most_bytes: usize,
     deadline: Deadline,
-    /// The time allowed for receiving each mebibyte.
+    /// The time allowed for receiving each [`PORTION`].
     patience: Duration,
 }
 
@@ -237,7 +239,7 @@ impl Found {
         if bytes > self.most_bytes {
             return Err(Error::Reply("more messages than the client can hold"));
         }
-        if bytes >> 20 > self.bytes >> 20 {
+        if bytes / PORTION > self.bytes / PORTION {
             self.deadline = Deadline::after(self.patience);
         }
         self.bytes = bytes;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ccm_core::Result;
 use ccm_nats::{Deadline, Error as NatsError};
 
-use super::{ANSWER, Item, Nats, context, explain};
+use super::{ANSWER, Item, Nats, connect, context, explain};
 use crate::Linux;
 
 impl Nats {
@@ -31,7 +31,8 @@ impl Linux {
     /// If no server confirms it.
     pub fn store_key(&self, bucket: &str, key: &str, value: &[u8]) -> Result<()> {
         let stored = self.nats.with_client(|client| {
-            let stored = client.put_key(bucket, key, value, Deadline::after(ANSWER));
+            let stored = connect(client)
+                .and_then(|()| client.put_key(bucket, key, value, Deadline::after(ANSWER)));
             stored.map(drop).map_err(|error| explain(&error, bucket))
         });
         stored.map_err(|error| error.doing(format!("storing kv://{bucket}/{key}")))

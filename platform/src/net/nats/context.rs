@@ -6,7 +6,7 @@ use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use ccm_nats::{Client, Context, Options, Tls, TlsMode};
 
-use super::Settings;
+use super::{GRACE, Settings};
 use crate::environment;
 use crate::environment::base;
 use crate::net::tls;
@@ -32,7 +32,9 @@ pub(super) fn client_with(
 ) -> Result<Client> {
     let mut options = options(settings).map_err(|error| error.doing("nats connection error"))?;
     change(&mut options);
-    Ok(Client::new(options))
+    let mut client = Client::new(options);
+    client.set_grace(GRACE);
+    Ok(client)
 }
 
 /// The content of the context file; `None` if it cannot be read.

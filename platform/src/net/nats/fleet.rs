@@ -317,6 +317,7 @@ impl Buckets<'_> {
             }
             for key in keys {
                 let subject = format!("$KV.{bucket}.{key}");
+                let deadline = answer_deadline(client)?;
                 messages.extend(client.last_message(&stream, &subject, deadline)?);
             }
             let mut reports = NameMap::default();
@@ -346,6 +347,7 @@ impl Buckets<'_> {
             let last = count(&member(&described, "state"), "last_seq");
             let new = last.checked_sub(reports.sequence);
             while new.is_some_and(|new| new <= FEW_REPORTS) && reports.sequence < last {
+                let deadline = answer_deadline(client)?;
                 match client.message_after(&stream, &filter, reports.sequence, deadline) {
                     Ok(Some(message)) if message.sequence > reports.sequence => {
                         reports.add(message);
@@ -356,6 +358,7 @@ impl Buckets<'_> {
             // Reload all reports if the stream's sequence went backwards or the copy is still
             // behind. Having just read a report newer than `last` needs no reload.
             if new.is_none() || reports.sequence < last {
+                let deadline = answer_deadline(client)?;
                 let messages = client.last_messages(&stream, &filter, deadline)?;
                 *reports = Reports::default();
                 for message in messages {

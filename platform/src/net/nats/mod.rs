@@ -72,22 +72,33 @@ impl Sink for Pipe {
     }
 }
 
-/// The request timeout, including the time to connect.
+/// The request timeout, and the shortest time to connect.
 const ANSWER: Duration = Duration::from_secs(8);
+
+/// The time to connect for each listed server. A login takes up to six round trips.
+const LOGIN: Duration = Duration::from_secs(5);
+
+/// The longest time to connect, however many servers are listed.
+const CONNECT: Duration = Duration::from_secs(30);
 
 /// The request timeout for a cluster, where a leader election takes up to 9 seconds and may need a
 /// second round.
 const ELECTION: Duration = Duration::from_secs(25);
 
-/// The shorter timeout used after a request has gone unanswered.
+/// The shorter timeout used after a request has gone unanswered. Twice the time of the last login
+/// is added, so that a distant server can be reached again.
 const AGAIN: Duration = Duration::from_secs(2);
 
 /// The timeout for the next chunk of an object, including any reconnects.
 const PART: Duration = Duration::from_secs(30);
 
-/// The further time for a key or a chunk that is still arriving. With [`PART`], it stays below the
-/// idle timeout of a download's reader.
-const GRACE: Duration = Duration::from_secs(25);
+/// The further time for a key or a chunk that is still arriving. A server's largest message, 1 MiB
+/// by default, takes four minutes at 35 kbit/s.
+const GRACE: Duration = Duration::from_secs(300);
+
+/// How long the reader of a download waits for data. It exceeds the sum of the limits above, so
+/// that the download times out first and reports the cause.
+pub(crate) const PATIENCE: Duration = Duration::from_secs(420);
 
 /// The hint for an object that stops arriving.
 const SLOW: &str = "the line is dead, or too slow for the server's write_deadline";
@@ -157,7 +168,7 @@ impl Nats {
     ) -> ccm_nats::Result<T> {
         let was_silent = self.is_silent.load(Ordering::Relaxed);
         let deadline = if was_silent {
-            Ok(Deadline::after(AGAIN))
+            Ok(Deadline::after(AGAIN + 2 * client.login_time()))
         } else {
             answer_deadline(client)
         };
@@ -175,7 +186,6 @@ impl Nats {
                 Some(client) => client,
                 none => none.insert(context::client(&self.settings)?),
             };
-            client.set_grace(GRACE);
             act(client).map_err(|error| version::add_to(error, client))
         })
     }
@@ -251,15 +261,26 @@ impl Nats {
     }
 }
 
+/// Connects if necessary.
+fn connect(client: &mut Client) -> ccm_nats::Result<()> {
+    let limit = time_to_connect(client.options().servers.len());
+    client.connect(Deadline::after(limit)).map(drop)
+}
+
+fn time_to_connect(servers: usize) -> Duration {
+    let servers = u32::try_from(servers).unwrap_or(u32::MAX);
+    LOGIN.saturating_mul(servers).max(ANSWER).min(CONNECT)
+}
+
 /// Connects, and returns the deadline for an answer.
 fn answer_deadline(client: &mut Client) -> ccm_nats::Result<Deadline> {
-    let deadline = Deadline::after(ANSWER);
-    client.connect(deadline)?;
-    Ok(if client.is_in_cluster() {
-        Deadline::after(ELECTION)
+    connect(client)?;
+    let is_in_cluster = client.is_in_cluster();
+    Ok(Deadline::after(if is_in_cluster {
+        ELECTION
     } else {
-        deadline
-    })
+        ANSWER
+    }))
 }
 
 fn write(out: &mut dyn Write, bytes: &[u8]) -> Result<()> {
@@ -318,6 +339,13 @@ fn missing(item: &Item, text: &str) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_time_to_connect_grows_with_the_list_of_servers() {
+        let seconds = [1, 2, 3, 5, usize::MAX].map(|servers| time_to_connect(servers).as_secs());
+        assert_eq!(seconds, [8, 10, 15, 25, 30]);
+        assert!(CONNECT + ELECTION + PART + GRACE < PATIENCE);
+    }
 
     #[test]
     fn an_address_names_a_bucket_and_what_is_in_it() {

@@ -5,13 +5,11 @@ use std::time::Duration;
 use ccm_core::Result;
 use ccm_nats::{Client, Deadline, Error as NatsError, Subscription};
 
-use super::{ANSWER, Item, Settings, context, explain};
+use super::{ANSWER, CONNECT, Item, Settings, context, explain};
 
 /// The idle time after which the connection is pinged. A shorter time would wake the machine
 /// needlessly.
 const PING: Duration = Duration::from_secs(60);
-/// How long the client tries to connect before the context is checked for changes.
-const CONNECT: Duration = Duration::from_secs(30);
 /// While one server refuses the login and another is down, the files of the login are read again
 /// after this time.
 const RENEWAL: Duration = Duration::from_secs(300);
