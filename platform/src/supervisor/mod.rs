@@ -202,7 +202,7 @@ pub fn end_with_parent() {
     let _ = rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL));
 }
 
-/// The time limit for a worker that only talks to servers.
+/// The time limit for a worker that sends a report. A fetch has only the limits of its download.
 pub const TRANSFER: Duration = Duration::from_secs(600);
 
 /// The host name of the running machine. Unlike the facts, it costs one system call.

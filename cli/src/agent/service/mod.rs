@@ -415,7 +415,7 @@ impl<'a> Service<'a> {
                 arguments: &["agent", "work"],
                 input: &input,
                 temporary: is_fetch.then_some(&*self.config.cache_dir),
-                limit: (is_fetch || work == Work::Report).then_some(TRANSFER),
+                limit: (work == Work::Report).then_some(TRANSFER),
                 by_line: work == Work::Watch,
             })
         });

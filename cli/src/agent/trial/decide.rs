@@ -27,8 +27,11 @@ use crate::console::logger::{Level, shown};
 use crate::run::undo::record::Record;
 use crate::run::undo::{self, Outcome};
 
-/// The longest wait for a change to take effect, and for the answer of a server.
+/// The longest wait for a change to take effect.
 const LONGEST_DELAY: Duration = Duration::from_secs(10);
+/// The shortest and longest wait for the answer of a server. It covers a login at a distant server
+/// after a silent one.
+const ANSWER: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(20));
 /// The time between two probes of a server.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval at which the state of a journal is polled.
@@ -90,7 +93,7 @@ pub(super) fn answers(server: &str, time: Duration, worker: &Worker<'_>) -> bool
 
 /// Returns how long to wait for a server in a trial with the time limit `time`.
 pub(super) fn patience(time: Duration) -> Duration {
-    delay(time).max(PROBE_INTERVAL)
+    (time / 3).max(ANSWER.0).min(ANSWER.1)
 }
 
 /// Returns how long to wait for a change to take effect in a trial with the time limit `time`. A
