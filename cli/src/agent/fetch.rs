@@ -167,7 +167,7 @@ fn check_seal(loaded: &Loaded, stored: Option<&Kept>, guard: &Guard) -> Result<(
 
 /// Returns the addresses to try for a manifest. An object that is named after the host is also
 /// tried without the domain and in lower case, because `ccm mesh publish` takes its names from the
-/// mesh record.
+/// roster.
 pub(super) fn addresses(source: &str, host_name: &str) -> Vec<String> {
     let short = host_name.split('.').next().unwrap_or(host_name);
     let renamed = |new: &str| {

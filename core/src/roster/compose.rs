@@ -28,7 +28,7 @@ use crate::yaml::{self, Node};
 /// The start of a composed manifest.
 pub(crate) const COMPOSED_HEAD: &str = "# Composed for ";
 
-/// A validated mesh record (`mesh.yaml`), with the modules that its machines run.
+/// A validated roster (`mesh.yaml`), with the modules that its machines run.
 #[derive(Debug)]
 pub struct Mesh {
     record: Record,

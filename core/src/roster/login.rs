@@ -1,4 +1,4 @@
-//! A machine's SSH settings: `host_key`, `account` and `account_key` in the mesh record.
+//! A machine's SSH settings: `host_key`, `account` and `account_key` in the roster.
 //!
 //! Templates put them into ssh's configuration files, so none may contain anything that ssh
 //! would read as another word or option.

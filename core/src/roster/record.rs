@@ -174,7 +174,7 @@ impl<'d> Reader<'d> {
         let mut routes = None;
         for entry in self
             .strict
-            .known(root, "the mesh record", &["suffix", "machines", "routes"])
+            .known(root, "the roster", &["suffix", "machines", "routes"])
         {
             match &*entry.key {
                 "suffix" => record.suffix = self.suffix(&entry.value),

@@ -14,7 +14,7 @@ shows '^f .*exec#job: exit 1$'; shows '^c .*new disk$'; shows '^2 failed, 1 refu
 ! LC_ALL=C grep -q '[^ -~]' out.txt || fail "control characters in the output"
 status --json; shows '"ok": false'; shows '"silent": 2'; ! grep -qi 'u001b' out.txt || fail "control characters in JSON"
 
-machines a b; publish; shows 'FLEET/c is for a machine that is not in the mesh record'
+machines a b; publish; shows 'FLEET/c is for a machine that is not in the roster'
 publish --prune --noop; shows 'c.yaml would be removed'; status; shows '^c '
 publish --prune; ccm mesh status FLEET --watch >watch.txt & watcher=$!
 within 10 grep -q '^1 pending, 1 current' watch.txt || fail "watch: $(cat watch.txt)"

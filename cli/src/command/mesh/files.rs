@@ -48,7 +48,7 @@ impl MeshFiles {
         Ok(Self { record, ..files })
     }
 
-    /// Locates only the module folder, for commands that need no mesh record.
+    /// Locates only the module folder, for commands that need no roster.
     pub(super) fn modules_only(
         modules: Option<String>,
         host: &Linux,

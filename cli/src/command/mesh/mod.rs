@@ -342,7 +342,7 @@ impl Apply {
     }
 }
 
-/// Returns this machine's host name without the domain, in the letter case that the mesh record
+/// Returns this machine's host name without the domain, in the letter case that the roster
 /// uses.
 fn own_name(mesh: &ccm_core::roster::Mesh) -> Result<String> {
     let name = environment::host_name();

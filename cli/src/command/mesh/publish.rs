@@ -327,11 +327,7 @@ impl Publish {
                 continue;
             }
             if !self.prune {
-                self.warn_of(
-                    node,
-                    "is for a machine that is not in the mesh record",
-                    console,
-                );
+                self.warn_of(node, "is for a machine that is not in the roster", console);
                 continue;
             }
             for name in [".ccm", ".yaml", ""].map(|ending| [node, ending].concat()) {

@@ -155,7 +155,7 @@ impl Status {
         };
         let text = format!(
             "there are reports from {}{more}, but {} has no such machine: \
-             each host name must match its name in the mesh record",
+             each host name must match its name in the roster",
             first.join(", "),
             self.bucket
         );
