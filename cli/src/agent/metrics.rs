@@ -86,6 +86,11 @@ const METRICS: &[(&str, Kind, &str)] = {
             "When the newest revision was last applied without a failure",
         ),
         (
+            "agent_manifest_noop",
+            Gauge,
+            "1 if the agent makes only dry runs",
+        ),
+        (
             "agent_manifest_revision_info",
             Gauge,
             "The SHA-256 of the revision in use",

@@ -129,3 +129,35 @@ tests:
             exp_annotations: {summary: "restarted-after-prune cannot fetch m or its data, and gets no updates"}
           - exp_labels: {job: ccm, instance: older-agent, manifest: m}
             exp_annotations: {summary: "older-agent cannot fetch m or its data, and gets no updates"}
+
+  - name: an agent that makes only dry runs needs no success
+    interval: 1m
+    input_series:
+      - series: 'choria_ccm_agent_manifest_last_success_timestamp_seconds{job="ccm", instance="dry", manifest="m"}'
+        values: 0x130
+      - series: 'choria_ccm_agent_manifest_noop{job="ccm", instance="dry", manifest="m"}'
+        values: 1x130
+      - series: 'choria_ccm_agent_manifest_last_success_timestamp_seconds{job="ccm", instance="never", manifest="m"}'
+        values: 0x130
+      - series: 'choria_ccm_agent_manifest_noop{job="ccm", instance="never", manifest="m"}'
+        values: 0x130
+    alert_rule_test:
+      - alertname: CcmLastSuccessOld
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {job: ccm, instance: never, manifest: m}
+            exp_annotations: {summary: "m has had no recent success on never"}
+
+  - name: a failed scrape does not restart the wait
+    interval: 1m
+    input_series:
+      - series: 'choria_ccm_agent_manifest_state{job="ccm", instance="far", manifest="m", state="good"}'
+        values: 1x59 0x9 stale 0x9
+      - series: 'choria_ccm_agent_manifest_fetch_failing{job="ccm", instance="far", manifest="m"}'
+        values: 0x59 1x9 stale 1x9
+      - series: 'choria_ccm_agent_manifest_last_success_timestamp_seconds{job="ccm", instance="far", manifest="m"}'
+        values: 0x69 stale 0x9
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 78m
+        exp_samples: [{labels: "{}", value: 3}]

@@ -1,19 +1,19 @@
-# Prometheus watches ten boards with the example's rules, in seconds where they have minutes. Nine are dead, hang, were pruned or
+# Prometheus watches eleven boards with the example's rules, in seconds where they have minutes. Nine are dead, hang, were pruned or
 # refuse their bundle. Some never had a success, and one restarts after it was pruned.
-# Right: the rules name each of the nine for its fault, and never the healthy board.
+# Right: the rules name each of the nine for its fault, and never the two healthy boards, of which one makes only dry runs.
 # Tier: system
 . "$LIB/many-agents.sh"
 need prometheus jq
-kept=(healthy dead frozen hangs hangs-at-once refuses refuses-at-once)
+kept=(healthy healthy-dry dead frozen hangs hangs-at-once refuses refuses-at-once)
 pruned=(pruned restarts)
 server; record "${kept[@]}" "${pruned[@]}"; offer one "$HANGS"; publishes
 quietly ccm bundle keygen -s other.key -p other.pub
 signs_wrongly() { ends 0 ccm mesh publish FLEET --key other.key --only "$1"; }
 mkdir hangs-at-once; touch hangs-at-once/hang; signs_wrongly refuses-at-once
-for name in "${kept[@]}" "${pruned[@]}" unknown; do board "$name" 'interval: 30s'; done
+for name in "${kept[@]}" "${pruned[@]}" unknown; do board "$name" 'interval: 30s' "noop: $([ "$name" = healthy-dry ] && echo true || echo false)"; done
 for name in healthy dead frozen hangs refuses "${pruned[@]}"; do becomes "$name" current; done
 
-sed 's/for: 15m/for: 5s/; s/3600/60/; s/\[1h\]/[60s]/; s/\[10m\]/[10s]/' /checkout/examples/agent/alerts.yaml >alerts.yaml
+sed 's/for: 15m/for: 5s/; s/3600/60/; s/\[1h\]/[60s]/; s/\[10m\]/[10s]/g; s/\[5m\]/[6s]/' /checkout/examples/agent/alerts.yaml >alerts.yaml
 {
     echo 'global: {scrape_interval: 2s, evaluation_interval: 2s}'
     echo 'rule_files: [alerts.yaml]'
@@ -39,4 +39,4 @@ are_named() { alerts 'ALERTS{alertstate="firing"}' >firing.txt; cmp -s expected.
 within 150 are_named || fail "$(diff expected.txt firing.txt)"
 # A stall of this machine can make any scrape fail.
 alerts 'max_over_time(ALERTS{alertstate="firing", alertname!="CcmAgentDown"}[1h])' >ever.txt
-grep -q '^pruned ' ever.txt && exits 1 grep '^healthy ' ever.txt || fail "alerts so far: $(cat ever.txt)"
+grep -q '^pruned ' ever.txt && exits 1 grep '^healthy' ever.txt || fail "alerts so far: $(cat ever.txt)"

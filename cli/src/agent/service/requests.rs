@@ -84,6 +84,7 @@ impl Service<'_> {
             );
             let interval = self.config.interval.as_secs();
             gauges.gauge("agent_manifest_interval_seconds", &[manifest], interval);
+            gauges.gauge("agent_manifest_noop", &[manifest], self.config.noop.into());
             let seconds = view.succeeded.map_or(0, |time| time.seconds);
             let name = "agent_manifest_last_success_timestamp_seconds";
             gauges.gauge(name, &[manifest], u64::try_from(seconds).unwrap_or(0));
