@@ -25,7 +25,7 @@ small_system() {
 # with_name: the site also names the image.
 with_name() { echo '    - hostname: [pump7: {}]' >>site/manifest.yaml; }
 # line_of BUILDER: the code in that row of the manual's table.
-line_of() { grep "^| $1 |" /checkout/docs/reference/builders.md | cut -d'`' -f2; }
+line_of() { grep -m1 "^| $1 |" /checkout/docs/reference/builders.md | cut -d'`' -f2; }
 # is_prepared FOLDER: the image has the site for its next boot, and the build machine is as before.
 is_prepared() {
     grep -rqs ip_default_ttl "$1"/etc/sysctl.* && grep -q only-on-the-board "$1/etc/fstab" || fail "the next boot is not prepared"
