@@ -1,8 +1,9 @@
-# The blocks of docs/fleet/setup.md. Its servers n1 to n3 have the addresses 127.0.0.1 to 127.0.0.3.
+# The blocks of docs/fleet/setup.md. Its servers n1 to n3 have the addresses ${SERVERS}1 to ${SERVERS}3.
 . "$LIB/mesh.sh"
 need openssl
 PAGE=/checkout/docs/fleet/setup.md
-for n in 1 2 3; do echo "127.0.0.$n n$n.nats.example.net" >>/etc/hosts; done
+: "${SERVERS:=127.0.0.}"
+for n in 1 2 3; do echo "$SERVERS$n n$n.nats.example.net" >>/etc/hosts; done
 # block INFO [NUMBER]: the first block with this info string, or a later one.
 block() { awk -v fence="\`\`\`$1" -v number="${2:-1}" '/^```/ { inside = $0 == fence && ++seen == number; next } inside' $PAGE; }
 # commands INFO [NUMBER]: the commands of a console block, without their output.

@@ -1,7 +1,7 @@
 # A board behind a slow line, in three network namespaces: this machine, the provider's router, and the board.
 # The queue is in the router, so a server's TCP learns of it only by delay and loss.
 . "$LIB/traffic.sh"
-need tc nsenter
+need tc nsenter python3
 SERVER=192.0.2.1 BOARD_ADDRESS=198.51.100.2 BEHIND_LINE='nsenter --net=/opt/board.net'
 at_board() { $BEHIND_LINE "$@"; }
 at_router() { nsenter --net=/opt/router.net "$@"; }
@@ -25,7 +25,7 @@ quietly at_board ip -batch - <<END
 link set modem addrgenmode none gso_max_segs 1
 link set modem up
 address add $BOARD_ADDRESS/24 dev modem
-route add $SERVER via 198.51.100.1 congctl cubic
+route add 192.0.2.0/24 via 198.51.100.1 congctl cubic
 END
 # forwards 0|1: whether the router passes packets on. With 0, they vanish without an answer.
 forwards() { at_router sh -c "echo $1 >/proc/sys/net/ipv4/ip_forward"; }
@@ -38,6 +38,25 @@ slow() {
     local shape=(root tbf rate "$1kbit" burst 3000 latency 1s)
     at_router tc qdisc replace dev line "${shape[@]}" && at_board tc qdisc replace dev modem "${shape[@]}" || { echo "needs tbf"; exit 77; }
 }
+# far MILLISECONDS: from now on, a round trip takes so much longer. Few kernels have netem, so the router passes each packet through delay.py.
+far() { echo $(($1 / 2)) >/opt/delay.new; mv /opt/delay.new /opt/delay; has_detour 2>/dev/null || add_detour; }
+add_detour() {
+    mkdir -p /dev/net; [ -e /dev/net/tun ] || mknod /dev/net/tun c 10 200
+    at_router ip tuntap add detour mode tun || { echo "needs tun"; exit 77; }
+    at_router python3 "$LIB/delay.py" detour /opt/delay &
+    quietly at_router sh -ec 'for name in all detour; do echo 0 >/proc/sys/net/ipv4/conf/$name/rp_filter; done'
+    quietly at_router ip -batch - <<END
+link set detour addrgenmode none txqueuelen 10000
+link set detour up
+route add default dev detour table 1
+rule add iif line table 1
+rule add iif servers table 1
+END
+    within 10 has_detour || fail "setup: no delay"
+}
+has_detour() { at_router ip link show detour | grep -q LOWER_UP; }
+# timed COMMAND...: runs the command, and prints its time.
+timed() { local began=${EPOCHREALTIME/./}; "$@"; echo "${*:1:7}: $(((${EPOCHREALTIME/./} - began) / 1000)) ms"; }
 # carries BYTES COMMAND...: the command transfers so many bytes, and may use 1.4 times as many.
 carries() {
     local began=$SECONDS

@@ -1,36 +1,13 @@
 # Every block of docs/fleet/setup.md is followed word for word, with three servers, and gw and nas as machines with their own files.
 # Right: all data has three replicas, the fleet outlives a server, a bad revision is undone, only nas decrypts, and both recoveries work.
 # Tier: system
-. "$LIB/fleet-page.sh"
-need age age-keygen curl jq nsenter
+. "$LIB/fleet-cluster.sh"
+need age age-keygen
 has_text <(sed -n 's/^```\(.\)/\1/p' $PAGE | paste -sd,) "console certificate,text nats.conf,text server.conf,console server,json admin,json fleet,json nas,\
 yaml mesh.yaml,yaml modules/files/module.yaml,console admin,yaml /etc/choria/ccm/policy.yaml,yaml /etc/choria/ccm/agent.yaml,text /etc/cron.d/ccm,\
 console rollout,console admin,console identity,yaml nas.yaml,yaml mesh.yaml,console encrypt,console lost,console restored"
-# follows INFO [NUMBER]: the commands of a console block must succeed. Each line of its output must be there, up to the second word.
-follows() {
-    local first second
-    ends 0 sh -ec "$(commands "$@")"
-    while read -r first second _; do shows "^ *$first +$second"; done < <(block "console $1" "$2" | grep -v '^\$')
-}
 
-certificate
-for file in nats.conf server.conf; do block "text $file" >$file; done
-# Each server has its own address, and its own /var/lib/nats, which is ./data/NUMBER from outside.
-start() {
-    mkdir -p "data/$1" /var/lib/nats
-    unshare --mount sh -c "mount --bind data/$1 /var/lib/nats
-        exec $(commands server | sed "s/n1/n$1/") -a 127.0.0.$1 -m 8222 --cluster nats://127.0.0.$1:6222" 2>"n$1.log" &
-    servers[$1]=$!
-}
-is_healthy() { curl -sf "127.0.0.$1:8222/healthz" >/dev/null && curl -s "127.0.0.$1:8222/jsz" | jq -e .meta_cluster.leader >/dev/null; }
-start_all() {
-    for n in 1 2 3; do start $n; done
-    for n in 1 2 3; do within 60 is_healthy $n || fail "no cluster: $(tail -2 n$n.log)"; done
-}
 stop_all() { kill "${servers[@]}"; wait "${servers[@]}"; }
-# A request can get lost during an election, and is better repeated than waited for.
-has_replicas() { NATS_TIMEOUT=5s nats stream info "$1" --json | jq -e '.config.num_replicas == 3 and ([.cluster.replicas[].current] == [true, true])' >/dev/null; }
-replicated() { for stream; do within 30 has_replicas "$stream" || fail "$stream lacks three replicas"; done; }
 start_all
 curl -s 127.0.0.1:8222/varz | jq -e '.write_deadline == 300e9' >/dev/null || fail "the server drops clients on slow lines"
 
@@ -40,17 +17,6 @@ for file in mesh.yaml modules/files/module.yaml; do block "yaml $file" >$file; d
 follows admin
 replicated OBJ_FLEET KV_FLEET_STATUS REGISTRATION
 
-on() { nsenter -t "$(cat "$1.pid")" -m -u --wd=/case "${@:2}"; }
-# install_machine NAME USER
-install_machine() {
-    mkdir -p "/run/$1"/{upper,work} /var/lib/ccm
-    unshare --uts --mount sh -ec "hostname $1; mount -t overlay -o lowerdir=/etc,upperdir=/run/$1/upper,workdir=/run/$1/work overlay /etc
-        for folder in /run /var/lib/ccm /root/.config/nats/context; do mount -t tmpfs -o mode=755 none \$folder; done
-        rm /etc/nats/nats.key; cp fleet.pub /etc/choria/ccm/keys; echo \$\$ >$1.pid; exec sleep 9999" &
-    within 10 test -s "$1.pid" || fail "setup: no machine $1"
-    block "json $2" | on "$1" tee /root/.config/nats/context/CCM.json >/dev/null
-    for file in /etc/choria/ccm/{policy,agent}.yaml; do block "yaml $file" | on "$1" tee $file >/dev/null; done
-}
 install_machine gw fleet; install_machine nas nas
 on nas cp fleet.pub /etc/fleet.pub
 ends 0 on nas env PATH=/usr/bin:/bin sh -c "$(block 'text /etc/cron.d/ccm' | cut -d' ' -f7-)"

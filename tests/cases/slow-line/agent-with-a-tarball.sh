@@ -1,4 +1,4 @@
-# An agent behind 64 kbit/s fetches a tarball of 1.2 MB, which takes longer than several polls.
+# An agent behind 64 kbit/s and 600 ms fetches a tarball of 1.2 MB, which takes longer than several polls.
 # Right: the tarball arrives once.
 # Tier: system
 . "$LIB/downloads.sh"
@@ -11,5 +11,5 @@ agent() {
     at_board ccm agent --config agent.yaml 2>agent.log &
     within 200 test -e /srv/app || fail "not applied: $(tail -3 agent.log)"
 }
-slow 64; carries 1200000 agent
+far 600; slow 64; carries 1200000 agent
 cmp -s app /srv/app || fail "wrong file"

@@ -1,4 +1,4 @@
-# An agent with trials is behind 64 kbit/s, and its published site has 1.2 MB. The server has its default settings.
+# An agent with trials is behind 64 kbit/s and 600 ms, and its published site has 1.2 MB. The server has its default settings.
 # Right: the site arrives once, and the trial is confirmed.
 # Tier: system
 . "$LIB/downloads.sh"
@@ -17,5 +17,5 @@ agent() {
     at_board ccm agent --config agent.yaml 2>agent.log &
     within 300 is_kept || fail "not confirmed: $(tail -3 agent.log)"
 }
-slow 64; carries 1200000 agent
+far 600; slow 64; carries 1200000 agent
 cmp -s app /srv/app || fail "wrong file"

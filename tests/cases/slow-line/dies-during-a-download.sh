@@ -5,7 +5,7 @@
 . "$LIB/nats-server.sh"
 . "$LIB/slow-line.sh"
 need nats
-distant_web; distant_nats; pulls; slow 64
+distant_web; distant_nats; pulls; far 600; slow 64
 mount -t tmpfs -o mode=755 none /srv; echo old >/srv/app; noise app 600000; cp app www
 is_unchanged() { has_text /srv/app old; has_text <(ls -A /srv) app; }
 wants app; dies_after 200000 120 refuses 4 "$WEB/app"; is_unchanged

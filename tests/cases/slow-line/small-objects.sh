@@ -1,11 +1,11 @@
-# A run behind 64 kbit/s fetches three objects of one chunk, and then three keys. Each answer takes some seconds.
+# A run behind 64 kbit/s and 600 ms fetches three objects of one chunk, and then three keys. Each answer takes some seconds.
 # Right: no request is repeated while its answer arrives.
 # Tier: system
 . "$LIB/downloads.sh"
 . "$LIB/nats-server.sh"
 . "$LIB/slow-line.sh"
 need nats
-distant_nats; pulls; slow 64; noise app 57000
+distant_nats; pulls; far 600; slow 64; noise app 57000
 quietly nats --context CCM kv add FLEET
 for n in 1 2 3; do
     quietly nats --context CCM object put FLEET app --name $n -f --no-progress

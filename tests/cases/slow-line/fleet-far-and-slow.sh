@@ -1,0 +1,5 @@
+# The fleet of the tutorial, with TLS and three servers, is 600 ms away, behind 64 kbit/s.
+# Right: publishing, trials, a watch of the status, a run from cron, a secret and a registration all work.
+# Tier: system
+. "$LIB/distant-fleet.sh"
+far 600; slow 64; follows_tutorial
