@@ -32,6 +32,7 @@ const WRITTEN_BY_HAND: [&str; 17] = [
     "builders.md",
     "slips.md",
     "ssh.md",
+    "timeouts.md",
     "undo.md",
 ];
 
