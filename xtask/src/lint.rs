@@ -70,7 +70,6 @@ fn scripts() -> Outcome {
         ".ci/run",
         ".ci/rust.sh",
         ".ci/without-overlay",
-        "examples/stick/ccm-stick",
         "tests/support/smoke",
     ];
     scripts.extend(shell::files(&shell::root().join("examples/roles"), "sh")?);
@@ -84,7 +83,9 @@ fn scripts() -> Outcome {
     ]);
     let status = command.args(scripts).status()?;
     ensure!(status.success(), "shellcheck has found mistakes");
-    Ok(())
+    // These are checked as POSIX shell, and with all rules.
+    let portable = ["examples/stick/ccm-stick", "examples/roles/debs/fetch.sh"];
+    shell::run(Command::new("shellcheck").args(portable.map(|name| shell::root().join(name))))
 }
 
 /// Checks the Python of the examples and the cases with ruff, and all but the tests with mypy.

@@ -77,7 +77,8 @@ systems:
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
   boards [--only SYSTEM[/CASE]]… [--ccm BIN] [--arm-ccm BIN] [--openwrt TAR]
-                           `reboots: true` with real boots: --host, trials, the agent, a first boot, power cuts
+                           `reboots: true` with real boots: --host, trials, the agent, a first boot, power cuts;
+                           updates from a USB stick
   flash [--only MACHINE]… [--ccm BIN]
                            undoes runs on a full JFFS2 or UBIFS, and cuts the power after runs on FAT
   lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]

@@ -25,7 +25,7 @@ fetch() { ends "$1" setpriv --reuid nobody --regid nogroup --clear-groups site/d
 fails() {
     fetch "$1" "${@:3}"; grep -qF "$2" out.txt || fail "no '$2' in: $(cat out.txt)"
     has_pool 'Packages app_1_armhf.deb tool_1_all.deb'
-    [ "$(ls site/debs | xargs)" = 'fetch.sh manifest.yaml pool' ] || fail "the role has: $(ls site/debs)"
+    [ "$(cd site/debs && echo *)" = 'fetch.sh manifest.yaml pool' ] || fail "the role has: $(ls site/debs)"
 }
 
 fetch 0 app tool; has_pool 'Packages app_1_armhf.deb tool_1_all.deb'

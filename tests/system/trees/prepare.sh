@@ -19,6 +19,19 @@ modules() {
     ) done
 }
 
+# initramfs INIT: replaces the empty initramfs by one with this first process, BusyBox and the modules so far.
+initramfs() {
+    install -D "$1" tree/initramfs/init
+    install -D "$(command -v busybox)" tree/initramfs/bin/busybox
+    for library in $(ldd tree/initramfs/bin/busybox 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "tree/initramfs$library"; done
+    cp -r --parents lib/modules/*/*.ko tree/modules tree/initramfs
+    (cd tree/initramfs && find . | busybox cpio -o -H newc) >../initramfs
+    rm -r tree/initramfs
+}
+# The kernel that has drivers for flash and USB needs these for the disk.
+DISK_MODULES='crc32c_generic crct10dif_generic crc64_rocksoft_generic nvme ext4'
+STICK_MODULES='virtio_blk xhci-pci usb-storage sd_mod vfat exfat nls_cp437 nls_ascii nls_utf8'
+
 modules virtio_pci virtio_net
 cp "$from/kernel/drivers/block/virtio_blk.ko" tree
 touch etc/inittab

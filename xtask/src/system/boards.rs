@@ -32,7 +32,7 @@ pub struct Flags {
 
 pub fn run(flags: Flags) -> Outcome {
     let cases = cases(&flags.only)?;
-    if !left_out::can_run("boards", &[tree::NEEDS, &["mmdebstrap", "script"]].concat()) {
+    if !left_out::can_run("boards", &[tree::NEEDS, NEEDS].concat()) {
         return Ok(());
     }
     let ccm = flags.ccm.map_or_else(packages::build, Ok)?.canonicalize()?;
@@ -100,10 +100,11 @@ fn cases(only: &[String]) -> Result<Vec<Case>> {
 /// The root file system of a system. It is made once.
 fn tarball(system: &str, openwrt: Option<&Path>) -> Result<Option<PathBuf>> {
     let (variant, packages) = match system {
-        "busybox" => ("extract", "busybox-static,dropbear-bin,e2fsprogs"),
+        "busybox" | "busybox-usb" => ("extract", "busybox-static,dropbear-bin,e2fsprogs"),
         "cloud" => ("apt", CLOUD),
         "debian" => ("essential", DEBIAN),
-        "openwrt" => return Ok(openwrt.map(Path::to_owned)),
+        "debian-usb" => ("apt", DEBIAN_USB),
+        "openwrt" | "openwrt-usb" => return Ok(openwrt.map(Path::to_owned)),
         _ => bail!("unknown system {system}"),
     };
     let tarball = shell::target().join(format!("boards/{system}.tar"));
@@ -167,7 +168,10 @@ impl Case {
     }
 }
 
+const NEEDS: &[&str] = &["mmdebstrap", "script", "mcopy", "fsck.vfat", "mkfs.exfat"];
 /// With logind, a scheduled shutdown denies logins, and a shutdown ends the sessions.
 const DEBIAN: &str = "systemd-sysv,udev,dbus,libpam-systemd,kmod,sudo,openssh-server,e2fsprogs";
+const DEBIAN_USB: &str =
+    "systemd-sysv,udev,dbus,kmod,openssh-server,e2fsprogs,overlayroot,initramfs-tools,busybox";
 const CLOUD: &str = "systemd-sysv,udev,dbus,kmod,openssh-server,e2fsprogs,cloud-init";
 const LIMIT: Duration = Duration::from_secs(3600);

@@ -34,18 +34,23 @@ pub struct Tree {
     initramfs: PathBuf,
     key: PathBuf,
     has_flash: bool,
+    has_usb: bool,
+    /// In MiB.
+    memory: &'static str,
     second_disk: Option<PathBuf>,
 }
 
 impl Tree {
     /// Unpacks `openwrt`, `alpine`, `busybox`, `debian` or `cloud` below a directory, and gives it
-    /// `/usr/bin/ccm`. `router` is OpenWrt with its overlay on JFFS2.
+    /// `/usr/bin/ccm`. `router` is OpenWrt with its overlay on JFFS2. A system whose name ends with
+    /// `-usb` has USB ports, and qemu's monitor for plugging at 127.0.0.1:4444 of its [`Lan`].
     pub fn unpack(system: &str, tarball: &Path, ccm: &Path, folder: &Path) -> Result<Self> {
         fs::create_dir_all(folder)?;
         let has_flash = system == "router";
+        let has_usb = system.ends_with("-usb");
         let tree = Self {
             root: folder.join(system),
-            kernel: if has_flash {
+            kernel: if has_flash || has_usb {
                 vm::kernel(&shell::root().join("target/vm/flash"), vm::PC_WITH_DRIVERS)?
             } else {
                 vm::kernel(&vm::folder(PC)?, PC)?
@@ -53,6 +58,12 @@ impl Tree {
             initramfs: disk::empty_initramfs(folder)?,
             key: folder.join("key"),
             has_flash,
+            has_usb,
+            memory: if system == "busybox-usb" {
+                "128"
+            } else {
+                "256"
+            },
             second_disk: None,
         };
         machine::unpack(tarball, &tree.root)?;
@@ -81,7 +92,8 @@ impl Tree {
     /// Adds a disk that appears as `/dev/vda` once `/tree/virtio_blk.ko` is loaded.
     pub fn add_blank_disk(&mut self) -> Outcome {
         let image = self.second_disk.insert(self.root.with_extension("vda"));
-        Ok(fs::File::create(image)?.set_len(32 << 20)?)
+        let size = if self.has_usb { 1 << 30 } else { 32 << 20 };
+        Ok(fs::File::create(image)?.set_len(size)?)
     }
 
     /// Switches the machine on for the first time, and waits for the end of its boot.
@@ -198,7 +210,7 @@ impl Pc {
     fn power_on(&self, until: &str) -> Outcome {
         let guest = Guest {
             machine: PC,
-            memory: "256",
+            memory: self.tree.memory,
             kernel: &self.tree.kernel,
             initramfs: &self.tree.initramfs,
         };
@@ -218,6 +230,9 @@ impl Pc {
         if self.tree.has_flash {
             words += &format!(" FLASH={FLASH}");
             options.extend(["-object", &memory, "-device", "ivshmem-plain,memdev=flash"]);
+        }
+        if self.tree.has_usb {
+            options.extend(USB);
         }
         self.running
             .replace(Some(self.lan.start(&guest, &words, &options)?));
@@ -246,6 +261,15 @@ const FLASH: usize = 1408 << 10;
 const ERASE_BLOCK: usize = 64 << 10;
 /// The start of an empty block of JFFS2.
 const CLEAN_MARKER: &[u8] = b"\x85\x19\x03\x20\x0c\0\0\0\xb1\xb0\x1e\xe4";
+
+const USB: &[&str] = &[
+    "-device",
+    "qemu-xhci",
+    "-monitor",
+    "tcp:127.0.0.1:4444,server,nowait",
+    "-smbios",
+    "type=1,serial=SN0042",
+];
 
 /// For the kernel's command line. Its self-tests are slow under emulation, and can fail under load.
 const WORDS: &str = "init=/tree/init loglevel=1 no_timer_check cryptomgr.notests";
