@@ -6,7 +6,7 @@ follows admin
 head -c 650000 /dev/urandom >app
 manifest gw.yaml <<<'- file: [/srv/app: {ensure: present, source: app}]'
 echo 'machines: {gw: {manifest: gw.yaml}}' >mesh.yaml
-ends 0 ccm registration create --cluster c --service s --protocol http --port 80 --address 10.0.0.1
+ends 0 ccm registration create --cluster c --service s --protocol http --port 80 --address 10.0.0.1 --ttl 1h
 subject=$(nats stream subjects REGISTRATION --names)
 entry=$(nats stream get REGISTRATION --last-for "$subject" --json | jq -r '.data | @base64d')
 quietly nats pub "${subject%.*}.x{{Count}}" "$entry" --count 899 --jetstream

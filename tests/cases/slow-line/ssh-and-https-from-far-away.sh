@@ -8,7 +8,7 @@ need systemctl openssl
 target pi 2201; ends 0 ccm facts --host pi
 quietly openssl req -x509 -newkey rsa:4096 -nodes -keyout web.key -out web.pem -subj /CN=web \
     -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:$SERVER
-(cd www; exec openssl s_server -quiet -WWW -accept 443 -cert ../web.pem -key ../web.key) >web.log 2>&1 &
+env --chdir=www openssl s_server -quiet -WWW -accept 443 -cert ../web.pem -key ../web.key >web.log 2>&1 &
 listens 443; echo up >www/health
 manifest download.yaml <<END
 - file:
