@@ -4,7 +4,7 @@
 # It needs apt and dpkg-dev, but not root, and the devices may have another processor. The folder DEVICES has:
 #
 #   apt/          a copy of their /etc/apt
-#   keyrings/     a copy of their /usr/share/keyrings, if a source names a key there that this machine lacks
+#   keyrings/     a copy of their /usr/share/keyrings, and of any other key outside /etc/apt that this machine lacks
 #   NAME.status   a copy of /var/lib/dpkg/status, for each kind of device. Keep the oldest, so that a device may skip an update
 set -eu
 fail() { printf 'fetch.sh: %s\n' "$*" >&2; exit 1; }
@@ -15,18 +15,37 @@ shift
 [ -d "$devices/apt" ] || fail "$devices/apt is missing: copy the /etc/apt of a device there"
 command -v dpkg-scanpackages >/dev/null || fail "dpkg-scanpackages is missing: install dpkg-dev"
 
-# Copies the sources of the devices, and points their `signed-by` to copies of their keys.
-copy_sources() {
-    cp -R "$devices/apt" "$work/etc"
-    for keys in /usr/share/keyrings "$devices/keyrings"; do
-        [ ! -d "$keys" ] || cp -R --remove-destination "$keys/." "$work/keyrings"
+# The links of the devices must lead to the copies, and not to this machine's files.
+mend_links() {
+    find "$work/etc" -type l | while IFS= read -r link; do
+        target=$(readlink "$link")
+        case $target in
+            /etc/apt/*) ln -sfn "$work/etc/${target#/etc/apt/}" "$link" ;;
+            *) [ ! -f "$work/keyrings/${target##*/}" ] || ln -sfn "$work/keyrings/${target##*/}" "$link" ;;
+        esac
     done
+    # apt would skip such a file without a word.
+    for file in "$work"/etc/sources.list* "$work"/etc/sources.list.d/* "$work"/etc/preferences* "$work"/etc/preferences.d/*; do
+        [ ! -L "$file" ] || realpath -qe "$file" | grep -qF "$work/" ||
+            fail "$devices/apt/${file#"$work"/etc/} is a link out of that folder: replace it by the file"
+    done
+}
+
+# edit_sources OPTION...: runs sed on all sources.
+edit_sources() { find "$work/etc" -type f \( -name '*.list' -o -name '*.sources' \) -exec sed -E -i "$@" {} +; }
+
+# Copies the sources and keys of the devices, and points the former to the latter.
+copy_sources() {
+    cp -R "$devices/apt/." "$work/etc"
+    [ ! -d "$devices/keyrings" ] || cp -R "$devices/keyrings/." "$work/keyrings"
     chmod -R u+w "$work"
+    mend_links
+    for key in "$work"/keyrings/*; do
+        [ ! -f "$key" ] || edit_sources "\\#/etc/apt/#! s#([=,[:space:]])/[^],[:space:]]*/${key##*/}#\\1$key#g"
+    done
     # With `file:`, apt would leave a package where it is.
-    find "$work/etc" -type f \( -name '*.list' -o -name '*.sources' \) -exec sed -E -i -e 's/\r$//' \
-        -e "s#([=:,[:space:]])/etc/apt/#\\1$work/etc/#g" \
-        -e "s#([=:,[:space:]])/usr/share/keyrings/#\\1$work/keyrings/#g" \
-        -e 's#([]:[:space:]])file:#\1copy:#g' {} +
+    edit_sources -e 's/\r$//' -e '/^deb[[:space:]].*cdrom:/d' -e 's#([]:[:space:]])file:#\1copy:#g' \
+        -e "s#([=:,[:space:]](//)?)/etc/apt/#\\1$work/etc/#g"
 }
 
 # Prints the configuration of apt for the status in the work folder. Neither machine's hooks in apt.conf.d may run.
@@ -45,16 +64,39 @@ END
     APT_CONFIG=$work/devices.conf apt-config dump APT::Default-Release
 }
 
-# download STATUS PACKAGE...
-download() {
-    [ -f "$1" ] || fail "$devices has no NAME.status: copy the /var/lib/dpkg/status of a device there"
-    tr -d '\r' <"$1" >"$work/status"
+# Makes apt see the device of `status`.
+use_status() {
+    [ -f "$status" ] || fail "$devices has no NAME.status: copy the /var/lib/dpkg/status of a device there"
+    tr -d '\r' <"$status" >"$work/status"
     architecture=$(sed -n '/^Package: dpkg$/,/^$/s/^Architecture: //p' "$work/status")
-    [ -n "$architecture" ] || fail "$1 is not the status of a system: it lacks the package dpkg"
+    [ -n "$architecture" ] || fail "$status is not the status of a system: it lacks the package dpkg"
     configuration >"$work/apt.conf"
-    shift
-    APT_CONFIG=$work/apt.conf apt-get -qq --error-on=any update
-    APT_CONFIG=$work/apt.conf apt-get -qq --download-only dist-upgrade -- "$@"
+}
+
+apt_get() {
+    APT_CONFIG=$work/apt.conf apt-get -qq "$@" || { echo "fetch.sh: apt has failed for $status" >&2; exit 100; }
+}
+
+# Downloads what the device needs, and notes apt's plan.
+download() {
+    apt_get --error-on=any update
+    [ -n "$(apt_get indextargets)" ] || fail "$devices/apt has no source for $architecture"
+    apt_get --download-only dist-upgrade -- "$@"
+    apt_get --simulate dist-upgrade -- "$@" >"$work/plans/${status##*/}"
+}
+
+# A device takes the newest version in the pool. That must not be one that only another device follows, such as a backport.
+check_pool() {
+    echo "deb [trusted=yes] file:$work/pool ./" >"$work/pool.list"
+    echo "Dir::Etc::sourcelist \"$work/pool.list\"; Dir::Etc::sourceparts \"/dev/null\"; APT::Default-Release \"\";" >>"$work/apt.conf"
+    apt_get update
+    apt_get --simulate dist-upgrade -- "$@" >"$work/plan"
+    # A line is `Inst NAME [OLD] (NEW ...`, without OLD for a new package.
+    strays=$(awk '$1 != "Inst" { next }
+        { is_upgrade = $3 ~ /^\[/; version = is_upgrade ? $4 : $3 }
+        FILENAME == ARGV[1] { planned[$2] = version; next }
+        (is_upgrade || $2 in planned) && planned[$2] != version { printf " %s", $2 }' "$work/plans/${status##*/}" "$work/plan")
+    [ -z "$strays" ] || fail "$status would get another device's version of$strays: give these devices separate sites"
 }
 
 # The old pool stays until the new one is whole, and on the same disk.
@@ -67,14 +109,15 @@ replace_pool() {
     rm -rf "$role/pool.old"
 }
 
-work=$(mktemp -d)
+work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work" "$role/pool.new"' EXIT
 trap 'exit 1' HUP INT TERM
-mkdir -p "$work/keyrings" "$work/lists/partial" "$work/pool/partial"
+mkdir -p "$work/keyrings" "$work/plans" "$work/lists/partial" "$work/pool/partial"
 
 copy_sources
-for status in "$devices"/*.status; do download "$status" "$@"; done
+for status in "$devices"/*.status; do use_status; download "$@"; done
 
 rmdir "$work/pool/partial"
 (cd "$work/pool" && dpkg-scanpackages --multiversion . >Packages)
+for status in "$devices"/*.status; do use_status; check_pool "$@"; done
 replace_pool

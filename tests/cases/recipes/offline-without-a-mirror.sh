@@ -20,11 +20,11 @@ come_from site app lib; holds installed less 2-1
 changed_only 'added /opt/@(app|lib)' 'content /opt/less' "${APT_FILES[@]}"
 
 recipe offline 'Roots that forget'
-mkdir site data; manifest site/manifest.yaml <<<'- exec: [id: {}]'
+mkdir site; manifest site/manifest.yaml <<<'- exec: [id: {}]'
 quietly ccm bundle keygen -s site.key -p site.pub
 for version in 1 2; do quietly ccm bundle create site -o $version.ccm --key site.key --name site --counter $version; done
-new_slot() { rm -rf /var/lib/ccm; mkdir /var/lib/ccm; ln -s "$PWD/data" "$(quoted /var/lib/ccm/)"; }
-watch
+new_slot() { rm -rf /var/lib/ccm; mkdir /var/lib/ccm; quietly eval "$(quoted ln)"; }
+watch; mkdir -p /data/bundles
 new_slot; succeeds 'ccm apply 2.ccm --key site.pub'
 new_slot; refuses 1 'version 2' 1.ccm --key site.pub
-changed_only 'added /var/lib/ccm?(/bundles)'
+changed_only 'added /var/lib/ccm?(/bundles)' 'added /data*'

@@ -15,8 +15,10 @@ sign() {
 }
 sign main devices/apt/keyrings/main.gpg; sign other devices/keyrings/other.gpg
 mkdir devices/apt/{sources.list.d,apt.conf.d}
-echo 'deb [signed-by=/etc/apt/keyrings/main.gpg] file:/srv/main ./' >devices/apt/sources.list
-printf '%s\r\n' 'Types: deb' 'URIs: file:///srv/other' 'Suites: ./' 'Signed-By: /usr/share/keyrings/other.gpg' >devices/apt/sources.list.d/other.sources
+echo 'deb [signed-by=/etc/apt/keyrings/main.gpg] file:/srv/main ./' >devices/apt/available.list
+ln -s /etc/apt/available.list devices/apt/sources.list.d/main.list
+echo 'deb cdrom:[Debian GNU/Linux 12]/ bookworm main' >devices/apt/sources.list
+printf '%s\r\n' 'Types: deb' 'URIs: file:///srv/other' 'Suites: ./' 'Signed-By: /opt/vendor/other.gpg' >devices/apt/sources.list.d/other.sources
 echo 'APT::Update::Pre-Invoke {"touch /tmp/hook";};' | tee devices/apt/apt.conf.d/hook >/etc/apt/apt.conf.d/hook
 sed -i -e "s/^Architecture: $(dpkg --print-architecture)/Architecture: armhf/" -e 's/$/\r/' devices/first.status
 mv devices 'my devices'; chmod 755 /case; chown -R nobody site
@@ -30,7 +32,9 @@ fails() {
 
 fetch 0 app tool; has_pool 'Packages app_1_armhf.deb tool_1_all.deb'
 [ ! -e /tmp/hook ] || fail "a hook of apt has run"
-fails 100 'E: Unable to locate package tol' app tol
+fails 100 'E: Unable to locate package tol' app tol; fails 100 'for my devices/first.status' tol
+ln -s /etc/hosts 'my devices/apt/sources.list.d/far.list'; fails 1 'far.list is a link' app; rm my*/apt/*/far.list
+mv my*/apt/sources.list.d .; fails 1 'has no source'; mv sources.list.d my*/apt
 rm /srv/other/*.deb; fails 100 'Failed to fetch' app tool
 cp my*/apt/keyrings/main.gpg my*/keyrings/other.gpg; fails 100 NO_PUBKEY app
 : >'my devices/first.status'; fails 1 'lacks the package dpkg' app

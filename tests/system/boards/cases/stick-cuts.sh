@@ -3,7 +3,8 @@
 # Systems: debian-usb busybox-usb
 . "$CHECKOUT/tests/system/boards/stick.sh"
 install_stick
-if [ "$SYSTEM" != debian-usb ]; then PACKAGES=(); with_packages() { :; }; has_packages() { :; }; fi
+# Without apt, a pause gives the run its share of the cuts.
+if [ "$SYSTEM" != debian-usb ]; then PACKAGES=('- exec: [sleep 5: {}]'); with_packages() { :; }; has_packages() { :; }; fi
 new_stick() { with_packages "$1"; bundle "$1" "${PACKAGES[@]}"; fill stick.img; }
 has_result() { results stick.img; [ -s out.txt ]; }
 

@@ -12,7 +12,7 @@ ls results/SN0042-*.txt >/dev/null || fail "no serial in: $(ls results)"
 visit stick.img OK 'version 2'
 has_text signals.txt 'reading writing OK'
 
-is_refused old.img 'older'
+is_refused old.img 'not newer'
 quietly ccm bundle keygen -s other.key -p other.pub
 KEY=other.key bundle 9; fill stick.img
 is_refused stick.img 'key'
