@@ -1,4 +1,4 @@
-//! `cargo xtask bench --transfers`: the upload of ccm and a large object, beside the last release.
+//! `cargo xtask bench --transfers`: uploads and objects, beside the last release and `nats`.
 //! `tests/bench/transfers.sh` measures, in a throw-away copy of this machine.
 
 use std::fs;
