@@ -15,7 +15,7 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 17] = [
+const WRITTEN_BY_HAND: [&str; 18] = [
     "README.md",
     "checks.md",
     "data.md",
