@@ -144,9 +144,11 @@ fn every_property_in_a_text_exists() {
 #[test]
 fn resources_that_no_test_can_run_are_valid() {
     let folder = Folder::new();
-    // The example of glob() lists this folder.
-    fs::create_dir(folder.path("files")).unwrap();
-    folder.file("files/a.sh", "");
+    // The examples of glob() list these folders.
+    for (name, file) in [("files", "files/a.sh"), ("debs", "debs/a_1_all.deb")] {
+        fs::create_dir(folder.path(name)).unwrap();
+        folder.file(file, "");
+    }
     let mut checked = 0;
     for (path, text) in documents() {
         for (info, block) in blocks(&text) {
