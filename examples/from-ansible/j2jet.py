@@ -13,6 +13,7 @@ from __future__ import annotations
 import ast
 import json
 import re
+import string
 import sys
 from collections import ChainMap
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -35,7 +36,6 @@ Kind = Literal["unknown", "text", "number", "bool", "list", "map"]
 class Note(Enum):
     """A difference that depends on the data, which the translator does not see."""
 
-    PRINTED = "if this is a boolean, float or list: True, 1.0 and [1, 2] print as true (or yes), 1 and [1 2]"
     COMPARED = "in jet, yes and 1 are not true, 1 == 1.5, and a missing value compares without an error"
     MISSING = "a missing value is not an error here"
     NULL = "jet treats null as undefined, and Jinja as defined"
@@ -45,7 +45,7 @@ class Note(Enum):
     UPPER = "jet keeps letters that have no single capital, such as the German sharp s"
     FLOAT = "jet prints 2.0 as 2, and rounds 2.5 to 3 instead of 2"
     REMAINDER = "% differs for negative numbers and fractions"
-    QUOTE = "shellQuote also quotes simple words, and escapes ' in another way"
+    QUOTE = "shellQuote escapes ' in another way"
     JSON = "the JSON has sorted keys, and other spaces and escapes; yes and no stay text"
     LINES = "jet also indents empty lines, and keeps CRLF"
     ADDRESS = "ipaddr can differ for the address of a network, for /31 and /32, and for IPv6"
@@ -252,8 +252,6 @@ class Expressions:
         code = self.value(node)
         if code.kind == "bool":
             return Code(f'{code.operand()} ? "True" : "False"', "text")
-        if code.kind not in ("text", "number"):
-            self.report.note(node.lineno, Note.PRINTED)
         return code
 
     def text(self, node: nodes.Node) -> Code:
@@ -803,6 +801,8 @@ ALIASES = {
     "tojson": "to_json",
 }
 KEYS_OR_ITEMS = Rule('type({0}) == "map" ? keys({0}) : {p0}', "list", Note.ORDER)
+SAFE_LETTERS = quoted(string.ascii_letters + string.digits + "@%+=:,./-_")
+QUOTED_IF_NEEDED = f'(len({{t0}}) > 0 && trim({{t0}}, {SAFE_LETTERS}) == "") ? ({{t0}}) : shellQuote({{t0}})'
 # Filters, methods and tests, by name and number of arguments. The first two tables are for loops.
 PAIRS = {
     (".items()", 0): Rule("{0}", "map", Note.ORDER),
@@ -822,8 +822,8 @@ CALLS = {
     ("float", 0): Rule("float({0})", "number", Note.FLOAT),
     ("int", 0): Rule("int({0})", "number"),
     ("ipaddr", 1): Rule("ipaddr({0}, {1})", "unknown", Note.ADDRESS),
-    ("join", 0): Rule('join({s0}, "")', "text", Note.PRINTED),
-    ("join", 1): Rule("join({s0}, {t1})", "text", Note.PRINTED),
+    ("join", 0): Rule('join({s0}, "")', "text"),
+    ("join", 1): Rule("join({s0}, {t1})", "text"),
     ("last", 0): Rule("last({l0})", "unknown"),
     ("length", 0): Rule("len({0})", "number", Note.BYTES),
     ("list", 0): Rule("{l0}", "list"),
@@ -832,7 +832,7 @@ CALLS = {
     ("max", 0): Rule("max(concat({s0}))", "unknown"),
     ("min", 0): Rule("min(concat({s0}))", "unknown"),
     ("nthhost", 1): Rule('ipaddr(ipaddr({0}, {1}), "address")', "text"),
-    ("quote", 0): Rule("shellQuote({t0})", "text", Note.QUOTE),
+    ("quote", 0): Rule(QUOTED_IF_NEEDED, "text", Note.QUOTE),
     ("replace", 2): Rule("replace({t0}, {t1}, {t2}, -1)", "text"),
     ("reverse", 0): Rule("reverse({s0})", "list"),
     ("round", 0): Rule("round({0})", "number", Note.FLOAT),
@@ -846,9 +846,7 @@ CALLS = {
     ("trim", 1): Rule("trim({t0}, {1})", "text"),
     ("unique", 0): Rule("uniq({s0})", "list", Note.CASE),
     ("upper", 0): Rule("upper({t0})", "text", Note.UPPER),
-    ("urlencode", 0): Rule(
-        'replace(replace(url(printf("%s", {0})), "+", "%20", -1), "%2F", "/", -1)', "text", Note.PRINTED
-    ),
+    ("urlencode", 0): Rule('replace(replace(url(printf("%s", {0})), "+", "%20", -1), "%2F", "/", -1)', "text"),
     (".endswith()", 1): Rule("hasSuffix({0}, {1})", "bool"),
     (".find()", 1): Rule("indexOf({0}, {1})", "number", Note.BYTES),
     (".get()", 1): Rule("{p0}[{1}] ?? nil", "unknown", Note.NULL),

@@ -99,10 +99,6 @@ TEXTS = [
 ]
 
 DIFFERENCES = {
-    "{{ up }}": Note.PRINTED,
-    "{{ ports }}": Note.PRINTED,
-    "{{ half * 2 }}": Note.PRINTED,
-    "{{ [up] | join }}": Note.PRINTED,
     "{{ up == 1 }}": Note.COMPARED,
     "{{ null is defined }}": Note.NULL,
     "{{ null | default(1) }}": Note.NULL,

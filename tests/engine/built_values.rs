@@ -242,6 +242,45 @@ fn each_way_to_name_a_key_finds_its_built_value() {
     }
 }
 
+/// Each combination of a read, a blank between its tokens, and a comment around it.
+#[test]
+fn an_expression_gives_the_same_in_data_and_in_a_resource() {
+    let reads = [
+        "Data~.~b~.~c",
+        "Data~?.~b~?.~[~'c'~]",
+        "Data~[~'\\x62'~]~[~`c`~]",
+        "lookup~(~'data.b.c'~,~'wrong'~)",
+        "lookup~(~'data.b.'~+~'c'~,~'wrong'~)",
+        "'data.b.c'~|~lookup~(~'wrong'~)",
+        "{~Data~:~Data.b~}~.~Data~.~c",
+    ];
+    for read in reads {
+        for blank in ["", " ", "\n", "/**/", " /* not Data.z */ ", "// Data\n"] {
+            for around in ["X", "/* it's */ X /* isn't */", "/* lookup(z) $env */ X"] {
+                let code = around.replace('X', &read.replace('~', blank));
+                let text = format!("{:?}", format!("{{{{ {code} }}}}"));
+                let data = "b: {c: '${ Data.d }'}, d: right";
+                site(&format!("data: {{a: {text}, {data}}}")).gives("a", "right");
+                let in_resource = format!("d == nil ? nil : ({})", code.replace('\'', "''"));
+                if !code.contains('\n') {
+                    site(&format!("data: {{{data}}}")).gives(&in_resource, "right");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_computed_path_of_data_does_not_silently_give_its_default() {
+    for read in [
+        "lookup(true ? `data.b` : `data.c`, 0)",
+        "`data.` + `b` | lookup(0)",
+    ] {
+        site(&format!("data: {{a: '${{ {read} }}', b: 1}}")).warns("a", "0", "as a whole");
+    }
+    site("data: {a: '${ Data.path | lookup(`none`) }', path: facts.rack}").gives("a", "none");
+}
+
 #[test]
 fn a_result_keeps_its_type_and_is_not_evaluated_again() {
     site("data: {a: [1, '1', true, {}], b: '${ Data.a }', c: '${ map(Data.b, type(#)) }'}")
@@ -397,6 +436,130 @@ fn a_key_of_an_earlier_file_has_the_value_so_far() {
 }
 
 #[test]
+fn a_null_in_an_earlier_file_only_declares_a_key() {
+    let for_others = "hierarchy: {order: [x-a]}\noverrides: {x-b: {token: other}}";
+    for first in ["data: {token: null}", for_others] {
+        let with = |top| {
+            let reader = "data: {a: 'x${ Data.token ?? 0 }'}";
+            site(top).shared("all", first).shared("group", reader)
+        };
+        let later = || with("").shared("later", "data: {token: '${ Data.n }', n: 1}");
+        with("").gives("a", "x0");
+        with("data: {token: own}").gives("a", "xown");
+        with("").secrets(TOKEN).gives("a", "xcanary-4471");
+        with("").hiera(TOKEN).gives("a", "xcanary-4471");
+        later().gives("a", "x1");
+        later().role("", "", "all, group").gives("a", "x1");
+    }
+    site("")
+        .shared("all", "data: {lan: null}")
+        .shared("group", "data: {lan: 1, a: '${ Data.lan }'}")
+        .gives("a", "1");
+}
+
+#[test]
+fn a_role_that_lists_the_files_again_finds_a_declared_key() {
+    site("data: {login: ann}")
+        .shared("all", "data: {login: null}")
+        .shared("group", "data: {loud: '${ upper(Data.login) }'}")
+        .role("", "", "all, group")
+        .gives("loud", "ANN");
+}
+
+#[test]
+fn a_declared_key_stays_null_only_for_the_read_that_closes_a_circle() {
+    let files = site("")
+        .shared("all", "data: {nets: null}")
+        .shared(
+            "group",
+            "data: {trusted: '${ Data.nets ?? [1] }', count: '${ len(Data.nets) }'}",
+        )
+        .shared("later", "data: {nets: '${ concat(Data.trusted, [2]) }'}");
+    files.gives("trusted", "[1]");
+    files.gives("nets", "[1,2]");
+    files.gives("count", "2");
+}
+
+#[test]
+fn a_declared_key_stays_null_for_its_own_value_a_level_and_a_file_of_the_target() {
+    let level = "
+data: {a: none}
+hierarchy: {order: ['${ Data.token ?? `none` }']}
+overrides: {canary-4471: {a: secret}}";
+    let value = "data: {a: '${ Data.token ?? `none` }'}";
+    let declared = || site("").shared("all", "data: {token: null}");
+    for (path, text) in [("levels", level), ("/etc/local", value)] {
+        let site = declared().secrets(TOKEN).shared(path, text);
+        site.warnings_with("a", "none");
+    }
+    declared()
+        .shared("group", "data: {token: '${ Data.token ?? 1 }'}")
+        .shared("later", "data: {token: '${ Data.token + 1 }'}")
+        .gives("token", "2");
+}
+
+#[test]
+fn a_declared_key_can_be_a_part_of_a_computed_name() {
+    site("data: {stage: live}")
+        .shared("all", "data: {stage: null, port_live: 80}")
+        .shared("group", "data: {a: '${ Data[`port_` + Data.stage] }'}")
+        .gives("a", "80");
+}
+
+#[test]
+fn the_error_for_a_key_of_a_later_file_advises_to_declare_it() {
+    site("")
+        .shared("all", "data: {a: '${ Data.lan.zone }'}")
+        .shared("group", "data: {lan: {zone: x}}")
+        .fails("a", "declare that key in this file");
+}
+
+#[test]
+fn a_shared_value_that_the_manifest_replaces_is_not_evaluated() {
+    let failing = [
+        "data: {a: '${ upper(Data.b) }', b: null}",
+        "data: {a: '${ Data.missing.member }'}",
+        "data: {a: '${ Data.first.member.inner }'}",
+    ];
+    for text in failing {
+        for (own, value) in [
+            ("x", "x"),
+            ("[x]", "[x]"),
+            ("'${ Data.c }'", "x"),
+            ("['${ Data.c }']", "[x]"),
+        ] {
+            site(&format!("data: {{a: {own}, c: x}}"))
+                .shared("first", "data: {first: {}}")
+                .shared("all", text)
+                .gives("a", value);
+        }
+    }
+}
+
+#[test]
+fn a_replaced_shared_value_closes_no_circle() {
+    let all = "data: {long: box.lan, short: '${ split(Data.long, `.`)[0] }'}";
+    let own = "data: {label: nas, short: '${ Data.label }', long: '${ Data.short }.lan'}";
+    site(own).shared("all", all).gives("long", "nas.lan");
+    site(own)
+        .shared("all", "data: {long: box.lan}")
+        .shared("group", "data: {short: '${ split(Data.long, `.`)[0] }'}")
+        .gives("long", "nas.lan");
+}
+
+#[test]
+fn a_shared_value_is_merged_with_a_built_map() {
+    let all = "data: {base: 80, ports: {web: '${ Data.base ?? 0 }'}}";
+    let with = |rest| {
+        let own = format!("data: {{more: {{ssh: 22}}, ports: '${{ Data.more }}', {rest}}}");
+        site(&own).shared("all", all)
+    };
+    with("").gives("ports", "{ssh:22,web:80}");
+    with("base: '${ Data.more.ssh }'").gives("ports", "{ssh:22,web:22}");
+    with("base: '${ Data.ports.ssh }'").warns("ports", "{ssh:22,web:0}", "in turn");
+}
+
+#[test]
 fn a_role_gets_shared_values_as_results() {
     site("")
         .shared("all", HOME)
@@ -525,6 +688,22 @@ data:
             ["CANARY-4471", "C4N4RY-4471", "HARMLESS"].map(is_hidden),
             [true, true, false]
         );
+    }
+}
+
+#[test]
+fn what_is_built_from_a_private_fact_is_secret() {
+    let (first, later) = (
+        "data: {loud: '${ upper(Facts.token) }'}",
+        "data: {odd: '${ replace(Data.loud, `A`, `4`) }'}",
+    );
+    let both = "data: {a: A, odd: '${ replace(upper(lookup(`facts.token`)), Data.a, `4`) }'}";
+    for site in [site(both), site("").shared("all", first).shared("b", later)] {
+        let mut site = site.secrets(TOKEN);
+        site.facts = map(TOKEN);
+        site.gives("odd", "C4N4RY-4471");
+        let private = site.run("odd").0.private_values();
+        assert_eq!(private.hide("C4N4RY-4471"), "REDACTED");
     }
 }
 

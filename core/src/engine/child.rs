@@ -15,7 +15,6 @@ use alloc::vec::Vec;
 
 use super::{Loaded, Mode, Plan, Run, Stage};
 use crate::collect::CollectSmall;
-use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
 use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
@@ -148,13 +147,9 @@ pub(super) fn is_mistyped(
     {
         return true;
     }
-    let text = match error.kind() {
-        Kind::Expr(ExprFault::UnknownName(..)) => return true,
-        Kind::Expr(fault) => return fault.code().starts_with("syntax"),
-        Kind::Invalid(text) => text,
-        _ => return false,
-    };
-    let lacks_ensure = text.starts_with("ensure is required");
+    if !matches!(error.kind(), Kind::Invalid(_)) {
+        return error.is_in_code();
+    }
     let mut sites = error.sites().iter();
     let site = sites.find(|site| site.source.name() == source.name());
     let Some(place) = site.map(|site| site.span) else {
@@ -171,7 +166,7 @@ pub(super) fn is_mistyped(
         let is_here = |map: &Node| (map.span.start..=map.span.end).contains(&place.start);
         if place != item.span && !maps.clone().any(is_here) {
             false
-        } else if lacks_ensure {
+        } else if error.lacks_ensure() {
             maps.all(|map| map.get("ensure").is_none())
         } else {
             // An error about the whole resource may come from its name or any property.
@@ -181,8 +176,7 @@ pub(super) fn is_mistyped(
                 parts.all(is_literal)
             } else {
                 // A property may also need one that is computed, as in "`mkfs` needs a `device`".
-                let needed = text.split_once("` needs ").map_or("", |(_, rest)| rest);
-                let is_needed = |entry: &&Entry| needed.contains(&*entry.key);
+                let is_needed = |entry: &&Entry| error.needs(&entry.key);
                 let entries = maps.flat_map(|map| map.entries().unwrap_or_default());
                 is_literal(place)
                     && entries

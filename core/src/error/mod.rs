@@ -53,6 +53,10 @@ struct Inner {
     is_plain: bool,
     /// The other properties that the wrong property does not go with.
     clashes: &'static [&'static str],
+    /// The properties that the wrong property needs.
+    needs: &'static [&'static str],
+    /// Whether a resource lacks an `ensure` that it must have.
+    lacks_ensure: bool,
     /// The message without its advice to give a default.
     brief: Option<String>,
     /// Whether a file could not be decrypted for lack of a key or a program.
@@ -162,6 +166,8 @@ impl Error {
             is_warning: false,
             is_plain: false,
             clashes: &[],
+            needs: &[],
+            lacks_ensure: false,
             brief: None,
             is_locked: false,
             is_bad_content: false,
@@ -433,6 +439,37 @@ impl Error {
     /// Whether the wrong property does not go with `property`.
     pub(crate) fn clashes_with(&self, property: &str) -> bool {
         self.0.clashes.contains(&property)
+    }
+
+    /// Records the properties that the wrong property needs.
+    pub(crate) fn needing(mut self, properties: &'static [&'static str]) -> Self {
+        self.0.needs = properties;
+        self
+    }
+
+    /// Whether the wrong property needs `property`.
+    pub(crate) fn needs(&self, property: &str) -> bool {
+        self.0.needs.contains(&property)
+    }
+
+    /// Marks the error of a resource that lacks the required `property`.
+    pub(crate) fn requiring(mut self, property: &str) -> Self {
+        self.0.lacks_ensure = property == "ensure";
+        self
+    }
+
+    /// Whether a resource lacks an `ensure` that it must have.
+    pub(crate) fn lacks_ensure(&self) -> bool {
+        self.0.lacks_ensure
+    }
+
+    /// Whether an expression would fail in this way with any data.
+    pub(crate) fn is_in_code(&self) -> bool {
+        match self.kind() {
+            Kind::Expr(expr::ExprFault::UnknownName(..)) => true,
+            Kind::Expr(fault) => fault.code().starts_with("syntax"),
+            _ => false,
+        }
     }
 
     /// A missing value, followed by advice that [`Error::without_advice`] can remove.

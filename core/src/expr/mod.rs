@@ -66,10 +66,12 @@ mod loops;
 mod ops;
 mod parser;
 mod print;
+mod reads;
 mod show;
 pub mod types;
 pub mod val;
 
+pub(crate) use reads::reads;
 pub use val::Val;
 
 use ast::Ast;

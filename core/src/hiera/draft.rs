@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::hierarchy::Merge;
-use super::{Part, Resolved};
+use super::{Part, Privacy, Resolved};
 use crate::error::Result;
 use crate::names::Fuel;
 use crate::render::Env;
@@ -22,6 +22,7 @@ pub(crate) struct Draft {
     pub(crate) fuel: Fuel,
     /// The templates whose results must not be shown, since they read a secret.
     pub(crate) private_templates: NameSet,
+    pub(super) privacy: Privacy,
     pub(super) merge: Merge,
     /// The defaults, and then each level that is used.
     pub(super) sections: Vec<Section>,
@@ -51,6 +52,7 @@ impl Draft {
             resolved: Resolved::default(),
             fuel: Fuel::new(),
             private_templates: NameSet::default(),
+            privacy: Privacy::default(),
             merge: Merge::First,
             sections: Vec::new(),
         }
@@ -70,7 +72,7 @@ impl Draft {
             let section = self.sections.len();
             let value = match postpone(Written { key, part, section }) {
                 Some(placeholder) => placeholder,
-                None => part.expand(name, key, &mut |_, text| env.data_value(text, &self.fuel))?,
+                None => part.expand(name, key, &mut |_, text| self.evaluate(text, env))?,
             };
             entries.push((key.clone(), value));
         }
@@ -80,6 +82,15 @@ impl Draft {
             data: data.clone(),
         });
         Ok(data)
+    }
+
+    fn evaluate(&mut self, template: &str, env: &Env<'_>) -> Result<Value> {
+        let (result, reader) = (env.data_value(template, &self.fuel), self.source.name());
+        if !self.privacy.reads_secret(reader, template, env.world()) {
+            return result;
+        }
+        self.private_templates.add(template);
+        self.privacy.guard(template, result)
     }
 
     /// The name of the section that has a value.

@@ -5,9 +5,10 @@ use alloc::string::String;
 
 use super::{Level, Part, Resolved};
 use crate::error::Error;
+use crate::expr;
 use crate::render::{
     Env, Severity, TextKind, argument_warning, expressions, mistake_in, script_argument,
-    value_mistake, variable_of,
+    value_mistake,
 };
 use crate::span::{Source, Span};
 use crate::text::bytes;
@@ -218,29 +219,10 @@ fn use_of<'t>(variable: &str, text: &'t str) -> Option<&'t str> {
         .find(|expression| reads(variable, expression))
 }
 
-/// Whether an expression has a variable such as `Data`, or `lookup('data.…')`, outside of quotes.
-fn reads(variable: &str, mut rest: &str) -> bool {
-    let ends_path = |letter: char| !letter.is_alphanumeric() && !"._".contains(letter);
-    loop {
-        let (code, quoted) = rest.split_at(rest.find(['"', '\'', '`']).unwrap_or(rest.len()));
-        if code
-            .split(ends_path)
-            .any(|path| path.split('.').next() == Some(variable))
-        {
-            return true;
-        }
-        let literal = quoted
-            .split_at_checked(1)
-            .and_then(|(quote, text)| text.split_once(quote));
-        let Some((literal, after)) = literal else {
-            return false;
-        };
-        let root = literal.split_once('.').map(|(root, _)| root);
-        if code.trim_end().ends_with("lookup(") && root == variable_of(variable) {
-            return true;
-        }
-        rest = after;
-    }
+/// Whether an expression certainly reads a variable such as `Data`.
+fn reads(variable: &str, expression: &str) -> bool {
+    let all = expr::reads(expression, variable);
+    all.iter().any(|read| read.is_certain)
 }
 
 /// Values are no longer checked once a document has this many warnings.

@@ -37,6 +37,7 @@ mod layout;
 mod mistakes;
 mod origins;
 mod part;
+mod privacy;
 mod rules;
 
 use alloc::format;
@@ -45,6 +46,7 @@ use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, HieraFault, Kind, Result};
+use crate::host::Host;
 use crate::render::Env;
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, json, merge};
@@ -61,6 +63,7 @@ use hierarchy::{Hierarchy, Level, Merge};
 pub(crate) use draft::{Draft, Written};
 pub(crate) use mistakes::use_of_data;
 pub(crate) use part::Part;
+pub(crate) use privacy::{Privacy, paths_in, read};
 
 /// A hiera document that was read but not resolved.
 #[derive(Debug, Clone)]
@@ -190,14 +193,16 @@ impl Document {
     /// # Errors
     /// A [`HieraFault`], or the error of an expression.
     pub fn resolve(&self, env: &Env<'_>, options: &Options) -> Result<Resolved> {
-        Ok(self.draft(env, options, None)?.resolved)
+        Ok(self.draft(env, options, None, None)?.resolved)
     }
 
     /// As [`Document::resolve`]. Only a caller that can `postpone` values lets them read `Data`.
+    /// The `host` learns the values that are built from its secrets.
     pub(crate) fn draft<'a>(
         &'a self,
         env: &Env<'_>,
         options: &Options,
+        host: Option<&dyn Host>,
         postpone: Option<&mut Postpone<'a, '_>>,
     ) -> Result<Draft> {
         let has_data = postpone.is_some() || env.world().has_data();
@@ -218,12 +223,18 @@ impl Document {
         let base = root.get(data_key).filter(|base| base.is_map());
         let mut draft = Draft::new(self.source().clone());
         draft.merge = hierarchy.merge;
+        if let Some(host) = host {
+            draft.privacy = Privacy::new(host, None);
+        }
         draft.resolved.warn_of_plain_data(root, data_key);
         if let Some(base) = base {
             draft.resolved.data = draft.add_section(data_key, base, env, postpone)?;
         }
         let base_key = base.map(|_| data_key);
         self.merge_levels(&mut draft, env, &hierarchy, base_key, postpone)?;
+        if let Some(host) = host {
+            draft.privacy.publish(host);
+        }
         let resolved = &mut draft.resolved;
         resolved.note_nils(env, self.source());
         // An earlier warning about a level already explains why its override is not used.

@@ -28,7 +28,7 @@ impl Origins {
     /// # Errors
     /// As [`Document::resolve`].
     pub fn of_document(source: &Source, env: &Env<'_>, secrets: &Secrets) -> Result<Self> {
-        let draft = Document::read(source)?.draft(env, &Options::default(), None)?;
+        let draft = Document::read(source)?.draft(env, &Options::default(), None, None)?;
         Ok(Self::of_draft(&draft, secrets))
     }
 

@@ -25,7 +25,7 @@ pub(crate) enum Part<'a> {
 type Evaluate<'a, 'e> = dyn FnMut(Part<'a>, &str) -> Result<Value> + 'e;
 
 impl<'a> Part<'a> {
-    pub(super) fn is_map(self) -> bool {
+    pub(crate) fn is_map(self) -> bool {
         match self {
             Self::Yaml(_, node) => node.entries().is_some(),
             Self::Json(_, value) => value.as_map().is_some(),

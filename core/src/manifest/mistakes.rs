@@ -7,6 +7,7 @@ use super::document::{CCM, Items, NOT_NAMES, TOP};
 use crate::error::Error;
 use crate::hints::{self, NAMES, PROPERTIES};
 use crate::parts::HAS_HINTS;
+use crate::render::whole_expression;
 use crate::span::Source;
 use crate::text::nearest::{hint, is_one_edit};
 use crate::yaml::pitfalls::{odd_space, odd_space_hint};
@@ -91,7 +92,12 @@ pub(super) fn no_properties(entry: &Entry, source: &Source) -> Option<Error> {
         let kind = &entry.key;
         // Ansible's short form: `name=nginx state=present`.
         let has_pairs = name.contains('=') && &**kind != "exec";
-        let text = if has_pairs {
+        let text = if &**kind == "package" && whole_expression(name).is_some() {
+            format!(
+                "{kind} needs properties: for a list write {kind}: {{each: \"{name}\", name: \
+                 \"{{{{ Item }}}}\"}}, and for one package {kind}: {{name: \"{name}\"}}"
+            )
+        } else if has_pairs {
             format!("{kind} needs properties: write \"{kind}: {{name: NAME, PROPERTY: VALUE}}\"")
         } else if &**kind == "package" && name.contains(',') {
             format!("{kind} needs a list: write \"{kind}: [{name}]\"")

@@ -157,11 +157,9 @@ impl Manifest {
         let mut resolved = own.draft.resolved;
         match target.as_ref().filter(|target| target.lacks_a_file()) {
             // The other files may read values of the file that only the target has.
-            Some(target) => target.set_unknown(
-                shared
-                    .as_ref()
-                    .is_err_and(|error| !built::is_in_code(error)),
-            ),
+            Some(target) => {
+                target.set_unknown(shared.as_ref().is_err_and(|error| !error.is_in_code()))
+            }
             None => resolved.warnings.extend(own.warnings_of_files),
         }
         let shared = shared?;

@@ -197,7 +197,8 @@ impl SharedFiles {
         } else {
             let world = built::sandbox(None, inputs, &slips);
             let env = Env::timed(&world, inputs.host);
-            Unit::new(document.draft(&env, &Options::default(), None)?, slips)
+            let draft = document.draft(&env, &Options::default(), Some(inputs.host), None)?;
+            Unit::new(draft, slips)
         };
         if document.source().is_private() {
             inputs.host.add_private(&own.data().clone().into());

@@ -132,7 +132,8 @@ pub(super) fn resolve_in(
     host: &dyn Host,
 ) -> Result<hiera::Resolved> {
     let document = hiera::Document::read(source)?;
-    let mut resolved = document.resolve(env, &hiera::Options::default())?;
+    let draft = document.draft(env, &hiera::Options::default(), Some(host), None)?;
+    let mut resolved = draft.resolved;
     warn(
         env.world().slips.take(),
         env.world(),

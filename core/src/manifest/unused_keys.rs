@@ -205,7 +205,7 @@ impl KnownKeys {
                 {
                     let text = format!(
                         "{} does not reach the role that reads it: move it to the `data` of that \
-                         `apply`, or give it a default in a file of `shared_data`",
+                         `apply`, or list this manifest last in its own `shared_data`",
                         entry.shown_key(manifest.source())
                     );
                     let slip = Error::invalid(text).at(entry.site(manifest));

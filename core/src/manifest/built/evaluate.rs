@@ -1,23 +1,23 @@
 //! Evaluates the postponed values of a manifest and its shared files.
 //!
-//! A node of the graph is a top-level key of one document. Within a circle, a read of a final value
-//! finds nothing. Reads of earlier values only lead to the manifest or to earlier files, so they
-//! still work if the nodes of a circle are evaluated in that order.
+//! `graph` gives their order. Within a circle, a read of a final value finds nothing. Reads of earlier
+//! values only lead to the manifest or to earlier files, so they still work if the nodes of a circle
+//! are evaluated in that order.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::privacy::{Privacy, read};
-use super::{Context, Unit, is_in_code, order, sandbox};
-use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Kind, Result};
-use crate::hiera::{Part, Written, use_of_data};
+use super::graph::{Access, Graph, MANIFEST, Node};
+use super::{Context, Unit, sandbox};
+use crate::collect::CollectSmall;
+use crate::error::{Error, Result};
+use crate::hiera::{Part, Privacy, Written, read, use_of_data};
 use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
 use crate::render::Env;
 use crate::text::nearest::hint;
-use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
+use crate::value::{Map, NameMap, NameSet, Value, merge};
 
 /// Replaces all placeholders. The first of the `units` is the manifest.
 pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<()> {
@@ -25,14 +25,13 @@ pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<(
         earlier: units.iter().map(|unit| Earlier::of(unit)).collect_small(),
         units,
         context,
-        nodes: Vec::new(),
-        by_key: NameMap::default(),
+        graph: Graph::default(),
         finals: NameMap::default(),
         unknown: NameSet::default(),
-        privacy: Privacy::new(context.inputs),
+        privacy: Privacy::new(context.inputs.host, context.inputs.external()),
     };
     builder.add_nodes();
-    for component in order::components(&builder.edges()) {
+    for component in builder.graph.order(builder.units) {
         for node in &component {
             builder.evaluate_node(*node, &component)?;
         }
@@ -44,10 +43,7 @@ pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<(
 struct Builder<'b, 'u, 'a> {
     units: &'b mut [&'u mut Unit<'a>],
     context: Context<'b>,
-    /// Sorted by unit.
-    nodes: Vec<Node<'a>>,
-    /// The indices of the nodes of each key.
-    by_key: NameMap<Vec<usize>>,
+    graph: Graph<'a>,
     /// A cache of the final values.
     finals: NameMap<Option<Value>>,
     /// The earlier values of each unit.
@@ -55,14 +51,6 @@ struct Builder<'b, 'u, 'a> {
     /// The keys whose values lack a required key, or in a check, data that only the target has.
     unknown: NameSet,
     privacy: Privacy,
-}
-
-#[derive(Clone)]
-struct Node<'a> {
-    unit: usize,
-    key: Text,
-    /// The postponed values of that key which take effect.
-    values: Vec<Written<'a>>,
 }
 
 /// The earlier values of a file. A placeholder is replaced when it is first read.
@@ -96,73 +84,27 @@ impl<'a> Builder<'_, '_, 'a> {
     fn add_nodes(&mut self) {
         for (at, unit) in self.units.iter().enumerate() {
             for (key, values) in unit.postponed.iter() {
-                let is_own = at == MANIFEST && !self.is_shared(key);
-                let manifest = &self.units[MANIFEST];
-                let outer = if is_own {
-                    self.merged(key, None)
+                let is_replaced = if at == MANIFEST {
+                    let outer = (!self.is_shared(key)).then(|| self.merged(key, None));
+                    outer
+                        .flatten()
+                        .is_some_and(|value| merge::replaces_all(&value))
                 } else {
-                    manifest
-                        .data()
-                        .get(key)
-                        .filter(|_| !manifest.postponed.contains_key(key))
-                        .cloned()
+                    !self.units[MANIFEST].postponed.contains_key(key) && self.is_replaced(key)
                 };
-                let mut values = values.clone();
-                values.retain(|written| !unit.draft.is_replaced(*written));
-                if !outer.is_some_and(|value| merge::replaces_all(&value)) {
-                    self.by_key.entry(key.clone()).push(self.nodes.len());
-                    self.nodes.push(Node {
-                        unit: at,
-                        key: key.clone(),
-                        values,
-                    });
+                if !is_replaced {
+                    let mut values = values.clone();
+                    values.retain(|written| !unit.draft.is_replaced(*written));
+                    self.graph.add(at, unit, key, values);
                 }
             }
         }
     }
 
-    /// The nodes that each node reads. One more node for each unit stands for all its earlier values.
-    fn edges(&self) -> Vec<Vec<usize>> {
-        let mut edges = Vec::new();
-        for node in &self.nodes {
-            let mut own = Vec::new();
-            for path in node
-                .values
-                .iter()
-                .flat_map(|value| Reads::of_part(value.part).0)
-            {
-                let Some(key) = path.first() else {
-                    own.push(self.nodes.len() + node.unit);
-                    continue;
-                };
-                let is_final = self.sees_final(node, key);
-                let is_read = |other: &usize| is_final || self.is_earlier(*other, node.unit);
-                own.extend_small(self.nodes_of(key).iter().copied().filter(is_read));
-            }
-            edges.push(own);
-        }
-        for unit in 0..self.units.len() {
-            let earlier = (0..self.nodes.len()).filter(|node| self.is_earlier(*node, unit));
-            edges.push(earlier.collect_small());
-        }
-        edges
-    }
-
-    fn nodes_of(&self, key: &str) -> &[usize] {
-        self.by_key.get(key).map_or(&[], Vec::as_slice)
-    }
-
-    fn sees_final(&self, reader: &Node<'_>, key: &str) -> bool {
-        match &self.units[reader.unit].view {
-            Some(view) => view.sees_final(&reader.key, key),
-            None => *reader.key != *key,
-        }
-    }
-
-    /// Whether a node contributes to the earlier values of a unit.
-    fn is_earlier(&self, node: usize, unit: usize) -> bool {
-        let (node, view) = (&self.nodes[node], self.units[unit].view.as_ref());
-        node.unit < unit && view.is_some_and(|view| view.earlier_keys.get(&node.key).is_some())
+    /// Whether the manifest replaces all of a shared value. Its own value must have been evaluated.
+    fn is_replaced(&self, key: &str) -> bool {
+        let own = self.units[MANIFEST].data().get(key);
+        own.is_some_and(|value| value.as_map().is_none())
     }
 
     /// Whether the manifest's value of a key becomes a shared value.
@@ -245,7 +187,8 @@ impl<'a> Builder<'_, '_, 'a> {
     }
 
     fn evaluate_node(&mut self, node: usize, component: &[usize]) -> Result<()> {
-        let Some(node) = self.nodes.get(node).cloned() else {
+        let is_needed = |node: &&Node<'_>| node.unit == MANIFEST || !self.is_replaced(&node.key);
+        let Some(node) = self.graph.node(node).filter(is_needed).cloned() else {
             return Ok(());
         };
         for written in &node.values {
@@ -306,13 +249,18 @@ impl<'a> Builder<'_, '_, 'a> {
     ) -> (Map, Option<Gap<'p>>) {
         let (mut found, mut gap, mut is_built) = (Map::new(), None, false);
         let is_in_component = |other: &usize| component.binary_search(other).is_ok();
+        let mut has_final = false;
         for path in &reads.0 {
-            match path.first().map(String::as_str) {
-                Some(key) if self.sees_final(node, key) => {
-                    if self.nodes_of(key).iter().any(is_in_component) {
+            let key = path.first().map(String::as_str);
+            match key.map(|key| (key, node.access(key))) {
+                Some((key, Access::Cut)) => gap = Some(Gap::Circle(key)),
+                Some((key, access @ (Access::Final | Access::Declared))) => {
+                    if self.graph.nodes_of(key).iter().any(is_in_component) {
                         gap = Some(Gap::Circle(key));
                     } else if let Some(value) = self.read_final(node.unit, key) {
                         self.units[node.unit].final_reads.0.insert(path.clone());
+                        is_built |= value != Value::Null;
+                        has_final |= value != Value::Null && access == Access::Final;
                         found.insert(key, value);
                     } else if node.unit == MANIFEST && !self.is_declared_by_files(key) {
                         gap = gap.or(Some(Gap::Missing(key)));
@@ -320,7 +268,7 @@ impl<'a> Builder<'_, '_, 'a> {
                 }
                 Some(_) if node.unit == MANIFEST => gap = Some(Gap::OwnKey),
                 None if node.unit == MANIFEST => gap = Some(Gap::AllData),
-                key => {
+                Some((_, Access::Earlier)) | None => {
                     self.update_earlier(node.unit, key);
                     is_built |= self.is_built(node.unit, key);
                 }
@@ -328,11 +276,10 @@ impl<'a> Builder<'_, '_, 'a> {
         }
         // A shared file finds only earlier values by a computed name.
         let has_no_earlier = self.earlier[node.unit].data.is_empty() && !self.context.is_open;
-        let has_final = found.iter().any(|(_, value)| *value != Value::Null);
         if reads.has(&[]) && (has_no_earlier || has_final) {
             gap = Some(Gap::AllData);
         }
-        if is_built || has_final {
+        if is_built {
             self.units[node.unit].built_keys.insert(node.key.clone());
         }
         (overlay::layered(found, &self.earlier[node.unit].data), gap)
@@ -354,16 +301,15 @@ impl<'a> Builder<'_, '_, 'a> {
         let mistake = gap.filter(|_| !is_open);
         let mistake = mistake.and_then(|gap| self.describe(&gap, node, part, text));
         let unit = &mut self.units[node.unit];
-        let mut is_secret = false;
-        for path in &reads.0 {
-            is_secret |= self.privacy.is_secret(part.source().name(), path, &data);
-        }
         let seen = Some(&data).filter(|data| node.unit != MANIFEST || !data.is_empty());
         let world = sandbox(seen, inputs, &unit.slips);
+        let is_secret = self
+            .privacy
+            .reads_secret(part.source().name(), text, &world);
         let (env, earlier_slips) = (Env::timed(&world, inputs.host), unit.slips.len());
         unit.slips.lacks_default.set(false);
         let mut result = env.data_value(text, &unit.draft.fuel);
-        if result.as_ref().is_err_and(is_in_code) {
+        if result.as_ref().is_err_and(Error::is_in_code) {
             return result;
         }
         if is_open && (result.is_err() || unit.slips.lacks_default.get()) {
@@ -390,9 +336,7 @@ impl<'a> Builder<'_, '_, 'a> {
         }
         if is_secret {
             unit.draft.private_templates.add(text);
-            result = result
-                .inspect(|value| self.privacy.add(text, value))
-                .map_err(without_values);
+            result = self.privacy.guard(text, result);
         }
         result.map_err(|error| with_null_key(error, &reads, &data))
     }
@@ -442,30 +386,22 @@ fn is_unset(value: Option<Value>) -> bool {
     value.is_none_or(|value| value == Value::Null || value.as_text() == Some(""))
 }
 
-/// Replaces an error that may quote what an expression has made of a secret.
-#[cold]
-fn without_values(error: Error) -> Error {
-    if matches!(error.kind(), Kind::Limit(_)) {
-        return error;
-    }
-    Error::invalid("an expression failed (not shown because it reads a secret)")
-}
-
-/// Adds to an error which of the `reads` is null, since the rules have not yet named that key.
+/// Adds to an error which of the `reads` has found nothing, since the rules have not yet named that key.
 #[cold]
 fn with_null_key(error: Error, reads: &Reads, data: &Map) -> Error {
-    match reads
-        .0
-        .iter()
-        .find(|path| read(data, path) == Some(Value::Null))
-    {
-        Some(path) => error.with_hint(&format!("Data.{} has no value", path.join("."))),
+    let hint = |path: &Vec<String>| match path.first() {
+        Some(key) if data.get(key).is_none() => Some(format!(
+            "Data.{key} is not visible here: declare that key in this file, as null if a later file \
+             sets it"
+        )),
+        _ => (read(data, path) == Some(Value::Null))
+            .then(|| format!("Data.{} has no value", path.join("."))),
+    };
+    match reads.0.iter().find_map(hint) {
+        Some(hint) => error.with_hint(&hint),
         None => error,
     }
 }
-
-/// The index of the manifest among the units.
-const MANIFEST: usize = 0;
 
 /// After this many warnings, messages get no more care, since each search takes long.
 const MOST_HINTS: usize = 20;

@@ -10,11 +10,13 @@
 //! | a level of a shared file, or a file with an absolute path | the earlier values as they are without any final value, so that no secret reaches them |
 //! | a level of the manifest | nothing |
 //!
-//! An earlier value is that of the files before the reader, with the manifest's value over it.
+//! An earlier value is that of the files before the reader, with the manifest's value over it. A key
+//! for which those files have no value is only *declared*. A value of a shared file gets its final
+//! value too, unless that would close a circle: see `graph`.
 
 mod evaluate;
+mod graph;
 mod order;
-mod privacy;
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -27,9 +29,8 @@ use super::shared::{SharedFile, picked};
 use super::suspects::differ_at;
 use super::{Inputs, slips};
 use crate::collect::CollectSmall;
-use crate::error::expr::ExprFault;
-use crate::error::{Error, Kind, Result};
-use crate::hiera::{self, Draft, Options, Resolved, Written};
+use crate::error::{Error, Result};
+use crate::hiera::{self, Draft, Options, Privacy, Resolved, Written};
 use crate::names::Fuel;
 use crate::render::{Env, Shared, Slips, World};
 use crate::span::{Source, Span};
@@ -67,6 +68,8 @@ struct View<'a> {
     file: &'a SharedFile,
     /// The top-level keys that the earlier files have for any machine.
     earlier_keys: Map,
+    /// The top-level values of the earlier files, with `true` for each postponed value.
+    earlier_values: Map,
     /// The earlier values without any final value.
     confined: Map,
     /// The data of the manifest, and that of the secrets. Only their keys matter.
@@ -79,6 +82,14 @@ impl View<'_> {
         let has = |data: &Map| data.get(key).is_some();
         let is_new = has(&self.file.keys) || self.outer.iter().any(has);
         key != reader && (has(&self.file.finals) || (is_new && !has(&self.earlier_keys)))
+    }
+
+    /// Whether the earlier files have `key` without a value, and `reader` is another key.
+    fn is_declared(&self, reader: &str, key: &str) -> bool {
+        let value = self.earlier_values.get(key);
+        key != reader
+            && self.earlier_keys.get(key).is_some()
+            && value.is_none_or(|value| *value == Value::Null)
     }
 }
 
@@ -123,16 +134,19 @@ impl<'a> Unit<'a> {
     ) -> Result<Self> {
         let (mut postponed, fuel) = (NameMap::<Vec<_>>::default(), Fuel::new());
         let has_confined_reader = later.iter().any(|file| !file.confined_reads.0.is_empty());
+        let mut privacy = Privacy::new(inputs.host, None);
         let mut postpone = |written: Written<'a>| {
             must_wait(written.key, &Reads::of_part(written.part)).then(|| {
                 postponed.entry(written.key.clone()).push(written);
-                let confined = has_confined_reader.then(|| try_now(written, data, inputs, &fuel));
-                confined.flatten().unwrap_or_default()
+                let now = || try_now(written, data, inputs, &fuel, &mut privacy);
+                has_confined_reader.then(now).flatten().unwrap_or_default()
             })
         };
         let world = sandbox(data, inputs, slips);
         let env = Env::timed(&world, inputs.host);
-        let draft = document.draft(&env, &Options::default(), Some(&mut postpone))?;
+        let host = Some(inputs.host);
+        let draft = document.draft(&env, &Options::default(), host, Some(&mut postpone))?;
+        privacy.publish(inputs.host);
         Ok(Self {
             postponed,
             ..Self::new(draft, slips.clone())
@@ -268,7 +282,7 @@ impl Context<'_> {
         }
         let secrets = inputs.external().and_then(Map::secrets);
         let mut data = self.with_confined(&inherited.data, &self.confined_of_callers(files)?);
-        let mut keys = inherited.keys.clone();
+        let (mut keys, mut values) = (inherited.keys.clone(), inherited.data.clone());
         // The keys whose earlier values are not known yet.
         let mut waiting = inherited.built_keys.clone();
         manifest.postponed.keys().for_each(|key| waiting.add(key));
@@ -277,14 +291,17 @@ impl Context<'_> {
                 file,
                 confined: merge::only_maps(data.clone(), picked(manifest.data(), &keys)),
                 earlier_keys: keys.clone(),
+                earlier_values: values.clone(),
                 outer: [
                     manifest.data().clone(),
                     secrets.cloned().unwrap_or_default(),
                 ],
             };
             let is_pending = |reader: &str, path: &[String]| match path.first() {
-                Some(key) if keys.get(key).is_none() && self.is_open => true,
-                Some(key) => waiting.contains(key) || view.sees_final(reader, key),
+                // The manifest may replace the reader.
+                _ if manifest.data().get(reader).is_some() => true,
+                Some(key) if keys.get(key).is_none() || waiting.contains(key) => true,
+                Some(key) => view.sees_final(reader, key) || view.is_declared(reader, key),
                 None => !waiting.is_empty() || keys.is_empty(),
             };
             let must_wait = |reader: &str, reads: &Reads| {
@@ -296,7 +313,12 @@ impl Context<'_> {
             unit.report_slips(inputs)?;
             unit.view = Some(view);
             if !later.is_empty() {
-                unit.postponed.keys().for_each(|key| waiting.add(key));
+                let mut own = unit.data().clone();
+                for key in unit.postponed.keys() {
+                    waiting.add(key);
+                    own.insert(key.clone(), true);
+                }
+                values = merge::shallow(values, own);
                 keys = merge::shallow(keys, file.keys.clone());
                 data = merge::only_maps(data, unit.data().clone());
                 Value::Map(data.clone()).check_extent()?;
@@ -312,19 +334,10 @@ impl Context<'_> {
 pub(super) fn repeat_reads(reads: &Reads, data: &Map) {
     for path in &reads.0 {
         // Measuring a map or list uses all of it.
-        match privacy::read(data, path) {
+        match hiera::read(data, path) {
             Some(Value::List(items)) => items.iter().for_each(|item| _ = item.extent()),
             value => _ = value.map(|value| value.extent()),
         }
-    }
-}
-
-/// Whether an expression would fail in this way with any data.
-pub(super) fn is_in_code(error: &Error) -> bool {
-    match error.kind() {
-        Kind::Expr(ExprFault::UnknownName(..)) => true,
-        Kind::Expr(fault) => fault.code().starts_with("syntax"),
-        _ => false,
     }
 }
 
@@ -334,13 +347,17 @@ fn try_now(
     data: Option<&Map>,
     inputs: &Inputs<'_>,
     fuel: &Fuel,
+    privacy: &mut Privacy,
 ) -> Option<Value> {
     let world = sandbox(data, inputs, &Rc::default());
     let env = Env::timed(&world, inputs.host);
     let mut evaluate = |_, text: &str| {
-        let value = env.data_value(text, fuel).ok();
+        let mut value = env.data_value(text, fuel);
+        if privacy.reads_secret("", text, &world) {
+            value = privacy.guard(text, value);
+        }
         let has_nil = !world.take_nils().is_empty();
-        Ok(value.filter(|_| !has_nil).unwrap_or_default())
+        Ok(value.ok().filter(|_| !has_nil).unwrap_or_default())
     };
     written.part.expand("", written.key, &mut evaluate).ok()
 }

@@ -82,6 +82,52 @@ impl Reads {
     fn add_all(&mut self) {
         self.0.insert(Vec::new());
     }
+
+    /// Records the data path in a member chain such as `.a?.b["c"]`, and returns the remaining
+    /// text.
+    fn members<'t>(&mut self, mut rest: &'t str) -> &'t str {
+        let mut path = Vec::new();
+        while let Some((name, after)) = member(rest) {
+            // Stop at a method call, or at a name that is partly computed by a template.
+            if after.starts_with('(') || after.starts_with("[[") {
+                break;
+            }
+            path.push(name.into());
+            rest = after;
+        }
+        self.0.insert(path);
+        rest
+    }
+
+    /// Records the data path passed to `lookup`, up to the first component that is not a plain
+    /// name.
+    fn lookup<'t>(&mut self, arguments: &'t str) -> &'t str {
+        let Some((path, rest)) = first_argument(arguments) else {
+            self.add_all();
+            return arguments;
+        };
+        let mut names: Vec<&str> = path.split(['.', '|']).collect_small();
+        if rest.trim_start().starts_with('+') {
+            names.pop();
+        }
+        let is_plain =
+            |name: &&str| !name.is_empty() && name.chars().all(|it| is_of_name(it) || it == '-');
+        let mut names = names.into_iter().take_while(is_plain);
+        if matches!(names.next(), Some("data" | "Data") | None) {
+            self.0.insert(names.map(String::from).collect_small());
+        }
+        rest
+    }
+}
+
+/// Parses a leading `.a`, `?.a` or `["a"]` into the member name and the remaining text.
+fn member(text: &str) -> Option<(&str, &str)> {
+    let text = text.strip_prefix('?').unwrap_or(text);
+    if let Some(index) = text.strip_prefix('[').or(text.strip_prefix(".[")) {
+        let (name, rest) = quoted(index)?;
+        return Some((name, rest.strip_prefix(']')?));
+    }
+    Some(split_name(text.strip_prefix('.')?)).filter(|(name, _)| !name.is_empty())
 }
 
 /// Which parts of a text are expressions or actions.

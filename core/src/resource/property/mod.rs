@@ -432,7 +432,8 @@ pub(crate) fn check_default_ensure(
 
 #[cold]
 fn needed(block: &Block<'_>, key: &str, schema: Schema) -> Error {
-    block.fault(key, format!("{key} is required{}", schema.choice(": ")))
+    let text = format!("{key} is required{}", schema.choice(": "));
+    block.fault(key, text).requiring(key)
 }
 
 /// The requested `ensure` value, for events. [`PropertyType::NONE`] is shown as empty text, so in

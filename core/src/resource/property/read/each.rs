@@ -102,7 +102,8 @@ impl Block<'_> {
             }
             (None, None) => Each::Omitted,
             (Some(Value::Map(_)) | None, Some(_)) => {
-                return Err(self.fault("each_from", "`each_from` needs a list in `each`"));
+                let text = "`each_from` needs a list in `each`";
+                return Err(self.fault("each_from", text).needing(&["each"]));
             }
             (Some(other), _) => {
                 let text = format!(

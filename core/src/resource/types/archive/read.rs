@@ -27,7 +27,10 @@ pub(super) fn check(read: &Archive, name: &str, block: &Block<'_>) -> Result<()>
         check_path(key, path, block)?;
     }
     if read.cleanup && (read.extract_parent.is_none() || read.creates.is_none()) {
-        return Err(block.fault("cleanup", "`cleanup` needs `extract_parent` and `creates`"));
+        let text = "`cleanup` needs `extract_parent` and `creates`";
+        return Err(block
+            .fault("cleanup", text)
+            .needing(&["extract_parent", "creates"]));
     }
     if read.ensure == Ensure::Absent {
         return Ok(());
@@ -36,7 +39,8 @@ pub(super) fn check(read: &Archive, name: &str, block: &Block<'_>) -> Result<()>
         return Err(block.fault("strip", "`strip` cannot be negative"));
     }
     if read.strip.is_some() && read.extract_parent.is_none() {
-        return Err(block.fault("strip", "`strip` needs `extract_parent`"));
+        let text = "`strip` needs `extract_parent`";
+        return Err(block.fault("strip", text).needing(&["extract_parent"]));
     }
     check_address(read.url.as_str(), name, block)?;
     download::check_headers(&read.headers, block)

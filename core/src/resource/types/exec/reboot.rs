@@ -95,7 +95,8 @@ pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>
     }
     let text = "`reboots` needs `refreshonly`, `onlyif`, `unless` or `control`, or each run would \
                 reboot";
-    Err(block.fault("reboots", text))
+    let guards = &["refreshonly", "onlyif", "unless", "control"];
+    Err(block.fault("reboots", text).needing(guards))
 }
 
 /// Whether `ccm ensure` has generated the resource.

@@ -77,7 +77,8 @@ impl File<Field<Text>> {
                 .clashing_with(&["ensure", "source"]));
         }
         if self.into.is_some() && self.ensure == Ensure::Present && self.content.is_none() {
-            return Err(block.fault("into", "`into: block` needs `content`"));
+            let text = "`into: block` needs `content`";
+            return Err(block.fault("into", text).needing(&["content"]));
         }
         let has_no_effect = self.content.is_some() || (self.source.is_some() && !self.recurse);
         if self.ensure == Ensure::Directory && has_no_effect {
@@ -99,6 +100,7 @@ impl File<Field<Text>> {
             if self.part != Some(Part::Words) {
                 return Err(block
                     .fault("variable", "`variable` needs `into: words`")
+                    .needing(&["into"])
                     .clashing_with(&["into"]));
             }
             if !words::is_variable(name) {
@@ -110,6 +112,7 @@ impl File<Field<Text>> {
             return match self.values {
                 Some(_) => Err(block
                     .fault("values", "`values` needs `into: ini`, `json` or `words`")
+                    .needing(&["into"])
                     .clashing_with(&["into"])),
                 None => Ok(()),
             };
@@ -138,7 +141,7 @@ impl File<Field<Text>> {
             }
         }
         let Some(values) = &mut self.values else {
-            return fault("into", "needs `values`");
+            return fault("into", "needs `values`").map_err(|error| error.needing(&["values"]));
         };
         // `template: false` was already applied while reading the values. Reset it, because a
         // rendered manifest escapes them as templates.
@@ -160,6 +163,7 @@ impl File<Field<Text>> {
                     "checksum",
                     "`checksum` needs a `source` that is a single file",
                 )
+                .needing(&["source"])
                 .clashing_with(&["ensure", "source"]));
         }
         self.headers
@@ -172,12 +176,18 @@ impl File<Field<Text>> {
         if self.purge && (!self.recurse || self.source.is_none()) {
             let text =
                 "`purge` needs a `source` that contains the files to keep, and `recurse: true`";
-            return Err(block.fault("purge", text).clashing_with(&["recurse"]));
+            return Err(block
+                .fault("purge", text)
+                .needing(&["source", "recurse"])
+                .clashing_with(&["recurse"]));
         }
         let has_task = self.source.is_some() || self.owner.is_some() || self.group.is_some();
         if self.recurse && (self.ensure != Ensure::Directory || !has_task) {
             let text = "`recurse` needs `ensure: directory`, and `source`, `owner` or `group`";
-            return Err(block.fault("recurse", text).clashing_with(&["ensure"]));
+            return Err(block
+                .fault("recurse", text)
+                .needing(&["ensure", "source", "owner", "group"])
+                .clashing_with(&["ensure"]));
         }
         if let Some(pattern) = self.keep.iter().find(|it| keep::is_unsupported(it)) {
             let text = format!("`keep` supports *, ? and [a-z], found {pattern}");
@@ -186,6 +196,7 @@ impl File<Field<Text>> {
         if !self.keep.is_empty() && !self.purge {
             return Err(block
                 .fault("keep", "`keep` needs `purge: true`")
+                .needing(&["purge"])
                 .clashing_with(&["purge"]));
         }
         Ok(())

@@ -199,7 +199,8 @@ impl Resource for Line {
             read.matches = Matches::All;
         }
         if read.backrefs == Some(true) && read.pattern.is_none() {
-            return Err(block.fault("backrefs", "`backrefs` needs a `pattern`"));
+            let text = "`backrefs` needs a `pattern`";
+            return Err(block.fault("backrefs", text).needing(&["pattern"]));
         }
         let known = read.line.as_ref().and_then(|line| line.0.known());
         known.map_or(Ok(()), |line| {

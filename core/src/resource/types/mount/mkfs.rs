@@ -37,6 +37,7 @@ pub(super) fn check(mount: &Mount, block: &Block<'_>) -> Result<()> {
     };
     Err(block
         .fault("mkfs", text)
+        .needing(&["device", "fstype"])
         .clashing_with(&["device", "fstype"]))
 }
 

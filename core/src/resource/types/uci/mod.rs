@@ -181,7 +181,7 @@ impl Resource for Uci {
         if read.purge {
             let text = "`purge` needs a resource name that selects all sections of a type, such as \
                  firewall.@redirect";
-            return Err(block.fault("purge", text));
+            return Err(block.fault("purge", text).needing(&["name"]));
         }
         let Some(path) = Path::parse(name) else {
             let mut text =
@@ -261,7 +261,7 @@ impl Resource for Uci {
             ),
             (None, _) => return Ok(()),
         };
-        Err(block.fault(key, text))
+        Err(block.fault(key, text).needing(&["name"]))
     }
 
     fn render(&mut self, common: &Common, _: &Env<'_>) -> Result<()> {

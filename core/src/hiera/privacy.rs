@@ -7,14 +7,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
+use crate::error::{Error, Kind, Result};
+use crate::expr;
 use crate::host::Host;
-use crate::manifest::Inputs;
+use crate::render::{World, expressions};
 use crate::text::scan::is_word;
 use crate::text::secret::Secrets;
 use crate::value::{Map, NameMap, NameSet, Text, Value, json, show};
 
-/// The secrets among the values of one manifest.
-pub(super) struct Privacy {
+/// The secrets among the values of one manifest or file.
+#[derive(Default)]
+pub(crate) struct Privacy {
     known: Secrets,
     /// The data of private files. It also has the values that are too short for redaction.
     private_data: Map,
@@ -29,32 +32,61 @@ pub(super) struct Privacy {
 }
 
 impl Privacy {
-    pub(super) fn new(inputs: &Inputs<'_>) -> Self {
-        let private_data = inputs.external().and_then(Map::private);
+    /// `external` is the data of `secrets` and `--hiera`.
+    pub(crate) fn new(host: &dyn Host, external: Option<&Map>) -> Self {
         Self {
-            known: inputs.host.private_values(),
-            private_data: private_data.cloned().unwrap_or_default(),
-            built: NameSet::default(),
-            copied: NameSet::default(),
-            copied_keys: NameSet::default(),
-            cache: NameMap::default(),
+            known: host.private_values(),
+            private_data: external.and_then(Map::private).cloned().unwrap_or_default(),
+            ..Self::default()
         }
     }
 
-    /// Whether the document `reader` gets a secret if it reads `path` in `data`.
-    pub(super) fn is_secret(&mut self, reader: &str, path: &[String], data: &Map) -> bool {
+    /// Whether a template of the document `reader` reads a secret of any variable in `world`.
+    pub(crate) fn reads_secret(&mut self, reader: &str, template: &str, world: &World) -> bool {
         if self.known.is_empty() && self.private_data.is_empty() {
             return false;
         }
+        let mut is_secret = false;
+        for (variable, value) in world.variables() {
+            let Value::Map(map) = value else { continue };
+            // An outline gathers no facts, and does not count as a read.
+            let map = if *variable == DATA {
+                map
+            } else {
+                map.outline()
+            };
+            for path in paths_in(template, variable) {
+                is_secret |= self.is_secret(reader, variable, &path, map);
+            }
+        }
+        is_secret
+    }
+
+    /// Notes the result of a template that reads a secret. An error is replaced, since it may quote
+    /// what the template has made of the secret.
+    pub(crate) fn guard(&mut self, template: &str, result: Result<Value>) -> Result<Value> {
+        match &result {
+            Ok(value) => self.add(template, value),
+            Err(error) if error.is_in_code() || matches!(error.kind(), Kind::Limit(_)) => {}
+            Err(_) => {
+                let text = "an expression failed (not shown because it reads a secret)";
+                return Err(Error::invalid(text));
+            }
+        }
+        result
+    }
+
+    /// Whether `reader` gets a secret if it reads `path` in `data`, the value of `variable`.
+    fn is_secret(&mut self, reader: &str, variable: &str, path: &[String], data: &Map) -> bool {
         let Some(value) = read(data, path) else {
             return false;
         };
-        let name = [reader, &path.join("\0")].join("\0");
+        let name = [reader, variable, &path.join("\0")].join("\0");
         if let Some(is_secret) = self.cache.get(&name) {
             return *is_secret;
         }
         let mut private = NameSet::default();
-        let own = read(&self.private_data, path).filter(|_| !path.is_empty());
+        let own = read(&self.private_data, path).filter(|_| variable == DATA && !path.is_empty());
         visit_lines(&own.clone().unwrap_or_default(), &mut |line| {
             private.add(line)
         });
@@ -85,8 +117,7 @@ impl Privacy {
         is_secret
     }
 
-    /// Notes the result of a template that reads a secret.
-    pub(super) fn add(&mut self, template: &str, result: &Value) {
+    fn add(&mut self, template: &str, result: &Value) {
         for literal in template
             .lines()
             .chain(template.split(['\'', '"']))
@@ -110,14 +141,25 @@ impl Privacy {
     }
 
     /// Gives the new secrets to the host. One call for all of them sorts its list only once.
-    pub(super) fn publish(&self, host: &dyn Host) {
+    pub(crate) fn publish(&self, host: &dyn Host) {
         let lines: Vec<Value> = self.built.iter().cloned().map(Value::Text).collect_small();
         host.add_private(&Value::list(lines));
     }
 }
 
+/// The paths in a `variable` that the expressions of a template read.
+pub(crate) fn paths_in(template: &str, variable: &str) -> Vec<Vec<String>> {
+    let mut paths = Vec::new();
+    for found in expressions(template).unwrap_or_default() {
+        for read in expr::reads(template.get(found.inner).unwrap_or(""), variable) {
+            paths.push(read.path);
+        }
+    }
+    paths
+}
+
 /// The value at `path`, or the list that the path leads into.
-pub(super) fn read(data: &Map, path: &[String]) -> Option<Value> {
+pub(crate) fn read(data: &Map, path: &[String]) -> Option<Value> {
     let mut value = &Value::Map(data.clone());
     for key in path {
         let Value::Map(map) = value else { break };
@@ -149,3 +191,5 @@ fn visit_keys(value: &Value, visit: &mut dyn FnMut(&str)) {
         visit_keys(item, visit);
     }
 }
+
+const DATA: &str = "Data";
