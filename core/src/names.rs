@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::span::Site;
 use crate::value::{Map, Text, Value};
 
@@ -122,8 +122,8 @@ pub enum Notice<'a> {
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
     Needed,
-    /// Code that `strict` does not refuse, with the text of the warning.
-    Plain(&'static str),
+    /// Code that `strict` does not refuse, with the text and the name of the warning.
+    Plain(&'static str, Lint),
     /// Code that right templates have too, with the text of the warning.
     Warning(&'static str),
     /// Code with evidence of a slip, with the text of the warning.
@@ -153,7 +153,7 @@ impl<'a> Notice<'a> {
         };
         if let Value::Text(other) = other {
             if is_line_of(text, other) || is_line_of(other, text) {
-                return Some(Self::Plain(FINAL_BREAK));
+                return Some(Self::Plain(FINAL_BREAK, Lint::FinalLineBreak));
             }
             let is_near = text.len() <= 24 && text.eq_ignore_ascii_case(other) && text != other;
             return is_near.then_some(Self::OtherCase(text));
@@ -167,7 +167,7 @@ impl<'a> Notice<'a> {
     pub(crate) fn of_order(left: &str, right: &str) -> Option<Self> {
         let mut pairs = numbers(left).zip(numbers(right));
         let (one, other) = pairs.find(|(one, other)| one != other)?;
-        (one.cmp(&other) != left.cmp(right)).then_some(Self::Plain(TEXT_ORDER))
+        (one.cmp(&other) != left.cmp(right)).then_some(Self::Plain(TEXT_ORDER, Lint::TextOrder))
     }
 }
 

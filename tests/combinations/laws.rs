@@ -163,6 +163,7 @@ pub(crate) fn is_the_same_when_rewritten(machine: &mut impl Machine, site: &Site
         ("in loops", site, Site::in_loops as fn(&Site) -> Site),
         ("in children", &plain, Site::in_children),
         ("with built names", site, Site::with_built_names),
+        ("with allowed warnings", site, Site::with_allowed_warnings),
     ] {
         let (site, run) = without_failures(machine, site, Mode::Plain);
         let expected = machine.state();

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use ccm_core::error::Lint;
 use serde_json::{Map, Value, json};
 
 /// What a seed gives.
@@ -185,6 +186,16 @@ impl Site {
                     value = format!("{{{{ Data.{key} }}}}");
                 }
                 resource.set("name", json!(value));
+            }
+            true
+        })
+    }
+
+    /// The same resources, of which every second one allows all plain warnings.
+    pub(crate) fn with_allowed_warnings(&self) -> Self {
+        self.rewritten(|at, resource| {
+            if at % 2 == self.seed as usize % 2 {
+                resource.set("allow_warnings", json!(Vec::from_iter(Lint::names())));
             }
             true
         })

@@ -19,6 +19,18 @@ fn commands_flags_properties_and_keys_stay() {
 }
 
 #[test]
+fn the_names_of_warnings_stay() {
+    let names = Vec::from_iter(include_str!("warnings.txt").lines()).join(", ");
+    let manifest = format!("ccm: {{allow_warnings: [{names}], resources: [exec: [id: {{}}]]}}");
+    let script = r#""$0" check --json - <<<"$1""#;
+    let found: Value = serde_json::from_str(&bash(&["-c", script, &ccm(), &manifest])).unwrap();
+    assert!(
+        found["ok"] == true && found["warnings"] == Value::Array(Vec::new()),
+        "{found}"
+    );
+}
+
+#[test]
 #[ignore = "needs mounts, netns, ip, nats-server"]
 fn metrics_and_json_fields_stay() {
     for release in tried(&RELEASES) {

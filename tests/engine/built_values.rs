@@ -216,6 +216,32 @@ const HOME: &str = "data: {home: '/home/${ Data.login }', login: pi}";
 const TOKEN: &str = r#"{"token": "canary-4471"}"#;
 
 #[test]
+fn each_rule_of_the_reference_holds_for_its_example() {
+    let rows = include_str!("../../docs/reference/data.md").lines();
+    let mut count = 0;
+    for row in rows.map(|row| Vec::from_iter(row.split(" | "))) {
+        let [number, _, example, result] = row[..] else {
+            continue;
+        };
+        if number != format!("| {}", count + 1) {
+            continue;
+        }
+        let mut site = Site::default();
+        for source in Vec::from_iter(example.split('`')).chunks_exact(2) {
+            let text = format!("data: {}", source[1]);
+            match source[0].trim_matches([',', ' ']) {
+                "m" => site.top = text,
+                "hiera" => site.hiera = map(&source[1].replace('{', "{\"").replace(':', "\":")),
+                file => site.files.push((file, text.leak())),
+            }
+        }
+        site.warnings_with("a", result.trim_matches(['`', ' ', '|']));
+        count += 1;
+    }
+    assert_eq!(count, 10);
+}
+
+#[test]
 fn the_written_order_does_not_matter() {
     let mut entries = [
         "b: 1",

@@ -68,7 +68,7 @@ fn apply(site: &Site, host: &mut Memory) -> Vec<String> {
     let mut told = Told::default();
     told.notes
         .extend(check.findings().map(|found| found.error.to_string()));
-    told.notes.extend(check.warnings().map(String::from));
+    told.notes.extend(check.warnings().map(ToString::to_string));
     let mut session = Session::memory(host);
     let plan = Plan::read(&loaded, &run, host, &session).unwrap();
     host.forget();

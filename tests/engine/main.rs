@@ -2,6 +2,7 @@
 //! middle.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
+mod allowed_warnings;
 mod batches;
 mod built_values;
 mod capture;

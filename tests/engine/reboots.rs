@@ -181,7 +181,7 @@ fn a_plain_reboot_and_doubtful_tries_get_a_plain_warning() {
         let (plan, _) = site
             .plan(&Session::memory(host), Mode::default(), host)
             .unwrap();
-        let has_warning = plan.warnings.iter().any(ccm_core::Error::is_plain);
+        let has_warning = plan.warnings.iter().any(|warning| warning.lint().is_some());
         assert_eq!(has_warning, warns, "{properties}");
     }
 }

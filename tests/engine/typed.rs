@@ -90,12 +90,13 @@ fn manifests(kind: &Type, property: &Property, value: &str, data: &str) -> [Stri
     })
 }
 
-/// All properties but those that make several resources of one.
+/// All properties but those that make several resources of one, and the literal names of warnings.
 fn all() -> impl Iterator<Item = (&'static Type, &'static Property)> {
     TYPES
         .iter()
         .flat_map(|kind| kind.properties().map(move |property| (kind, property)))
         .filter(|(_, property)| !property.name.starts_with("each"))
+        .filter(|(_, property)| property.name != "allow_warnings")
 }
 
 fn is_text(property: &Property) -> bool {

@@ -119,8 +119,12 @@ impl Check {
                 list.push((*manifest, finding));
             }
         }
-        for text in checks.iter().flat_map(|(_, check)| check.warnings()) {
-            problem::warn(console, &Error::invalid(text));
+        let mut warnings = Vec::new();
+        for (manifest, check) in &checks {
+            for warning in check.warnings() {
+                problem::warn(console, warning);
+                warnings.push((*manifest, warning));
+            }
         }
         let mut dropped = None;
         if cfg!(feature = "since")
@@ -133,7 +137,7 @@ impl Check {
         if self.json {
             console
                 .out
-                .text(&self.as_json(&mistakes, &unchecked, dropped, console)?);
+                .text(&self.as_json(&mistakes, &unchecked, &warnings, dropped, console)?);
         } else {
             self.show(&mistakes, &unchecked, console);
         }
@@ -293,23 +297,35 @@ impl Check {
         &self,
         mistakes: &[Found<'_>],
         unchecked: &[Found<'_>],
+        warnings: &[(&str, &Error)],
         dropped: Option<&[Dropped]>,
         console: &Console,
     ) -> Result<String> {
-        let record = |&(manifest, finding): &Found<'_>| {
+        let with_position = |manifest: &str, error: &Error| {
             let mut record = Map::new();
             if !self.more.is_empty() {
                 record.insert("manifest", manifest);
             }
-            let message = console.private.message(&finding.error);
+            let message = console.private.message(error);
             record.insert("message", &*hide_credentials(&message));
-            let files = self.files(&finding.machines).into_iter().map(Value::from);
-            record.insert("facts", files.collect_small::<Vec<_>>());
-            if let Some(site) = problem::places(&finding.error).first() {
+            if let Some(site) = problem::places(error).first() {
                 let position = site.position();
                 record.insert("file", &*hide_credentials(site.source.name()));
                 record.insert("line", u64::from(position.line));
                 record.insert("column", u64::from(position.column));
+            }
+            record
+        };
+        let record = |&(manifest, finding): &Found<'_>| {
+            let mut record = with_position(manifest, &finding.error);
+            let files = self.files(&finding.machines).into_iter().map(Value::from);
+            record.insert("facts", files.collect_small::<Vec<_>>());
+            Value::Map(record)
+        };
+        let warning = |&(manifest, warning): &(&str, &Error)| {
+            let mut record = with_position(manifest, warning);
+            if let Some(lint) = warning.lint() {
+                record.insert("name", lint.name());
             }
             Value::Map(record)
         };
@@ -328,6 +344,10 @@ impl Check {
         result.insert(
             "mistakes",
             mistakes.iter().map(record).collect_small::<Vec<_>>(),
+        );
+        result.insert(
+            "warnings",
+            warnings.iter().map(warning).collect_small::<Vec<_>>(),
         );
         result.insert("not_checked", unchecked.collect_small::<Vec<_>>());
         if cfg!(feature = "since")

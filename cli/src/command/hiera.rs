@@ -166,9 +166,7 @@ impl Parse {
         let (overrides, origins) = self.overrides(&host, console)?;
         resolved.overlay(overrides);
         resolved.warn_of_skipped_rules();
-        for warning in &resolved.warnings {
-            problem::warn(console, warning);
-        }
+        problem::warn_unless_allowed(console, &resolved.warnings, document.source());
         describe_levels(console, &resolved.levels);
         resolved.enforce()?;
         if self.explain {

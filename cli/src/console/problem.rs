@@ -11,8 +11,9 @@ use std::borrow::Cow;
 use ccm_core::Error;
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::Accounts;
+use ccm_core::manifest::allowed_by;
 use ccm_core::resource::excerpt::secret_from;
-use ccm_core::span::Site;
+use ccm_core::span::{Site, Source};
 use ccm_core::text::secret::{REDACTED, hide_credentials};
 use ccm_platform::Linux;
 use ccm_platform::remote::received;
@@ -78,6 +79,17 @@ pub(crate) fn suggest_sudo(console: &Console, errors: &[String]) {
 /// Logs a non-fatal error as a warning.
 pub(crate) fn warn(console: &Console, error: &Error) {
     report(console, Level::Warn, error);
+}
+
+/// Logs the warnings about a whole run, except for those that its top `manifest` allows.
+pub(crate) fn warn_unless_allowed(console: &Console, warnings: &[Error], manifest: &Source) {
+    if warnings.is_empty() {
+        return;
+    }
+    let allowed = allowed_by(manifest);
+    for warning in warnings.iter().filter(|warning| !allowed.hides(warning)) {
+        warn(console, warning);
+    }
 }
 
 /// Logs `error` to standard error. Source excerpts are included only on a terminal.

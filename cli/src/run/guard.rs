@@ -9,7 +9,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use ccm_core::error::{Cause, Kind};
+use ccm_core::error::{Allowed, Cause, Kind, Lint};
 use ccm_core::span::Source;
 use ccm_core::text::address::is_remote;
 use ccm_core::text::secret::hide_credentials;
@@ -191,7 +191,13 @@ impl Guard {
     ///
     /// If the version cannot be recorded, the bundle is refused: otherwise an attacker who can fill
     /// the disk could replay an older bundle. A machine that cannot store anything is an exception.
-    pub(crate) fn record(&self, identity: &str, host: &mut Linux, console: &Console) -> Result<()> {
+    pub(crate) fn record(
+        &self,
+        identity: &str,
+        allowed: Allowed,
+        host: &mut Linux,
+        console: &Console,
+    ) -> Result<()> {
         let mut loaded = self.loaded.borrow_mut();
         let Some(at) = loaded.iter().position(|(known, ..)| known == identity) else {
             return Ok(());
@@ -201,12 +207,15 @@ impl Guard {
         // loaded.
         self.check_version(&name, version)?;
         let Err(error) = state::write_record(&file(&name), &version, host) else {
-            if state::loses_at_boot(&file(&name)) {
+            if state::loses_at_boot(&file(&name)) && !allowed.has(Lint::VersionInRam) {
                 let text = format!(
                     "the version of bundle {name} is recorded only in RAM, so an older bundle is \
                      accepted after a boot: put the state directory's `bundles` on a disk"
                 );
-                problem::warn(console, &Error::invalid(text));
+                problem::warn(
+                    console,
+                    &Error::invalid(text).into_plain(Lint::VersionInRam),
+                );
             }
             return Ok(());
         };

@@ -12,11 +12,13 @@ use std::sync::{Arc, OnceLock};
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Session;
+use ccm_core::error::Lint;
 use ccm_core::host::Processes;
 use ccm_core::value::{LazyMap, Map, NameMap, NameSet, Shape, Value};
 use ccm_platform::Linux;
 
-use crate::console::logger::{Console, Level};
+/// Shows a plain warning, unless the top manifest allows it.
+type Warn<'a> = dyn Fn(Lint, &str) + 'a;
 
 /// Returns the same variables, prepared for [`warn_of_references`].
 pub(super) fn track_environ(environ: Map, with_references: &NameSet) -> Map {
@@ -51,35 +53,39 @@ fn below<'a>(map: &'a Map, path: &[&str]) -> Option<&'a Map> {
 }
 
 /// Warns if the manifest of an image has taken the build machine for its target.
-pub(super) fn warn_of_builder(facts: &Value, host: &Linux, console: &Console) {
+pub(super) fn warn_of_builder(facts: &Value, host: &Linux, warn: &Warn<'_>) {
     let mut read = facts.as_map().map(Map::keys_read).unwrap_or_default();
     read.retain(|path| !NAMES.iter().any(|name| path.ends_with(name)));
-    let text = match read[..] {
-        [] => return,
-        [OFFLINE] if !host.is_in_chroot() => return,
-        [OFFLINE] => "the fact offline is not set in a chroot, so commands for a running system \
-                      reach the machine around it: for an image, use `ccm apply --not-booted`"
-            .to_owned(),
-        _ => format!(
-            "these facts describe the running machine, and not the system that is being prepared: \
-             {}. If that system is for another machine, set them with --fact or --facts",
-            read.join(", ")
+    match read[..] {
+        [] => {}
+        [OFFLINE] if !host.is_in_chroot() => {}
+        [OFFLINE] => warn(
+            Lint::ChrootOffline,
+            "the fact offline is not set in a chroot, so commands for a running system reach the \
+             machine around it: for an image, use `ccm apply --not-booted`",
         ),
-    };
-    console.diagnose(Level::Warn, &text, &[]);
+        _ => {
+            let text = format!(
+                "these facts describe the running machine, and not the system that is being \
+                 prepared: {}. If that system is for another machine, set them with --fact or --facts",
+                read.join(", ")
+            );
+            warn(Lint::BuilderFacts, &text);
+        }
+    }
 }
 
-pub(super) fn warn_of_references(environ: &Map, console: &Console) {
+pub(super) fn warn_of_references(environ: &Map, warn: &Warn<'_>) {
     for name in environ.keys_read() {
         let text = format!(
             ".env: {name} refers to another variable, which ccm does not expand: write the whole \
              value, or put it in single quotes if the $ is meant"
         );
-        console.diagnose(Level::Warn, &text, &[]);
+        warn(Lint::EnvReference, &text);
     }
 }
 
-pub(super) fn warn_of_old_name(facts: &Value, session: &Session, console: &Console) {
+pub(super) fn warn_of_old_name(facts: &Value, session: &Session, warn: &Warn<'_>) {
     let Value::Map(facts) = facts else {
         return;
     };
@@ -95,7 +101,7 @@ pub(super) fn warn_of_old_name(facts: &Value, session: &Session, console: &Conso
                 "this run renames the machine, but has read the old name from \
                  Facts.host.info.{key}: take the new name from Data, or run ccm again"
             );
-            console.diagnose(Level::Warn, &text, &[]);
+            warn(Lint::OldHostname, &text);
         }
     }
 }

@@ -201,8 +201,8 @@ impl<'a> Setup<'a> {
         {
             self.require_no_mistake(loaded, session, run, loader)?;
         }
-        for warning in run.overlay.iter().flat_map(|overlay| &overlay.warnings) {
-            problem::warn(self.console, warning);
+        if let Some(overlay) = &run.overlay {
+            problem::warn_unless_allowed(self.console, &overlay.warnings, &loaded.source);
         }
         let plan = plan.map_err(|error| match loader {
             Some(loader) => self.suggest_check(error, loaded, run, loader),
@@ -211,9 +211,7 @@ impl<'a> Setup<'a> {
         let mut shown = NameSet::default();
         for warning in &plan.warnings {
             // The check does not see what depends on the files of the machine.
-            if loader.is_some() && plan.is_strict() && !warning.is_plain() {
-                return Err(warning.copy().doing("strict"));
-            }
+            warning.tolerate(loader.is_some() && plan.is_strict())?;
             if shown.insert(warning.to_string().into()) {
                 problem::warn(self.console, warning);
             }
@@ -421,9 +419,12 @@ impl<'a> Setup<'a> {
         self.select(&plan, &run, loader, session)?;
         self.begin_undo((&plan, &run), loader, session, lock.as_ref())?;
         if self.options.changes() {
-            loader
-                .guard
-                .record(&loaded.identity, &mut self.host, self.console)?;
+            loader.guard.record(
+                &loaded.identity,
+                plan.allowed(),
+                &mut self.host,
+                self.console,
+            )?;
         }
         Ok((run, plan, lock))
     }
@@ -458,9 +459,14 @@ impl<'a> Setup<'a> {
         observer: &mut dyn Observer,
     ) -> (Summary, Option<Reboot>) {
         self.run_steps(plan, run, loader, &mut session, observer);
-        misleading::warn_of_references(&run.environ, self.console);
-        misleading::warn_of_old_name(&run.facts, &session, self.console);
-        misleading::warn_of_builder(&run.facts, &self.host, self.console);
+        let warn = &|lint, text: &str| {
+            if let Some(text) = plan.allowed().warning(lint, text) {
+                self.console.diagnose(Level::Warn, &text, &[]);
+            }
+        };
+        misleading::warn_of_references(&run.environ, warn);
+        misleading::warn_of_old_name(&run.facts, &session, warn);
+        misleading::warn_of_builder(&run.facts, &self.host, warn);
         self.find_unread(&session);
         let reboot = session.take_reboot();
         let summary = session.finish(&self.host);
@@ -502,7 +508,12 @@ impl<'a> Setup<'a> {
         };
         let begin = |identity: &str| {
             let guard = &loader.guard;
-            guard.record(identity, &mut host.companion(), self.console)
+            guard.record(
+                identity,
+                plan.allowed(),
+                &mut host.companion(),
+                self.console,
+            )
         };
         let registrar = Registrar {
             destination: self.options.destination,

@@ -4,6 +4,7 @@ use std::iter::successors;
 
 use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
+use ccm_core::error::Lint;
 use ccm_core::host::{FileKind, Files};
 use ccm_core::manifest::{SecretFile, Unsent, add_named_files};
 use ccm_core::remote::Origin;
@@ -153,13 +154,14 @@ impl Collection {
                      files/{{{{ Data.name }}}}, and do not list the file in .ccmignore"
                 ));
                 errors.push(if is_optional {
-                    error.into_plain()
+                    error.into_plain(Lint::UnsentFile)
                 } else {
                     error
                 });
             }
             lacking.insert(full.into());
         }
+        errors.retain(|error| !unsent.allowed.hides(error));
         Ok(errors)
     }
 

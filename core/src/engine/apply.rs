@@ -86,7 +86,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         let will_be_undone = !is_complete && stage.session.stops_at_failure();
         if !will_be_undone && !stage.session.is_rehearsal {
             stage.session.warn_of_late_changes(stage.observer);
-            ending::review(is_complete, stage);
+            ending::review(is_complete, plan.allowed(), stage);
         }
         if run.mode.changes() {
             if is_complete {

@@ -3,7 +3,7 @@
 use super::reboot::{Ending, Turn};
 use super::session::Refresh;
 use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
-use crate::error::Result;
+use crate::error::{Lint, Result};
 use crate::host::Host;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::system::volatile;
@@ -67,7 +67,9 @@ pub(super) fn make(
         change.warn(&text);
     }
     if taken.would.is_none() {
-        if let Some(text) = change.session.missed_change(resource, run.mode.noop) {
+        if let Some(text) = change.session.missed_change(resource, run.mode.noop)
+            && let Some(text) = resource.common.allowed.warning(Lint::OutsideChange, &text)
+        {
             change.warn(&text);
         }
         change.cancel(&*stage.host);
@@ -110,9 +112,10 @@ fn warn_of_sshd(
     announce::read_later(run, stage)?;
     let (known, host, title) = (&stage.session.known, &*stage.host, &event.title());
     let unread = unread.and_then(|path| sshd::unread_warning(&path, known, host));
-    let overridden = settings
-        .iter()
-        .filter_map(|setting| setting.warning(known, host));
+    let overridden = settings.iter().filter_map(|setting| {
+        let text = setting.warning(known, host)?;
+        resource.common.allowed.warning(Lint::SshdFirstValue, &text)
+    });
     for text in overridden.chain(unread) {
         stage.observer.note(&Note::Warning { title, text: &text });
     }

@@ -303,6 +303,7 @@ pub(super) fn call<'a>(common: &'a Common, wanted: &Apply, caller: &'a World) ->
     Call {
         lists,
         written: common.typed("data"),
+        allowed: common.allowed,
         caller,
     }
 }

@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::limit::MOST;
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Result};
 use crate::manifest::{Item, is_all_data};
 use crate::render::{Entry, Env, Known};
 use crate::resource::property::common::Condition;
@@ -56,6 +56,12 @@ impl<'a> Reader<'a> {
             reading,
             has_counted: false,
         }
+    }
+
+    /// The plain warnings that are not shown for an item.
+    pub(super) fn allowed(&self, item: &Item) -> Allowed {
+        self.reading
+            .allowed([Some(&item.body), item.defaults.as_ref()])
     }
 
     /// Expands the item at index `at`, and appends its resources to `all`.

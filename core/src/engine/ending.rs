@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::event::Properties;
 use super::{Event, Note, Run, Stage, Tally, pending};
-use crate::error::Error;
+use crate::error::{Allowed, Error};
 use crate::resource::known::FollowUp;
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
@@ -56,9 +56,9 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
 }
 
 /// Warns of the changes that are not in use, or that the next boot undoes.
-pub(super) fn review(is_complete: bool, stage: &mut Stage<'_>) {
+pub(super) fn review(is_complete: bool, allowed: Allowed, stage: &mut Stage<'_>) {
     let review = &stage.session.known.run.review;
-    for text in review.warnings(is_complete, &*stage.host) {
+    for text in review.warnings(is_complete, allowed, &*stage.host) {
         stage.observer.note(&Note::Fault(&Error::invalid(text)));
     }
 }

@@ -32,6 +32,7 @@ impl Stage<'_> {
             &*self.host,
             &mut warnings,
         )?;
+        warnings.retain(|warning| !resource.allowed.hides(warning));
         self.report_warnings(&warnings, plan.is_strict())
     }
 
@@ -41,9 +42,7 @@ impl Stage<'_> {
     /// With `is_strict`, the first warning that is not plain.
     pub(super) fn report_warnings(&mut self, warnings: &[Error], is_strict: bool) -> Result<()> {
         for warning in warnings {
-            if is_strict && !warning.is_plain() {
-                return Err(warning.copy().doing("strict"));
-            }
+            warning.tolerate(is_strict)?;
             if self.session.warned.insert(warning.to_string().into()) {
                 self.observer.note(&Note::Fault(warning));
             }

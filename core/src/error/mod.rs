@@ -12,6 +12,8 @@ use core::fmt;
 pub use gotmpl::GotmplFault;
 pub use hiera::HieraFault;
 pub use jet::JetFault;
+#[doc(hidden)]
+pub use lint::{Allowed, Lint};
 pub(crate) use missing::{Lack, LackKind};
 pub use render::RenderFault;
 pub use yaml::YamlFault;
@@ -22,6 +24,7 @@ pub mod expr;
 mod gotmpl;
 mod hiera;
 mod jet;
+mod lint;
 mod missing;
 mod render;
 mod yaml;
@@ -49,8 +52,8 @@ struct Inner {
     output: String,
     /// Whether this slip is only a warning, and not a mistake. `strict` still refuses it.
     is_warning: bool,
-    /// Whether this is a warning that changes no exit code, also with `strict`.
-    is_plain: bool,
+    /// The name of a plain warning, which changes no exit code, also with `strict`.
+    lint: Option<Lint>,
     /// The other properties that the wrong property does not go with.
     clashes: &'static [&'static str],
     /// The properties that the wrong property needs.
@@ -164,7 +167,7 @@ impl Error {
             property: None,
             output: String::new(),
             is_warning: false,
-            is_plain: false,
+            lint: None,
             clashes: &[],
             needs: &[],
             lacks_ensure: false,
@@ -324,16 +327,28 @@ impl Error {
     /// also with `strict`. A new check must use this level if a right manifest can meet it.
     #[must_use]
     #[doc(hidden)]
-    pub fn into_plain(mut self) -> Self {
-        self.0.is_plain = true;
+    pub fn into_plain(mut self, lint: Lint) -> Self {
+        self.0.lint = Some(lint);
         self
     }
 
-    /// Whether this is a warning that changes no exit code, also with `strict`.
+    /// The name of this warning, if it is plain.
     #[doc(hidden)]
     #[must_use]
-    pub fn is_plain(&self) -> bool {
-        self.0.is_plain
+    pub fn lint(&self) -> Option<Lint> {
+        self.0.lint
+    }
+
+    /// Applies the rule of `strict` to a warning about a manifest.
+    ///
+    /// # Errors
+    /// The warning, if the manifest `is_strict` and the warning is not plain.
+    #[doc(hidden)]
+    pub fn tolerate(&self, is_strict: bool) -> Result<()> {
+        if is_strict && self.lint().is_none() {
+            return Err(self.copy().doing("strict"));
+        }
+        Ok(())
     }
 
     /// Returns a copy of the error.
@@ -502,7 +517,7 @@ impl Error {
 }
 
 /// Prints the contexts (outermost first), the message, and the position in parentheses. Hints and
-/// the output of a failed command come last.
+/// the output of a failed command follow, and a plain warning ends with its name.
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for context in self.0.doing.iter().rev() {
@@ -517,7 +532,9 @@ impl fmt::Display for Error {
             (_, Some(site)) | (Some(site), None) => write!(f, " ({site})")?,
             (None, None) => {}
         }
-        f.write_str(&self.0.output)
+        f.write_str(&self.0.output)?;
+        self.lint()
+            .map_or(Ok(()), |lint| write!(f, " [{}]", lint.name()))
     }
 }
 

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Level, Part, Resolved};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::expr;
 use crate::render::{
     Env, Severity, TextKind, argument_warning, expressions, mistake_in, script_argument,
@@ -53,10 +53,11 @@ impl Resolved {
             self.warn_of_keys(item, source);
         }
         for entry in node.entries().unwrap_or_default() {
-            if let Some(mistake) = key_mistake(entry, source).filter(|_| self.warnings.len() < MOST)
+            if self.warnings.len() < MOST
+                && let Some((mistake, lint)) = key_mistake(entry, source)
             {
                 let warning = Error::invalid(mistake).at(source.at(entry.span));
-                self.warnings.push(warning.into_plain());
+                self.warnings.push(warning.into_plain(lint));
             }
             self.warn_of_keys(&entry.value, source);
         }
@@ -98,7 +99,7 @@ impl Resolved {
             let text = "a level sees facts, but no data: choose in the value, as in \
                         Data.sizes[Data.stage]";
             let warning = level.blame(Error::invalid(text));
-            self.warnings.push(warning.into_plain());
+            self.warnings.push(warning.into_plain(Lint::DataInLevel));
         }
     }
 
@@ -107,8 +108,8 @@ impl Resolved {
     pub(super) fn warn_of_misplaced_fact(&mut self, level: &Level<'_>, name: &str, env: &Env<'_>) {
         let warning = level.suggest(&format!("facts.{name}"), &format!("facts.host.info.{name}"));
         match env.world().slips.manifest {
-            Some(_) => env.slip(Severity::Plain, warning),
-            None => self.warnings.push(warning.into_plain()),
+            Some(_) => env.slip(Severity::Plain(Lint::LevelFact), warning),
+            None => self.warnings.push(warning.into_plain(Lint::LevelFact)),
         }
     }
 
@@ -123,21 +124,24 @@ impl Resolved {
         let slips = &env.world().slips;
         if let Some(warning) = level.misspelt_fact(env.world()) {
             if slips.len() == earlier {
-                env.slip(Severity::Plain, warning);
+                env.slip(Severity::Plain(Lint::LevelFact), warning);
             }
             slips.amend(earlier, &|slip| {
-                slip.severity = slip.severity.max(Severity::Plain)
+                if slip.severity == Severity::Silent {
+                    slip.severity = Severity::Plain(Lint::LevelFact);
+                }
             });
         }
         // `ccm hiera parse` has no manifest that would report the slips, so report them here.
         if slips.manifest.is_none() {
             for slip in slips.split_off(earlier) {
                 if slip.severity != Severity::Silent {
+                    let lint = slip.severity.lint().unwrap_or(Lint::LevelFact);
                     let warning = match slip.error.place() {
                         Some(_) => slip.error,
                         None => level.blame(slip.error),
                     };
-                    self.warnings.push(warning.into_plain());
+                    self.warnings.push(warning.into_plain(lint));
                 }
             }
         }
@@ -194,17 +198,18 @@ fn in_yaml(node: &Node, source: &Source) -> Option<String> {
     mistake_in(node, source)
 }
 
-fn key_mistake(entry: &Entry, source: &Source) -> Option<&'static str> {
+fn key_mistake(entry: &Entry, source: &Source) -> Option<(&'static str, Lint)> {
     let (key, written) = (&*entry.key, entry.span.of(source.text()));
     let is_number =
         |text: &str| text.starts_with(|first| matches!(first, '0'..='9' | '+' | '-' | '.'));
     if is_number(key) && is_number(written) && key != written {
-        return Some(CHANGED_NUMBER);
+        return Some((CHANGED_NUMBER, Lint::ChangedKey));
     }
-    (bytes::has(key, b'{') && use_of("Data", key).or(use_of("Facts", key)).is_some()).then_some(
+    (bytes::has(key, b'{') && use_of("Data", key).or(use_of("Facts", key)).is_some()).then_some((
         "a key in data is not evaluated, and keeps its braces: use a list of maps, and put the \
          expression into a value",
-    )
+        Lint::ExpressionInKey,
+    ))
 }
 
 /// Finds the first expression in `text` that refers to `Data`.

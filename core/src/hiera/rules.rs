@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::{DATA, Resolved, checks};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::names::Fuel;
 use crate::span::Site;
 use crate::value::{Map, Text, Value, refused_lookup};
@@ -121,7 +121,7 @@ impl Resolved {
                     value.kind()
                 );
                 let warning = Error::invalid(text).at(rule.site.clone());
-                self.warnings.push(warning.into_plain());
+                self.warnings.push(warning.into_plain(Lint::SkippedRule));
             }
         }
     }

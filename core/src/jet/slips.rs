@@ -8,7 +8,7 @@ use super::ast::{Expr, ExprKind, Set};
 use super::lexer::{Token, TokenKind};
 use super::render::Runtime;
 use super::value::Val;
-use crate::error::Result;
+use crate::error::{Lint, Result};
 use crate::names::{ITEM, KEY, Notice};
 use crate::span::Span;
 use crate::text::scan::is_word;
@@ -161,7 +161,9 @@ impl Runtime<'_> {
         let text = "a variable after half a delimiter is treated as plain text: complete the \
             delimiter, as in [[ name ]]; to keep the text, write [[ `TEXT` ]]";
         let found = self.template.parsed.half_action;
-        found.map_or(Ok(()), |span| self.notice(Notice::Plain(text), span))
+        found.map_or(Ok(()), |span| {
+            self.notice(Notice::Plain(text, Lint::HalfDelimiter), span)
+        })
     }
 
     /// Warns if a loop takes the index of a list for its entry.

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Display;
 
-use super::mistakes;
+use super::{allowed, mistakes};
 use crate::error::{Error, Result};
 use crate::span::{Site, Source, Span};
 use crate::value::{Text, Value};
@@ -91,7 +91,8 @@ pub struct Item {
 }
 
 pub(super) const TOP: [&str; 4] = ["data", "hierarchy", "overrides", "ccm"];
-pub(super) const CCM: [&str; 8] = [
+pub(super) const CCM: [&str; 9] = [
+    allowed::KEY,
     "pre_message",
     "post_message",
     "fail_on_error",
@@ -201,6 +202,7 @@ impl Document {
             warnings,
         )?;
         flag(ccm, "strict", &source)?;
+        warnings.extend(allowed::check(ccm, &source)?);
         Ok(Self {
             pre_message: message(ccm, "pre_message", &source)?,
             post_message: message(ccm, "post_message", &source)?,

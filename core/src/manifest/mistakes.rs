@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::document::{CCM, Items, NOT_NAMES, TOP};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::hints::{self, NAMES, PROPERTIES};
 use crate::parts::HAS_HINTS;
 use crate::render::whole_expression;
@@ -357,6 +357,6 @@ pub(super) fn lone_defaults(root: &Node, source: &Source) -> Option<Error> {
     Some(
         Error::invalid(text)
             .at(source.at(defaults.span))
-            .into_plain(),
+            .into_plain(Lint::LoneDefaults),
     )
 }

@@ -10,6 +10,7 @@
 //! `--hiera`. The rules of all sources are then checked against the result. `built` evaluates the
 //! values that read other values.
 
+pub(crate) mod allowed;
 mod built;
 mod document;
 mod given;
@@ -33,6 +34,8 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+#[doc(hidden)]
+pub use allowed::allowed_by;
 pub use document::{Document, Item, Items, Message, Resources, Unknown};
 pub(crate) use given::{GivenLists, is_all_data};
 #[doc(hidden)]
@@ -55,7 +58,7 @@ pub use unused_keys::misspelt_keys;
 
 use self::built::{Context, Unit};
 use self::overlay::Sources;
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Result};
 use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
@@ -109,6 +112,8 @@ pub(crate) struct Call<'a> {
     pub(crate) lists: GivenLists,
     /// The `data` as typed.
     pub(crate) written: Option<&'a Node>,
+    /// The warnings that the `apply` and its manifest allow.
+    pub(crate) allowed: Allowed,
     /// The world of the calling manifest.
     pub(crate) caller: &'a World,
 }
@@ -134,11 +139,7 @@ impl Manifest {
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
-        let slips = slips::begin(
-            &document,
-            inputs,
-            call.map(|call| call.caller.slips.clone()),
-        )?;
+        let slips = slips::begin(&document, inputs, call)?;
         let inherited = call.and_then(|call| call.caller.shared.clone());
         let before = inherited.clone().unwrap_or_default();
         let files = SharedFiles::beside(&document.yaml, &before, inputs, target.as_deref())?;

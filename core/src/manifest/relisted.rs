@@ -16,7 +16,7 @@ use super::reads::Reads;
 use super::shared::{SharedFile, Step};
 use super::suspects::{differ_at, differences, entries, find, insert};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::Files;
 use crate::render::{Layer, Severity, Shared, Suspect};
 use crate::value::{Map, NameSet, Value, merge};
@@ -193,7 +193,7 @@ fn add_outdated(path: &[String], value: &Value, error: &Error, to: &mut Vec<Rc<S
             path: path.to_vec(),
             used: Some(value.clone()),
             meant: None,
-            severity: Severity::Plain,
+            severity: Severity::Plain(Lint::RoleResetsValue),
             error: error.copy(),
         }));
     };
@@ -295,7 +295,7 @@ fn keep_suspects(shared: &mut Shared, inherited: &Shared, steps: &[Step<'_>], in
     };
     let reads_external = steps.iter().flat_map(|step| &step.reads.0).any(is_external);
     for suspect in &mut shared.suspects {
-        if (reads_external || suspect.severity > Severity::Plain)
+        if (reads_external || suspect.severity >= Severity::Warning)
             && suspect.used.as_ref() == find(&inherited.with_external, &suspect.path)
         {
             *suspect = Rc::new(Suspect {

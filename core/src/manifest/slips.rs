@@ -7,7 +7,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Document, Inputs, paths};
+use super::{Call, Document, Inputs, allowed, paths};
 use crate::error::{Error, Result};
 use crate::hiera;
 use crate::host::{Files, Host};
@@ -22,10 +22,13 @@ use crate::value::{Map, Value};
 pub(super) fn begin(
     document: &Document,
     inputs: &Inputs<'_>,
-    caller: Option<Rc<Slips>>,
+    call: Option<&Call<'_>>,
 ) -> Result<Rc<Slips>> {
+    let caller = call.map(|call| call.caller.slips.clone());
     let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
     slips.is_strict = document.is_strict();
+    let inherited = call.map(|call| call.allowed).unwrap_or_default();
+    slips.allowed = inherited.join(allowed::of_manifest(&document.yaml));
     if let Some(caller) = &slips.caller {
         slips.is_strict |= caller.is_strict;
         slips.ciphertext = caller.ciphertext.clone();
@@ -69,7 +72,7 @@ pub(crate) fn judge(
         }
         slip.error = placed(slip.error.copy(), site);
         match slip.severity {
-            Severity::Plain => slip.error = slip.error.copy().into_plain(),
+            Severity::Plain(lint) => slip.error = slip.error.copy().into_plain(lint),
             Severity::Warning => slip.error = slip.error.copy().into_warning(),
             Severity::Silent | Severity::Mistake | Severity::Error => {}
         }

@@ -14,7 +14,7 @@ use super::shared::{self, Step, picked};
 use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::collect::CollectSmall;
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::render::{Env, Layer, Severity, Shared, Slips, Suspect, Watch};
 use crate::span::Source;
 use crate::text::path;
@@ -37,7 +37,7 @@ pub(super) fn watch(
             && match &suspect.used {
                 // A mistake remains if the `apply` passes the same value to the role.
                 Some(used) => {
-                    value == Some(used) && (!is_given || suspect.severity > Severity::Plain)
+                    value == Some(used) && (!is_given || suspect.severity >= Severity::Warning)
                 }
                 None => !is_given,
             }
@@ -147,8 +147,8 @@ impl<'a> Search<'a> {
                     {
                         (true, true, _) => (Severity::Mistake, BY_SECRET),
                         (true, false, _) => (Severity::Mistake, BY_MANIFEST),
-                        (false, _, true) => (Severity::Plain, BY_ROLE),
-                        (false, _, false) => (Severity::Plain, BY_LATER_SOURCE),
+                        (false, _, true) => (Severity::Plain(Lint::RoleResetsValue), BY_ROLE),
+                        (false, _, false) => (Severity::Plain(Lint::EarlierValue), BY_LATER_SOURCE),
                     };
                     let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
                     let meant = find(&meant.data, &path).cloned();
@@ -237,7 +237,12 @@ impl<'a> Search<'a> {
                         let error = error.at(entry.site(&step.file.yaml));
                         insert(&mut lost, &path, meant.clone());
                         let meant = Some(meant.clone());
-                        suspects.push(self.suspect(path, meant, Severity::Plain, error));
+                        suspects.push(self.suspect(
+                            path,
+                            meant,
+                            Severity::Plain(Lint::RoleResetsValue),
+                            error,
+                        ));
                     }
                 }
             }
@@ -288,7 +293,12 @@ impl<'a> Search<'a> {
                         ));
                         let error = error.at(entry.site(file));
                         insert(&mut lost, &path, meant.cloned().unwrap_or_default());
-                        suspects.push(self.suspect(path, meant.cloned(), Severity::Plain, error));
+                        suspects.push(self.suspect(
+                            path,
+                            meant.cloned(),
+                            Severity::Plain(Lint::RoleResetsValue),
+                            error,
+                        ));
                     }
                 }
             }
@@ -337,7 +347,7 @@ impl<'a> Search<'a> {
                     ));
                     let error = error.at(file.site);
                     let Some(data) = paths.iter().find_map(|path| self.read(path)) else {
-                        warnings.push(error.into_plain());
+                        warnings.push(error.into_plain(Lint::UnloadedFile));
                         continue;
                     };
                     // Shared data would have come before this file, and secrets after all files.

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Result};
 use crate::span::Site;
 use crate::value::{NameMap, NameSet};
 
@@ -19,6 +19,9 @@ pub struct Unsent {
     /// The content of [`SENT_PATTERNS`](crate::text::address::SENT_PATTERNS), by absolute folder.
     #[doc(hidden)]
     pub patterns: NameMap<String>,
+    /// The plain warnings that the top manifest of the run allows.
+    #[doc(hidden)]
+    pub allowed: Allowed,
     /// See [`Unsent::is_literal`].
     pub(super) literal: NameSet,
     /// The first fault in a manifest that every run applies.

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::paths::{folder_of, literal_start};
 use super::reads::Reads;
 use super::{Document, Inputs, Resources, SecretFile, SharedFiles, Unknown};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::host::{FileKind, Files};
 use crate::span::Source;
 use crate::text::folder::Folder;
@@ -205,13 +205,13 @@ impl KnownKeys {
                 {
                     let text = format!(
                         "{} does not reach the role that reads it: move it to the `data` of that \
-                         `apply`, or list this manifest last in its own `shared_data`",
+                         `apply`, or list a machine's manifest last in its own `shared_data`",
                         entry.shown_key(manifest.source())
                     );
                     let slip = Error::invalid(text).at(entry.site(manifest));
                     let may_be_meant = of_values.has_below(&path);
                     warnings.push(if may_be_meant {
-                        slip.into_plain()
+                        slip.into_plain(Lint::KeptFromRole)
                     } else {
                         slip
                     });

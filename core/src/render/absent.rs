@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::Env;
 use super::slips::{Severity, Slip};
 use crate::collect::CollectSmall;
-use crate::error::{Error, RenderFault, Result};
+use crate::error::{Error, Lint, RenderFault, Result};
 use crate::names::Usage;
 use crate::span::{Site, Source, Span};
 use crate::text::nearest::{has_same_letters, hint, is_one_edit, nearest};
@@ -211,7 +211,10 @@ impl Env<'_> {
             "do not skip it, or give the fact with --fact",
         ));
         if has_default {
-            self.slip(Severity::Plain, error.doing("the default is used"));
+            self.slip(
+                Severity::Plain(Lint::SkippedFact),
+                error.doing("the default is used"),
+            );
             return Ok(());
         }
         // jet's `isset` and `try` catch errors.

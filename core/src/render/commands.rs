@@ -13,7 +13,7 @@ use super::functions::between;
 use super::shared::{as_integer, as_text};
 use super::{Env, Severity};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::names::Fuel;
 use crate::text::shell;
@@ -111,7 +111,7 @@ impl Env<'_> {
             Ok(text) => {
                 // The byte stays, since a list from `find -print0` would lose its only name.
                 if text.find('\0') == Some(text.len() - 1) {
-                    self.slip(Severity::Plain, Error::invalid(FINAL_NUL));
+                    self.slip(Severity::Plain(Lint::FinalNul), Error::invalid(FINAL_NUL));
                 }
                 return fuel.text(text.len()).map(|()| Value::Text(text));
             }
@@ -165,22 +165,27 @@ impl Env<'_> {
         }
         words.iter().for_each(|word| self.warn_of_quoted_name(word));
         let answer = commands.answer(words, runner, host);
-        if let Some(text) = warning(command, &answer, host) {
-            self.slip(Severity::Plain, Error::invalid(text));
+        if let Some((text, lint)) = warning(command, &answer, host) {
+            self.slip(Severity::Plain(lint), Error::invalid(text));
         }
         answer
     }
 }
 
 /// Warns of an answer that says nothing about the machine, because the command is mistyped.
-fn warning(command: &Value, answer: &Result<Text>, host: &dyn Host) -> Option<&'static str> {
+fn warning(
+    command: &Value,
+    answer: &Result<Text>,
+    host: &dyn Host,
+) -> Option<(&'static str, Lint)> {
     let Value::Text(line) = command else {
         let program = command.as_list()?.first()?.as_text()?;
-        return (program.contains(' ') && !program.starts_with('/')).then_some(JOINED_WORDS);
+        return (program.contains(' ') && !program.starts_with('/'))
+            .then_some((JOINED_WORDS, Lint::JoinedWords));
     };
     let complains = |error: &Error| shell::is_misunderstood(&error.to_string());
     (answer.as_ref().is_err_and(complains) || needs_bash(line, host))
-        .then_some(shell::MISUNDERSTOOD)
+        .then_some((shell::MISUNDERSTOOD, Lint::ShellSyntax))
 }
 
 /// Whether /bin/sh is dash, and may misread a script without failing: after `&>`, dash always

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{Env, Severity};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::span::{Site, Span};
 use crate::text::cursor::Cursor;
 use crate::text::scan::{self, is_space};
@@ -35,10 +35,15 @@ impl Env<'_> {
             {
                 let advice = match fact {
                     "platformVersion" => "compare its start, as with hasPrefix()",
+                    // Another platform may have that word for its packages.
+                    "packageArch" | "releaseArch" => "compare kernelArch, which has your word",
                     _ => "write that, or find another fact with `ccm facts host.info`",
                 };
                 let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
-                self.slip(Severity::Plain, Error::invalid(text).at(site_of(span)));
+                self.slip(
+                    Severity::Plain(Lint::FactValue),
+                    Error::invalid(text).at(site_of(span)),
+                );
             }
         }
     }
@@ -58,7 +63,10 @@ impl Env<'_> {
                 "the fact {fact} is empty, since this machine has no default route: add `?? ''` to \
                  allow that, or put it into a value of `data` with `# @require`"
             );
-            self.slip(Severity::Plain, Error::invalid(text).at(site()));
+            self.slip(
+                Severity::Plain(Lint::EmptyAddress),
+                Error::invalid(text).at(site()),
+            );
         }
     }
 

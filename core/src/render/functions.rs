@@ -11,7 +11,7 @@ use super::{
     Env, Missing, Pass, Printed, Severity, ipaddr, jinja, printf, reboot, registrations, shared,
 };
 use crate::collect::CollectSmall;
-use crate::error::{Error, RenderFault, Result};
+use crate::error::{Error, Lint, RenderFault, Result};
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Site, Source, Span};
@@ -186,7 +186,7 @@ impl Env<'_> {
         if !exists && (path.contains('*') || path.starts_with('$')) {
             let text = "fileExists() takes * and $ literally: write len(glob(PATTERN)) > 0, ~ for \
                         the home, or Environ.NAME + PATH";
-            self.slip(Severity::Plain, Error::invalid(text));
+            self.slip(Severity::Plain(Lint::LiteralWildcard), Error::invalid(text));
         }
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.

@@ -7,7 +7,7 @@ use alloc::format;
 
 use super::slips::{Severity, Slip};
 use super::{Env, Pass, scan};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::span::{Site, Source, Span};
 use crate::value::Value;
 
@@ -54,7 +54,7 @@ impl Env<'_> {
                  with toJSON; to keep that form, use string, or toString in a Go template",
                 shown(&site)
             ));
-            self.slip(Severity::Plain, placed(error.at(site)));
+            self.slip(Severity::Plain(Lint::PrintedMap), placed(error.at(site)));
         }
     }
 
@@ -89,7 +89,7 @@ fn shown(site: &Site) -> &str {
 fn severity_of(items: &[Value]) -> Severity {
     let of_item = |item: &Value| match item {
         Value::Null => Severity::Mistake,
-        Value::Text(_) | Value::Map(_) => Severity::Plain,
+        Value::Text(_) | Value::Map(_) => Severity::Plain(Lint::PrintedList),
         Value::List(inner) => severity_of(inner),
         Value::Bool(_) | Value::Int(_) | Value::Float(_) => Severity::Silent,
     };

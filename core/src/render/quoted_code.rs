@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Env, Severity};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::span::{Source, Span};
 use crate::text::cursor::Cursor;
 use crate::text::scan::markup::{Boundary, Dialect, Markup};
@@ -44,14 +44,17 @@ pub(crate) fn warning_for_condition(expression: &str, has_item: bool) -> Option<
         }
         None => return None,
     };
-    Some(warning.into_plain())
+    Some(warning.into_plain(Lint::QuotedVariable))
 }
 
 impl Env<'_> {
     /// Warns of a variable of Ansible in the argument of a question, in the `content` of a file.
     pub(super) fn warn_of_quoted_name(&self, argument: &str) {
         if self.caller.is_in_content && has_name_of_jinja(argument) {
-            self.slip(Severity::Plain, Error::invalid(QUOTED_NAME));
+            self.slip(
+                Severity::Plain(Lint::QuotedVariable),
+                Error::invalid(QUOTED_NAME),
+            );
         }
     }
 }

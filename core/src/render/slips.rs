@@ -15,7 +15,7 @@ use super::ciphertext::Ciphertext;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, Watch, jet_comments, quoted_code};
 use crate::collect::ExtendSmall;
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Lint, Result};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
@@ -29,13 +29,22 @@ pub(crate) enum Severity {
     /// Nothing is reported.
     Silent,
     /// A run and `ccm check` warn, also with `strict`.
-    Plain,
+    Plain(Lint),
     /// Right manifests do this too. A run and `ccm check` warn, unless `strict` refuses.
     Warning,
     /// There is evidence of a slip. A run warns, and `ccm check` fails.
     Mistake,
     /// The result is certainly wrong, so the resource fails.
     Error,
+}
+
+impl Severity {
+    pub(crate) fn lint(self) -> Option<Lint> {
+        match self {
+            Self::Plain(lint) => Some(lint),
+            Self::Silent | Self::Warning | Self::Mistake | Self::Error => None,
+        }
+    }
 }
 
 /// Something that the author may not have meant.
@@ -94,6 +103,8 @@ pub(crate) struct Slips {
     pub(crate) data: OnceCell<Map>,
     /// Whether mistakes and warnings are errors. Plain warnings never are.
     pub(crate) is_strict: bool,
+    /// The plain warnings that the manifest, its callers or their `apply` resources allow.
+    pub(crate) allowed: Allowed,
     pub(crate) ciphertext: Rc<Ciphertext>,
     /// The suspect values of `shared_data`, if the manifest's data has any.
     pub(crate) watch: OnceCell<Watch>,
@@ -139,7 +150,11 @@ impl Slips {
     pub(crate) fn add(&self, slip: Slip) {
         let list = &mut self.current.borrow_mut().list;
         let is_full = list.len() >= MOST;
-        let rank = |slip: &Slip| (slip.severity, slip.near.is_some());
+        // All plain warnings have one rank, whatever their names are.
+        let rank = |slip: &Slip| match slip.severity {
+            Severity::Plain(_) => (Severity::Plain(Lint::PrintedList), slip.near.is_some()),
+            other => (other, slip.near.is_some()),
+        };
         let rival = match list.iter().position(|known| known.is_at(&slip)) {
             None if is_full => list.last_mut(),
             at => at.map(|at| &mut list[at]),
@@ -287,7 +302,10 @@ impl Env<'_> {
         if let Some(mistake) = text_mistake(file, ("{{", "}}")) {
             self.slip(Severity::Mistake, mistake);
         } else if let Some((span, warning)) = unclosed(file.text(), file.is_private()) {
-            self.slip(Severity::Plain, warning.at(file.at(span)));
+            self.slip(
+                Severity::Plain(Lint::UnclosedExpression),
+                warning.at(file.at(span)),
+            );
         }
     }
 
@@ -295,7 +313,7 @@ impl Env<'_> {
     #[inline(never)]
     pub(super) fn examine_jet(&self, template: &Source, delimiters: (&str, &str)) -> Result<()> {
         if let Some(warning) = jet_comments::warning(template, delimiters) {
-            self.slip(Severity::Plain, warning);
+            self.slip(Severity::Plain(Lint::JetComment), warning);
         }
         self.examine_fact_values(template.text(), &|span| template.at(span));
         quoted_code::refuse_in_template(template, delimiters, Dialect::Jet)
@@ -318,8 +336,10 @@ impl Env<'_> {
             Notice::OtherCase(text) => self.platform_in_other_case(text, site),
             Notice::Needed => return Err(self.needed(site)),
             Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
-            Notice::Plain(_) if !self.world.slips.may_examine_plain() => {}
-            Notice::Plain(text) => self.slip(Severity::Plain, Error::invalid(text).at(site)),
+            Notice::Plain(..) if !self.world.slips.may_examine_plain() => {}
+            Notice::Plain(text, lint) => {
+                self.slip(Severity::Plain(lint), Error::invalid(text).at(site))
+            }
             Notice::Warning(text) => self.slip(Severity::Warning, Error::invalid(text).at(site)),
             Notice::Mistake(text) => self.slip(Severity::Mistake, Error::invalid(text).at(site)),
         }
@@ -370,7 +390,10 @@ impl Env<'_> {
             && !line.split(['"', '\'', '\\']).any(|quoted| quoted == lower)
         {
             let text = "the facts platform and platformFamily are in lower case, such as debian";
-            self.slip(Severity::Plain, Error::invalid(text).at(site));
+            self.slip(
+                Severity::Plain(Lint::FactValue),
+                Error::invalid(text).at(site),
+            );
         }
     }
 
@@ -383,8 +406,11 @@ impl Env<'_> {
                 .any(|word| word == "nil")
         {
             let text = "a missing value is not equal to \"\": write (VALUE ?? \"\") before the \
-                        comparison";
-            self.slip(Severity::Plain, Error::invalid(text).at(site));
+                        comparison if it counts as empty, or else give it another default";
+            self.slip(
+                Severity::Plain(Lint::MissingText),
+                Error::invalid(text).at(site),
+            );
         }
     }
 

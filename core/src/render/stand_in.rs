@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Env, Severity, Slip};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::text::stand_in::StandIn;
 
 impl Env<'_> {
@@ -17,7 +17,7 @@ impl Env<'_> {
         let severity = if kind.is_mistake && self.is_local() {
             Severity::Mistake
         } else {
-            Severity::Plain
+            Severity::Plain(Lint::PlaceholderFile)
         };
         self.add_stand_in(severity, kind.message(subject));
     }
@@ -30,7 +30,7 @@ impl Env<'_> {
             (None, Err(_)) => Err(Error::invalid(subject() + " is not UTF-8 text")),
             // Without the real content, the rest of the expression cannot be checked.
             (Some(kind), _) if kind.is_mistake && !self.is_local() => {
-                Err(Error::invalid(kind.message(&subject())).into_plain())
+                Err(Error::invalid(kind.message(&subject())).into_plain(Lint::PlaceholderFile))
             }
             (Some(kind), Ok(text)) => {
                 self.note_stand_in(&subject(), kind);

@@ -11,7 +11,7 @@ use core::ops::Range;
 use super::scan::expressions;
 use super::{Env, Known};
 use crate::collect::CollectSmall;
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::names::KEY;
 use crate::span::{Source, Span};
 use crate::text::bytes;
@@ -45,7 +45,10 @@ pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
     }
     let range = stray_code(text, BRACES, unclosed_length)?;
     let warning = Error::invalid(message(text.get(range.clone())?, is_private, BRACES));
-    Some((Span::new(range.start, range.end), warning.into_plain()))
+    Some((
+        Span::new(range.start, range.end),
+        warning.into_plain(Lint::UnclosedExpression),
+    ))
 }
 
 /// The position of the first comment of Jinja outside of expressions.

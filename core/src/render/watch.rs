@@ -16,7 +16,7 @@ use core::sync::atomic::Ordering::Relaxed;
 
 use super::{Severity, Slip};
 use crate::collect::CollectSmall;
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::value::{LazyMap, Map, NameMap, Shape, Value};
 
 /// A value of `shared_data` that its author has probably not meant.
@@ -166,11 +166,13 @@ impl Watch {
             let severity = match flags.each_ref().map(take) {
                 [_, true] => suspect.severity,
                 // The value may or may not reach the result.
-                [true, false] => Severity::Plain,
+                [true, false] => {
+                    Severity::Plain(suspect.severity.lint().unwrap_or(Lint::DoubtfulMap))
+                }
                 [false, false] => continue,
             };
             let mut slip = Slip::new(severity, suspect.error.copy());
-            slip.is_open = self.is_open && severity != Severity::Plain;
+            slip.is_open = self.is_open && severity.lint().is_none();
             add(slip);
         }
     }

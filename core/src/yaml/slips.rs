@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{Content, Document, Entry, Node, Style, Tag};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::span::{Source, Span};
 use crate::text::bytes;
 
@@ -232,7 +232,7 @@ impl Document {
                 | Slip::Comma
                 | Slip::LoneKey => error.into_warning(),
                 // The value may be unused, or literal in a file with `template: false`.
-                Slip::Unsafe => error.into_plain(),
+                Slip::Unsafe => error.into_plain(Lint::UnsafeTag),
                 // A random password can end with any character.
                 Slip::Unpaired if self.source.is_private() => error.into_warning(),
                 Slip::JoinedItem | Slip::Unpaired | Slip::LostColon | Slip::Conflict => error,

@@ -28,6 +28,8 @@ exits 1 grep private site.ccm || fail "plain text has sent a file"
 
 echo b.sh >site/.ccmignore
 packs 0 "glob('files/*.sh')"; says 'files/b.sh is listed in .ccmignore'; gives files/a.sh
+packs 0 "glob('files/*.sh')"; says '[unsent-file]'; echo '  allow_warnings: [unsent-file]' >>site/m.yaml
+ends 0 ccm bundle create site/m.yaml -o site.ccm --key key; exits 1 grep -i warn out.txt || fail "an allowed warning"
 packs 0 "glob('files/' + '*.sh')"; says 'files/b.sh would not be sent'
 packs 0 "glob('files/' + output('echo b') + '.sh')"; says 'files/b.sh is listed in .ccmignore'
 

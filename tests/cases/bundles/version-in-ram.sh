@@ -10,6 +10,8 @@ quietly mount -t tmpfs -o mode=755 none /var/lib
 applies pump-17.ccm --key site.pub; unwarned
 rm -r /etc/ccm-state; quietly mount --bind /etc /etc; quietly mount -o remount,bind,ro /etc
 applies pump-17.ccm --key site.pub; warned 'the version of bundle pump-17 is recorded only in RAM'
+allows '[version-in-ram]' site/manifest.yaml; quietly ccm bundle create site --key site.key -o kiosk.ccm
+applies kiosk.ccm --key site.pub; unwarned
 rm -r /var/lib/ccm/bundles; ln -s /data/bundles /var/lib/ccm/bundles
 applies pump-17.ccm --key site.pub; unwarned; has_text /data/bundles/pump-17 1
 

@@ -10,6 +10,7 @@ runs '- hostname: [sensor1: {}]' '- line: [own: {path: /etc/hosts, pattern: "^12
 grep -q nas /etc/hosts || fail "the block is missing"
 stable; unwarned
 runs '- file: [/etc/hosts: {content: "127.0.0.1 localhost\n"}]'; warned cloud-init
+allows '[cloud-init]'; imager; applies; unwarned
 runs '- file: [/etc/motd: {content: new}]'; unwarned
 off='- file: [/etc/cloud/cloud-init.disabled: {content: ""}]'
 runs "$off" "$block"; unwarned

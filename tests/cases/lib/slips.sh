@@ -21,3 +21,5 @@ silent() {
 # warned TEXT: the last call has logged a warning with this text. unwarned: it has logged none.
 warned() { grep level=WARN out.txt | grep -qF -- "$1" || fail "no warning has '$1': $(head -n 3 out.txt)"; }
 unwarned() { exits 1 grep level=WARN out.txt || fail "a needless warning: $(grep -m1 level=WARN out.txt)"; }
+# allows NAME [FILE]: the last call has warned with this name, which is then added to the manifest.
+allows() { warned "$1"; sed -i "s/^ccm:\$/&\n  allow_warnings: $1/" "${2:-m.yaml}"; }

@@ -6,5 +6,6 @@ with_package() { vpn phone; sed -i '/^  resources:/a\    - package: [wireguard-t
 sysupgrade() { rm /lib/netifd/proto/wireguard.sh; : >/usr/lib/opkg/status; boot; admits; }
 with_package </dev/null; applies; unwarned; admits phone
 sysupgrade; applies; warned '/etc/init.d/network restart'
+allows '[new-protocol]'; sysupgrade; applies; unwarned
 with_package <<<'- exec: [/etc/init.d/network restart: {refreshonly: true, subscribe: ["package#wireguard-tools"]}]'
 sysupgrade; applies; unwarned; admits phone

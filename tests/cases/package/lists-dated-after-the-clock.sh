@@ -15,5 +15,6 @@ ends 0 ccm ensure package radio; unwarned
 
 deb main radio 2; publish main
 stable; warned 'refresh: 0s'
+cp m.yaml plain.yaml; allows '[lists-ahead]'; stable; unwarned; mv plain.yaml m.yaml
 sed -i 's/latest/latest, refresh: 0s/g' m.yaml; applies; unwarned
 installed radio 2 || fail "no update"

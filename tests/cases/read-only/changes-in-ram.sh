@@ -8,7 +8,7 @@ in_ram /etc /var/lib
 manifest <<<'- file: [/etc/motd: {content: new}, /etc/issue: {content: new}]'
 applies --noop m.yaml; unwarned
 applies --remount / m.yaml; [ "$(grep level=WARN out.txt | grep -c 'keeps its changes in RAM')" = 1 ] || fail "not one warning: $(cat out.txt)"
-stable; unwarned
+cp m.yaml same.yaml; allows '[changes-in-ram]'; stable same.yaml; unwarned; rm /etc/motd; applies; unwarned
 changes /srv/data; unwarned
 ends 0 ccm ensure line new --path /etc/linked --line new; unwarned; has_text /srv/kept new
 changes /run/flag '- exec: ["true": {}]'; unwarned

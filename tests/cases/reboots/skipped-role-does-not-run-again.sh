@@ -1,5 +1,6 @@
 # A role runs once, and ends with its reboot. Another role is switched off in the data after its reboot.
 # Right: neither runs again after the boot.
+. "$LIB/slips.sh"
 . "$LIB/boots.sh"
 program reboot "$NEW_BOOT"; mkdir grow camera
 manifest grow/manifest.yaml <<'END'
@@ -18,6 +19,6 @@ strict <<'END'
     - camera: {control: {if: Data.camera}}
 END
 echo 'data: {camera: true}' >>m.yaml
-ends 8 ccm apply m.yaml; ends 8 ccm apply m.yaml
-sed -i 's/camera: true/camera: false/' m.yaml; stable; calls reboot 2; has_text /srv/grown x
+ends 8 ccm apply m.yaml; ends 8 ccm apply m.yaml; allows '[skipped-role]'
+sed -i 's/camera: true/camera: false/' m.yaml; stable; lacks 'stopped for a reboot'; calls reboot 2; has_text /srv/grown x
 [ ! -e /srv/stream ] || fail "a role ran that is switched off"

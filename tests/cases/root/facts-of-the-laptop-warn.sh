@@ -1,5 +1,6 @@
 # A manifest for a board reads its address from the facts, and is applied to the card on a laptop.
 # Right: a warning says that the value is the running machine's, and names --fact.
+. "$LIB/slips.sh"
 ip address add 192.0.2.50/24 dev lo; ip route add default dev lo src 192.0.2.50
 mkdir -p card/etc
 manifest <<<'- file: [{/etc/broker.conf: {ensure: present, content: "listener 1883 {{ Facts.network.default_ipv4 }}\n"}}]'
@@ -10,3 +11,4 @@ manifest <<<'- file: [/etc/b: {content: "{{ Facts.network.default_ipv4 }} {{ loo
 echo 'network: {default_ipv4: 192.0.2.7}' >board.yaml
 applies --root card --facts board.yaml m.yaml
 has_text <(grep -o 'prepared: .*\. If' out.txt) 'prepared: memory.virtual, cpu.info. If'
+allows '[builder-facts]'; applies --root card m.yaml; unwarned

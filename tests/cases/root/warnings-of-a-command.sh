@@ -39,3 +39,4 @@ cp disk/sbin/update-initramfs /usr/local/bin/first-start; mkdir -p /boot
 ends 0 ccm ensure exec first-start; unwarned; lacks crypttab
 manifest <<<'- exec: [first-start: {}]'
 applies --not-booted m.yaml; warned crypttab
+allows '[program-output]'; applies --not-booted m.yaml; unwarned

@@ -22,5 +22,7 @@ strict <<'END'
 - mount: [/home/media/films: {device: tmpfs, fstype: tmpfs}]
 - user: [media: {}]
 END
-applies; warned 'media cannot write in /home/media'
+applies; warned 'media cannot write in /home/media'; warned '[foreign-home]'
 [ "$(stat -c %U /srv/drop /var/backups /opt/new /home/media | sort -u)" = root ] || fail "an owner has changed"
+mkdir /home/guest; strict <<<'- user: [guest: {allow_warnings: [foreign-home]}]'
+applies; unwarned

@@ -64,7 +64,10 @@ impl Run {
             Some(("event", json)) => self.events.push(serde_json::from_str(json)?),
             Some(("says", message)) => {
                 if let Some(text) = warning(message) {
-                    add(&format!("{WARNING}{}", without_numbers(text)), "printed");
+                    add(
+                        &format!("{WARNING}{}", without_numbers(&without_name(text))),
+                        "printed",
+                    );
                 }
                 self.messages += &format!("{message}\n");
             }
@@ -91,6 +94,14 @@ fn warning(line: &str) -> Option<&str> {
     // A notice about a slow step depends on the load of the host.
     let logged = logged.filter(|text| !text.starts_with("\"still "));
     logged.or_else(|| line.trim_start_matches("ccm: ").strip_prefix("warning: "))
+}
+
+/// Removes the name that ends a plain warning, such as ` [final-nul]`.
+fn without_name(text: &str) -> String {
+    let names = include_str!("../../../tests/compat/warnings.txt").lines();
+    names.fold(text.into(), |text, name| {
+        text.replace(&format!(" [{name}]"), "")
+    })
 }
 
 /// Replaces each word with a digit by `N`, since times and temporary names differ in each run.

@@ -62,8 +62,11 @@ impl Prepared {
         }
         let arguments = fs::read_to_string(site.join("arguments"))?;
         if is_strict {
-            let manifest = arguments.split_whitespace().last().unwrap_or("");
-            make_strict(overlay.root.join("slips/repo").join(manifest))?;
+            let manifest = top_manifest(&overlay.root.join("slips/repo"), &arguments);
+            ensure!(
+                add_setting(&manifest, "strict: true")?,
+                "the manifest has no line `ccm:`"
+            );
         }
         let (code, output) = overlay.run(PREPARE)?;
         ensure!(code == Some(0), "prepare has failed:\n{output}");
@@ -80,11 +83,18 @@ impl Prepared {
     }
 
     /// Runs the site with a slip. Runs at the same time need different numbers.
-    pub fn run(&self, number: usize, slip: Option<&Slip>) -> Result<Run> {
+    pub fn run(&self, number: usize, slip: Option<&Slip>, allows_all: bool) -> Result<Run> {
         let lower = format!("{}/prepared:/", self.overlay.folder.display());
         let overlay = Overlay::new(self.overlay.folder.join(number.to_string()), &lower)?;
         if let Some(slip) = slip {
             plant(slip, &overlay.place(&slip.path))?;
+        }
+        let manifest = top_manifest(&overlay.root.join("site"), &self.arguments);
+        // The slip may have removed the manifest, or its section `ccm`.
+        if allows_all && manifest.is_file() {
+            let names = fs::read_to_string(shell::root().join("tests/compat/warnings.txt"))?;
+            let names = Vec::from_iter(names.lines()).join(", ");
+            add_setting(&manifest, &format!("allow_warnings: [{names}]"))?;
         }
         let ccm = |words: &str| overlay.run(&format!("cd /site; /ccm {words} {}", self.arguments));
         let (check_code, _) = ccm("check --facts /facts.json")?;
@@ -176,16 +186,20 @@ fn mount_new(kind: &str, at: &Path, flags: MsFlags, options: &str) -> Outcome {
         .with_context(|| format!("mounting {kind} at {}", at.display()))
 }
 
-fn make_strict(mut manifest: PathBuf) -> Outcome {
+fn top_manifest(repository: &Path, arguments: &str) -> PathBuf {
+    let mut manifest = repository.join(arguments.split_whitespace().last().unwrap_or(""));
     if manifest.is_dir() {
         manifest.push("manifest.yaml");
     }
-    let text = format!("\n{}", fs::read_to_string(&manifest)?);
-    ensure!(text.contains("\nccm:\n"), "the manifest has no line `ccm:`");
-    Ok(fs::write(
-        manifest,
-        &text.replacen("\nccm:\n", "\nccm:\n  strict: true\n", 1)[1..],
-    )?)
+    manifest
+}
+
+/// Adds a line to the section `ccm`. Returns whether the manifest has that section.
+fn add_setting(manifest: &Path, line: &str) -> Result<bool> {
+    let text = format!("\n{}", fs::read_to_string(manifest)?);
+    let changed = text.replacen("\nccm:\n", &format!("\nccm:\n  {line}\n"), 1);
+    fs::write(manifest, &changed[1..])?;
+    Ok(changed != text)
 }
 
 fn plant(slip: &Slip, path: &Path) -> std::io::Result<()> {

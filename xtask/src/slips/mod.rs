@@ -26,6 +26,8 @@ pub struct Flags {
     filter: Option<Regex>,
     #[argh(switch)]
     strict: bool,
+    #[argh(switch)]
+    allow: bool,
     #[argh(switch, short = 'v')]
     verbose: bool,
     #[argh(positional)]
@@ -68,7 +70,7 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     )?;
     let machine = Prepared::new(ccm, site, flags.strict)?;
     let slips = select(&machine.site(), flags.filter.as_ref())?;
-    let right = machine.run(0, None)?;
+    let right = machine.run(0, None, false)?;
     ensure!(
         (right.code, right.check_code, has_warned(&right)) == (Some(0), Some(0), false),
         "the site does not pass a check and a run without a warning:\n{}",
@@ -76,11 +78,15 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     );
     ensure!(!right.changes.is_empty(), "the site changes nothing");
     ensure!(
-        right.changes == machine.run(0, None)?.changes,
+        right.changes == machine.run(0, None, false)?.changes,
         "two runs give different machines"
     );
     let (mut counts, mut wrong) = (BTreeMap::new(), 0);
-    for (slip, run) in slips.iter().zip(run_all(&machine, &slips)?) {
+    let runs = run_all(&machine, &slips, false)?;
+    if flags.allow {
+        compare(&slips, &runs, &run_all(&machine, &slips, true)?)?;
+    }
+    for (slip, run) in slips.iter().zip(runs) {
         let verdict = judge(&run, &right, unknowable.is_match(&slip.label));
         let is_wrong = verdict >= Verdict::Silent || (flags.strict && verdict == Verdict::Warned);
         *counts.entry(verdict).or_insert(0_usize) += 1;
@@ -113,6 +119,23 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     Ok(slips.len())
 }
 
+/// Demands that allowing all plain warnings changes no exit code and no machine.
+fn compare(slips: &[Slip], plain: &[Run], allowing: &[Run]) -> Outcome {
+    let (mut different, mut quieter) = (0, 0);
+    for (slip, (plain, allowing)) in slips.iter().zip(plain.iter().zip(allowing)) {
+        quieter += usize::from(has_warned(plain) && !has_warned(allowing));
+        if (plain.code, plain.check_code) != (allowing.code, allowing.check_code)
+            || plain.changes != allowing.changes
+        {
+            different += 1;
+            println!("Different\tline {} of {}", slip.number, slip.label);
+        }
+    }
+    println!("with all names allowed: {different} differ, {quieter} become quiet");
+    ensure!(different == 0, "allow_warnings has changed a result");
+    Ok(())
+}
+
 fn select(site: &Path, filter: Option<&Regex>) -> Result<Vec<Slip>> {
     let mut slips = Vec::new();
     for path in paths_below(site)? {
@@ -125,11 +148,13 @@ fn select(site: &Path, filter: Option<&Regex>) -> Result<Vec<Slip>> {
     Ok(slips)
 }
 
-fn run_all(machine: &Prepared, slips: &[Slip]) -> Result<Vec<Run>> {
+fn run_all(machine: &Prepared, slips: &[Slip], allows_all: bool) -> Result<Vec<Run>> {
     thread::scope(|scope| {
         let mut jobs = Vec::new();
         for (job, part) in slips.chunks(slips.len().div_ceil(JOBS)).enumerate() {
-            let runs = part.iter().map(move |slip| machine.run(job, Some(slip)));
+            let runs = part
+                .iter()
+                .map(move |slip| machine.run(job, Some(slip), allows_all));
             jobs.push(scope.spawn(|| runs.collect::<Result<Vec<_>>>()));
         }
         let mut runs = Vec::new();

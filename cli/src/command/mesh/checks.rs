@@ -118,7 +118,7 @@ impl<'a> Checker<'a> {
                     check.add_mistake(error);
                     Vec::new()
                 });
-            warnings.extend_small(check.warnings().map(Error::invalid));
+            warnings.extend_small(check.warnings().map(Error::copy));
             warn_once(&warnings, &mut shown, console);
             for finding in check.findings().filter(|finding| finding.is_mistake) {
                 let text = without_machine(&finding.error, console);

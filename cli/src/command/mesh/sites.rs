@@ -80,7 +80,7 @@ impl<'a> Sites<'a> {
     ) -> Result<Vec<Error>> {
         let (collection, mut unsent) = self.collect(node, host)?;
         let lacking = collection.lacking(check, &unsent, host)?;
-        match lacking.iter().find(|error| !error.is_plain()) {
+        match lacking.iter().find(|error| error.lint().is_none()) {
             Some(error) if unsent.computed > 0 => return Err(error.copy()),
             // Each computed path has its folder, from which a machine's own facts may choose.
             _ => unsent.warnings.extend(lacking),

@@ -21,9 +21,9 @@ use super::child::{self, Load};
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
 use super::{Loaded, Run, Session, control, each, health, limit, register};
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Result};
 use crate::host::Host;
-use crate::manifest::{Call, Document, Items, Manifest, message};
+use crate::manifest::{Call, Document, Items, Manifest, allowed, message};
 use crate::render::{Env, Evaluated, Known, Permission, Target, World, has_expression};
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
@@ -47,8 +47,10 @@ pub struct Check {
     indices: NameMap<usize>,
     /// How many machines were checked.
     machines: usize,
-    /// Warnings about things that work, but are probably unintended.
-    warnings: NameSet,
+    /// Warnings about things that work, but are probably unintended, by their text.
+    warnings: NameMap<Error>,
+    /// The plain warnings that the current manifest or resource allows.
+    allowed: Allowed,
     /// Whether the machines may receive external data that this check cannot see.
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
@@ -188,14 +190,18 @@ impl Check {
 
     /// Warnings about things that work, but are probably unintended.
     #[doc(hidden)]
-    pub fn warnings(&self) -> impl Iterator<Item = &str> {
-        self.warnings.iter().map(|text| &**text)
+    pub fn warnings(&self) -> impl Iterator<Item = &Error> {
+        self.warnings.iter().map(|(_, warning)| warning)
     }
 
     /// Adds a finding, unless the same was found for another machine or entry of `each`.
     fn add(&mut self, mut error: Error, is_mistake: bool, is_missing_fact: bool) {
-        if is_mistake && (error.is_plain() || (error.is_warning() && !self.is_strict)) {
-            self.warnings.insert(error.to_string().into());
+        if self.allowed.hides(&error) {
+            return;
+        }
+        let is_warning = error.lint().is_some() || error.is_warning();
+        if is_mistake && is_warning && error.tolerate(self.is_strict).is_ok() {
+            self.warnings.insert(error.to_string().into(), error);
             return;
         }
         if self.lacks_secrets && !is_mistake {
@@ -340,7 +346,9 @@ impl<'a> Walk<'a> {
     /// Checks a manifest. The data that it lacks here is unknown only to itself and its children.
     fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
         let before = (self.target.has_unknown_data.get(), self.check.lacks_secrets);
+        let allowed = self.check.allowed;
         self.data_and_items(loaded, run, parent);
+        self.check.allowed = allowed;
         self.target.has_unknown_data.set(before.0);
         self.check.lacks_secrets = before.1;
     }
@@ -352,9 +360,10 @@ impl<'a> Walk<'a> {
         let parsed = parsed.map_or_else(|| yaml::read(&loaded.source, &Limits::default()), Ok);
         let document = parsed.and_then(|parsed| Document::read_all(parsed, &mut faults));
         self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
-        self.check.is_strict |= document
-            .as_ref()
-            .is_ok_and(|(document, _)| document.is_strict());
+        if let Ok((document, _)) = &document {
+            self.check.is_strict |= document.is_strict();
+            self.check.allowed = (self.check.allowed).join(allowed::of_manifest(&document.yaml));
+        }
         if let (None, Some(overlay)) = (parent, &run.overlay) {
             let world = World::sandbox(run.facts.clone());
             for warning in &overlay.warnings {
@@ -422,6 +431,7 @@ impl<'a> Walk<'a> {
         let mut reader = each::Reader::new(&items.list, &reading);
         for (at, item) in items.list.iter().enumerate() {
             let before = all.len();
+            self.check.allowed = reader.allowed(item);
             let read = env.observe(|| match reader.read(at, &mut all) {
                 Ok(()) => Ok(None),
                 Err(each::Refusal::Own(error)) => Err(error),
@@ -463,6 +473,7 @@ impl<'a> Walk<'a> {
         let _permit = env.world().commands.permit(Permission::Unchecked);
         let mut resources = all.iter();
         for (item, read) in items.list.iter().zip(results) {
+            self.check.allowed = reader.allowed(item);
             for resource in resources.by_ref().take(read.count) {
                 self.earlier.is_incomplete |= self.only_counts();
                 if self.only_counts() && resource.kind.name != "apply" {

@@ -16,7 +16,7 @@ use super::record::{Entry, Wait};
 use super::{NO_BOOT_ID, Reboot, boot_id, has_failed, marker_path, marker_text, save};
 use crate::engine::session::Refresh;
 use crate::engine::{Event, Note, Plan, Run, Session, Stage, pending};
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Lint, Result};
 use crate::need;
 use crate::resource::{Common, Planned, Ready, Taken, short_digest};
 
@@ -240,7 +240,7 @@ pub(in crate::engine) fn stops_after(
             .is_some();
         session.reboots.passed.insert(position.into(), is_good);
         if has_booted && !resource.reboots() && event.unmet.is_empty() {
-            warn_of_skipped_role(event, stage);
+            warn_of_skipped_role(event, resource.common.allowed, stage);
         }
         return false;
     }
@@ -254,13 +254,15 @@ pub(in crate::engine) fn stops_after(
 
 /// Warns of a role that `control` skips after its reboot. Entering the role anyway would run its
 /// unguarded commands twice.
-fn warn_of_skipped_role(event: &Event, stage: &mut Stage<'_>) {
+fn warn_of_skipped_role(event: &Event, allowed: Allowed, stage: &mut Stage<'_>) {
     let title = &event.without(&stage.private()).title();
     let text = &format!(
         "{title} stopped for a reboot, and `control` skips it now. Any resources below that reboot \
          have not run: let the condition test the role's last step"
     );
-    stage.observer.note(&Note::Warning { title, text });
+    if let Some(text) = &allowed.warning(Lint::SkippedRole, text) {
+        stage.observer.note(&Note::Warning { title, text });
+    }
 }
 
 /// A reboot that has no command yet.

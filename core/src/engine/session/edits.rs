@@ -13,6 +13,7 @@ use crate::engine::announce::{Outlook, outlook};
 use crate::engine::event::Properties;
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Plan, Stage, wildcard};
+use crate::error::Lint;
 use crate::host::Host;
 use crate::parts::WRITES_FILES;
 use crate::resource::{Planned, Reference, TYPES, Type};
@@ -138,7 +139,9 @@ pub(in crate::engine) fn warn_of_missed_edits(
          to `subscribe`, and refresh it once yourself",
         private.hide(&names.join(", "))
     );
-    if stage.session.warned.insert(text.as_str().into()) {
+    if let Some(text) = &subscriber.common.allowed.warning(Lint::MissedEdit, text)
+        && stage.session.warned.insert(text.as_str().into())
+    {
         stage.observer.note(&Note::Warning { title, text });
     }
 }

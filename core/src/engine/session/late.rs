@@ -13,6 +13,7 @@ use super::Session;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Observer, wildcard};
+use crate::error::Lint;
 use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
 use crate::value::{NameMap, NameSet};
@@ -170,7 +171,9 @@ impl Session {
                  resources: move the subscriber down, and refresh it once yourself. If the order \
                  is meant, `require` the subscriber"
             );
-            if given.insert(text.as_str().into()) {
+            if let Some(text) = &subscriber.common.allowed.warning(Lint::LateChange, text)
+                && given.insert(text.as_str().into())
+            {
                 observer.note(&Note::Warning { title, text });
             }
         }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::names::{Fuel, Notice};
 use crate::span::{Source, Span};
 use crate::value::{Text, Value};
@@ -379,8 +379,10 @@ fn sort(call: &mut Call<'_>) -> Result<Val> {
         None => false,
     };
     if matches!(call.argument(0), Val::Plain(Value::Map(map)) if !map.is_empty()) {
-        let notice =
-            Notice::Plain("sort() of a map gives an empty list: write keys(MAP), which is sorted");
+        let notice = Notice::Plain(
+            "sort() of a map gives an empty list: write keys(MAP), which is sorted",
+            Lint::SortedMap,
+        );
         call.scope
             .functions
             .notice(notice, Source::anonymous("").at(Span::point(0)))?;

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use super::graph::{Access, Graph, MANIFEST, Node};
 use super::{Context, Unit, sandbox};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::hiera::{Part, Privacy, Written, read, use_of_data};
 use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
@@ -329,7 +329,14 @@ impl<'a> Builder<'_, '_, 'a> {
                 let may_be_earlier = data.is_empty() || !self.earlier[node.unit].data.is_empty();
                 let is_plain = node.unit != MANIFEST && reads.has(&[]) && may_be_earlier;
                 let slip = Error::invalid(mistake);
-                resolved.warn_of_value(if is_plain { slip.into_plain() } else { slip }, part);
+                resolved.warn_of_value(
+                    if is_plain {
+                        slip.into_plain(Lint::ComputedName)
+                    } else {
+                        slip
+                    },
+                    part,
+                );
             }
             None if node.unit == MANIFEST => resolved.warn_of_nils(&env, part),
             None => resolved.note_nils(&env, part.source()),

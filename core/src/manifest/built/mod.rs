@@ -29,7 +29,7 @@ use super::shared::{SharedFile, picked};
 use super::suspects::differ_at;
 use super::{Inputs, slips};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::hiera::{self, Draft, Options, Privacy, Resolved, Written};
 use crate::names::Fuel;
 use crate::render::{Env, Shared, Slips, World};
@@ -191,7 +191,7 @@ impl<'a> Unit<'a> {
         let source = &self.draft.source;
         let at = source.text().find(&[".", name].concat()).unwrap_or(0);
         let site = source.at(Span::point(at));
-        Some(Error::invalid(text).at(site).into_plain())
+        Some(Error::invalid(text).at(site).into_plain(Lint::UnseenValue))
     }
 }
 

@@ -7,7 +7,7 @@
 use alloc::format;
 
 use super::{Mention, Walk, folder_of, is_relative, literal_start};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::FileKind;
 use crate::text::glob::PathPattern;
 use crate::text::path;
@@ -104,5 +104,5 @@ impl Walk<'_, '_> {
 
 fn only_here(path: &str) -> Error {
     let text = format!("{path} is listed in .ccmignore, so glob() finds it only here");
-    Error::invalid(text).into_plain()
+    Error::invalid(text).into_plain(Lint::UnsentFile)
 }

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use super::reads::{LARGEST, Search, Use, add_words, next_code};
 use super::unsent::{Needed, Unsent};
-use super::{Document, Item, Items, Resources, SecretFile, Unknown, shared};
+use super::{Document, Handover, Item, Items, Resources, SecretFile, Unknown, allowed_by, shared};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
@@ -42,6 +42,11 @@ pub fn add_named_files(
 ) -> Result<Unsent> {
     let mut walk = Walk::new(directory, files, add);
     walk.is_top_whole = is_whole;
+    let main = Handover::of(&manifest).and_then(|handover| {
+        let path = handover.path(directory, false).ok()?;
+        (walk.read(&path)).or_else(|| walk.read(&path::join(&[&path, "manifest.yaml"])))
+    });
+    walk.unsent.allowed = allowed_by(main.as_ref().unwrap_or(&manifest));
     walk.all(&manifest, true)?;
     Ok(walk.unsent)
 }
@@ -442,7 +447,9 @@ impl<'a, 'b> Walk<'a, 'b> {
         if is_required && at.always_runs {
             return Err(error);
         }
-        self.unsent.warnings.push(error);
+        if !self.unsent.allowed.hides(&error) {
+            self.unsent.warnings.push(error);
+        }
         Ok(())
     }
 

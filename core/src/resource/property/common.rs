@@ -10,7 +10,8 @@ use core::time::Duration;
 use super::read::{Block, Reading};
 use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Result};
+use crate::manifest::allowed;
 use crate::registration::Entry;
 use crate::render::{
     self, Env, has_expression, literal, literals, warning_for_condition, whole_expression,
@@ -50,6 +51,8 @@ pub struct Common {
     written: [Option<Node>; 2],
     /// The `each` entry that this resource was expanded from.
     pub(crate) entry: Option<Arc<render::Entry>>,
+    /// The plain warnings that the resource or its manifest allows.
+    pub(crate) allowed: Allowed,
     /// The secrets to redact from the event's other properties. Only set in a display copy.
     pub(crate) private: Secrets,
     /// The slips from reading a resource that `control` skipped at that time.
@@ -138,7 +141,16 @@ impl Common {
             return Err(Error::invalid("name is required").at(block.site("name")));
         }
         let at_home = kind.at_home(&name, &block.reading().env);
-        let entry = block.reading().entry.cloned();
+        let (reading, entry) = (block.reading(), block.reading().entry.cloned());
+        for map in written
+            .into_iter()
+            .flatten()
+            .filter(|_| !reading.is_repeated)
+        {
+            for warning in allowed::check(map, reading.source)? {
+                reading.warn(warning);
+            }
+        }
         Ok(Self {
             name: at_home.map_or(name, Into::into),
             // Each type reads `ensure` itself, because it knows the possible values.
@@ -161,6 +173,7 @@ impl Common {
             site,
             written: written.map(Option::<&Node>::cloned),
             entry,
+            allowed: reading.allowed(written),
             private: Secrets::default(),
             postponed: None,
         })

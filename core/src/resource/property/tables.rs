@@ -64,6 +64,11 @@ pub static COMMON: &[Property] = &[
         Schema::List(&Schema::Block(REGISTRATION)),
         "service registrations to publish when the resource is in the wanted state",
     ),
+    row(
+        "allow_warnings",
+        Schema::List(&Schema::Text),
+        "the names of plain warnings that are not shown for this resource, and for the role of an apply",
+    ),
 ];
 
 /// The property of types that can be refreshed when other resources change.

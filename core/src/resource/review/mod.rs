@@ -14,6 +14,7 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use super::{Known, Ready};
+use crate::error::{Allowed, Lint};
 use crate::host::Host;
 
 mod cloud_init;
@@ -42,6 +43,7 @@ pub(super) struct NewHome {
     pub(super) user: String,
     pub(super) uid: u32,
     pub(super) path: String,
+    pub(super) allowed: Allowed,
 }
 
 impl Review {
@@ -75,16 +77,26 @@ impl Review {
     }
 
     /// The warnings. Unless the run `is_complete`, the next one does the missing refreshes.
-    pub(crate) fn warnings(&self, is_complete: bool, host: &dyn Host) -> Vec<String> {
+    pub(crate) fn warnings(
+        &self,
+        is_complete: bool,
+        allowed: Allowed,
+        host: &dyn Host,
+    ) -> Vec<String> {
         let Some(watches) = self.watches.take() else {
             return Vec::new();
         };
         let netifd = watches.netifd.filter(|_| is_complete);
-        let mut warnings = netifd.map_or_else(Vec::new, |netifd| netifd.warnings(host));
-        warnings.extend(watches.ram.and_then(|ram| ram.warning(host)));
-        warnings.extend(watches.cloud_init.and_then(|files| files.warning(host)));
+        let mut warnings = netifd.map_or_else(Vec::new, |netifd| netifd.warnings(allowed, host));
+        let mut add = |allowed: Allowed, lint, text: Option<String>| {
+            warnings.extend(text.and_then(|text| allowed.warning(lint, &text)));
+        };
+        let ram = watches.ram.and_then(|ram| ram.warning(host));
+        add(allowed, Lint::ChangesInRam, ram);
+        let cloud_init = watches.cloud_init.and_then(|files| files.warning(host));
+        add(allowed, Lint::CloudInit, cloud_init);
         for home in self.new_homes.take() {
-            warnings.extend(home.warning(host));
+            add(home.allowed, Lint::ForeignHome, home.warning(host));
         }
         warnings
     }
@@ -92,7 +104,9 @@ impl Review {
 
 impl NewHome {
     fn warning(&self, host: &dyn Host) -> Option<String> {
-        let Self { user, uid, path } = self;
+        let Self {
+            user, uid, path, ..
+        } = self;
         let found = host.stat_target(path).ok()??;
         (found.uid != *uid && found.mode & 0o022 == 0).then(|| {
             format!(

@@ -7,6 +7,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::error::{Allowed, Lint};
 use crate::host::Host;
 use crate::resource::access::command_line;
 use crate::resource::system::layout::Settings;
@@ -63,13 +64,14 @@ impl Loaded {
         }
     }
 
-    pub(super) fn warnings(&self, host: &dyn Host) -> Vec<String> {
+    pub(super) fn warnings(&self, allowed: Allowed, host: &dyn Host) -> Vec<String> {
         let (now, mut warnings) = (Self::read(host), Vec::new());
         if let Some(new) = (now.protocols.iter()).find(|file| !self.protocols.contains(file)) {
-            warnings.push(format!(
+            let text = format!(
                 "{PROTOCOLS}/{new} is new, and only a restart of the network loads it: let the \
                  command `/etc/init.d/network restart` subscribe to its package, and run it once now"
-            ));
+            );
+            warnings.extend(allowed.warning(Lint::NewProtocol, &text));
         }
         // A new interface reads its peers when the reload brings it up.
         for (name, peers) in now.peers.iter() {

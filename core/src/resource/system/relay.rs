@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use super::diff::is_private_file;
 use super::related::Related;
 use crate::collect::CollectSmall;
+use crate::error::{Allowed, Lint};
 use crate::host::{FileKind, Host, Output};
 use crate::resource::{Common, Known};
 use crate::text::printed::shortened;
@@ -66,7 +67,13 @@ pub(crate) fn redacted(
             *text = shortened(&secrets.hide(text));
         }
     }
-    warnings
+    named(&warnings, common.allowed)
+}
+
+/// Adds the name to the [`warnings`] of a resource, or drops them if that name is allowed.
+pub(crate) fn named(warnings: &[String], allowed: Allowed) -> Vec<String> {
+    let named = |text: &String| allowed.warning(Lint::ProgramOutput, text);
+    warnings.iter().filter_map(named).collect_small()
 }
 
 /// A warning for each different line, up to a limit.

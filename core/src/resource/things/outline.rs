@@ -53,5 +53,5 @@ fn has_template(node: &Node) -> bool {
 }
 
 /// The optional properties that name no thing, in any type.
-const VALUES: &str = "answers checksum gid group headers health_checks mode owner password \
-                      register_when_stable require shell subscribe uid username validate";
+const VALUES: &str = "allow_warnings answers checksum gid group headers health_checks mode owner \
+                      password register_when_stable require shell subscribe uid username validate";

@@ -17,7 +17,8 @@ use core::time::Duration;
 
 use self::hints::{kind, meant_reference};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Result};
+use crate::manifest::allowed;
 use crate::render::{
     self, Env, Field, Template, TextKind, has_expression, is_plain, value_mistake,
 };
@@ -76,6 +77,11 @@ impl<'a> Reading<'a> {
             entry: Some(entry),
             ..Reading::new(self.source, self.env.with_entry(Some(entry)), self.strict)
         }
+    }
+
+    /// The plain warnings that the manifest allows, or the map of a resource, or its defaults.
+    pub(crate) fn allowed(&self, written: [Option<&Node>; 2]) -> Allowed {
+        (self.env.world().slips.allowed).join(allowed::of_maps(written))
     }
 
     /// Returns the warnings so far, and forgets them.

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
@@ -274,12 +274,10 @@ impl Resource for Exec {
             .shell_warnings(cx.common, operators::warning)
             .filter(matters);
         let warnings = warnings.map(|(_, text)| text);
+        let of_guard = (seen.has_broken_guard).then(|| ["in a guard: ", MISUNDERSTOOD].concat());
         warnings
             .chain(creates::warning(self, cx, host))
-            .chain(
-                seen.has_broken_guard
-                    .then(|| ["in a guard: ", MISUNDERSTOOD].concat()),
-            )
+            .chain(of_guard.and_then(|text| cx.common.allowed.warning(Lint::ShellSyntax, &text)))
             .collect_small()
     }
 

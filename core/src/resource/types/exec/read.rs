@@ -9,7 +9,7 @@ use core::ops::Deref;
 use super::Exec;
 use super::shell::Shell;
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{FileKind, Host, Output};
 use crate::render::{Env, Field, Severity};
 use crate::resource::Common;
@@ -62,7 +62,10 @@ pub(super) fn warn_of_absent(exec: &Exec<Field<Text>>, common: &Common, block: &
         let text = "`ensure: absent` does not stop a command: remove the resource, or skip it with \
                     `control`. If it should run, remove `ensure`";
         let warning = Error::invalid(text).at(common.place("ensure"));
-        block.reading().env.slip(Severity::Plain, warning);
+        block
+            .reading()
+            .env
+            .slip(Severity::Plain(Lint::AbsentCommand), warning);
     }
 }
 

@@ -6,7 +6,7 @@ use core::any::Any;
 
 use super::act::{bad_exit, command};
 use super::{Exec, SHELLS};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{Command, Host};
 use crate::need;
 use crate::render::Field;
@@ -113,7 +113,9 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
         let text = "this command reboots in the middle of the run, even after a failure, and may \
                     do so at each start: add `reboots: true`";
         let warning = Error::invalid(text).at(common.place(key));
-        block.reading().warn(warning.into_plain());
+        block
+            .reading()
+            .warn(warning.into_plain(Lint::UnmarkedReboot));
     }
 }
 

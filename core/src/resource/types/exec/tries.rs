@@ -4,7 +4,7 @@ use alloc::format;
 use core::time::Duration;
 
 use super::Exec;
-use crate::error::{Cause, Error, Kind, Result};
+use crate::error::{Cause, Error, Kind, Lint, Result};
 use crate::host::{Command, Host, Output};
 use crate::render::Field;
 use crate::resource::property::read::Block;
@@ -27,7 +27,7 @@ pub(super) fn check(exec: &Exec<Field<Text>>, block: &Block<'_>) -> Result<()> {
                     health check, or give that its own `tries`";
         block
             .reading()
-            .warn(block.fault("tries", text).into_plain());
+            .warn(block.fault("tries", text).into_plain(Lint::CommandTries));
     }
     Ok(())
 }

@@ -430,7 +430,7 @@ impl Resource for File {
         }
         if let Some(Source(source)) = &self.source
             && matches!(self.decide(cx, seen), Some(Action::Write { .. }))
-            && let Some(warning) = self.stand_in_warning(source, host)
+            && let Some(warning) = self.stand_in_warning(source, cx.common.allowed, host)
         {
             return [warning].into();
         }

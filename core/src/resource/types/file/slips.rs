@@ -5,6 +5,7 @@ use alloc::string::String;
 
 use super::File;
 use super::act::SEARCHED;
+use crate::error::Lint;
 use crate::host::{FileKind, Files};
 use crate::resource::property::read::Block;
 use crate::text::address::is_remote;
@@ -73,6 +74,6 @@ pub(super) fn warn_of_force(block: &Block<'_>) {
         let text = "`force: false` does not keep an existing file: write `replace: false`";
         block
             .reading()
-            .warn(block.fault("force", text).into_plain());
+            .warn(block.fault("force", text).into_plain(Lint::ForceFalse));
     }
 }

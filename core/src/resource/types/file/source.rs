@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::block::{self, After};
 use super::{Ensure, File, tree};
-use crate::error::{Error, Result};
+use crate::error::{Allowed, Error, Lint, Result};
 use crate::host::{Content, Download, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
@@ -181,9 +181,18 @@ impl File {
     }
 
     /// The warning for a source that is about to be copied, if it is a placeholder file.
-    pub(super) fn stand_in_warning(&self, source: &str, files: &dyn Files) -> Option<String> {
+    pub(super) fn stand_in_warning(
+        &self,
+        source: &str,
+        allowed: Allowed,
+        files: &dyn Files,
+    ) -> Option<String> {
         let found = self.stand_in(source, files)?;
-        Some(found.message(&format!("the source {source}")))
+        let text = found.message(&format!("the source {source}"));
+        if found.is_mistake {
+            return Some(text);
+        }
+        allowed.warning(Lint::PlaceholderFile, &text)
     }
 
     /// Recognises a local source that is a placeholder file, such as an LFS pointer, unless

@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, LackKind, Result};
+use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::{Check, Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
@@ -314,11 +314,12 @@ impl Resource for Line {
             }
             let mut all = self.preferred_lines(cx.common, cx.known, host).into_iter();
             let winner = all.find(|line| !line.is_removed(cx.known, host))?;
-            Some(format!(
+            let text = format!(
                 "sshd ignores this line, because it takes the first value, from {}: remove that \
                  line, or replace it with `pattern`",
                 winner.place()
-            ))
+            );
+            cx.common.allowed.warning(Lint::SshdFirstValue, &text)
         };
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
             (self.ensure, self.lines(cx, host), self.edit_in(cx))

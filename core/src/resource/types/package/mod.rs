@@ -24,7 +24,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
@@ -464,7 +464,9 @@ impl Resource for Package {
         };
         let mut warnings = Vec::from_iter(is_ignored.then(warning));
         if self.ensure == Ensure::Latest && self.file().is_none() && !seen.is_outdated {
-            warnings.extend(lists::clock_warning(cx.into(), host));
+            let text = lists::clock_warning(cx.into(), host);
+            warnings
+                .extend(text.and_then(|text| cx.common.allowed.warning(Lint::ListsAhead, &text)));
         }
         warnings
     }

@@ -148,7 +148,7 @@ pub(super) fn carry_out(
         }
     }
     let mut unit = Unit::find(name, init, host)?;
-    unit.related = Related::of(cx.common);
+    (unit.related, unit.allowed) = (Related::of(cx.common), cx.common.allowed);
     // runit can only start a service that is enabled.
     if matches!(init.boots, Boots::Watched) {
         change_boot(&unit, action.enable.take(), host)?;

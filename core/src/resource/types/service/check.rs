@@ -12,7 +12,7 @@ use super::init::Answer;
 use super::unit::{Unit, refused};
 use super::{Ensure, Service, State};
 use crate::collect::CollectSmall;
-use crate::error::Result;
+use crate::error::{Allowed, Result};
 use crate::host::{Host, Output};
 use crate::resource::Context;
 use crate::resource::system::relay;
@@ -49,7 +49,7 @@ pub(super) fn run(
     }
     let mut output = host.ask(&command)?;
     if output.code == 0 {
-        return Ok(warnings(&output));
+        return Ok(warnings(&output, cx.common.allowed));
     }
     let said = String::from_utf8_lossy(&output.stderr);
     let said = said.split_inclusive('\n').filter(|line| !is_harmless(line));
@@ -67,14 +67,14 @@ pub(super) fn run(
 }
 
 /// Turns a successful command's standard error into warnings.
-pub(super) fn warnings(output: &Output) -> Vec<String> {
+pub(super) fn warnings(output: &Output, allowed: Allowed) -> Vec<String> {
     if output.code != 0 {
         return Vec::new();
     }
     let text = condensed(&String::from_utf8_lossy(&output.stderr));
     let lines = text.lines().map(str::trim);
     let mut lines = lines.filter(|line| !line.is_empty() && !is_harmless(line));
-    relay::warnings("the service", &mut lines)
+    relay::named(&relay::warnings("the service", &mut lines), allowed)
 }
 
 fn is_harmless(line: &str) -> bool {
@@ -126,10 +126,11 @@ mod tests {
     use super::*;
 
     fn of(stderr: &str) -> Vec<String> {
-        warnings(&Output {
+        let output = Output {
             stderr: stderr.into(),
             ..Output::default()
-        })
+        };
+        warnings(&output, Allowed::default())
     }
 
     #[test]
@@ -138,13 +139,19 @@ mod tests {
         let disabled = "[!] Section @rule[2] (Old) is disabled, ignoring section\n\n";
         assert_eq!(
             of(&[skipped, disabled, skipped].concat()),
-            [format!("the service says: {}", skipped.trim())]
+            [format!(
+                "the service says: {} [program-output]",
+                skipped.trim()
+            )]
         );
     }
 
     #[test]
     fn a_flood_of_lines_is_counted() {
         let warnings = of(&(0..25).map(|at| format!("{at}\n")).collect::<String>());
-        assert_eq!(warnings[20..], ["the service has printed 5 more lines"]);
+        assert_eq!(
+            warnings[20..],
+            ["the service has printed 5 more lines [program-output]"]
+        );
     }
 }

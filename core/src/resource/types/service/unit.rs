@@ -11,7 +11,7 @@ use super::inits::runit;
 use super::log;
 use super::script::Script;
 use crate::collect::CollectSmall;
-use crate::error::{Error, LackKind, Result};
+use crate::error::{Allowed, Error, LackKind, Result};
 use crate::host::{Command, Host, Output, Timestamp};
 use crate::resource::system::command;
 use crate::resource::system::optional::{any, list_optional, unless_refused};
@@ -32,6 +32,8 @@ pub(super) struct Unit {
     pub(super) since: Timestamp,
     /// The resources whose files the daemon may quote in its log.
     pub(super) related: Related,
+    /// The plain warnings that the resource allows.
+    pub(super) allowed: Allowed,
     /// The init script's output, kept for error messages: many scripts exit with 0 although their
     /// daemon has failed.
     pub(super) script_output: RefCell<String>,
@@ -60,6 +62,7 @@ impl Unit {
             may_be_skipped: false,
             script: format!("{SCRIPTS}/{name}"),
             since: host.now(),
+            allowed: Allowed::default(),
             related: Related::default(),
             script_output: RefCell::default(),
         };

@@ -10,7 +10,7 @@ use crate::host::{Attributes, Content, FileKind, Host};
 use crate::resource::review::NewHome;
 use crate::resource::system::accounts::{File, Rules, Tables, other_gid_of_dotfiles};
 use crate::resource::system::paths::make_parents;
-use crate::resource::{Known, Planned};
+use crate::resource::{Common, Known, Planned};
 use crate::text::passwd::{GID, HOME, ID};
 
 impl User {
@@ -25,7 +25,8 @@ impl User {
 
     /// Lets the end of the run check that a new user can write in a home that was there before, as
     /// after a `mount` below it. A later resource may still set its owner.
-    pub(super) fn review_home(&self, name: &str, tables: &Tables, known: &Known) {
+    pub(super) fn review_home(&self, common: &Common, tables: &Tables, known: &Known) {
+        let (name, allowed) = (&*common.name, common.allowed);
         let path = home_of(name, tables);
         let uid = owner_of(name, tables).uid.filter(|uid| *uid != 0);
         // The home of an SFTP chroot must belong to root.
@@ -36,7 +37,12 @@ impl User {
             .any(|manifest| manifest.resources.iter().any(sets_owner));
         if let Some(uid) = uid.filter(|_| !self.system && self.needs_home(path) && !is_meant) {
             let (user, path) = (name.into(), path.into());
-            known.run.review.add_home(NewHome { user, uid, path });
+            known.run.review.add_home(NewHome {
+                user,
+                uid,
+                path,
+                allowed,
+            });
         }
     }
 }

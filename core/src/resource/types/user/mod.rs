@@ -505,7 +505,7 @@ impl User {
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
         } else if !state.exists {
-            self.review_home(name, &state.wanted, cx.known);
+            self.review_home(cx.common, &state.wanted, cx.known);
         }
         if state.has_lost_home {
             upgrade::return_home(&login, host)?;

@@ -123,7 +123,7 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     /// Starts, stops, restarts or reloads a service.
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
         Ok(Done {
-            warnings: check::warnings(&unit.act(verb, host)?),
+            warnings: check::warnings(&unit.act(verb, host)?, unit.allowed),
             ..Done::default()
         })
     }

@@ -107,7 +107,7 @@ impl Rules for SysV {
             )));
         }
         Ok(Done {
-            warnings: check::warnings(&output),
+            warnings: check::warnings(&output, unit.allowed),
             ..Done::default()
         })
     }

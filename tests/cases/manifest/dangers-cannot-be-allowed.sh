@@ -1,0 +1,16 @@
+# A manifest allows every name. It removes the last key of an account, sets a password that stays locked, and is packed with a clear secret.
+# Right: each warning of a lock-out or a leak still appears, without a name.
+. "$LIB/slips.sh"
+need ssh-keygen
+mkdir site
+site() { manifest site/manifest.yaml; echo "  allow_warnings: [$(paste -sd, /checkout/tests/compat/warnings.txt)]" >>site/manifest.yaml; }
+unnamed() { exits 1 grep 'level=WARN.* \[[a-z-]*\]"' out.txt || fail "a named warning is shown"; }
+quietly ssh-keygen -t ed25519 -N '' -f key
+site <<<"- user: [ann: {authorized_keys: ['$(cat key.pub)']}]"; applies site; unwarned
+site <<<'- user: [ann: {only_keys: true}]'; applies site; warned 'removes the last key'; unnamed
+quietly usermod -p '!$6$old$old' ann
+site <<<'- user: [ann: {password: "$6$salt$hush"}]'; applies site; warned 'the new password does not work'; unnamed
+quietly ccm bundle keygen -s sign.key -p sign.pub
+echo 'data: {word: hush}' | install -m 600 /dev/stdin site/secrets.yaml
+echo '  secrets: [secrets.yaml]' >>site/manifest.yaml
+ends 0 ccm bundle create site -o site.ccm --key sign.key; warned 'whoever gets the bundle can read it'; unnamed
