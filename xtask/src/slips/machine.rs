@@ -197,9 +197,14 @@ fn top_manifest(repository: &Path, arguments: &str) -> PathBuf {
 /// Adds a line to the section `ccm`. Returns whether the manifest has that section.
 fn add_setting(manifest: &Path, line: &str) -> Result<bool> {
     let text = format!("\n{}", fs::read_to_string(manifest)?);
-    let changed = text.replacen("\nccm:\n", &format!("\nccm:\n  {line}\n"), 1);
+    let Some((before, section)) = text.split_once("\nccm:\n") else {
+        return Ok(false);
+    };
+    // A slip may have indented the first key further.
+    let width = (section.len() - section.trim_start_matches(' ').len()).max(2);
+    let changed = format!("{before}\nccm:\n{:width$}{line}\n{section}", "");
     fs::write(manifest, &changed[1..])?;
-    Ok(changed != text)
+    Ok(true)
 }
 
 fn plant(slip: &Slip, path: &Path) -> std::io::Result<()> {
