@@ -563,6 +563,24 @@ fn a_shared_value_that_the_manifest_replaces_is_not_evaluated() {
 }
 
 #[test]
+fn a_role_can_list_the_file_of_a_replaced_value_again() {
+    let with = |top: &str, role| {
+        site(top)
+            .shared("all", "data: {a: 1, b: '${ [Data.a] }'}")
+            .shared("group", "data: {a: 2}")
+            .role(role, "", "all, group")
+    };
+    for (own, value) in [("[3]", "[3]"), ("'${ Data.a }'", "2")] {
+        with(&format!("data: {{b: {own}}}"), "").gives("b", value);
+    }
+    with("", "data: {b: [3]}").gives("b", "[3]");
+    site("data: {b: 3}")
+        .shared("all", "data: {b: '${ Data.c }', c: '${ Data.b }'}")
+        .role("", "", "all")
+        .gives("c", "3");
+}
+
+#[test]
 fn a_replaced_shared_value_closes_no_circle() {
     let all = "data: {long: box.lan, short: '${ split(Data.long, `.`)[0] }'}";
     let own = "data: {label: nas, short: '${ Data.label }', long: '${ Data.short }.lan'}";

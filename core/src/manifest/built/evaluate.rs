@@ -36,6 +36,7 @@ pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<(
             builder.evaluate_node(*node, &component)?;
         }
     }
+    builder.note_reads_of_replaced();
     builder.privacy.publish(context.inputs.host);
     Ok(())
 }
@@ -105,6 +106,38 @@ impl<'a> Builder<'_, '_, 'a> {
     fn is_replaced(&self, key: &str) -> bool {
         let own = self.units[MANIFEST].data().get(key);
         own.is_some_and(|value| value.as_map().is_none())
+    }
+
+    /// Notes the final values that the replaced shared values would have read. A role that lists
+    /// their file again evaluates them, and must not take these keys for earlier ones.
+    ///
+    /// A fixed text, number or boolean is left out. It may be what opens a circle within the file.
+    fn note_reads_of_replaced(&mut self) {
+        for at in 1..self.units.len() {
+            let (unit, mut keys) = (&self.units[at], NameSet::default());
+            let Some(view) = &unit.view else { continue };
+            let manifest = &self.units[MANIFEST];
+            let is_noted = |key: &str| {
+                let is_fixed = !manifest.postponed.contains_key(key)
+                    && manifest.data().get(key).is_some_and(merge::replaces_all);
+                self.is_replaced(key) && !is_fixed
+            };
+            for (reader, values) in unit.postponed.iter().filter(|(key, _)| is_noted(key)) {
+                for value in values
+                    .iter()
+                    .filter(|value| !unit.draft.is_replaced(**value))
+                {
+                    for path in Reads::of_part(value.part).0 {
+                        if let Some(key) = path.first().filter(|key| view.sees_final(reader, key)) {
+                            keys.add(key);
+                        }
+                    }
+                }
+            }
+            for key in keys.iter() {
+                self.read_final(at, key);
+            }
+        }
     }
 
     /// Whether the manifest's value of a key becomes a shared value.
