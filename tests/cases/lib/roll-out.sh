@@ -6,7 +6,7 @@ need busybox nsenter
 server; mkdir -p www modules/ccm /run/machines
 busybox httpd -p 127.0.0.1:8080 -h www
 ccm bundle keygen -s fleet.key -p /etc/choria/ccm/keys/fleet.pub >/dev/null
-block() { sed -n "\\|^\`\`\`$1\$|,\\|^\`\`\`\$|{/^\`\`\`/d;p}" /checkout/{UPGRADING-OLD,docs/upgrading}.md; }
+block() { sed -n "\\|^\`\`\`$1\$|,\\|^\`\`\`\$|{/^\`\`\`/d;p}" /checkout/docs/upgrading{-old,}.md; }
 block 'yaml /etc/choria/ccm/agent.yaml' | sed 's/: 2m/: 15s/' >/etc/choria/ccm/agent.yaml
 # A ccm that is built for tests is large.
 echo 'max_size: 200M' >/etc/choria/ccm/undo.yaml
