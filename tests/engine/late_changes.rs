@@ -75,3 +75,23 @@ fn changes_that_the_wildcard_does_not_mean_are_silent() {
         assert_eq!(warnings("file#/d/*", rest), 0, "{rest}");
     }
 }
+
+#[test]
+fn a_missed_link_is_found_among_many_that_share_one_end_of_the_pattern() {
+    let links = |name: &str| {
+        format!("link: {{each: '{{{{ 1..50 }}}}', name: '{name}', target: /x, parents: true}}")
+    };
+    let (in_folder, with_end) = (links("/d/{{ Item }}"), links("/c/{{ Item }}.conf"));
+    for others in [&in_folder, &with_end, &format!("{in_folder}, {with_end}")] {
+        let site = format!(
+            "ccm: {{resources: [file: {{name: /d/old.conf, ensure: absent}}, {others}, \
+             link: {{name: /d/z.conf, target: /x}}, {}]}}",
+            reload("reload", "file#/d/*.conf")
+        );
+        let case = Case::new(&[("m.yaml", &site)]);
+        let mut host = machine().with_directory("/d");
+        let (_, told) = case.run(Mode::default(), &mut host).unwrap();
+        let notes = told.notes.concat();
+        assert!(notes.contains("add link#/d/z.conf to"), "{notes}");
+    }
+}

@@ -18,11 +18,15 @@ use crate::host::Host;
 use crate::parts::WRITES_FILES;
 use crate::resource::{Planned, Reference, TYPES, Type};
 use crate::text::path;
-use crate::value::{NameMap, NameSet};
+use crate::value::{NameMap, NameSet, Text};
 
 /// The changes so far, by the references that seem to match them, but do not.
 #[derive(Debug, Default)]
-pub(super) struct Edits(NameMap<Vec<Edit>>);
+pub(super) struct Edits {
+    by_key: NameMap<Vec<Edit>>,
+    /// The keys by their reversed text, for a pattern such as `/etc/*.conf`.
+    by_end: NameMap<Text>,
+}
 
 #[derive(Debug)]
 struct Edit {
@@ -30,6 +34,35 @@ struct Edit {
     name: String,
     event: EventId,
     is_dry: bool,
+}
+
+impl Edits {
+    /// The keys that match a pattern. Of many matches, only the first [`COMPARED`] are certain to
+    /// be among them.
+    fn matching(&self, pattern: &str) -> NameSet {
+        let end = reversed(pattern.rsplit('*').next().unwrap_or(pattern));
+        let by_start = self.by_key.starting_with(wildcard::literal_prefix(pattern));
+        let by_end = self.by_end.starting_with(&end);
+        let (mut found, mut leading) = (NameSet::default(), 0);
+        // Each of the two lists has all matches, so the shorter one ends the search.
+        for (key, other) in by_start.zip(by_end.filter_map(|end| self.by_end.get(end))) {
+            if wildcard::matches(pattern, other) {
+                found.add(other);
+            }
+            if wildcard::matches(pattern, key) {
+                found.add(key);
+                leading += 1;
+            }
+            if leading == COMPARED {
+                break;
+            }
+        }
+        found
+    }
+}
+
+fn reversed(text: &str) -> String {
+    text.chars().rev().collect()
 }
 
 impl Session {
@@ -44,11 +77,12 @@ impl Session {
             return;
         }
         for key in self.keys_of(resource, event, host) {
-            self.edits.0.or_default(&key).push(Edit {
+            self.edits.by_key.or_default(&key).push(Edit {
                 name: resource.id(),
                 event: event.id,
                 is_dry: event.noop,
             });
+            self.edits.by_end.insert(reversed(&key).into(), key.into());
         }
     }
 
@@ -81,18 +115,17 @@ impl Session {
     }
 
     /// The edits that a reference seems to match.
-    fn edits_near<'a>(&'a self, to: &'a Reference) -> impl Iterator<Item = &'a Edit> {
+    fn edits_near(&self, to: &Reference) -> Vec<&Edit> {
+        if !to.name().starts_with('/') {
+            return Vec::new();
+        }
         let is_file = Type::from_name(to.kind()).is_some_and(|kind| kind.behaviour.is_file);
         let is_folder = is_file && wildcard::is_in(to.name());
         let pattern = if is_folder { to.name() } else { to.as_str() };
-        let keys = wildcard::matching_keys(&self.edits.0, pattern);
-        let edits = keys.filter_map(|key| self.edits.0.get(key));
-        let most = if to.name().starts_with('/') {
-            COMPARED
-        } else {
-            0
-        };
-        edits.flat_map(|edits| edits.iter().rev()).take(most)
+        let keys = self.edits.matching(pattern);
+        let edits = keys.iter().filter_map(|key| self.edits.by_key.get(key));
+        let newest_first = edits.flat_map(|edits| edits.iter().rev());
+        newest_first.take(COMPARED).collect_small()
     }
 }
 
@@ -105,7 +138,7 @@ pub(in crate::engine) fn warn_of_missed_edits(
     stage: &mut Stage<'_>,
 ) {
     let session = &*stage.session;
-    if !WRITES_FILES || session.edits.0.is_empty() || subscriber.common.subscribe.is_empty() {
+    if !WRITES_FILES || session.edits.by_key.is_empty() || subscriber.common.subscribe.is_empty() {
         return;
     }
     let refreshed = match event.and_then(|event| Some((event, event.properties.as_ref()?))) {
