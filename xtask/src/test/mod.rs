@@ -55,6 +55,7 @@ const USUAL: &[Part] = &[
 /// The parts of `--slow`. They replace usual parts of the same name.
 #[rustfmt::skip]
 const SLOW: &[Part] = &[
+    ("linear", &["valgrind"], linear::run),
     ("crates", &[], || crates::run(Tier::Slow)),
     ("cases", cases::NEEDS, || cases::run(read(&["--slow"])?)),
     ("slips", slips::NEEDS, || slips::run(read(&[])?)),
@@ -64,7 +65,6 @@ const SLOW: &[Part] = &[
 /// The parts of `--system`. They replace usual and slow parts of the same name.
 #[rustfmt::skip]
 const SYSTEM: &[Part] = &[
-    ("linear", &["valgrind"], linear::run),
     ("crates", &[], || crates::run(Tier::System)),
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("cases-trixie", cases::NEEDS, || cases::run(read(&["--on", "trixie"])?)),

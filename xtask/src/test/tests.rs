@@ -1,4 +1,4 @@
-//! Compares the jobs of CI with the parts of `--slow`. The workflows also run `linear`.
+//! Compares the jobs of CI with the parts of `--slow`.
 
 use std::process::Command;
 
@@ -14,8 +14,7 @@ const DRY_RUN: &str =
 /// The names of the parts that `cargo xtask test` runs with these flags.
 fn chosen(words: &[&str]) -> Vec<&'static str> {
     let flags: Flags = read(words).unwrap();
-    let is_linear = words == ["--system", "--only", "linear"];
-    assert!(is_linear || (flags.slow && !flags.system), "{words:?}");
+    assert!(flags.slow && !flags.system, "{words:?}");
     let all = parts(&flags);
     let chosen = choose(&all, |(name, ..)| name, &flags.only).unwrap();
     chosen.iter().map(|(name, ..)| *name).collect()
@@ -34,9 +33,9 @@ fn parts_of(job: Option<&str>) -> Vec<&'static str> {
     calls.lines().flat_map(parts).collect()
 }
 
-fn assert_slow_parts_and(others: &[&'static str], mut names: Vec<&str>) {
+fn assert_complete(mut names: Vec<&str>) {
     let mut all = chosen(&["--slow"]);
-    all.extend(others);
+    all.push("lint");
     all.sort_unstable();
     names.sort_unstable();
     assert_eq!(names, all);
@@ -55,11 +54,11 @@ fn the_jobs_of_each_workflow_run_every_slow_part_once() {
         &gitlab["check"]["parallel"]["matrix"][0]["JOB"],
     ] {
         let jobs = jobs.as_vec().unwrap().iter().map(Yaml::as_str);
-        assert_slow_parts_and(&["lint", "linear"], jobs.flat_map(parts_of).collect());
+        assert_complete(jobs.flat_map(parts_of).collect());
     }
 }
 
 #[test]
 fn without_a_job_every_slow_part_runs() {
-    assert_slow_parts_and(&["lint"], parts_of(None));
+    assert_complete(parts_of(None));
 }
