@@ -112,10 +112,10 @@ fn warn_of_sshd(
     announce::read_later(run, stage)?;
     let (known, host, title) = (&stage.session.known, &*stage.host, &event.title());
     let unread = unread.and_then(|path| sshd::unread_warning(&path, known, host));
-    let overridden = settings.iter().filter_map(|setting| {
-        let text = setting.warning(known, host)?;
-        resource.common.allowed.warning(Lint::SshdFirstValue, &text)
-    });
+    let allowed = resource.common.allowed;
+    let overridden = settings
+        .iter()
+        .filter_map(|setting| setting.warning(allowed, known, host));
     for text in overridden.chain(unread) {
         stage.observer.note(&Note::Warning { title, text: &text });
     }

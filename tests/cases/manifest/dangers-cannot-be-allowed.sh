@@ -1,4 +1,4 @@
-# A manifest allows every name. It removes the last key of an account, sets a password that stays locked, and is packed with a clear secret.
+# A manifest allows every name. It removes the last key of an account, sets a password that stays locked, sets a way to log in that sshd ignores, and is packed with a clear secret.
 # Right: each warning of a lock-out or a leak still appears, without a name.
 . "$LIB/slips.sh"
 need ssh-keygen
@@ -10,6 +10,12 @@ site <<<"- user: [ann: {authorized_keys: ['$(cat key.pub)']}]"; applies site; un
 site <<<'- user: [ann: {only_keys: true}]'; applies site; warned 'removes the last key'; unnamed
 quietly usermod -p '!$6$old$old' ann
 site <<<'- user: [ann: {password: "$6$salt$hush"}]'; applies site; warned 'the new password does not work'; unnamed
+install -D /dev/stdin /etc/ssh/sshd_config <<<'Include /etc/ssh/sshd_config.d/*.conf'
+install -D /dev/stdin /etc/ssh/sshd_config.d/10-old.conf <<<$'PubkeyAuthentication no\nMaxAuthTries 9'
+for own in 'file: [/etc/ssh/sshd_config.d/90.conf: {content: "@"}]' 'line: [/etc/ssh/sshd_config: {line: "@"}]'; do
+    site <<<"- ${own/@/MaxAuthTries 3}"; applies site; unwarned
+    site <<<"- ${own/@/PubkeyAuthentication yes}"; applies site; warned 'sshd ignores'; unnamed
+done
 quietly ccm bundle keygen -s sign.key -p sign.pub
 echo 'data: {word: hush}' | install -m 600 /dev/stdin site/secrets.yaml
 echo '  secrets: [secrets.yaml]' >>site/manifest.yaml

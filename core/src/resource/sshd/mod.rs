@@ -13,6 +13,7 @@ use super::types::file::File;
 use super::types::line::Line;
 use super::{Known, Ready, Wants};
 use crate::collect::CollectSmall;
+use crate::error::Allowed;
 use crate::host::{FileKind, Host};
 use crate::text::ssh_config::{self, Reader};
 use crate::text::{lines, path};
@@ -58,7 +59,12 @@ pub(crate) fn overridden(
 
 impl Overridden {
     /// The warning, unless the run removes the earlier lines, or the site has meant the exception.
-    pub(crate) fn warning(&self, known: &Known, host: &dyn Host) -> Option<String> {
+    pub(crate) fn warning(
+        &self,
+        allowed: Allowed,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Option<String> {
         let mut rivals = self.rivals.iter();
         let winner = rivals.find(|rival| !rival.is_removed(known, host))?;
         let is_elsewhere = winner.path != self.own.path;
@@ -76,12 +82,13 @@ impl Overridden {
         } else {
             "above it"
         };
-        Some(format!(
+        let text = format!(
             "sshd ignores {keyword} at {}, because it takes the first value, from {}: remove that \
              line, or put the setting {remedy}",
             self.own.place(),
             winner.place()
-        ))
+        );
+        winner.warning(text, allowed)
     }
 }
 

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
+use crate::error::{Allowed, Lint};
 use crate::host::Host;
 use crate::resource::system::text_file;
 use crate::text::ssh_config::{self, Setting};
@@ -70,6 +71,18 @@ pub(crate) fn rivals(wanted: &Setting, earlier: &[Entry]) -> Vec<Entry> {
 }
 
 impl Entry {
+    /// The warning that this line overrides a later one, unless it is allowed. A line that switches
+    /// a way to log in off can lock the operator out, so its warning has no name.
+    pub(crate) fn warning(&self, text: String, allowed: Allowed) -> Option<String> {
+        let Setting { keyword, values } = &self.setting;
+        let is_switch = keyword.ends_with("authentication") || keyword == "permitrootlogin";
+        let is_off = values.iter().any(|value| value.eq_ignore_ascii_case("no"));
+        if (is_switch && is_off) || keyword == "authorizedkeysfile" {
+            return Some(text);
+        }
+        allowed.warning(Lint::SshdFirstValue, &text)
+    }
+
     /// The `PATH:LINE` of the line.
     pub(crate) fn place(&self) -> String {
         format!("{}:{}", self.path, self.at + 1)

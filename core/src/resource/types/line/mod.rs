@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, LackKind, Lint, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Check, Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
@@ -319,7 +319,7 @@ impl Resource for Line {
                  line, or replace it with `pattern`",
                 winner.place()
             );
-            cx.common.allowed.warning(Lint::SshdFirstValue, &text)
+            winner.warning(text, cx.common.allowed)
         };
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
             (self.ensure, self.lines(cx, host), self.edit_in(cx))
