@@ -43,10 +43,7 @@ pub(super) fn observe(
         let output = ask(wanted, name, line, shell, host).map_err(|error| error.doing(step))?;
         state.has_broken_guard |=
             output.code != 0 && is_misunderstood(&String::from_utf8_lossy(&output.stderr));
-        if let [program, flag, script, ..] = &shell.words(line)?[..] {
-            state.has_broken_guard |=
-                path::name(program) == "sh" && flag == "-c" && needs_bash(script, host);
-        }
+        state.has_broken_guard |= is_misread(line, shell, host);
         Ok(Some(output.code == 0))
     };
     state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
@@ -54,6 +51,12 @@ pub(super) fn observe(
         state.unless = ask(&wanted.unless, "running unless")?;
     }
     Ok(state)
+}
+
+/// Whether a line goes to a /bin/sh that may misread it without failing.
+pub(super) fn is_misread(line: &str, shell: &dyn Shell, host: &dyn Host) -> bool {
+    matches!(shell.words(line).as_deref(), Ok([program, flag, script, ..])
+        if path::name(program) == "sh" && flag == "-c" && needs_bash(script, host))
 }
 
 fn ask(

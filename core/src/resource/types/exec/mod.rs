@@ -36,7 +36,7 @@ mod tries;
 mod undo;
 
 use act::{carry_out, foresee, verify};
-use guards::{decide, observe};
+use guards::{decide, is_misread, observe};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
 pub use crate::resource::system::command::environment;
@@ -275,9 +275,14 @@ impl Resource for Exec {
             .filter(matters);
         let warnings = warnings.map(|(_, text)| text);
         let of_guard = (seen.has_broken_guard).then(|| ["in a guard: ", MISUNDERSTOOD].concat());
+        let line = self.command.or(&cx.common.name);
+        let of_command = (action.is_some() && is_misread(line, *cx.provider, host)).then_some(
+            "/bin/sh is dash, which misreads &> and [[, and may hide a failure: use bash -c",
+        );
+        let of_syntax = of_guard.as_deref().into_iter().chain(of_command);
         warnings
             .chain(creates::warning(self, cx, host))
-            .chain(of_guard.and_then(|text| cx.common.allowed.warning(Lint::ShellSyntax, &text)))
+            .chain(of_syntax.filter_map(|text| cx.common.allowed.warning(Lint::ShellSyntax, text)))
             .collect_small()
     }
 
