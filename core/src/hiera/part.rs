@@ -205,6 +205,9 @@ impl<'a> Part<'a> {
                 format!("data cannot use {name}(): call it in the resource that needs the value");
             fault =
                 Error::new(Kind::Expr(ExprFault::UnknownName(name.clone(), None))).with_hint(&hint);
+        } else if let Kind::Expr(ExprFault::UnknownName(name, None)) = fault.kind() {
+            let hint = format!("a value of data is written Data.{name}");
+            fault = fault.with_hint(&hint);
         }
         // Replace the error for a private file: a password with braces looks like an expression,
         // and the error would quote it.

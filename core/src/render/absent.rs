@@ -114,7 +114,10 @@ impl Env<'_> {
                 } else {
                     Severity::Silent
                 },
-                "write the name as an index, such as Data[\"name\"]",
+                match root {
+                    "Item" => "write the name as an index, such as Item[\"name\"]",
+                    _ => "write the name as an index, such as Data[\"name\"]",
+                },
             ),
             Usage::Read => {
                 let mut names = keys().map(|key| &**key);

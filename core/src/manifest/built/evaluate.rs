@@ -378,7 +378,7 @@ impl<'a> Builder<'_, '_, 'a> {
             unit.draft.private_templates.add(text);
             result = self.privacy.guard(text, result);
         }
-        result.map_err(|error| with_null_key(error, &reads, &data))
+        result.map_err(|error| with_null_key(error, &node.key, &reads, &data))
     }
 
     /// The message for a read that finds nothing. `None` if `text` may not read data at all.
@@ -428,8 +428,9 @@ fn is_unset(value: Option<Value>) -> bool {
 
 /// Adds to an error which of the `reads` has found nothing, since the rules have not yet named that key.
 #[cold]
-fn with_null_key(error: Error, reads: &Reads, data: &Map) -> Error {
+fn with_null_key(error: Error, own: &str, reads: &Reads, data: &Map) -> Error {
     let hint = |path: &Vec<String>| match path.first() {
+        Some(key) if key == own && data.get(key).is_none() => Some(OWN_KEY.into()),
         Some(key) if data.get(key).is_none() => Some(format!(
             "Data.{key} is not visible here: declare that key in this file, as null if a later file \
              sets it"

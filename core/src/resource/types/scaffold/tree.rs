@@ -134,7 +134,7 @@ fn render_source(
     if scaffold.purge && files.list(&directory)?.is_empty() {
         let text = format!(
             "source {directory} is empty, so `purge` removes all files; to empty a directory on \
-             purpose, use `file` with `purge`"
+             purpose, use `file` with `purge` and `recurse`"
         );
         env.slip(Severity::Mistake, Error::invalid(text));
     }
