@@ -1,4 +1,4 @@
-# A machine is renamed by the commands of docs/fleet/agent.md, gets a further revision, and is renamed back in the same way.
+# A machine is renamed by the commands of docs/fleet/mesh.md, gets a further revision, and is renamed back in the same way.
 # Then the revisions of two names each set the other name. At last, a trial changes a name that was set by hand.
 # Right: the agent follows each rename with one reload, does not loop, and always gets the next revision.
 # Tier: slow
@@ -6,7 +6,7 @@
 . "$LIB/timer.sh"
 hold_timers
 cp fleet.key site.key
-sed -n '/^### Rename a machine/,/^## /{/^ccm /p}' /checkout/docs/fleet/agent.md >recipe
+sed -n '/^## Rename a machine/,/^## /{/^ccm /p}' /checkout/docs/fleet/mesh.md >recipe
 [ "$(wc -l <recipe)" = 3 ] || fail "the recipe has changed: $(<recipe)"
 
 lists() { local name; { echo machines:; for name; do echo "  $name: {manifest: board.yaml}"; done; } >mesh.yaml; }

@@ -31,6 +31,8 @@ recipe() {
     if grep -qsE '^ *- [a-z]*:($| \[)' excerpt.yaml; then manifest <excerpt.yaml; fi
     [ ${#commands[@]} != 0 ] || commands=('ccm apply m.yaml')
 }
+# own_keys_manifest: writes m.yaml, with the part of examples/sd-card that gives each board its own host keys and machine id.
+own_keys_manifest() { sed '1,/# Each board makes/d; s/^    //' /checkout/examples/sd-card/image/manifest.yaml | manifest; }
 # quoted START: prints the code in the section's text that starts so.
 quoted() { grep -o '`[^`]*`' page.txt | tr -d '`' | awk -v start="$1" 'index($0, start) == 1 { print; exit }' | grep . || echo "the page lacks '$1'"; }
 

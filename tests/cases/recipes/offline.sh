@@ -8,7 +8,7 @@ recipe offline cloud-init
 mkdir site; manifest site/manifest.yaml <<<'- file: [/etc/motd: {ensure: present, content: "Welcome\n"}]'
 mkdir web; tar czf web/site.tgz site; echo /:ann:secret >httpd.conf
 busybox httpd -p 127.0.0.1:8098 -h web -c "$PWD/httpd.conf"; listens 8098
-commands=("$(sed -n 's/:8099/:8098/; s/^ *- //p' excerpt.yaml)")
+commands=("$(sed -n 's/:8099/:8098/; s/^ *- ccm /ccm /p' excerpt.yaml)")
 follow
 edited /etc/motd '-Old news' +Welcome
 changed_only

@@ -29,7 +29,7 @@ echo 'Port 22' >/srv/disk/etc/ssh/sshd_config
 applies --root /srv/disk repair.yaml; has_text /srv/disk/etc/ssh/sshd_config 'Port 22'
 changed_only '* /srv/disk/@(etc/ssh/sshd_config|etc/systemd/system/*|home/ann/.ssh/authorized_keys)'
 
-recipe rescue 'Without root or namespaces'
+recipe reference/root 'Without root or namespaces'
 watch_disk /srv/disk
 cp "$(command -v ccm)" /srv/disk/ccm; manifest /srv/disk/site.yaml <<<'- file: [/etc/motd: {ensure: present, content: "New\n"}]'
 commands=("$(quoted chroot | sed 's,DIR,/srv/disk,')")

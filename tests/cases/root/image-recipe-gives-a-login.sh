@@ -8,6 +8,7 @@ systemd_with ssh.service; quietly command systemctl --root / enable ssh
 ssh-keygen -A >/dev/null; ssh-keygen -q -t ed25519 -N '' -f key; install -D -m 600 key.pub /root/.ssh/authorized_keys
 mkdir -p /srv/card/{usr,var}; quietly cp -a /etc /bin /sbin /lib* /srv/card/; quietly mount --bind /usr /srv/card/usr
 recipe rescue 'Prepare an SD card or an image'
+own_keys_manifest
 ends 0 command ccm apply --root /srv/card m.yaml
 [ -z "$(find /srv/card/etc/ssh -name 'ssh_host_*')" ] || fail "the image has host keys"
 

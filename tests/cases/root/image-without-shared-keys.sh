@@ -6,6 +6,7 @@ need sshd
 ssh-keygen -A >/dev/null; cp -p /etc/ssh/ssh_host_ed25519_key.pub /case/before
 mkdir -p /srv/card/{usr,var/lib/dbus}; quietly cp -a /etc /bin /sbin /lib* /srv/card/; quietly mount --bind /usr /srv/card/usr
 recipe rescue 'Prepare an SD card or an image'
+own_keys_manifest
 applies --root /srv/card m.yaml
 [ -z "$(find /srv/card/etc/ssh -name 'ssh_host_*')" ] || fail "the image has host keys"
 applies; stable
