@@ -760,3 +760,27 @@ fn an_error_shows_nothing_that_was_made_of_a_secret() {
         "{error}"
     );
 }
+
+#[test]
+fn the_spellings_for_variables_of_ansible_give_its_values() {
+    let page = include_str!("../../docs/reference/data.md");
+    for (expression, value) in [
+        (r#"Data.b ? "x" : "y""#, "x"),
+        ("int(Data.size / 2)", "2048"),
+        ("Data.version[0:1]", "3"),
+        ("map(Data.names, upper(#))", "[ANN]"),
+        (r#"Data.key + "\n""#, r"k\n"),
+    ] {
+        let template = format!("{{{{ {expression} }}}}");
+        assert!(page.contains(&template), "{template}");
+        let others = "b: true, size: 4097, version: '3.11', names: [ann], key: k";
+        site(&format!("data: {{{others}, a: '{template}'}}")).gives("a", value);
+    }
+}
+
+#[test]
+fn a_shared_value_that_reads_its_own_map_is_told_so() {
+    site("")
+        .shared("all", "data: {b: {x: 1, y: '${ Data.b.x }'}}")
+        .fails("b", "cannot read its own top-level key");
+}
