@@ -358,6 +358,14 @@ impl Client {
         &self.options
     }
 
+    /// The configured servers that come before the one in use.
+    #[doc(hidden)]
+    pub fn passed_over(&self) -> impl Iterator<Item = String> {
+        let used = self.connection.as_ref().map(|open| open.server.to_string());
+        let servers = self.options.servers.iter().map(ToString::to_string);
+        servers.take_while(move |server| used.as_ref().is_some_and(|used| used != server))
+    }
+
     /// The time that the last successful login took, which shows the delay of the line.
     #[doc(hidden)]
     pub fn login_time(&self) -> Duration {

@@ -20,7 +20,11 @@ impl Nats {
             Item::Key(bucket, key) => client.get_key(bucket, key, deadline).map(drop),
             Item::Object(bucket, name) => client.object_info(bucket, name, deadline).map(drop),
         };
-        matches!(answer, Ok(()) | Err(NatsError::NotFound(_)))
+        let has_answered = matches!(answer, Ok(()) | Err(NatsError::NotFound(_)));
+        if has_answered {
+            context::note_passed_over(&client);
+        }
+        has_answered
     }
 }
 

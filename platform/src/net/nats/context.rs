@@ -1,10 +1,11 @@
 //! Context files, as the `nats` command writes them: where the server is and how to log in.
 
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
-use ccm_nats::{Client, Context, Options, Tls, TlsMode};
+use ccm_nats::{Client, Context, Options, ServerAddress, Tls, TlsMode};
 
 use super::{GRACE, Settings};
 use crate::environment;
@@ -13,6 +14,10 @@ use crate::net::tls;
 
 /// The context that is used when the user names none.
 const DEFAULT: &str = "CCM";
+
+/// The servers that a probe of this process had to pass over. A trial makes several connections,
+/// and has no time to wait for the same silent server in each.
+static PASSED_OVER: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 /// A client for a context. It is not connected yet.
 ///
@@ -31,10 +36,32 @@ pub(super) fn client_with(
     change: impl FnOnce(&mut Options),
 ) -> Result<Client> {
     let mut options = options(settings).map_err(|error| error.doing("nats connection error"))?;
+    try_last(&mut options.servers);
     change(&mut options);
     let mut client = Client::new(options);
     client.set_grace(GRACE);
     Ok(client)
+}
+
+/// Makes later clients try the servers that `client` has passed over last.
+pub(super) fn note_passed_over(client: &Client) {
+    let mut known = PASSED_OVER.lock().unwrap_or_else(PoisonError::into_inner);
+    for server in client.passed_over() {
+        if !known.contains(&server) {
+            known.push(server);
+        }
+    }
+}
+
+/// Moves the leading servers that were passed over to the end. A newly listed server keeps its
+/// place, since a restarted agent would use it.
+fn try_last(servers: &mut Vec<ServerAddress>) {
+    let known = PASSED_OVER.lock().unwrap_or_else(PoisonError::into_inner);
+    let is_known = |server: &&ServerAddress| known.contains(&server.to_string());
+    for _ in 0..servers.iter().take_while(is_known).count() {
+        let server = servers.remove(0);
+        servers.push(server);
+    }
 }
 
 /// The content of the context file; `None` if it cannot be read.
