@@ -784,3 +784,38 @@ fn a_shared_value_that_reads_its_own_map_is_told_so() {
         .shared("all", "data: {b: {x: 1, y: '${ Data.b.x }'}}")
         .fails("b", "cannot read its own top-level key");
 }
+
+#[test]
+fn a_computed_lookup_that_reads_no_data_is_quiet() {
+    let read = "lookup(true ? `facts.a` : `facts.b`, `data.example.org`)";
+    site(&format!("data: {{a: '${{ {read} }}'}}")).gives("a", "data.example.org");
+}
+
+#[test]
+fn a_piped_lookup_finds_a_built_value() {
+    site("data: {b: B, choice: null, a: '${ Data.choice ?? `data.b` | lookup() }'}")
+        .gives("a", "B");
+    site("")
+        .shared("all", "data: {b: B, c: 'x${ Data.b }', path: data.c}")
+        .shared("group", "data: {a: '${ Data.path | lookup() }'}")
+        .gives("a", "xB");
+}
+
+#[test]
+fn what_a_piped_lookup_makes_of_a_secret_is_secret() {
+    for later in [
+        "data: {a: '${ Data.c }', port: null, odd: '${ upper(Data.path | lookup()) + (Data.port ?? ``) }'}",
+        "data: {a: '${ Data.c }', odd: '${ upper(Data.path | lookup(`none`)) }'}",
+    ] {
+        let site = site("")
+            .shared(
+                "all",
+                "data: {token: null, c: '${ Data.token }', path: data.c}",
+            )
+            .shared("group", later)
+            .secrets(TOKEN);
+        site.gives("odd", "CANARY-4471");
+        let private = site.run("odd").0.private_values();
+        assert_eq!(private.hide("CANARY-4471"), "REDACTED", "{later}");
+    }
+}

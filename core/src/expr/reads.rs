@@ -15,8 +15,18 @@ use crate::text::scan::is_word;
 /// A read of the value at a path. The empty path is the whole variable.
 pub(crate) struct Read {
     pub(crate) path: Vec<String>,
-    /// False for `$env` and a computed `lookup`, which may read another variable.
-    pub(crate) is_certain: bool,
+    pub(crate) certainty: Certainty,
+}
+
+/// Whether the variable is read at all.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Certainty {
+    Certain,
+    /// `$env` and a computed `lookup` may read another variable.
+    Possible,
+    /// A computed path that is piped into `lookup` with a fixed default or alternative. Right
+    /// manifests read facts in this way, so it only counts where a secret could be shown.
+    Unlikely,
 }
 
 /// The reads of a `variable` such as `Data`, also through `lookup`. The search ends at an invalid
@@ -28,31 +38,28 @@ pub(crate) fn reads(code: &str, variable: &str) -> Vec<Read> {
     {
         tokens.push(token);
     }
-    let has_path = tokens.iter().filter_map(text).any(|text| {
-        let root = text.split_once('.');
-        root.is_some_and(|(root, _)| root.eq_ignore_ascii_case(variable))
-    });
     for (at, token) in tokens.iter().enumerate() {
         let (before, after) = (&tokens[..at], &tokens[at + 1..]);
         if token.tok != Tok::Name || !is_variable(before, after) {
             continue;
         }
-        found.extend(match token.span.of(code) {
-            "$env" => Some(Read::of_all(false)),
-            "lookup" => lookup(before, after, variable, has_path),
-            name => (name == variable).then(|| Read {
+        match token.span.of(code) {
+            "$env" => found.push(Read::of_all(Certainty::Possible)),
+            "lookup" => lookup(before, after, variable, &mut found),
+            name if name == variable => found.push(Read {
                 path: members(code, after),
-                is_certain: true,
+                certainty: Certainty::Certain,
             }),
-        });
+            _ => {}
+        }
     }
     found
 }
 
 impl Read {
-    fn of_all(is_certain: bool) -> Self {
+    fn of_all(certainty: Certainty) -> Self {
         let path = Vec::new();
-        Self { path, is_certain }
+        Self { path, certainty }
     }
 }
 
@@ -88,22 +95,74 @@ fn members(code: &str, mut rest: &[Token]) -> Vec<String> {
     }
 }
 
-/// The read of a call of `lookup`, up to the first part of its path that is not a plain name.
-/// `has_path` says that some string of the expression is a path in the variable.
-fn lookup(before: &[Token], after: &[Token], variable: &str, has_path: bool) -> Option<Read> {
-    let is_operator = |token: &Token| matches!(token.tok, Tok::Operator(Operator::Binary(_)));
-    let (argument, next) = match before {
+/// Adds the reads of the call of `lookup` between these tokens.
+fn lookup(before: &[Token], after: &[Token], variable: &str, found: &mut Vec<Read>) {
+    let computed = |tokens: &[&[Token]], otherwise| {
+        let is_path = |text: &str| {
+            let root = text.split_once('.');
+            root.is_some_and(|(root, _)| root.eq_ignore_ascii_case(variable))
+        };
+        let mut texts = tokens.iter().copied().flatten().filter_map(text);
+        Read::of_all(if texts.any(is_path) {
+            Certainty::Certain
+        } else {
+            otherwise
+        })
+    };
+    let first = after.get(1).and_then(text);
+    match before {
         [earlier @ .., key, pipe] if pipe.is(Operator::Pipe) => {
-            if text(key).is_none() || earlier.last().is_some_and(is_operator) {
-                return has_path.then(|| Read::of_all(true));
+            let operator = earlier.last().and_then(|token| match token.tok {
+                Tok::Operator(Operator::Binary(operator)) => Some(operator),
+                _ => None,
+            });
+            match (text(key), operator) {
+                (None, _) if first.is_none() => {
+                    found.push(computed(&[before], Certainty::Possible))
+                }
+                (None, _) | (_, Some(Binary::Add)) => {
+                    found.push(computed(&[before], Certainty::Unlikely));
+                }
+                (Some(path), _) => {
+                    found.extend(written(path, None, variable));
+                    found.extend(operator.map(|_| Read::of_all(Certainty::Unlikely)));
+                }
             }
-            (Some(key), None)
         }
-        _ => (after.get(1), after.get(2)),
-    };
-    let Some(path) = argument.and_then(text) else {
-        return Some(Read::of_all(has_path));
-    };
+        _ => found.extend(match first {
+            Some(path) => written(path, after.get(2), variable),
+            None => {
+                // The path may come from a `let`.
+                let end = before
+                    .iter()
+                    .rposition(|token| token.is(Operator::Semicolon));
+                let definitions = &before[..end.unwrap_or(0)];
+                Some(computed(
+                    &[definitions, first_argument(after)],
+                    Certainty::Possible,
+                ))
+            }
+        }),
+    }
+}
+
+/// The tokens of a call, up to the end of its first argument.
+fn first_argument(call: &[Token]) -> &[Token] {
+    let mut depth = 0_usize;
+    let end = call.iter().position(|token| {
+        match token.tok {
+            Tok::Bracket(b'(' | b'[' | b'{') => depth += 1,
+            Tok::Bracket(_) => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        depth == 0 || (depth == 1 && token.is(Operator::Comma))
+    });
+    &call[..end.unwrap_or(call.len())]
+}
+
+/// The read of a written path, up to its first part that is not a plain name. `next` is the token
+/// after the path.
+fn written(path: &str, next: Option<&Token>, variable: &str) -> Option<Read> {
     let mut names: Vec<&str> = path.split(['.', '|']).collect_small();
     if next.is_some_and(|next| next.is(Operator::Binary(Binary::Add))) {
         names.pop();
@@ -115,9 +174,9 @@ fn lookup(before: &[Token], after: &[Token], variable: &str, has_path: bool) -> 
     match names.next() {
         Some(root) => root.eq_ignore_ascii_case(variable).then(|| Read {
             path: names.map(String::from).collect_small(),
-            is_certain: true,
+            certainty: Certainty::Certain,
         }),
-        None => Some(Read::of_all(false)),
+        None => Some(Read::of_all(Certainty::Possible)),
     }
 }
 
@@ -136,11 +195,12 @@ fn text(token: &Token) -> Option<&str> {
 mod tests {
     use super::*;
 
-    /// The paths, with `*` for the whole variable and `?` for an uncertain read.
+    /// The paths, with `*` for the whole variable, `?` for a possible read and `~` for an unlikely one.
     fn found(code: &str) -> String {
-        let shown = |read: Read| match (read.path.is_empty(), read.is_certain) {
-            (true, true) => "*".into(),
-            (true, false) => "?".into(),
+        let shown = |read: Read| match (read.path.is_empty(), read.certainty) {
+            (true, Certainty::Certain) => "*".into(),
+            (true, Certainty::Possible) => "?".into(),
+            (true, Certainty::Unlikely) => "~".into(),
             (false, _) => read.path.join("."),
         };
         let all: Vec<String> = reads(code, "Data").into_iter().map(shown).collect();
@@ -165,5 +225,19 @@ mod tests {
         assert_eq!(found("lookup(x) + $env"), "? ?");
         assert_eq!(found("lookup(x ? 'data.a' : 'data.b')"), "*");
         assert_eq!(found("'data.' + 'a' | lookup()"), "*");
+        assert_eq!(found("let k = 'data.' + x; lookup(k)"), "*");
+    }
+
+    #[test]
+    fn a_text_outside_of_the_path_is_no_evidence() {
+        assert_eq!(found("lookup(f(x, y), 'data.example.org')"), "?");
+        assert_eq!(found("'Data.txt' + lookup(x) + 'data.img'"), "?");
+    }
+
+    #[test]
+    fn a_piped_path_that_is_computed_may_read_anything() {
+        assert_eq!(found("x | lookup()"), "?");
+        assert_eq!(found("x | lookup('none')"), "~");
+        assert_eq!(found("x ?? 'data.a' | lookup()"), "a ~");
     }
 }

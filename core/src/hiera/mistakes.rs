@@ -227,7 +227,8 @@ fn use_of<'t>(variable: &str, text: &'t str) -> Option<&'t str> {
 /// Whether an expression certainly reads a variable such as `Data`.
 fn reads(variable: &str, expression: &str) -> bool {
     let all = expr::reads(expression, variable);
-    all.iter().any(|read| read.is_certain)
+    all.iter()
+        .any(|read| read.certainty == expr::Certainty::Certain)
 }
 
 /// Values are no longer checked once a document has this many warnings.

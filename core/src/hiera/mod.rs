@@ -63,7 +63,7 @@ use hierarchy::{Hierarchy, Level, Merge};
 pub(crate) use draft::{Draft, Written};
 pub(crate) use mistakes::use_of_data;
 pub(crate) use part::Part;
-pub(crate) use privacy::{Privacy, paths_in, read};
+pub(crate) use privacy::{Privacy, read, reads_in};
 
 /// A hiera document that was read but not resolved.
 #[derive(Debug, Clone)]

@@ -55,8 +55,8 @@ impl Privacy {
             } else {
                 map.outline()
             };
-            for path in paths_in(template, variable) {
-                is_secret |= self.is_secret(reader, variable, &path, map);
+            for read in reads_in(template, variable) {
+                is_secret |= self.is_secret(reader, variable, &read.path, map);
             }
         }
         is_secret
@@ -147,15 +147,16 @@ impl Privacy {
     }
 }
 
-/// The paths in a `variable` that the expressions of a template read.
-pub(crate) fn paths_in(template: &str, variable: &str) -> Vec<Vec<String>> {
-    let mut paths = Vec::new();
+/// The reads of a `variable` in the expressions of a template.
+pub(crate) fn reads_in(template: &str, variable: &str) -> Vec<expr::Read> {
+    let mut reads = Vec::new();
     for found in expressions(template).unwrap_or_default() {
-        for read in expr::reads(template.get(found.inner).unwrap_or(""), variable) {
-            paths.push(read.path);
-        }
+        reads.append(&mut expr::reads(
+            template.get(found.inner).unwrap_or(""),
+            variable,
+        ));
     }
-    paths
+    reads
 }
 
 /// The value at `path`, or the list that the path leads into.

@@ -3,7 +3,8 @@
 //! The order of built values must be exact, so this search uses the tokens of each expression.
 
 use super::Reads;
-use crate::hiera::{Part, paths_in};
+use crate::expr::Certainty;
+use crate::hiera::{Part, reads_in};
 use crate::manifest::unused_keys::layers;
 use crate::yaml;
 
@@ -11,7 +12,13 @@ impl Reads {
     /// The paths that the templates in a part of some data read.
     pub(in crate::manifest) fn of_part(part: Part<'_>) -> Self {
         let mut reads = Self::default();
-        part.visit_templates(&mut |text| reads.0.extend(paths_in(text, "Data")));
+        part.visit_templates(&mut |text| {
+            for read in reads_in(text, "Data") {
+                if read.certainty != Certainty::Unlikely {
+                    reads.0.insert(read.path);
+                }
+            }
+        });
         reads
     }
 
