@@ -30,6 +30,8 @@ pub struct Client {
     grace: Duration,
     /// See [`Client::login_time`].
     login_time: Duration,
+    /// See [`Client::since_partial_message`].
+    partial_message: Option<Instant>,
     backoff: Backoff,
     /// Why the last operation could not connect. The next one may end before its first attempt.
     unreachable: Option<Error>,
@@ -72,6 +74,7 @@ impl Client {
             epoch: 0,
             grace: Duration::ZERO,
             login_time: Duration::ZERO,
+            partial_message: None,
             backoff: Backoff::default(),
             unreachable: None,
             probe_subject: String::new(),
@@ -315,6 +318,9 @@ impl Client {
         loop {
             let message = self.next_of_epoch(subscription, epoch, wait)?;
             let connection = self.connection.as_ref();
+            if let Some(partial) = connection.filter(|open| open.is_receiving(Duration::MAX)) {
+                self.partial_message = Instant::now().checked_sub(partial.silence);
+            }
             let is_receiving = connection.is_some_and(|it| it.is_receiving(silence.max(STALL)));
             if message.is_some() || last.has_passed() || !is_receiving {
                 return Ok(message);
@@ -356,6 +362,13 @@ impl Client {
     #[doc(hidden)]
     pub fn options(&self) -> &Options {
         &self.options
+    }
+
+    /// How long ago bytes arrived for a message that was not complete at the end of a wait.
+    #[doc(hidden)]
+    pub fn since_partial_message(&self) -> Duration {
+        self.partial_message
+            .map_or(Duration::MAX, |time| time.elapsed())
     }
 
     /// The configured servers that come before the one in use.

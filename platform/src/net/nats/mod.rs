@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
+use ccm_nats::jetstream::ObjectReader;
 use ccm_nats::{CancelCheck, Client, ConnectError, Deadline, Error as NatsError};
 
 use super::download::{Download, Pipe};
@@ -251,13 +252,29 @@ impl Nats {
             NatsError::Timeout(_) | NatsError::ConnectionLost => explain(error).with_hint(SLOW),
             error => explain(error),
         };
-        while let Some(part) = object.next(client, Deadline::after(PART)).map_err(broken)? {
+        while let Some(part) = next_part(&mut object, client).map_err(broken)? {
             write(out, &part)?;
         }
         Ok(Answer {
             version: Some(version),
             ..Answer::default()
         })
+    }
+}
+
+/// The next chunk of an object. [`PART`] counts from the last data, so that a slow chunk survives
+/// an outage near its end.
+fn next_part(object: &mut ObjectReader, client: &mut Client) -> ccm_nats::Result<Option<Vec<u8>>> {
+    let (last, mut limit) = (Deadline::after(GRACE), PART);
+    loop {
+        let result = object.next(client, Deadline::after(limit));
+        limit = PART.saturating_sub(client.since_partial_message());
+        if !result.as_ref().is_err_and(NatsError::is_temporary)
+            || limit.is_zero()
+            || last.has_passed()
+        {
+            return result;
+        }
     }
 }
 
