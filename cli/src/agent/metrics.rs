@@ -111,6 +111,11 @@ const METRICS: &[(&str, Kind, &str)] = {
             "Failed attempts to report the status",
         ),
         (
+            "agent_start_timestamp_seconds",
+            Gauge,
+            "When the agent has started",
+        ),
+        (
             "facts_gather_duration_seconds",
             Summary,
             "Time to gather facts",
@@ -202,7 +207,7 @@ impl Metrics {
         self.add(series(name, labels), 1, 0.0);
     }
 
-    /// Adds a gauge. Gauges are collected anew for each request.
+    /// Adds a gauge. Gauges that change are collected anew for each request.
     pub(super) fn gauge(&mut self, name: &str, labels: &[(&str, &str)], value: u64) {
         self.add(series(name, labels), value, 0.0);
     }

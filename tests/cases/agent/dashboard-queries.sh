@@ -3,11 +3,12 @@
 # Tier: slow
 . "$LIB/dashboard.sh"
 need promtool
-# expects COUNTER UP RUN_SECONDS VALUE: with these samples up to minute 9, the query gives this value for the last four minutes.
+# expects COUNTER UP RUN_SECONDS VALUE [START]: with these samples up to minute 9, the query gives this value for the last four minutes.
 expects() {
-    jq -n --arg query "sum($query)" --arg counter "choria_ccm_$counter" '$ARGS.positional as [$events, $up, $runs, $value] | {
+    jq -n --arg query "sum($query)" --arg counter "choria_ccm_$counter" '$ARGS.positional as [$events, $up, $runs, $value, $start] | {
         interval: "1m",
-        input_series: [[$counter, $events], ["up", $up], ["choria_ccm_agent_apply_duration_seconds_sum", $runs]]
+        input_series: [[$counter, $events], ["up", $up], ["choria_ccm_agent_apply_duration_seconds_sum", $runs],
+                ["choria_ccm_agent_start_timestamp_seconds", $start // "1x9"]]
             | map({series: (.[0] + "{job=\"ccm\", instance=\"a\", status=\"CRITICAL\"}"), values: .[1]}),
         promql_expr_test: [{expr: $query, eval_time: "9m", exp_samples: [{labels: "{}", value: ($value | tonumber)}]}]
     }' --args "$@" >>tests.json
@@ -20,6 +21,8 @@ while read -r word counter; do
     expects '_ 3x3 stale 3x3' '1x4 0 1x3' '1x4 stale 1x3' 0
     expects '1 1 stale _x5 1 1' 1x9 '5 5 1x7' 1
     expects 1x9 1x9 '5x7 1 1' 1
+    expects '1 1 stale _x5 1 1' '1 1 0x5 1 1' '5 5 stale _x5 7 7' 1 '1 1 stale _x5 480 480'
+    expects 1x9 1x9 '1x7 5 5' 1 '1x7 480 480'
     expects '_x8 1 1' '_x8 1 1' '_x8 1 1' 1
 done <<END
 changed resource_state_changed_total

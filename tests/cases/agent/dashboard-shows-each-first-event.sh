@@ -15,7 +15,7 @@ printf '%s\n' 'manifests: [/case/m.yaml]' 'monitor_port: 19100' 'interval: 1h' '
 ccm agent --config agent.yaml 2>agent.log &
 echo '{global: {scrape_interval: 1s}, scrape_configs: [{job_name: ccm, static_configs: [{targets: ["127.0.0.1:19100"]}]}]}' >prometheus.yaml
 prometheus --config.file prometheus.yaml --storage.tsdb.path series --web.listen-address 127.0.0.1:9090 2>prometheus.log &
-value() { curl -sfG 127.0.0.1:9090/api/v1/query --data-urlencode "query=$1" | jq -er '.data.result[0].value[1]'; }
+value() { curl -sfG 127.0.0.1:9090/api/v1/query --data-urlencode "query=$1" -o answer.json && jq -er '.data.result[0].value[1]' answer.json; }
 within 80 value 'sum_over_time(up[5m]) > 15' >/dev/null || fail "setup: nothing is scraped"
 # has_shown WORD VALUE: whether that is the highest value of the line so far.
 has_shown() { [ "$(value "max_over_time(($(query_of "$1" 10s))[1h:1s]) or vector(0)")" = "$2" ]; }

@@ -160,6 +160,9 @@ impl<'a> Service<'a> {
         };
         let manifest = |source| Manifest::new(source, &cache);
         let began = Instant::now();
+        let (started, mut metrics) = (now(), Metrics::with_zeros());
+        let seconds = u64::try_from(started.seconds).unwrap_or(0);
+        metrics.gauge("agent_start_timestamp_seconds", &[], seconds);
         Self {
             agent: Agent::new(
                 timing,
@@ -179,7 +182,7 @@ impl<'a> Service<'a> {
             console,
             supervisor,
             began,
-            started: now(),
+            started,
             workers: Vec::new(),
             facts: None,
             has_old_facts: false,
@@ -187,7 +190,7 @@ impl<'a> Service<'a> {
             paused: None,
             restart_by: None,
             reporting: fleet::Reporting::new(),
-            metrics: Metrics::with_zeros(),
+            metrics,
             ending: None,
         }
     }
