@@ -126,8 +126,9 @@ impl Watcher {
         Ok(Self(directory))
     }
 
-    /// Waits until a trial needs action. The timer restarts after each resource. If one resource
-    /// exceeds `time`, the run is terminated, unless a package manager is running.
+    /// Waits until a trial needs action. The timer restarts after each resource, and while a
+    /// download receives data. If it runs out, the run is terminated, unless a package manager is
+    /// running.
     pub fn follow(&self, number: u64, time: Duration, machine: &Linux) -> Verdict {
         let (mut seen, mut since) = (None, uptime());
         loop {
@@ -340,7 +341,7 @@ pub(crate) fn report_path() -> Result<String> {
 struct Report {
     /// The PID of the run.
     process: i32,
-    /// How many resources are finished.
+    /// How often the timer was restarted: after each resource, and while a download receives data.
     steps: i32,
     /// The process group of the command that runs; 0 if there is none.
     group: i32,
@@ -519,6 +520,16 @@ impl Progress {
         self.was_overdue = since.saturating_sub(began) >= *time;
         self.report.steps = self.report.steps.wrapping_add(1);
         self.command(None);
+    }
+
+    /// Restarts the trial's timer because a download has received data, at most ten times a second.
+    pub(crate) fn note_download(&mut self) {
+        let now = uptime();
+        if now.saturating_sub(self.time.1) >= POLL_INTERVAL {
+            self.time.1 = now;
+            self.report.steps = self.report.steps.wrapping_add(1);
+            self.command(None);
+        }
     }
 
     /// Reports which command runs.

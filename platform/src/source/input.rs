@@ -207,6 +207,9 @@ impl<'a> Input<'a> {
     /// Shows the user how much has arrived.
     fn report(&mut self, count: usize) {
         self.received += count as u64;
+        if self.is_download() {
+            self.machine.report_download();
+        }
         let size = self.size();
         self.machine.signals.set_progress(Some(Progress {
             received: self.received,

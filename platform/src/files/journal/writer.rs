@@ -211,6 +211,13 @@ impl Linux {
             writer.report(&|progress| progress.command(command));
         }
     }
+
+    /// Tells the watcher of a trial that a download has received data.
+    pub(crate) fn report_download(&self) {
+        if let Some(writer) = &self.journal {
+            writer.report(&|progress| progress.note_download());
+        }
+    }
 }
 
 /// Whether a path is temporary, or holds state of ccm that an undo must not revert.
