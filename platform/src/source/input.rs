@@ -207,10 +207,11 @@ impl<'a> Input<'a> {
     /// Shows the user how much has arrived.
     fn report(&mut self, count: usize) {
         self.received += count as u64;
-        if self.is_download() {
+        let size = self.size();
+        // A download without a size may be endless, and must not hold up the undo of a trial.
+        if size.is_some_and(|size| self.received <= size) {
             self.machine.report_download();
         }
-        let size = self.size();
         self.machine.signals.set_progress(Some(Progress {
             received: self.received,
             size,
