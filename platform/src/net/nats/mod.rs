@@ -262,20 +262,17 @@ impl Nats {
     }
 }
 
-/// The next chunk of an object. [`PART`] counts from the last data, so that a slow chunk survives
-/// an outage near its end.
+/// The next chunk of an object. A slow chunk must survive an outage near its end, so it gets
+/// [`PART`] once more, from its last data. More attempts would fill a line that is too slow for it.
 fn next_part(object: &mut ObjectReader, client: &mut Client) -> ccm_nats::Result<Option<Vec<u8>>> {
-    let (last, mut limit) = (Deadline::after(GRACE), PART);
-    loop {
-        let result = object.next(client, Deadline::after(limit));
-        limit = PART.saturating_sub(client.since_partial_message());
-        if !result.as_ref().is_err_and(NatsError::is_temporary)
-            || limit.is_zero()
-            || last.has_passed()
-        {
-            return result;
-        }
+    let (deadline, last) = (Deadline::after(PART), Deadline::after(GRACE));
+    let result = object.next(client, deadline);
+    let left = PART.saturating_sub(client.since_partial_message());
+    let is_late = result.as_ref().is_err_and(NatsError::is_temporary) && deadline.has_passed();
+    if is_late && !left.is_zero() && !last.has_passed() {
+        return object.next(client, Deadline::after(left));
     }
+    result
 }
 
 /// Connects if necessary.
