@@ -11,10 +11,12 @@ site <<<'- user: [ann: {only_keys: true}]'; applies site; warned 'removes the la
 quietly usermod -p '!$6$old$old' ann
 site <<<'- user: [ann: {password: "$6$salt$hush"}]'; applies site; warned 'the new password does not work'; unnamed
 install -D /dev/stdin /etc/ssh/sshd_config <<<'Include /etc/ssh/sshd_config.d/*.conf'
-install -D /dev/stdin /etc/ssh/sshd_config.d/10-old.conf <<<$'PubkeyAuthentication no\nMaxAuthTries 9'
+install -D /dev/stdin /etc/ssh/sshd_config.d/10-old.conf <<<$'PubkeyAuthentication no\nMaxAuthTries 9\nPermitRootLogin forced-commands-only'
 for own in 'file: [/etc/ssh/sshd_config.d/90.conf: {content: "@"}]' 'line: [/etc/ssh/sshd_config: {line: "@"}]'; do
     site <<<"- ${own/@/MaxAuthTries 3}"; applies site; unwarned
-    site <<<"- ${own/@/PubkeyAuthentication yes}"; applies site; warned 'sshd ignores'; unnamed
+    for keyword in PubkeyAuthentication PermitRootLogin; do
+        site <<<"- ${own/@/$keyword yes}"; applies site; warned 'sshd ignores'; unnamed
+    done
 done
 quietly ccm bundle keygen -s sign.key -p sign.pub
 echo 'data: {word: hush}' | install -m 600 /dev/stdin site/secrets.yaml

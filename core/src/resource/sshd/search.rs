@@ -22,6 +22,9 @@ pub(crate) struct Entry {
     pub(super) setting: Setting,
 }
 
+/// Parts of the keywords that decide who can log in.
+const OF_LOGIN: &str = "authentication authorized pubkey permitroot trusteduser usepam";
+
 /// Returns the line of a file with this index.
 type LineAt<'a, 'f> = &'a dyn Fn(usize) -> &'f [u8];
 
@@ -71,13 +74,12 @@ pub(crate) fn rivals(wanted: &Setting, earlier: &[Entry]) -> Vec<Entry> {
 }
 
 impl Entry {
-    /// The warning that this line overrides a later one, unless it is allowed. A line that switches
-    /// a way to log in off can lock the operator out, so its warning has no name.
+    /// The warning that this line overrides a later one, unless it is allowed. A line that limits
+    /// the ways to log in can lock the operator out, so its warning has no name.
     pub(crate) fn warning(&self, text: String, allowed: Allowed) -> Option<String> {
         let Setting { keyword, values } = &self.setting;
-        let is_switch = keyword.ends_with("authentication") || keyword == "permitrootlogin";
-        let is_off = values.iter().any(|value| value.eq_ignore_ascii_case("no"));
-        if (is_switch && is_off) || keyword == "authorizedkeysfile" {
+        let is_of_login = OF_LOGIN.split(' ').any(|part| keyword.contains(part));
+        if is_of_login && !values.iter().any(|value| value.eq_ignore_ascii_case("yes")) {
             return Some(text);
         }
         allowed.warning(Lint::SshdFirstValue, &text)
