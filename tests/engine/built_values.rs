@@ -799,23 +799,33 @@ fn a_piped_lookup_finds_a_built_value() {
         .shared("all", "data: {b: B, c: 'x${ Data.b }', path: data.c}")
         .shared("group", "data: {a: '${ Data.path | lookup() }'}")
         .gives("a", "xB");
+    site("")
+        .shared("all", "data: {b: B, c: 'x${ Data.b }', root: data}")
+        .shared(
+            "group",
+            "data: {a: '${ Data.root + `.c` | lookup(`none`) }'}",
+        )
+        .gives("a", "xB");
 }
 
 #[test]
 fn what_a_piped_lookup_makes_of_a_secret_is_secret() {
-    for later in [
-        "data: {a: '${ Data.c }', port: null, odd: '${ upper(Data.path | lookup()) + (Data.port ?? ``) }'}",
-        "data: {a: '${ Data.c }', odd: '${ upper(Data.path | lookup(`none`)) }'}",
+    for read in [
+        "Data.path | lookup()",
+        "Data.path | lookup(`none`)",
+        "lookup(`data.KEY` | replace(`KEY`, `c`))",
     ] {
+        let odd = format!("upper({read}) + (Data.port ?? ``)");
+        let later = format!("data: {{a: '${{ Data.c }}', port: null, odd: '${{ {odd} }}'}}");
         let site = site("")
             .shared(
                 "all",
                 "data: {token: null, c: '${ Data.token }', path: data.c}",
             )
-            .shared("group", later)
+            .shared("group", later.leak())
             .secrets(TOKEN);
         site.gives("odd", "CANARY-4471");
         let private = site.run("odd").0.private_values();
-        assert_eq!(private.hide("CANARY-4471"), "REDACTED", "{later}");
+        assert_eq!(private.hide("CANARY-4471"), "REDACTED", "{read}");
     }
 }

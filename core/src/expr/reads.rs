@@ -24,8 +24,8 @@ pub(crate) enum Certainty {
     Certain,
     /// `$env` and a computed `lookup` may read another variable.
     Possible,
-    /// A computed path that is piped into `lookup` with a fixed default or alternative. Right
-    /// manifests read facts in this way, so it only counts where a secret could be shown.
+    /// A `lookup` with a written text beside its computed path. Right manifests read facts in this
+    /// way, so it only counts where a secret could be shown.
     Unlikely,
 }
 
@@ -97,67 +97,69 @@ fn members(code: &str, mut rest: &[Token]) -> Vec<String> {
 
 /// Adds the reads of the call of `lookup` between these tokens.
 fn lookup(before: &[Token], after: &[Token], variable: &str, found: &mut Vec<Read>) {
-    let computed = |tokens: &[&[Token]], otherwise| {
+    let computed = |tokens: &[Token], otherwise| {
         let is_path = |text: &str| {
             let root = text.split_once('.');
             root.is_some_and(|(root, _)| root.eq_ignore_ascii_case(variable))
         };
-        let mut texts = tokens.iter().copied().flatten().filter_map(text);
-        Read::of_all(if texts.any(is_path) {
+        let has_path = tokens.iter().filter_map(text).any(is_path);
+        Read::of_all(if has_path {
             Certainty::Certain
         } else {
             otherwise
         })
     };
-    let first = after.get(1).and_then(text);
-    match before {
-        [earlier @ .., key, pipe] if pipe.is(Operator::Pipe) => {
-            let operator = earlier.last().and_then(|token| match token.tok {
-                Tok::Operator(Operator::Binary(operator)) => Some(operator),
-                _ => None,
-            });
-            match (text(key), operator) {
-                (None, _) if first.is_none() => {
-                    found.push(computed(&[before], Certainty::Possible))
-                }
-                (None, _) | (_, Some(Binary::Add)) => {
-                    found.push(computed(&[before], Certainty::Unlikely));
-                }
-                (Some(path), _) => {
-                    found.extend(written(path, None, variable));
-                    found.extend(operator.map(|_| Read::of_all(Certainty::Unlikely)));
-                }
+    let piped = before
+        .split_last()
+        .filter(|(pipe, _)| pipe.is(Operator::Pipe));
+    let first = after.get(1..).unwrap_or_default();
+    let first = &first[..operand_length(&mut first.iter(), b"([{")];
+    let argument = piped.map_or(first, |(_, earlier)| {
+        &earlier[earlier.len() - operand_length(&mut earlier.iter().rev(), b")]}")..]
+    });
+    let is_joined = argument
+        .iter()
+        .any(|token| token.is(Operator::Binary(Binary::Add)));
+    let (literal, next) = match piped {
+        Some(_) => (argument.last(), None),
+        None => (argument.first(), argument.get(1)),
+    };
+    match literal.and_then(text) {
+        Some(path) => {
+            found.extend(written(path, next, variable));
+            if piped.is_some() && is_joined {
+                found.push(computed(argument, Certainty::Unlikely));
+            } else if argument.len() > 1 && !is_joined {
+                found.push(Read::of_all(Certainty::Unlikely));
             }
         }
-        _ => found.extend(match first {
-            Some(path) => written(path, after.get(2), variable),
-            None => {
-                // The path may come from a `let`.
-                let end = before
-                    .iter()
-                    .rposition(|token| token.is(Operator::Semicolon));
-                let definitions = &before[..end.unwrap_or(0)];
-                Some(computed(
-                    &[definitions, first_argument(after)],
-                    Certainty::Possible,
-                ))
-            }
-        }),
+        None if piped.is_some() && first.first().and_then(text).is_some() => {
+            found.push(computed(argument, Certainty::Unlikely));
+        }
+        // A single name may come from a `let`.
+        None if argument.len() == 1 => {
+            let end = before
+                .iter()
+                .rposition(|token| token.is(Operator::Semicolon));
+            found.push(computed(&before[..end.unwrap_or(0)], Certainty::Possible));
+        }
+        None => found.push(computed(argument, Certainty::Possible)),
     }
 }
 
-/// The tokens of a call, up to the end of its first argument.
-fn first_argument(call: &[Token]) -> &[Token] {
+/// The number of tokens up to a separator, or to a bracket that they have not opened. `opening` has
+/// the brackets that open in the direction of `tokens`.
+fn operand_length(tokens: &mut dyn Iterator<Item = &Token>, opening: &[u8]) -> usize {
     let mut depth = 0_usize;
-    let end = call.iter().position(|token| {
-        match token.tok {
-            Tok::Bracket(b'(' | b'[' | b'{') => depth += 1,
-            Tok::Bracket(_) => depth = depth.saturating_sub(1),
-            _ => {}
+    let is_inside = |token: &&Token| match token.tok {
+        Tok::Bracket(bracket) if opening.contains(&bracket) => {
+            depth += 1;
+            true
         }
-        depth == 0 || (depth == 1 && token.is(Operator::Comma))
-    });
-    &call[..end.unwrap_or(call.len())]
+        Tok::Bracket(_) => depth.checked_sub(1).map(|outer| depth = outer).is_some(),
+        _ => depth > 0 || !(token.is(Operator::Comma) || token.is(Operator::Semicolon)),
+    };
+    tokens.take_while(is_inside).count()
 }
 
 /// The read of a written path, up to its first part that is not a plain name. `next` is the token
@@ -232,6 +234,8 @@ mod tests {
     fn a_text_outside_of_the_path_is_no_evidence() {
         assert_eq!(found("lookup(f(x, y), 'data.example.org')"), "?");
         assert_eq!(found("'Data.txt' + lookup(x) + 'data.img'"), "?");
+        assert_eq!(found("'data.org/' + ('facts.' + 'os' | lookup())"), "~");
+        assert_eq!(found("let n = 'data.org'; lookup(x ? y : z, n)"), "?");
     }
 
     #[test]
@@ -239,5 +243,7 @@ mod tests {
         assert_eq!(found("x | lookup()"), "?");
         assert_eq!(found("x | lookup('none')"), "~");
         assert_eq!(found("x ?? 'data.a' | lookup()"), "a ~");
+        assert_eq!(found("x + '.a' | lookup('none')"), "? ~");
+        assert_eq!(found("lookup('data.KEY' | replace('KEY', x))"), "KEY ~");
     }
 }
