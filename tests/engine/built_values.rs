@@ -799,13 +799,17 @@ fn a_piped_lookup_finds_a_built_value() {
         .shared("all", "data: {b: B, c: 'x${ Data.b }', path: data.c}")
         .shared("group", "data: {a: '${ Data.path | lookup() }'}")
         .gives("a", "xB");
-    site("")
-        .shared("all", "data: {b: B, c: 'x${ Data.b }', root: data}")
-        .shared(
-            "group",
-            "data: {a: '${ Data.root + `.c` | lookup(`none`) }'}",
-        )
-        .gives("a", "xB");
+    for group in [
+        "data: {a: '${ Data.root + `.c` | lookup(`none`) }'}",
+        "data: {a: '${ (Data.root + `.c`) | lookup(`none`) }'}",
+        "data: {a: '${ Data.root + `.` + `c` | lookup() }'}",
+        "data: {a: '${ lookup(`data.KEY` | replace(`KEY`, `c`)) }'}",
+    ] {
+        site("")
+            .shared("all", "data: {b: B, c: 'x${ Data.b }', root: data}")
+            .shared("group", group)
+            .gives("a", "xB");
+    }
 }
 
 #[test]

@@ -25,7 +25,7 @@ pub(crate) enum Certainty {
     /// `$env` and a computed `lookup` may read another variable.
     Possible,
     /// A `lookup` with a written text beside its computed path. Right manifests read facts in this
-    /// way, so it only counts where a secret could be shown.
+    /// way, so it gets no warning.
     Unlikely,
 }
 

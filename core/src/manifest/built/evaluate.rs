@@ -12,7 +12,8 @@ use super::graph::{Access, Graph, MANIFEST, Node};
 use super::{Context, Unit, sandbox};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
-use crate::hiera::{Part, Privacy, Written, read, use_of_data};
+use crate::expr::{Certainty, Read};
+use crate::hiera::{Part, Privacy, Written, read, reads_in, use_of_data};
 use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
 use crate::render::Env;
@@ -279,10 +280,12 @@ impl<'a> Builder<'_, '_, 'a> {
         node: &Node<'_>,
         component: &[usize],
         reads: &'p Reads,
+        text: &str,
     ) -> (Map, Option<Gap<'p>>) {
         let (mut found, mut gap, mut is_built) = (Map::new(), None, false);
         let is_in_component = |other: &usize| component.binary_search(other).is_ok();
         let mut has_final = false;
+        let names_all = reads.has(&[]) && is_likely_to_read_all(text);
         for path in &reads.0 {
             let key = path.first().map(String::as_str);
             match key.map(|key| (key, node.access(key))) {
@@ -300,7 +303,7 @@ impl<'a> Builder<'_, '_, 'a> {
                     }
                 }
                 Some(_) if node.unit == MANIFEST => gap = Some(Gap::OwnKey),
-                None if node.unit == MANIFEST => gap = Some(Gap::AllData),
+                None if node.unit == MANIFEST => gap = names_all.then_some(Gap::AllData),
                 Some((_, Access::Earlier)) | None => {
                     self.update_earlier(node.unit, key);
                     is_built |= self.is_built(node.unit, key);
@@ -309,7 +312,7 @@ impl<'a> Builder<'_, '_, 'a> {
         }
         // A shared file finds only earlier values by a computed name.
         let has_no_earlier = self.earlier[node.unit].data.is_empty() && !self.context.is_open;
-        if reads.has(&[]) && (has_no_earlier || has_final) {
+        if names_all && (has_no_earlier || has_final) {
             gap = Some(Gap::AllData);
         }
         if is_built {
@@ -327,7 +330,7 @@ impl<'a> Builder<'_, '_, 'a> {
         text: &str,
     ) -> Result<Value> {
         let (reads, inputs) = (Reads::of_part(part), self.context.inputs);
-        let (data, gap) = self.data_for(node, component, &reads);
+        let (data, gap) = self.data_for(node, component, &reads, text);
         let is_open = self.context.is_open
             && matches!(gap, None | Some(Gap::Missing(_)))
             && reads.0.iter().any(|path| is_unset(read(&data, path)));
@@ -419,6 +422,12 @@ impl<'a> Builder<'_, '_, 'a> {
         let key = if is_private { "…" } else { key };
         Some(format!("{own} finds nothing in Data.{key}: {reason}"))
     }
+}
+
+/// Whether a template reads `Data` as a whole in a way that deserves a warning.
+fn is_likely_to_read_all(text: &str) -> bool {
+    let is_all = |read: &Read| read.path.is_empty() && read.certainty != Certainty::Unlikely;
+    reads_in(text, "Data").iter().any(is_all)
 }
 
 /// Whether a check must leave a value to the target.

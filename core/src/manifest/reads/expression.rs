@@ -3,7 +3,6 @@
 //! The order of built values must be exact, so this search uses the tokens of each expression.
 
 use super::Reads;
-use crate::expr::Certainty;
 use crate::hiera::{Part, reads_in};
 use crate::manifest::unused_keys::layers;
 use crate::yaml;
@@ -14,9 +13,7 @@ impl Reads {
         let mut reads = Self::default();
         part.visit_templates(&mut |text| {
             for read in reads_in(text, "Data") {
-                if read.certainty != Certainty::Unlikely {
-                    reads.0.insert(read.path);
-                }
+                reads.0.insert(read.path);
             }
         });
         reads
