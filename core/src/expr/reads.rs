@@ -97,54 +97,56 @@ fn members(code: &str, mut rest: &[Token]) -> Vec<String> {
 
 /// Adds the reads of the call of `lookup` between these tokens.
 fn lookup(before: &[Token], after: &[Token], variable: &str, found: &mut Vec<Read>) {
-    let computed = |tokens: &[Token], otherwise| {
-        let is_path = |text: &str| {
-            let root = text.split_once('.');
-            root.is_some_and(|(root, _)| root.eq_ignore_ascii_case(variable))
-        };
-        let has_path = tokens.iter().filter_map(text).any(is_path);
-        Read::of_all(if has_path {
-            Certainty::Certain
-        } else {
-            otherwise
-        })
+    let arguments = after.get(1..).unwrap_or_default();
+    let first = &arguments[..operand_length(&mut arguments.iter(), b"([{")];
+    let first_text = first.first().and_then(text);
+    // The tokens that give the path, and the written text among them.
+    let (path, literal, is_piped) = match before {
+        [earlier @ .., pipe] if pipe.is(Operator::Pipe) => {
+            let length = operand_length(&mut earlier.iter().rev(), b")]}");
+            let path = &earlier[earlier.len() - length..];
+            (path, path.last().and_then(text), true)
+        }
+        _ => (first, first_text, false),
     };
-    let piped = before
-        .split_last()
-        .filter(|(pipe, _)| pipe.is(Operator::Pipe));
-    let first = after.get(1..).unwrap_or_default();
-    let first = &first[..operand_length(&mut first.iter(), b"([{")];
-    let argument = piped.map_or(first, |(_, earlier)| {
-        &earlier[earlier.len() - operand_length(&mut earlier.iter().rev(), b")]}")..]
-    });
-    let is_joined = argument
+    let is_joined = path
         .iter()
         .any(|token| token.is(Operator::Binary(Binary::Add)));
-    let (literal, next) = match piped {
-        Some(_) => (argument.last(), None),
-        None => (argument.first(), argument.get(1)),
-    };
-    match literal.and_then(text) {
-        Some(path) => {
-            found.extend(written(path, next, variable));
-            if piped.is_some() && is_joined {
-                found.push(computed(argument, Certainty::Unlikely));
-            } else if argument.len() > 1 && !is_joined {
-                found.push(Read::of_all(Certainty::Unlikely));
-            }
-        }
-        None if piped.is_some() && first.first().and_then(text).is_some() => {
-            found.push(computed(argument, Certainty::Unlikely));
-        }
+    if let Some(literal) = literal {
+        let next = path.get(1).filter(|_| !is_piped);
+        found.extend(written(literal, next, variable));
+    }
+    found.extend(match literal {
+        Some(_) if is_joined => is_piped.then(|| computed(path, variable, Certainty::Unlikely)),
+        Some(_) => (path.len() > 1).then(|| Read::of_all(Certainty::Unlikely)),
+        // After a pipe, the first argument is the default.
+        None if first_text.is_some() => Some(computed(path, variable, Certainty::Unlikely)),
         // A single name may come from a `let`.
-        None if argument.len() == 1 => {
+        None if path.len() == 1 => {
             let end = before
                 .iter()
                 .rposition(|token| token.is(Operator::Semicolon));
-            found.push(computed(&before[..end.unwrap_or(0)], Certainty::Possible));
+            Some(computed(
+                &before[..end.unwrap_or(0)],
+                variable,
+                Certainty::Possible,
+            ))
         }
-        None => found.push(computed(argument, Certainty::Possible)),
-    }
+        None => Some(computed(path, variable, Certainty::Possible)),
+    });
+}
+
+/// The read of a computed path. It is certain if a text among the tokens is a path in the variable.
+fn computed(tokens: &[Token], variable: &str, otherwise: Certainty) -> Read {
+    let mut roots = tokens
+        .iter()
+        .filter_map(|token| text(token)?.split_once('.'));
+    let has_path = roots.any(|(root, _)| root.eq_ignore_ascii_case(variable));
+    Read::of_all(if has_path {
+        Certainty::Certain
+    } else {
+        otherwise
+    })
 }
 
 /// The number of tokens up to a separator, or to a bracket that they have not opened. `opening` has
