@@ -12,6 +12,8 @@ use ccm_core::value::{LazyMap, Map, Value, json, merge};
 
 use super::machine::machine;
 
+mod lookups;
+
 /// A manifest in /site. Its last resource, or that of its role, writes one value as JSON.
 #[derive(Default)]
 struct Site {
@@ -294,17 +296,6 @@ fn an_expression_gives_the_same_in_data_and_in_a_resource() {
             }
         }
     }
-}
-
-#[test]
-fn a_computed_path_of_data_does_not_silently_give_its_default() {
-    for read in [
-        "lookup(true ? `data.b` : `data.c`, 0)",
-        "`data.` + `b` | lookup(0)",
-    ] {
-        site(&format!("data: {{a: '${{ {read} }}', b: 1}}")).warns("a", "0", "as a whole");
-    }
-    site("data: {a: '${ Data.path | lookup(`none`) }', path: facts.rack}").gives("a", "none");
 }
 
 #[test]
@@ -783,53 +774,4 @@ fn a_shared_value_that_reads_its_own_map_is_told_so() {
     site("")
         .shared("all", "data: {b: {x: 1, y: '${ Data.b.x }'}}")
         .fails("b", "cannot read its own top-level key");
-}
-
-#[test]
-fn a_computed_lookup_that_reads_no_data_is_quiet() {
-    let read = "lookup(true ? `facts.a` : `facts.b`, `data.example.org`)";
-    site(&format!("data: {{a: '${{ {read} }}'}}")).gives("a", "data.example.org");
-}
-
-#[test]
-fn a_piped_lookup_finds_a_built_value() {
-    site("data: {b: B, choice: null, a: '${ Data.choice ?? `data.b` | lookup() }'}")
-        .gives("a", "B");
-    site("")
-        .shared("all", "data: {b: B, c: 'x${ Data.b }', path: data.c}")
-        .shared("group", "data: {a: '${ Data.path | lookup() }'}")
-        .gives("a", "xB");
-    for group in [
-        "data: {a: '${ Data.root + `.c` | lookup(`none`) }'}",
-        "data: {a: '${ (Data.root + `.c`) | lookup(`none`) }'}",
-        "data: {a: '${ Data.root + `.` + `c` | lookup() }'}",
-        "data: {a: '${ lookup(`data.KEY` | replace(`KEY`, `c`)) }'}",
-    ] {
-        site("")
-            .shared("all", "data: {b: B, c: 'x${ Data.b }', root: data}")
-            .shared("group", group)
-            .gives("a", "xB");
-    }
-}
-
-#[test]
-fn what_a_piped_lookup_makes_of_a_secret_is_secret() {
-    for read in [
-        "Data.path | lookup()",
-        "Data.path | lookup(`none`)",
-        "lookup(`data.KEY` | replace(`KEY`, `c`))",
-    ] {
-        let odd = format!("upper({read}) + (Data.port ?? ``)");
-        let later = format!("data: {{a: '${{ Data.c }}', port: null, odd: '${{ {odd} }}'}}");
-        let site = site("")
-            .shared(
-                "all",
-                "data: {token: null, c: '${ Data.token }', path: data.c}",
-            )
-            .shared("group", later.leak())
-            .secrets(TOKEN);
-        site.gives("odd", "CANARY-4471");
-        let private = site.run("odd").0.private_values();
-        assert_eq!(private.hide("CANARY-4471"), "REDACTED", "{read}");
-    }
 }
