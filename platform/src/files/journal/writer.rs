@@ -212,7 +212,7 @@ impl Linux {
         }
     }
 
-    /// Tells the watcher of a trial that a download has received data.
+    /// Restarts a trial's timer, because a download has received data.
     pub(crate) fn report_download(&self) {
         if let Some(writer) = &self.journal {
             writer.report(&|progress| progress.note_download());
