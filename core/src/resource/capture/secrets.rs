@@ -31,10 +31,11 @@ pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
     }
 }
 
-/// The values of the secret settings, without quotes and comments, also if the whole file is secret.
+/// The values of the secret settings, without quotes and comments, and the passwords of URLs. The
+/// whole file may be secret.
 pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &'a str> + use<'a> {
     let (is_list, references) = (is_list_of_secrets(file, text), References::of(text));
-    text.split(['\n', '\r']).filter_map(move |line| {
+    let settings = text.split(['\n', '\r']).filter_map(move |line| {
         let setting = Setting::parse(line.trim_end())?;
         let value = line[setting.value()]
             .split(" #")
@@ -43,8 +44,19 @@ pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &
             .next()?;
         let value = value.trim_end().trim_matches(QUOTES);
         let is_secret = is_secret_name(setting.name) && references.is_secret(setting.name, value);
-        (is_list || is_secret).then_some(value)
-    })
+        (is_secret || (is_list && !is_address(value))).then_some(value)
+    });
+    settings.chain(url_passwords(text).filter(|password| !password.starts_with('$')))
+}
+
+/// Whether a value only names a host or a network, as `http://nas2.local:8123` and `10.0.0.0/24` do.
+/// A URL with a path may be a secret webhook.
+fn is_address(value: &str) -> bool {
+    let rest = value.split_once("://").map_or(value, |(_, rest)| rest);
+    let rest = rest.trim_end_matches('/');
+    let (host, number) = rest.split_once([':', '/']).unwrap_or((rest, "0"));
+    let is_of_host = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'-');
+    host.contains('.') && host.bytes().all(is_of_host) && number.parse::<u16>().is_ok()
 }
 
 fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {
@@ -52,7 +64,7 @@ fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {
         return Guess::Whole("it has a private key");
     } else if has_hash(text) {
         return Guess::Whole("it has a password hash");
-    } else if has_url_password(text, references) {
+    } else if url_passwords(text).any(|password| !references.has(password)) {
         return Guess::Whole("a URL has a password");
     } else if is_one_secret(file, text.trim()) || is_list_of_secrets(file, text) {
         return Guess::Whole("its name says so");
@@ -375,8 +387,8 @@ fn has_hash(text: &str) -> bool {
         || (text.contains('$') && text.split(|letter| !is_of_hash(letter)).any(is_hash))
 }
 
-fn has_url_password(text: &str, references: &References) -> bool {
-    let has_password = |address: &str| {
+fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
+    text.split("://").skip(1).filter_map(|address| {
         let (login, _) = address
             .split(char::is_whitespace)
             .next()?
@@ -385,11 +397,8 @@ fn has_url_password(text: &str, references: &References) -> bool {
         let is_port = password
             .split_once('/')
             .is_some_and(|(port, _)| port.parse::<u16>().is_ok());
-        Some(!user.contains('/') && !is_port && !references.has(password))
-    };
-    text.split("://")
-        .skip(1)
-        .any(|address| has_password(address) == Some(true))
+        (!user.contains('/') && !is_port).then_some(password)
+    })
 }
 
 /// How the name of a secret setting ends, in any case and before any digits.
