@@ -101,9 +101,9 @@ impl Known {
         }
     }
 
-    /// Records whether the run is a trial.
-    pub(crate) fn set_trial(&self, is_trial: bool) {
-        self.packages.is_trial.set(is_trial);
+    /// Records whether the run refuses changes that cannot be undone.
+    pub(crate) fn set_reversible_only(&self, refuses: bool) {
+        self.packages.is_reversible_only.set(refuses);
     }
 
     /// Notes that a resource has run or was skipped.

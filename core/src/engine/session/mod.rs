@@ -368,7 +368,8 @@ impl Session {
         self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned) = Default::default();
         (self.late, self.edits) = Default::default();
-        self.known.set_trial(self.recorder.is_trial());
+        self.known
+            .set_reversible_only(self.recorder.refuses_irreversible());
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {
             known.run = Default::default();

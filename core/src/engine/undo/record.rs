@@ -59,8 +59,8 @@ impl Names {
 }
 
 impl Recorder {
-    pub(in crate::engine) fn is_trial(&self) -> bool {
-        matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial))
+    pub(in crate::engine) fn refuses_irreversible(&self) -> bool {
+        self.policy == Some(Policy::Trial)
     }
 
     /// Makes `resource` the current resource before it is applied: notes its names, its files, and
@@ -92,7 +92,7 @@ impl Recorder {
         private: &Secrets,
         host: &dyn Host,
     ) -> Result<Option<String>> {
-        let is_trial = self.is_trial();
+        let is_trial = matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial));
         let id = private.hide(&hide_credentials(&resource.id())).into_owned();
         let mut warning = None;
         if is_trial && (undo.acts() || !is_dry) {

@@ -43,8 +43,8 @@ pub struct Known {
     pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
     /// Whether the date of the lists was compared with the clock.
     pub(super) has_checked_clock: AssertUnwindSafe<Cell<bool>>,
-    /// Whether the run is a trial.
-    pub(crate) is_trial: AssertUnwindSafe<Cell<bool>>,
+    /// Whether the run refuses changes that cannot be undone.
+    pub(crate) is_reversible_only: AssertUnwindSafe<Cell<bool>>,
     /// Whether a resource has used apt, other than in a dry run.
     pub(super) uses_apt: Cell<bool>,
     /// Warnings for the next package that reports a change.

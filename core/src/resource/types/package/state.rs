@@ -130,11 +130,11 @@ impl State {
             manager,
         );
         let installed = found.as_ref().filter(|found| found.is_installed());
-        // A trial could not undo the mark, and leaves it to the next plain run.
-        let is_trial = scope.known.is_trial.get();
+        // The mark cannot be undone, so a trial that would refuse it leaves it to a later run.
+        let may_mark = !scope.known.is_reversible_only.get();
         let mut seen = Self {
             is_dependency: !removes
-                && !is_trial
+                && may_mark
                 && any(installed, |it| marks::is_dependency(name, it, scope, host))?,
             is_held: any(installed, |it| hold::is_held(it, scope, host))?,
             found,
