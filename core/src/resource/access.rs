@@ -296,7 +296,7 @@ pub(super) fn of_service(name: &str) -> Programs {
 /// The programs whose services are mentioned in `command` and accepted by `counts`.
 fn named_by(command: &str, counts: &dyn Fn(&str) -> bool) -> Programs {
     let mut programs = 0;
-    for word in command.split([' ', '/', '"', '\'', ')']) {
+    for word in command.split([' ', '/', '"', '\'', ')', ';', '&', '|', '\n']) {
         if of_service(word) != 0 && counts(word) {
             programs |= of_service(word);
         }

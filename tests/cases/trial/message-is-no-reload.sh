@@ -28,6 +28,8 @@ done
 leaves 1 'echo "please restart ssh later"' 'subscribe: [file#/etc/ssh/sshd_config]'
 for command in 'service ssh reload' 'sudo service ssh restart' "sh -c 'echo a; service ssh reload'" 'echo service ssh reload | sh' \
     'echo "now #1" && service ssh reload' 'echo "$(service ssh reload)"' 'echo service ssh reload >/srv/do; sh /srv/do' \
-    $'sh <<END\n# it\'s time\nservice ssh reload\nEND' '/opt/mock/kill -HUP $(cat /run/sshd.pid)'; do
+    $'sh <<END\n# it\'s time\nservice ssh reload\nEND' '/opt/mock/kill -HUP $(cat /run/sshd.pid)' \
+    "bash -c 'sudo systemctl reload ssh&>/dev/null'" "trap 'sudo systemctl reload ssh;' EXIT" \
+    $'sh -ce \'\nsudo systemctl reload ssh\n\''; do
     leaves 0 "$command"
 done
