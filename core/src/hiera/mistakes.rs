@@ -53,7 +53,8 @@ impl Resolved {
             self.warn_of_keys(item, source);
         }
         for entry in node.entries().unwrap_or_default() {
-            if self.warnings.len() < MOST
+            // These warnings are plain, and must leave room for the mistakes that `strict` refuses.
+            if self.warnings.len() < MOST / 4
                 && let Some((mistake, lint)) = key_mistake(entry, source)
             {
                 let warning = Error::invalid(mistake).at(source.at(entry.span));

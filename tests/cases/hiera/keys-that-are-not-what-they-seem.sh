@@ -19,3 +19,7 @@ grep -qF 'example.org' /srv/out && grep -qF 'www.{{ Data.domain }}' /srv/out || 
 
 sed -i 's/0042/"0042"/; 3c\  sites: {7: a, "0042": b, serial:0042: c, 0048: d, "${HOME}": e, "{{.Name}}": f}' m.yaml
 silent m.yaml --fact serial=0042; grep -q '^north' /srv/out || fail "the override is not used"
+
+# Many such warnings hide no mistake.
+{ printf '%s\n' data: '  codes:'; printf '    0%o: a\n' {8..150}; echo '  x: "a {{ Data.missing }}"'; sed -n '/^ccm:/,$p' m.yaml | sed 's/Data.[a-z]*/Data.x/g'; } >many.yaml
+ends 1 ccm check many.yaml; has Data.missing
