@@ -217,7 +217,9 @@ impl Error {
             *context = change(context).into();
         }
         self.0.brief = self.0.brief.as_deref().map(change);
-        self.0.output = change(&self.0.output);
+        if !self.0.output.is_empty() {
+            self.0.output = change(&self.0.output);
+        }
         self
     }
 

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Call, Document, Inputs, allowed, paths};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::hiera;
 use crate::host::{Files, Host};
 use crate::render::{Ciphertext, Env, Severity, Slip, Slips, World};
@@ -70,12 +70,12 @@ pub(crate) fn judge(
         if slip.is_stand_in && slip.error.place().is_none() {
             slip.error = slip.error.copy().at(site.clone());
         }
-        slip.error = placed(slip.error.copy(), site);
         match slip.severity {
             Severity::Plain(lint) => slip.error = slip.error.copy().into_plain(lint),
             Severity::Warning => slip.error = slip.error.copy().into_warning(),
             Severity::Silent | Severity::Mistake | Severity::Error => {}
         }
+        slip.error = placed(slip.error.copy(), site);
     }
     all
 }
@@ -182,7 +182,8 @@ fn placed(mut error: Error, start: &Site) -> Error {
         let at = ahead.or_else(|| text.get(..from)?.rfind(expression))?;
         Some(start.source.at(Span::new(at, at + expression.len())))
     });
-    if start.source.is_private() {
+    // The warning of an empty address names only a fact.
+    if start.source.is_private() && error.lint() != Some(Lint::EmptyAddress) {
         error = error.reworded(|_| {
             "an expression reads a missing name, compares different types, or prints a list \
              without join (not shown because the file is private)"

@@ -59,9 +59,11 @@ impl Env<'_> {
             && !self.is_level
             && self.is_local()
         {
+            let version = &fact[fact.len() - 1..];
             let text = format!(
-                "the fact {fact} is empty, since this machine has no default route: add `?? ''` to \
-                 allow that, or put it into a value of `data` with `# @require`"
+                "the fact {fact} is empty, since this machine has no default route for \
+                 IPv{version}: add `?? ''` to allow that, or put it into a value of `data` with \
+                 `# @require`"
             );
             self.slip(
                 Severity::Plain(Lint::EmptyAddress),

@@ -18,3 +18,8 @@ writes "{{ Facts.network.default_ipv4 ?? '' }}"; unwarned
 writes "{{ Facts.network.default_ipv4 != '' ? Facts.network.default_ipv4 : '127.0.0.1' }}"; unwarned; has_text /srv/app.conf 127.0.0.1
 printf '%s\n' data: '  # @require' '  address: "{{ Facts.network.default_ipv4 }}"' >>m.yaml
 refuses 1 'is required'
+
+# A private file gets the same warning, without its text.
+printf '%s\n' data: '  url: "https://ann:hunter2@[{{ Facts.network.default_ipv6 }}]/"' | install -m 600 /dev/stdin secrets.yaml
+strict '  secrets: [secrets.yaml]' <<<'- file: [/srv/app.conf: {content: "{{ Data.url }}"}]'
+applies; warned 'no default route for IPv6'; lacks hunter2

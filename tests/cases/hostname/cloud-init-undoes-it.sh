@@ -16,11 +16,15 @@ off='- file: [/etc/cloud/cloud-init.disabled: {content: ""}]'
 runs "$off" "$block"; unwarned
 runs "$block" "$off"; unwarned
 runs "$block" '- line: [/etc/cloud/templates/hosts.debian.tmpl: {line: 10.0.0.5 nas, create: true}]'; unwarned
+runs '- hostname: [sensor1: {}]'; warned /etc/hostname
+runs '- hostname: [sensor1: {}]' '- file: [/etc/cloud/cloud.cfg: {content: "preserve_hostname: yes"}]'; lacks cloud-init
 
 # Without manage_etc_hosts, only the name is in danger, and only if the user data gives one.
 with_data() { imager; sed -i 1,2d /etc/hosts; printf '%s\n' '#cloud-config' "${@:2}" >/var/lib/cloud/instance/cloud-config.txt; strict <<<"$1"; applies; }
 with_data '- hostname: [sensor1: {}]' 'hostname: pi'; warned 'its user data sets the host name'
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: true'; unwarned
+with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname:  True # set by ccm'; unwarned
+with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: false'; warned 'its user data sets the host name'
 with_data '- hostname: [sensor1: {}]' 'timezone: UTC'; unwarned
 with_data "$block" 'hostname: pi'; unwarned
 with_data '- hostname: [sensor1: {}]' 'hostname: sensor1'; unwarned

@@ -22,6 +22,10 @@ for restart in "$(follows 'ifup wg0')" "$(follows '/etc/init.d/network restart')
     vpn phone tablet <<<"$restart"; applies; unwarned; admits phone tablet
 done
 vpn phone </dev/null; sed -i 's/on_change: reload, //' m.yaml; applies; unwarned; admits phone
+sed /description/s/phone/mobile/ /etc/config/network >network
+manifest <<<'- file: [/etc/config/network: {source: network}]'; applies; unwarned
+grep -q 'description .mobile' /etc/config/network || fail "setup: the description is the same"
+sed -i s/mobile/phone/ /etc/config/network
 
 # The whole file, as in a captured site, and a single call.
 sed s/key-of-phone/key-of-laptop/ /etc/config/network >network

@@ -6,7 +6,7 @@ mkdir -p /srv/drop /srv/sftp /var/backups /home/later; strict <<'END'
 - user:
     - drop: {home: /srv/drop, create_home: false}
     - saver: {system: true, locked: true, home: /var/backups}
-    - sftp: {home: /srv/sftp}
+    - sftp: {home: /srv/sftp/}
     - later: {}
     - ann: {}
 - file:

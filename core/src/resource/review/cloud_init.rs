@@ -38,7 +38,10 @@ impl Files {
             (1, "its user data sets the host name")
         };
         let changed = (first..PATHS.len()).find(|at| self.before[*at] != now[*at])?;
-        (is_enabled(host) && (self.manages_hosts || sets_other_name(&now[1], host))).then(|| {
+        let is_undone = changed == 0
+            || (!preserves_hostname(host)
+                && (self.manages_hosts || sets_other_name(&now[1], host)));
+        (is_enabled(host) && is_undone).then(|| {
             format!(
                 "cloud-init may undo the change of {} at the next boot, since {reason}: to switch it \
                  off, create the empty file {DISABLED}",
@@ -51,23 +54,28 @@ impl Files {
 /// Whether the user data of the last boot gives another name than `wanted`. cloud-init sets it again
 /// when `/etc/hosts` leads to another full name.
 fn sets_other_name(wanted: &[u8], host: &dyn Host) -> bool {
-    let text = |path: &str| {
-        let bytes = text_file::read(path, host).unwrap_or_default();
-        format!("\n{}", String::from_utf8_lossy(&bytes))
-    };
-    let preserves = |path: &str| text(path).contains("\npreserve_hostname: true");
     let wanted = String::from_utf8_lossy(wanted);
-    let data = text(USER_DATA);
-    let mut names = data
-        .lines()
-        .filter_map(|line| line.strip_prefix("hostname:"));
+    has_setting(USER_DATA, "hostname:", &|name| name != wanted.trim(), host)
+}
+
+fn preserves_hostname(host: &dyn Host) -> bool {
+    let is_on = |value: &str| matches!(value, "true" | "True" | "yes");
+    let preserves = |path: &str| has_setting(path, "preserve_hostname:", &is_on, host);
     let drop_ins = host.list(DROP_INS).unwrap_or_default();
-    names.any(|name| name.trim() != wanted.trim())
-        && !preserves(USER_DATA)
-        && !preserves(SETTINGS)
-        && !drop_ins
+    preserves(USER_DATA)
+        || preserves(SETTINGS)
+        || drop_ins
             .iter()
             .any(|name| preserves(&format!("{DROP_INS}/{name}")))
+}
+
+/// Whether a line of the file starts with `key`, and `accepts` the word after it.
+fn has_setting(path: &str, key: &str, accepts: &dyn Fn(&str) -> bool, host: &dyn Host) -> bool {
+    let bytes = text_file::read(path, host).unwrap_or_default();
+    String::from_utf8_lossy(&bytes)
+        .lines()
+        .filter_map(|line| line.strip_prefix(key)?.split_whitespace().next())
+        .any(accepts)
 }
 
 /// Whether a resource edits cloud-init's template, as the comment in `/etc/hosts` advises.

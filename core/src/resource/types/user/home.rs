@@ -30,7 +30,9 @@ impl User {
         let path = home_of(name, tables);
         let uid = owner_of(name, tables).uid.filter(|uid| *uid != 0);
         // The home of an SFTP chroot must belong to root.
-        let sets_owner = |it: &Planned| &*it.common.name == path && it.common.gives("owner");
+        let is_home = |name: &str| name.trim_end_matches('/') == path.trim_end_matches('/');
+        let sets_owner =
+            |other: &Planned| is_home(&other.common.name) && other.common.gives("owner");
         let manifests = known.run.manifests.borrow();
         let is_meant = manifests
             .all()
