@@ -3,7 +3,6 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::undo::Policy;
 use super::undo::record::Names;
 use super::{Event, Plan, Run, Session, Stage, pending, wildcard};
 use crate::collect::CollectSmall;
@@ -58,7 +57,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     prepared.left = group.len();
     // Skip the transaction in a trial, which refuses each of these irreversible changes when its
     // resource runs.
-    let is_refused = stage.session.recorder.policy == Some(Policy::Trial);
+    let is_refused = stage.session.recorder.is_reversible_only();
     if group.len() < 2 || !run.mode.changes() || is_refused {
         return prepared;
     }

@@ -102,8 +102,8 @@ impl Known {
     }
 
     /// Records whether the run refuses changes that cannot be undone.
-    pub(crate) fn set_reversible_only(&self, refuses: bool) {
-        self.packages.is_reversible_only.set(refuses);
+    pub(crate) fn set_reversible_only(&self, is_reversible_only: bool) {
+        self.packages.is_reversible_only.set(is_reversible_only);
     }
 
     /// Notes that a resource has run or was skipped.

@@ -9,7 +9,7 @@ put /srv/app/ping.sh 755 'curl -u ann:Hk3sLm8dQw1zXc5v example.org'
 put /srv/app/restore.sh 755 'mysql -pZr6tYu2iOp9aSd4f'
 put /srv/app/both.sh 755 PASSWORD=Nb5vCx1zLk8jHg3f 'mysql -pNb5vCx1zLk8jHg3f'
 put /srv/app/secrets.yaml 644 'nas: Jd4kPw7eRt2yBn6m # the share' 'host: 192.168.1.100' \
-    'broker: raspberrypi4.local' 'url: http://192.168.1.20:8123/' 'lan: 192.168.1.0/24' 'hook: https://example.org/Wb3n' 'wifi_password: my.phrase.2027'
+    'broker: raspberrypi4.local' 'url: http://192.168.1.20:8123/' 'lan: 192.168.1.0/24' 'hook: https://example.org/Wb3n' 'wifi: my.phrase.2027'
 put /srv/app/url.env 644 $'DB_PASSWORD=Gf8hQa3sWe5dTy1u\t# old' URL=postgres://ann:Tm2kRf6yDc8uPq5s@db/app
 put /srv/app/phrase 600 Cx9vLo4iKm7jUh2n
 for secret in Jd4kPw7eRt2yBn6m Gf8hQa3sWe5dTy1u Cx9vLo4iKm7jUh2n Tm2kRf6yDc8uPq5s https://example.org/Wb3n my.phrase.2027; do put "/srv/app/use-$((++scripts)).sh" 755 "mysql -p$secret"; done

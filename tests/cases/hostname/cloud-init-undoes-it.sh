@@ -25,6 +25,9 @@ with_data '- hostname: [sensor1: {}]' 'hostname: pi'; warned 'its user data sets
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: true'; unwarned
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname:  True # set by ccm'; unwarned
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: false'; warned 'its user data sets the host name'
+preserves() { printf '%s\n' '- hostname: [sensor1: {}]' "- file: [/etc/cloud/$1: {content: 'preserve_hostname: true', parents: true}]"; }
+with_data "$(preserves cloud.cfg)" 'hostname: pi' 'preserve_hostname: false'; warned cloud-init
+with_data "$(preserves cloud.cfg.d/99.cfg.bak)" 'hostname: pi'; warned cloud-init
 with_data '- hostname: [sensor1: {}]' 'timezone: UTC'; unwarned
 with_data "$block" 'hostname: pi'; unwarned
 with_data '- hostname: [sensor1: {}]' 'hostname: sensor1'; unwarned

@@ -369,7 +369,7 @@ impl Session {
         (self.read_ahead, self.limit, self.warned) = Default::default();
         (self.late, self.edits) = Default::default();
         self.known
-            .set_reversible_only(self.recorder.refuses_irreversible());
+            .set_reversible_only(self.recorder.is_reversible_only());
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {
             known.run = Default::default();

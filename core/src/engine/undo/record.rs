@@ -59,7 +59,7 @@ impl Names {
 }
 
 impl Recorder {
-    pub(in crate::engine) fn refuses_irreversible(&self) -> bool {
+    pub(in crate::engine) fn is_reversible_only(&self) -> bool {
         self.policy == Some(Policy::Trial)
     }
 
@@ -172,7 +172,7 @@ impl Recorder {
     fn accept(&mut self, id: &str, reason: &str, is_dry: bool) -> Result<String> {
         self.irreversible.push(format!("{id}: {reason}"));
         let text = format!("this change cannot be undone: {reason}");
-        if self.policy == Some(Policy::Trial) && !is_dry {
+        if self.is_reversible_only() && !is_dry {
             return Err(Error::invalid(text).with_hint("--allow-irreversible accepts that"));
         }
         Ok(text)

@@ -4,6 +4,7 @@
 //! doubt, the rest of the line or the whole file is secret.
 
 use alloc::vec::Vec;
+use core::net::Ipv4Addr;
 use core::ops::Range;
 
 use crate::collect::CollectSmall;
@@ -46,17 +47,19 @@ pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &
         let is_secret = is_secret_name(setting.name) && references.is_secret(setting.name, value);
         (is_secret || (is_list && !is_address(value))).then_some(value)
     });
-    settings.chain(url_passwords(text).filter(|password| !password.starts_with('$')))
+    settings.chain(url_passwords(text).filter(|password| !password.starts_with(['$', '{'])))
 }
 
-/// Whether a value only names a host or a network, as `http://nas2.local:8123` and `10.0.0.0/24` do.
-/// A URL with a path may be a secret webhook.
+/// Whether a value only names a host or a network, as `http://nas2:8123` and `10.0.0.0/24` do.
+/// A URL with a path may be a secret webhook, and words with dots may be a password.
 fn is_address(value: &str) -> bool {
-    let rest = value.split_once("://").map_or(value, |(_, rest)| rest);
-    let rest = rest.trim_end_matches('/');
+    let url = value.split_once("://").map(|(_, rest)| rest);
+    let rest = url.unwrap_or(value).trim_end_matches('/');
     let (host, number) = rest.split_once([':', '/']).unwrap_or((rest, "0"));
-    let is_of_host = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'-');
-    host.contains('.') && host.bytes().all(is_of_host) && number.parse::<u16>().is_ok()
+    let is_local = matches!(host.rsplit_once('.'), Some((_, "local" | "lan")));
+    (url.is_some() || is_local || host.parse::<Ipv4Addr>().is_ok())
+        && !host.contains(['@', '?'])
+        && number.parse::<u16>().is_ok()
 }
 
 fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {

@@ -55,27 +55,30 @@ impl Files {
 /// when `/etc/hosts` leads to another full name.
 fn sets_other_name(wanted: &[u8], host: &dyn Host) -> bool {
     let wanted = String::from_utf8_lossy(wanted);
-    has_setting(USER_DATA, "hostname:", &|name| name != wanted.trim(), host)
+    setting(USER_DATA, "hostname:", host).is_some_and(|name| name != wanted.trim())
 }
 
+/// The user data overrides the machine's own files.
 fn preserves_hostname(host: &dyn Host) -> bool {
-    let is_on = |value: &str| matches!(value, "true" | "True" | "yes");
-    let preserves = |path: &str| has_setting(path, "preserve_hostname:", &is_on, host);
-    let drop_ins = host.list(DROP_INS).unwrap_or_default();
-    preserves(USER_DATA)
-        || preserves(SETTINGS)
-        || drop_ins
-            .iter()
-            .any(|name| preserves(&format!("{DROP_INS}/{name}")))
+    let preserves = |path: &str| {
+        let value = setting(path, "preserve_hostname:", host)?;
+        Some(matches!(&*value, "true" | "True" | "yes"))
+    };
+    let in_drop_in = |name: &String| {
+        name.ends_with(".cfg") && preserves(&format!("{DROP_INS}/{name}")) == Some(true)
+    };
+    preserves(USER_DATA).unwrap_or_else(|| {
+        let drop_ins = host.list(DROP_INS).unwrap_or_default();
+        preserves(SETTINGS) == Some(true) || drop_ins.iter().any(in_drop_in)
+    })
 }
 
-/// Whether a line of the file starts with `key`, and `accepts` the word after it.
-fn has_setting(path: &str, key: &str, accepts: &dyn Fn(&str) -> bool, host: &dyn Host) -> bool {
-    let bytes = text_file::read(path, host).unwrap_or_default();
-    String::from_utf8_lossy(&bytes)
-        .lines()
-        .filter_map(|line| line.strip_prefix(key)?.split_whitespace().next())
-        .any(accepts)
+/// The word after `key`, in the last line of the file that starts with it.
+fn setting(path: &str, key: &str, host: &dyn Host) -> Option<String> {
+    let bytes = text_file::read(path, host).ok()?;
+    let text = String::from_utf8_lossy(&bytes);
+    let value = text.lines().rev().find_map(|line| line.strip_prefix(key))?;
+    value.split_whitespace().next().map(String::from)
 }
 
 /// Whether a resource edits cloud-init's template, as the comment in `/etc/hosts` advises.

@@ -77,9 +77,9 @@ impl Loaded {
         for (name, peers) in now.peers.iter() {
             if self.peers.get(name).is_some_and(|loaded| loaded != peers) {
                 warnings.push(format!(
-                    "the peers of {name} have changed, but a reload does not reach WireGuard, so the \
-                     old list may still decide who gets in: let the command `ifup {name}` subscribe to \
-                     the peers, and run it once now"
+                    "the peers of {name} have changed, but a reload does not reach WireGuard, so \
+                     the old list may still decide who gets in: let the command `ifup {name}` \
+                     subscribe to the peers, and run it once now"
                 ));
             }
         }
@@ -101,9 +101,11 @@ fn peers(host: &dyn Host) -> Option<NameMap<String>> {
     for section in &config.sections {
         let interface = section.kind.strip_prefix("wireguard_");
         if let Some(settings) = interface.and_then(|name| peers.get_mut(name)) {
-            let options = config.options(section).into_iter();
-            for option in options.filter(|option| &***option != "description") {
-                settings.extend([option, " ", &config.values(section, option).join(" "), "\n"]);
+            for option in config.options(section) {
+                // WireGuard never sees the description.
+                if &**option != "description" {
+                    settings.extend([option, " ", &config.values(section, option).join(" "), "\n"]);
+                }
             }
         }
     }
