@@ -208,7 +208,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("sfdisk", ForSlowCases("fdisk")),
     ("tcsh", ForSlowCases("tcsh")),
     ("unattended-upgrade", ForSlowCases("unattended-upgrades")),
-    ("apk", ByHand("build it from the source of apk-tools")),
+    ("apk", ByHand("build it from the source of apk-tools 3")),
     (
         "cargo-zigbuild",
         ByHand("pip install ziglang cargo-zigbuild"),
