@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::host::Host;
+use crate::parts;
 use crate::resource::system::optional::exists;
 use crate::resource::system::text_file;
 use crate::resource::{Known, Ready};
@@ -21,7 +22,7 @@ pub(super) struct Files {
 impl Files {
     /// `None` unless cloud-init runs at the boot.
     pub(super) fn watch(host: &dyn Host) -> Option<Self> {
-        let before = is_enabled(host).then(|| read(host))?;
+        let before = (CAN_CHANGE && is_enabled(host)).then(|| read(host))?;
         // All templates of cloud-init name the option in a comment.
         let manages_hosts = String::from_utf8_lossy(&before[0]).contains("manage_etc_hosts");
         Some(Self {
@@ -31,6 +32,9 @@ impl Files {
     }
 
     pub(super) fn warning(&self, host: &dyn Host) -> Option<String> {
+        if !CAN_CHANGE {
+            return None;
+        }
         let now = read(host);
         let (first, reason) = if self.manages_hosts {
             (0, "/etc/hosts names manage_etc_hosts")
@@ -83,9 +87,8 @@ fn setting(path: &str, key: &str, host: &dyn Host) -> Option<String> {
 
 /// Whether a resource edits cloud-init's template, as the comment in `/etc/hosts` advises.
 pub(super) fn changes_template(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
-    let writes = resource.writes(known, host);
-    let mut files = writes.files();
-    files.any(|path| path.starts_with("/etc/cloud/templates/hosts."))
+    let is_template = |path: &str| path.starts_with("/etc/cloud/templates/hosts.");
+    CAN_CHANGE && resource.writes(known, host).files().any(is_template)
 }
 
 fn is_enabled(host: &dyn Host) -> bool {
@@ -97,6 +100,12 @@ fn read(host: &dyn Host) -> [Vec<u8>; 2] {
     PATHS.map(|path| text_file::read(path, host).unwrap_or_default())
 }
 
+/// Whether a type of this build can change the files. If not, the linker drops the check.
+const CAN_CHANGE: bool = parts::WRITES_FILES
+    || parts::has("hostname")
+    || parts::has("exec")
+    || parts::has("archive")
+    || parts::has("package");
 const PATHS: [&str; 2] = ["/etc/hosts", "/etc/hostname"];
 const SETTINGS: &str = "/etc/cloud/cloud.cfg";
 const DROP_INS: &str = "/etc/cloud/cloud.cfg.d";

@@ -16,6 +16,7 @@ use core::cell::RefCell;
 use super::{Known, Ready};
 use crate::error::{Allowed, Lint};
 use crate::host::Host;
+use crate::parts;
 
 mod cloud_init;
 mod netifd;
@@ -95,8 +96,10 @@ impl Review {
         add(allowed, Lint::ChangesInRam, ram);
         let cloud_init = watches.cloud_init.and_then(|files| files.warning(host));
         add(allowed, Lint::CloudInit, cloud_init);
-        for home in self.new_homes.take() {
-            add(home.allowed, Lint::ForeignHome, home.warning(host));
+        if const { parts::has("user") } {
+            for home in self.new_homes.take() {
+                add(home.allowed, Lint::ForeignHome, home.warning(host));
+            }
         }
         warnings
     }
