@@ -163,7 +163,8 @@ impl<'a> Laptop<'a> {
         Ok(())
     }
 
-    /// The router of `examples/repository` gets its Wi-Fi key, and keeps no other copy of it.
+    /// The router of `examples/repository` gets its Wi-Fi key. The only other copy is in the
+    /// trial's private journal, so that an undo can hide the key in its output.
     fn applies_example(&self) -> Outcome {
         const KEY: &str = "key-of-the-example";
         let prepare = format!(
@@ -182,8 +183,10 @@ impl<'a> Laptop<'a> {
             self.ends(ccm.env("CCM_IDENTITY", "identity"), 0, text)?;
             ensure!(!self.said().contains(KEY), "the key is shown");
         }
-        let find =
-            format!("find / /tmp -xdev -type f -newer /tmp/began | xargs grep -slF {KEY}; true");
+        let find = format!(
+            "find / /tmp -xdev -type f -newer /tmp/began ! \\( -path '/etc/ccm-state/journal/*' \
+             -perm 600 \\) | xargs grep -slF {KEY}; true"
+        );
         let found = self.pc.run(&find)?;
         ensure!(
             found.trim() == "/etc/config/wireless",

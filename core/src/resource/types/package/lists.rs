@@ -183,10 +183,16 @@ fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
 }
 
 fn failure_in(output: &Output, words: &[String]) -> Option<String> {
-    // apt exits with 0 if a server cannot be reached, and apk if a local index is missing.
+    // apt exits with 0 if a server cannot be reached.
     let has_failed =
-        output.code != 0 || call::says(output, &["Failed to fetch", "WARNING: opening"]);
+        output.code != 0 || call::says(output, &["Failed to fetch"]) || apk_lacks_index(output);
     has_failed.then(|| format!("{} failed{}", words.join(" "), reasons(output)))
+}
+
+/// Whether apk has missed an index. If that is a local one, apk exits with 0.
+pub(super) fn apk_lacks_index(output: &Output) -> bool {
+    // The second text is that of apk 2.12.
+    call::says(output, &["WARNING: opening", "WARNING: Ignoring"])
 }
 
 /// The error of an upgrade that has reached no source.

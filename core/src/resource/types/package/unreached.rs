@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::known::Scope;
-use super::{call, database};
+use super::{call, database, lists};
 use crate::host::{Host, Output};
 use crate::resource::system::optional::list_optional;
 use crate::value::NameMap;
@@ -50,7 +50,7 @@ pub(super) fn by_apk(output: &Output, _: Scope<'_>, host: &dyn Host) -> bool {
             .iter()
             .any(|end| warnings.contains(&[address, *end].concat()))
     };
-    (output.code != 0 || warnings.contains("WARNING: opening")) && sources.all(is_old)
+    (output.code != 0 || lists::apk_lacks_index(output)) && sources.all(is_old)
 }
 
 /// The text of the files that list apk's sources.
