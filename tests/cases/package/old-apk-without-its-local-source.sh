@@ -11,5 +11,5 @@ END
 manifest <<<'- package: ["*": {ensure: latest, provider: apk}]'
 refuses 4 'no source of packages'
 manifest <<<'- package: [dns: {ensure: absent, provider: apk}]'
-ccm apply m.yaml >out.txt 2>&1; echo "rc $?"; cat out.txt
+stable
 exits 1 grep '^del.*dns-full' /srv/calls || fail "the provider is removed"
