@@ -16,6 +16,8 @@ far 600; at_board ccm apply m.yaml >out.txt 2>&1 & run=$!
 within 30 test -e /srv/stop || fail "setup: $(cat out.txt)"
 kill $server; wait $server; touch /srv/stopped
 within 30 test -e /srv/start || fail "no error: $(cat out.txt)"
-start_server server -a $SERVER -js -sd store; touch /srv/started
+start_server server -a $SERVER -js -sd store
+# The client's random back-off lasts up to 12 seconds, and no event shows its end.
+sleep 12; touch /srv/started
 exits 4 wait $run && [ ! -e /srv/during ] || fail "setup: no outage"
 has_text /srv/before value; has_text /srv/after value
