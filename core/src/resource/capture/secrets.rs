@@ -47,7 +47,9 @@ pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &
         let is_secret = is_secret_name(setting.name) && references.is_secret(setting.name, value);
         (is_secret || (is_list && !is_address(value))).then_some(value)
     });
-    settings.chain(url_passwords(text).filter(|password| !password.starts_with(['$', '{'])))
+    let is_variable =
+        |word: &str| word.starts_with('$') || (word.starts_with('{') && word.ends_with('}'));
+    settings.chain(url_passwords(text).filter(move |password| !is_variable(password)))
 }
 
 /// Whether a value only names a host or a network, as `http://nas2:8123` and `10.0.0.0/24` do.
@@ -57,8 +59,9 @@ fn is_address(value: &str) -> bool {
     let rest = url.unwrap_or(value).trim_end_matches('/');
     let (host, number) = rest.split_once([':', '/']).unwrap_or((rest, "0"));
     let is_local = matches!(host.rsplit_once('.'), Some((_, "local" | "lan")));
+    let is_of_host = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'-');
     (url.is_some() || is_local || host.parse::<Ipv4Addr>().is_ok())
-        && !host.contains(['@', '?'])
+        && host.bytes().all(is_of_host)
         && number.parse::<u16>().is_ok()
 }
 
