@@ -11,7 +11,7 @@ put /srv/app/both.sh 755 PASSWORD=Nb5vCx1zLk8jHg3f 'mysql -pNb5vCx1zLk8jHg3f'
 put /srv/app/secrets.yaml 644 'nas: Jd4kPw7eRt2yBn6m # the share' 'host: 192.168.1.100' \
     'broker: raspberrypi4.local' 'url: http://192.168.1.20:8123/' 'lan: 192.168.1.0/24' 'hook: https://example.org/Wb3n' 'wifi: my.phrase.2027' \
     'notify: pbul://o.Gn4Kk8Zz1Pp0Qq7W'
-put /srv/app/url.env 644 $'DB_PASSWORD=Gf8hQa3sWe5dTy1u\t# old' URL=postgres://ann:{Tm2kRf6yDc8uPq5s@db/app
+put /srv/app/url.env 644 $'DB_PASSWORD=Gf8hQa3sWe5dTy1u\t# old' 'URL=postgres://ann:{Tm2kRf6yDc8uPq5s@db/app'
 put /srv/app/phrase 600 Cx9vLo4iKm7jUh2n
 for secret in Jd4kPw7eRt2yBn6m Gf8hQa3sWe5dTy1u Cx9vLo4iKm7jUh2n '{Tm2kRf6yDc8uPq5s' \
     https://example.org/Wb3n my.phrase.2027 pbul://o.Gn4Kk8Zz1Pp0Qq7W; do put "/srv/app/use-$((++scripts)).sh" 755 "mysql -p$secret"; done
