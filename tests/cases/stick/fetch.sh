@@ -36,6 +36,8 @@ fails 100 'E: Unable to locate package tol' app tol; fails 100 'for my devices/f
 ln -s /etc/hosts 'my devices/apt/sources.list.d/far.list'; fails 1 'far.list is a link' app; rm my*/apt/*/far.list
 mv my*/apt/sources.list.d .; fails 1 'has no source'; mv sources.list.d my*/apt
 rm /srv/other/*.deb; fails 100 'Failed to fetch' app tool
-cp my*/apt/keyrings/main.gpg my*/keyrings/other.gpg; fails 100 NO_PUBKEY app
+# apt 2 and apt 3 have other words for a missing key, but both give its ID.
+missing=$(gpg --with-colons --list-keys other | awk -F: '$1 == "pub" { print $5 }')
+cp my*/apt/keyrings/main.gpg my*/keyrings/other.gpg; fails 100 "${missing:?}" app
 : >'my devices/first.status'; fails 1 'lacks the package dpkg' app
 rm my*/first.status; fails 1 'has no NAME.status' app
