@@ -1,6 +1,6 @@
 # Each example is applied to two copies of a machine: with the whole ccm, and with the ccm that was built for the example.
 # Right: both runs change the machine, report the same, and leave the same files, with the same modes and owners.
-need age age-keygen busybox nginx chronyd postfix sshd unattended-upgrade
+need age age-keygen busybox nginx chronyd postfix sshd systemctl unattended-upgrade
 . "$LIB/openwrt.sh"
 cp -r /checkout/examples .
 # The first command of the README may have run on this machine.
@@ -42,6 +42,10 @@ same release apply --hiera data.yaml examples/release
 quietly age-keygen -o identity; export CCM_IDENTITY=$PWD/identity
 echo 'data: {wifi_key: key-of-the-house}' | age -e -i identity >examples/repository/secrets/common.age
 same repository apply examples/repository/nas.yaml
+
+quietly ccm bundle keygen -s site.key -p examples/stick/site.pub
+install "$(command -v ccm)" /usr/sbin/ccm; install /bin/true /lib/systemd/systemd-udevd
+same stick apply examples/stick
 
 cp -r /files/packages /packages; rm -rf /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/packages ./' >/etc/apt/sources.list
 quietly apt-get update

@@ -43,7 +43,7 @@ const TESTS: &[Test] = &[
 const GUEST: &str = "guest-network";
 const EARLY: &str = "early";
 /// The other examples that are sites.
-const OTHERS: [&str; 9] = [
+const OTHERS: [&str; 10] = [
     "clock",
     "first",
     "mesh",
@@ -53,6 +53,7 @@ const OTHERS: [&str; 9] = [
     "repository",
     "roles",
     "site",
+    "stick",
 ];
 /// The most bytes of the binary for [`GUEST`] on MIPS: as it is, and after xz.
 const MOST_BYTES: (u64, usize) = (3_020_000, 1_010_000);
