@@ -189,10 +189,12 @@ impl Services<'_> {
         }
     }
 
-    /// The process of a daemon. The first grep also fails if any other process ends meanwhile.
+    /// The process of a daemon. Its child has the same name until it starts `sleep`, so the lowest
+    /// number counts. Other processes may end during the search.
     fn process(&self, name: &str) -> Result<String> {
+        let numbers = format!("grep -lsx {name} /proc/[0-9]*/comm | cut -d/ -f3");
         self.shell
-            .run(&format!("grep -lx {name} /proc/[0-9]*/comm | grep ."))
+            .run(&format!("{numbers} | sort -n | head -n 1 | grep ."))
     }
 
     pub(super) fn expect(&self, name: &str, runs: bool) -> Outcome {
