@@ -189,8 +189,8 @@ impl Services<'_> {
         }
     }
 
-    /// The process of a daemon. Its child has the same name until it starts `sleep`, so the lowest
-    /// number counts. Other processes may end during the search.
+    /// The process ID of a daemon. This is the lowest ID with that name, because a new child
+    /// briefly has its parent's name. `-s` hides errors about processes that have just ended.
     fn process(&self, name: &str) -> Result<String> {
         let numbers = format!("grep -lsx {name} /proc/[0-9]*/comm | cut -d/ -f3");
         self.shell
