@@ -119,6 +119,18 @@ fn rounded(number: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::bench::compare;
+    use crate::support::shell;
+
+    #[test]
+    fn the_chart_shows_the_recorded_figures() {
+        let chart = shell::root().join("docs/pictures/compare.svg");
+        assert!(
+            std::fs::read_to_string(chart).unwrap() == draw(&compare::recorded().unwrap()),
+            "restore {}, or run `cargo xtask pictures`",
+            compare::RECORD
+        );
+    }
 
     #[test]
     fn times_have_the_unit_that_fits() {
