@@ -189,12 +189,15 @@ impl Services<'_> {
         }
     }
 
-    /// The process ID of a daemon. This is the lowest ID with that name, because a new child
-    /// briefly has its parent's name. `-s` hides errors about processes that have just ended.
+    /// The process IDs of all running copies of a daemon. Their children are left out, because a
+    /// new child briefly has its parent's name.
     fn process(&self, name: &str) -> Result<String> {
-        let numbers = format!("grep -lsx {name} /proc/[0-9]*/comm | cut -d/ -f3");
+        // `-s` hides errors about processes that have just ended.
+        let named = format!("grep -Fhs ' ({name}) ' /proc/[0-9]*/stat");
+        let parents = "awk '{ parent[$1] = $4 }
+            END { for (id in parent) if (!(parent[id] in parent)) print id }'";
         self.shell
-            .run(&format!("{numbers} | sort -n | head -n 1 | grep ."))
+            .run(&format!("{named} | {parents} | sort | grep ."))
     }
 
     pub(super) fn expect(&self, name: &str, runs: bool) -> Outcome {
