@@ -34,7 +34,7 @@ fn the_names_of_warnings_stay() {
 #[ignore = "needs mounts, netns, ip, nats-server"]
 fn metrics_and_json_fields_stay() {
     for release in tried(&RELEASES) {
-        let root = on(&recorded(release, "machine"), ". /compat/print.sh");
+        let root = on(release, "machine", ". /compat/print.sh");
         assert_all_stay(
             &printed(&recorded(release, "printed")),
             &printed(&root.path("printed")),

@@ -59,23 +59,25 @@ fn bash(arguments: &[&str]) -> String {
     stdout.into_owned()
 }
 
-/// A copy of a recorded machine, with the private modes that Git does not keep.
-fn copy_of(machine: &str, parent: PathBuf) -> Folder {
-    println!("on {machine}");
+/// Unpacks a machine of a release, and restores the private modes that the archive does not keep.
+fn copy_of(release: &str, machine: &str, parent: PathBuf) -> Folder {
+    println!("on {machine} of {release}");
     let folder = Folder::below(parent);
-    let copy = r#"umask 022 && cp -R "$0/." "$1" && cd "$1" && chmod 755 . &&
+    let copy = r#"umask 022 && cd "$2" && chmod 755 . &&
+        tar -xmf "$0" --no-same-owner --no-same-permissions --transform "s,^$1,.,S" "$1" &&
         for path in var/lib/ccm etc/{ccm-state,choria/ccm/identity} srv/{session,test-only.key,crontabs}; do
             [ ! -e $path ] || chmod -R go= $path
         done"#;
-    bash(&["-c", copy, machine, &folder.path("")]);
+    let archive = recorded(release, "machines.tar.gz");
+    bash(&["-c", copy, &archive, machine, &folder.path("")]);
     folder
 }
 
 /// Runs a script in `/srv` of a recorded machine, with today's ccm. Each command must succeed.
 #[track_caller]
-fn on(machine: &str, script: &str) -> Folder {
+fn on(release: &str, machine: &str, script: &str) -> Folder {
     // /tmp may be in RAM, where ccm keeps no state.
-    let root = copy_of(machine, env!("CARGO_TARGET_TMPDIR").into());
+    let root = copy_of(release, machine, env!("CARGO_TARGET_TMPDIR").into());
     let runner = format!("{HERE}/machine.sh");
     bash(&[&runner, &root.path(""), &ccm(), script]);
     root
@@ -85,7 +87,7 @@ fn on(machine: &str, script: &str) -> Folder {
 #[track_caller]
 fn on_machine(script: &str) {
     for release in tried(&RELEASES) {
-        on(&recorded(release, "machine"), script);
+        on(release, "machine", script);
     }
 }
 
@@ -95,7 +97,7 @@ fn in_folder(script: &str) {
     let start = r#". "$0/lib.sh"; cd "$1"; binary=$2; ccm() { "$binary" "$@"; }"#;
     let script = format!("{start}\n{script}");
     for release in RELEASES {
-        let root = copy_of(&recorded(release, "machine"), std::env::temp_dir());
+        let root = copy_of(release, "machine", std::env::temp_dir());
         bash(&["-euc", &script, HERE, &root.path("srv"), &ccm()]);
     }
 }

@@ -2,22 +2,24 @@
 # record.sh CCM VERSION [COMMIT]: records what a released binary stores and prints, in the folder VERSION.
 # The example roles that keep records come from COMMIT, by default the tag of the version.
 # Needs root, age, busybox, debconf, git, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
-set -eu
+set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 ccm=$(realpath "$1")
 to=$here/$2
 commit=$(git -C "$here" rev-parse --verify "${3:-v$2}")
-mkdir "$to" "$to/machine" "$to/states"
+mkdir "$to"
 # A trial refuses a state directory in RAM.
 top=$(mktemp -d -p /var/tmp)
 trap 'rm -rf "$top"' EXIT
+packed=$top/packed
+mkdir -p "$packed"/{machine,states}
 # on NAME SCRIPT: runs a script on a machine, which is empty at first.
 on() { mkdir -p "$top/$1" && chmod 755 "$top/$1" && bash "$here/machine.sh" "$top/$1" "$ccm" "$2"; }
 
 git -C "$here/../.." archive "$commit:examples" roles/{compose,git,ufw} | tar -x --no-same-permissions -C "$to"
 bash "$here/names.sh" "$ccm" >"$to/names.txt"
 on machine '. /compat/store.sh'
-cp -R "$top"/machine/{etc,srv,var} "$to/machine"
+cp -R "$top"/machine/{etc,srv,var} "$packed/machine"
 on machine '. /compat/print.sh'
 cp -R "$top/machine/printed" "$to"
 for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,runit} agent-{undone,trial} archives job router fleet \
@@ -27,9 +29,11 @@ for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,r
     waiting-{ordered,owed} reboot_loop partial-{open,kept,closed} large captured patterns staged compose \
     built not_booted-{plain,reproducible} refused_download read_only_download unfit_archive captured_keys chunks; do
     on "$state" "release=$2; for file in /compat/states{,_*}.sh; do . \$file; done; ${state/-/ }"
-    mkdir "$to/states/$state"
-    cp -R "$top/$state"/{etc,srv,var} "$to/states/$state"
+    mkdir "$packed/states/$state"
+    cp -R "$top/$state"/{etc,srv,var} "$packed/states/$state"
 done
-# Git has no empty directories.
-find "$to" -type d -empty -delete
+# The tests expect what Git would keep: no empty directories, and only the modes 644 and 755.
+find "$to" "$packed" -type d -empty -delete
 chmod -R a+rX "$to"
+tar -c -C "$packed" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=a=rX,u+w machine states |
+    gzip -9n >"$to/machines.tar.gz"

@@ -1,7 +1,7 @@
 //! Today's ccm goes on from the states in which a release has left a machine: journals, trials and
 //! their hooks, the agent, a router and a fleet. `states.sh` shows how each came about.
 
-use super::{RELEASES, on, recorded, tried};
+use super::{RELEASES, on, tried};
 
 /// The init systems that have a hook for the boot.
 const INITS: [&str; 6] = ["systemd", "openrc", "procd", "sysv", "busybox", "runit"];
@@ -21,8 +21,8 @@ pub(super) fn in_state_of(releases: &[&str], name: &str, script: &str) {
         has_no_hook() { test -z "$(find /etc /var -name '*ccm-undo*'; grep -r 'undo --boot' /etc)"; }
     "#;
     for release in tried(releases) {
-        let machine = recorded(release, &format!("states/{name}"));
-        on(&machine, &format!("{start}\n{script}"));
+        let machine = format!("states/{name}");
+        on(release, &machine, &format!("{start}\n{script}"));
     }
 }
 

@@ -1,6 +1,6 @@
 //! Today's ccm reads what the released one has stored. `store.sh` shows how each file came about.
 
-use super::{in_folder, on, on_machine, recorded};
+use super::{in_folder, on, on_machine};
 
 #[test]
 fn bundles_and_keys_are_read() {
@@ -239,7 +239,8 @@ fn a_registration_is_found_and_removed() {
 #[ignore = "needs mounts, netns, ip"]
 fn a_mark_at_the_end_of_a_line_moves_with_its_job() {
     on(
-        &recorded("0.2.0", "machine"),
+        "0.2.0",
+        "machine",
         r#"
         rm -r /etc/cron.d
         mv crontabs /etc

@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - file: {name: /srv/version, ensure: present, source: version, backup: true}

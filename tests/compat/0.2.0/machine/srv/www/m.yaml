@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - file: {name: /srv/word, ensure: present, content: "{{ Data.word }}"}

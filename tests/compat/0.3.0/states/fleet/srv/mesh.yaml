@@ -1,1 +1,0 @@
-machines: {gw: {modules: [good]}, nas: {modules: [bad]}}

@@ -1,1 +1,0 @@
-resources: [exec: {name: /bin/false}]

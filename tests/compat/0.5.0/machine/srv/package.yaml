@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - package: {name: tree, ensure: latest, provider: opkg, refresh: 24h}

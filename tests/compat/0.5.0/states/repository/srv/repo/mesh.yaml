@@ -1,1 +1,0 @@
-machines: {gw: {modules: [motd], manifest: hosts/gw}, nas: {manifest: hosts/nas}}

@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - file: {name: /srv/conf, ensure: present, content: "new\n"}

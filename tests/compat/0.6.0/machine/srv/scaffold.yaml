@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - scaffold: {name: /srv/made, ensure: present, source: templates, post: ["*.conf": "/srv/bin/format {}"]}

@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - package: {name: failed, ensure: present, provider: apt, answers: {failed/host: gw, failed/word: test-only}}

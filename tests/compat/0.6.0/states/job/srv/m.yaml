@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - service: {name: lists, ensure: running, provider: sysv}

@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - service: {name: web, enable: false, provider: openrc}

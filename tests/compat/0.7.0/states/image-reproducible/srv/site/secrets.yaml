@@ -1,1 +1,0 @@
-data: {one: test-only-1, two: test-only-2}

@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - exec: {name: echo x >>/srv/log/role, provider: shell, refreshonly: true, subscribe: ['file#/srv/conf']}

@@ -1,1 +1,0 @@
-machines: {gw: {modules: [device]}}

@@ -1,1 +1,0 @@
-resources: [exec: {name: echo x >>/srv/reboots, provider: shell, reboots: true, unless: test -e /srv/device}]

@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - file: {name: /etc/hostname, ensure: present, content: "new\n"}

@@ -1,1 +1,0 @@
-manifests: [http://127.0.0.1/repo.ccm, obj://FLEET/gw]

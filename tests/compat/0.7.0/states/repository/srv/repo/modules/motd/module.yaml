@@ -1,1 +1,0 @@
-resources: [file: {name: /srv/out.motd, ensure: present, source: motd}]

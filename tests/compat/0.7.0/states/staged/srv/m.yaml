@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - file: {name: /srv/www, ensure: directory, source: files, recurse: true}

@@ -1,1 +1,0 @@
-resources: [file: {name: /srv/list, source: modules/list/list}]

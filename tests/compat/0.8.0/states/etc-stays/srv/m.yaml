@@ -1,3 +1,0 @@
-ccm:
-  resources:
-    - exec: {name: /bin/sh /srv/new.sh}

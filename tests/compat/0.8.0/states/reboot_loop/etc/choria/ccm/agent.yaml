@@ -1,2 +1,0 @@
-manifests: [obj://FLEET/gw]
-report: kv://FLEET_STATUS
