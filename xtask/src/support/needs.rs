@@ -70,6 +70,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::FIFTH.program, History(&tools::FIFTH)),
     (tools::SIXTH.program, History(&tools::SIXTH)),
     (tools::SEVENTH.program, History(&tools::SEVENTH)),
+    (tools::EIGHTH.program, History(&tools::EIGHTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("i686-unknown-linux-gnu", RustTarget),
     ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),

@@ -86,13 +86,19 @@ pub struct Release {
 }
 
 /// All releases, the oldest first.
-pub const RELEASES: [Release; 8] = [
-    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, RELEASED,
+pub const RELEASES: [Release; 9] = [
+    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, RELEASED,
 ];
 
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "a8581274bf2eabc0ecb349c7fb1e352a61a0859c",
+};
+
+/// The eighth release.
+pub const EIGHTH: Release = Release {
+    program: "ccm-0.8.0",
     commit: "e9ce8cf62f247c4146842472874a71c369b5d97e",
 };
 
