@@ -1,4 +1,5 @@
-//! Builds `tests/judge/probe.rs` against a source tree, and runs it.
+//! Builds the `tests/judge/probe.rs` of a source tree, and runs it. Each tree has its own probe, so
+//! the Rust interface may change between releases.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -17,17 +18,9 @@ pub struct Probe {
 }
 
 impl Probe {
-    /// The probe of the last release. It is only built again when that release, or its own source
-    /// or data, has changed.
+    /// The probe of the last release. It is built only once.
     pub fn old() -> Result<Self> {
-        let mut checksum = crc32fast::Hasher::new();
-        checksum.update(RELEASED.commit.as_bytes());
-        for extension in ["rs", "json"] {
-            for path in shell::files(&shell::root().join("tests/judge"), extension)? {
-                checksum.update(&fs::read(path)?);
-            }
-        }
-        let probe = Self::in_folder(&format!("old-{:08x}", checksum.finalize()))?;
+        let probe = Self::in_folder(RELEASED.commit)?;
         if !probe.program().exists() {
             let source = RELEASED.source()?;
             probe.build(&source, &source.join("target"))?;
@@ -52,8 +45,7 @@ impl Probe {
         self.folder.join("probe")
     }
 
-    /// Calls rustc itself: the old tree has no such target, and cargo would also build the
-    /// dependencies of all tests.
+    /// Calls rustc itself, since cargo would also build the dependencies of all tests.
     fn build(&self, source: &Path, target: &Path) -> Outcome {
         let mut cargo = shell::cargo();
         cargo.args(["build", "--quiet", "--profile", "tasks"]);
@@ -69,7 +61,7 @@ impl Probe {
         rustc.arg(format!("--extern=ccm_core={target}/tasks/libccm_core.rlib"));
         rustc.arg(format!("-Ldependency={target}/tasks/deps"));
         rustc.arg("-o").arg(self.program());
-        shell::output(rustc.current_dir(shell::root())).map(drop)
+        shell::output(rustc.current_dir(source)).map(drop)
     }
 
     /// One answer for each input.
