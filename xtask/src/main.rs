@@ -5,7 +5,6 @@
 
 mod bench;
 mod cases;
-mod compat;
 #[path = "../../tests/support/dice.rs"]
 mod dice;
 mod dist;
@@ -62,7 +61,6 @@ every day:
 comparisons with the last release:
   regressions [--old BIN] [--ccm BIN] [--from N] [--seeds N] [--shrink N] [-v]
                            generated sites with the last release and this ccm: files, refreshes, requests, warnings and exit codes
-  compat                   the Rust interface of the libraries, against that of the last release
   judge [--only SUBJECT]… [--inputs N] [--seed S] | --ask
                            generated inputs for the parsers and languages of the last release and of this
                            tree; or the answers of that release to the lines of the standard input
@@ -153,7 +151,6 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "boards" => system::boards::run(flags::read(rest)?),
         "cases" => cases::run(flags::read(rest)?),
         "compare" => bench::compare::run(flags::read(rest)?),
-        "compat" => flags::none(rest).and_then(|()| compat::run()),
         "dist" => dist::run(flags::read(rest)?),
         "emulate" => system::emulate::run(flags::read(rest)?),
         "fleet" => bench::fleet::run(flags::read(rest)?),

@@ -10,12 +10,12 @@ use std::process::Command;
 use anyhow::{Context, Result, bail, ensure};
 
 use crate::Outcome;
-use crate::compat::LIBRARIES;
 use crate::dist::smoke;
 use crate::support::{isolation, passed, shell};
 
 pub const NEEDS: &[&str] = &[isolation::NEED, "netns"];
 
+const LIBRARIES: [&str; 4] = ["ccm-core", "ccm-parser", "ccm-platform", "ccm-nats"];
 const PAGE: &str = "docs/project/packaging.md";
 
 /// The documents that the page installs, and a part of each.

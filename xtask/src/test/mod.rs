@@ -25,7 +25,7 @@ use crate::system::{
     boards, flash, initramfs, inits, lockouts, packages, reboot, reduced, rescue, selinux, ssh, vm,
     wireguard,
 };
-use crate::{Outcome, cases, compat, judge, powercut, regressions, scenarios, slips};
+use crate::{Outcome, cases, judge, powercut, regressions, scenarios, slips};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -71,7 +71,6 @@ const SYSTEM: &[Part] = &[
     ("docker", cases::NEEDS, docker),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
     ("judge", &[], || judge::run(read(&[])?)),
-    ("compat", &[], compat::run),
     ("regressions", regressions::NEEDS, || regressions::run(read(&[])?)),
     ("nats-clients", &["nats-server"], crates::nats_clients),
     ("glibc-32", crates::GLIBC_32_NEEDS, crates::glibc_32),

@@ -1,5 +1,5 @@
-//! Keeps the resource types out of generic code, and the public trait `Resource` from growing. What
-//! generic code must ask of a type belongs into the private trait `Behaviour`.
+//! Keeps the resource types out of generic code. What generic code must ask of a type belongs in
+//! the trait `Behaviour`.
 
 use super::{code, paths};
 
@@ -22,19 +22,13 @@ const RESOURCE: &str = "core/src/resource/";
 const NETWORK: &str = "core/src/engine/undo/network/";
 /// The registry, which has the names of all types.
 const REGISTRY: &str = include_str!("../../../core/src/resource/mod.rs");
-const MOST_MEMBERS: usize = 41;
 /// The engine may not even import these types.
 const REFUSED: [&str; 2] = ["service", "package"];
-/// A path that was released as `engine::undo::Hook`.
+/// `cli` imports the hook as `engine::undo::Hook`.
 const RE_EXPORT: &str = "pub use crate::resource::service::Hook;";
 
 pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
     let (file, is_engine) = (name.strip_prefix(RESOURCE), name.starts_with(ENGINE));
-    if file == Some("mod.rs") && members(text) > MOST_MEMBERS {
-        faults.push(format!(
-            "{name}: Resource may not grow; add the member to Behaviour"
-        ));
-    }
     let mut refuse = |number: usize, kind: &str| {
         faults.push(format!(
             "{name}:{number}: generic code may not know the type {kind}; ask Behaviour"
@@ -67,19 +61,6 @@ fn types() -> impl Iterator<Item = (&'static str, &'static str)> {
     rows.map_while(|row| row.trim().strip_suffix(',')?.split_once("::"))
 }
 
-/// The number of members of the trait `Resource`.
-fn members(text: &str) -> usize {
-    let lines = text
-        .lines()
-        .skip_while(|it| !it.starts_with("pub trait Resource"));
-    let is_member = |line: &&str| {
-        ["    fn ", "    const ", "    type "]
-            .iter()
-            .any(|it| line.starts_with(it))
-    };
-    lines.take_while(|it| *it != "}").filter(is_member).count()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -96,16 +77,6 @@ mod tests {
             assert_eq!(faults(text), 1, "{text}");
         }
         assert_eq!(faults("f(\"apply\", R::NAME)"), 0);
-    }
-
-    #[test]
-    fn a_further_member_of_resource_is_refused() {
-        let longer = REGISTRY.replacen("    const NAME", "    fn more();\n    const NAME", 1);
-        for (text, count) in [(REGISTRY, 0), (&longer, 1)] {
-            let mut faults = Vec::new();
-            check("core/src/resource/mod.rs", text, &mut faults);
-            assert_eq!(faults.len(), count);
-        }
     }
 
     #[test]
