@@ -7,7 +7,7 @@ empty_systemd() {
     rm -rf /{etc,lib}/systemd/{system,system-generators}/*
     for target in sysinit basic multi-user "$@"; do printf '[Unit]\nDescription=%s\n' "$target" >"/lib/systemd/system/$target.target"; done
     mount -t cgroup2 none /sys/fs/cgroup && group=$(mktemp -d /sys/fs/cgroup/case.XXXXXX) || { echo "needs cgroup2"; exit 77; }
-    trap 'kill -9 $outer; PATIENCE=25 within 5 find "$group" -depth -type d -delete 2>/dev/null' EXIT
+    trap '[ -z "$outer" ] || kill -9 $outer; PATIENCE=25 within 5 find "$group" -depth -type d -delete 2>/dev/null' EXIT
 }
 NO_LOG='--log-target=null --default-standard-output=null'
 # start_systemd CGROUP FLAGS [COMMAND]: the command runs in the new namespaces, before systemd.
