@@ -20,6 +20,7 @@ for name in null urandom; do lend /dev/$name dev/$name; done
 lend "$here" compat
 lend "$ccm" tools/ccm
 lend "$here/../../examples/roles" tools/roles
+lend "$here/../../examples/stick" tools/stick
 [ -z "$server" ] || lend "$server" tools/nats-server
 mount -t proc proc proc
 ip link set lo up

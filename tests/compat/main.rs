@@ -16,6 +16,7 @@ mod since_0_5;
 mod since_0_6;
 mod since_0_7;
 mod since_0_8;
+mod since_0_9;
 mod states;
 mod stored;
 
@@ -27,8 +28,8 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 8] = [
-    "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0",
+const RELEASES: [&str; 9] = [
+    "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0",
 ];
 
 /// Those of some releases that need a machine each. The quick tier tries only the latest.

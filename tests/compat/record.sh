@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # record.sh CCM VERSION [COMMIT]: records what a released binary stores and prints, in the folder VERSION.
-# The example roles that keep records come from COMMIT, by default the tag of the version.
+# The examples that keep records come from COMMIT, by default the tag of the version.
 # Needs root, age, busybox, debconf, git, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
@@ -16,7 +16,7 @@ mkdir -p "$packed"/{machine,states}
 # on NAME SCRIPT: runs a script on a machine, which is empty at first.
 on() { mkdir -p "$top/$1" && chmod 755 "$top/$1" && bash "$here/machine.sh" "$top/$1" "$ccm" "$2"; }
 
-git -C "$here/../.." archive "$commit:examples" roles/{compose,git,ufw} | tar -x --no-same-permissions -C "$to"
+git -C "$here/../.." archive "$commit:examples" roles/{compose,git,ufw} stick/ccm-stick | tar -x --no-same-permissions -C "$to"
 bash "$here/names.sh" "$ccm" >"$to/names.txt"
 on machine '. /compat/store.sh'
 cp -R "$top"/machine/{etc,srv,var} "$packed/machine"
@@ -27,7 +27,8 @@ for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,r
     cron owed secrets-{kept,killed} accounts commands script-{systemd,procd,busybox} repository \
     redacted image-{plain,reproducible} fresh_start renamed wireguard submodule \
     waiting-{ordered,owed} reboot_loop partial-{open,kept,closed} large captured patterns staged compose \
-    built not_booted-{plain,reproducible} refused_download read_only_download unfit_archive captured_keys chunks; do
+    built not_booted-{plain,reproducible} refused_download read_only_download unfit_archive captured_keys chunks \
+    allowed stick-{applied,failed}; do
     on "$state" "release=$2; for file in /compat/states{,_*}.sh; do . \$file; done; ${state/-/ }"
     mkdir "$packed/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$packed/states/$state"
