@@ -1,4 +1,4 @@
-//! Each plain warning ends with its name, and `allow_warnings` hides it and nothing else.
+//! Each slip ends with its name, and `allow_warnings` hides it and nothing else.
 
 use std::collections::BTreeSet;
 
@@ -177,17 +177,26 @@ impl Site {
         let mut check = Check::default();
         check.add_machine(&loaded, Ok(run.clone()), false, (&host, &load));
         let (mut session, mut told) = (Session::memory(&host), Told::default());
-        let plan = Plan::read(&loaded, &run, &host, &session).unwrap();
-        for warning in &plan.warnings {
-            told.note(&Note::Fault(warning));
+        match Plan::read(&loaded, &run, &host, &session) {
+            Ok(plan) => {
+                for warning in &plan.warnings {
+                    told.note(&Note::Fault(warning));
+                }
+                let mut stage = Stage::new(&mut host, &mut session, &mut told);
+                stage.load = &load;
+                engine::apply(&plan, &run, &mut stage);
+            }
+            Err(error) => told.note(&Note::Fault(&error)),
         }
-        let mut stage = Stage::new(&mut host, &mut session, &mut told);
-        stage.load = &load;
-        engine::apply(&plan, &run, &mut stage);
+        told.notes.retain(|note| !note.starts_with("Planned"));
+        let mistakes = check.findings().filter(|finding| finding.is_mistake);
+        let slips = check
+            .warnings()
+            .chain(mistakes.map(|finding| &finding.error));
         Outcome {
             events: told.lines,
             run: told.notes.concat(),
-            check: check.warnings().map(ToString::to_string).collect(),
+            check: slips.map(ToString::to_string).collect(),
         }
     }
 
@@ -253,7 +262,8 @@ fn each_warning_has_its_name_and_is_hidden_by_that_name_alone() {
         let is_shown =
             |outcome: &Outcome| (outcome.run.contains(&mark), outcome.check.contains(&mark));
         let mut demand = |what: &str, outcome: Outcome, wanted: (bool, bool)| {
-            if is_shown(&outcome) != wanted || outcome.events != all.events {
+            let has_failed = outcome.events.iter().any(|line| line.ends_with("failed"));
+            if is_shown(&outcome) != wanted || (has_failed && !wanted.0) {
                 faults.push(format!(
                     "{name}, {what}: {}\n{}",
                     outcome.run, outcome.check
@@ -349,11 +359,12 @@ fn a_mistake_of_the_same_check_is_still_refused() {
     assert!(!outcome.run.contains("[printed-list]"), "{}", outcome.run);
 }
 
+fn read(path: &str) -> String {
+    std::fs::read_to_string(format!("{}/../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
 #[test]
-fn each_name_is_tested_documented_and_recorded() {
-    let read = |path: &str| {
-        std::fs::read_to_string(format!("{}/../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
-    };
+fn each_name_is_tested_and_recorded() {
     let names: Vec<_> = Lint::names().collect();
     let mut tested: BTreeSet<_> = sites().into_iter().map(|(name, _)| name).collect();
     for (name, case) in IN_CASES {
@@ -361,8 +372,20 @@ fn each_name_is_tested_documented_and_recorded() {
         assert!(text.contains(&format!("[{name}]")), "{case} lacks {name}");
         tested.insert(name);
     }
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/engine/slips");
+    for file in std::fs::read_dir(folder).unwrap() {
+        let text = std::fs::read_to_string(file.unwrap().path()).unwrap();
+        tested.extend(Lint::names().filter(|name| text.contains(&format!("allowing(\"{name}\")"))));
+    }
     assert_eq!(Vec::from_iter(tested), names);
 
+    let recorded = read("tests/compat/warnings.txt");
+    assert_eq!(Vec::from_iter(recorded.lines()), names);
+}
+
+#[test]
+fn each_name_is_documented() {
+    let names: Vec<_> = Lint::names().collect();
     let page = read("docs/reference/slips.md");
     let (_, section) = page.split_once("\n## Plain warnings").unwrap();
     let rows = section.split("\n## ").next().unwrap().lines();
@@ -371,9 +394,6 @@ fn each_name_is_tested_documented_and_recorded() {
         .collect();
     documented.sort_unstable();
     assert_eq!(documented, names);
-
-    let recorded = read("tests/compat/warnings.txt");
-    assert_eq!(Vec::from_iter(recorded.lines()), names);
 }
 
 const FACTS: &str = r#"{"network": {"default_ipv4": ""}, "host": {"info": {"hostname": "nas",

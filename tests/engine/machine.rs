@@ -136,6 +136,11 @@ impl Case {
             },
             ..Stage::new(host, session, observer)
         };
+        if !mode.health_only
+            && let Some(error) = stage.check(&plan, &run).into_iter().next()
+        {
+            return Err(error);
+        }
         Ok(engine::apply(&plan, &run, &mut stage))
     }
 }

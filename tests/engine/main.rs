@@ -42,6 +42,7 @@ mod secrets;
 mod services;
 mod sessions;
 mod shared_data;
+mod slips;
 mod together;
 mod typed;
 mod undo;

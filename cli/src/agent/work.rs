@@ -23,7 +23,6 @@ use super::trial::{self, Revisions};
 use super::{CAN_FETCH, fetch, is_remote, private_line, run_file};
 use crate::console::logger::{Console, Level};
 use crate::exit;
-use crate::run::Setup;
 use crate::run::fleet::{self, Recipient};
 use crate::run::guard::{Guard, check_kept};
 use crate::run::inputs;
@@ -32,6 +31,7 @@ use crate::run::options::{Data, Options};
 use crate::run::register::Destination;
 use crate::run::report::Reporter;
 use crate::run::undo::{self, RollbackOptions};
+use crate::run::{Checks, Setup};
 
 /// The default time limit of guards and health checks, so that one that hangs does not stop all
 /// later runs.
@@ -292,12 +292,12 @@ impl Worker<'_> {
         let source = &self.order.source;
         self.setup
             .choose(data(self.config), RollbackOptions::default());
-        let plan = || {
+        let mut accept = || {
             let loader = Loader::new(Guard::new(None, false)?);
             let loaded = loader.load_kept(self.setup.host(), self.console, new, source)?;
-            self.setup.render(&loaded)
+            self.setup.accept(&loaded, &loader)
         };
-        let mistake = private_line(&plan().err()?, self.console);
+        let mistake = private_line(&accept().err()?, self.console);
         let pairs = [("manifest", source.clone()), ("error", mistake.clone())];
         let text = "The new version is invalid: the previous one stays in use";
         self.console.diagnose(Level::Error, text, &pairs);
@@ -342,7 +342,11 @@ impl Worker<'_> {
             config: Some(Path::new(&order.settings.name)).filter(|path| path.exists()),
             has_retired: false,
         };
-        let (summary, has_checks) = setup.observe(&loaded, &loader, &mut recorder)?;
+        let checks = version
+            .kept
+            .as_ref()
+            .map_or(Checks::Strict, |_| Checks::None);
+        let (summary, has_checks) = setup.observe(&loaded, &loader, checks, &mut recorder)?;
         self.has_retired = recorder.has_retired;
         let awaits_reboot = setup.awaited_reboot();
         self.loader = awaits_reboot.is_some().then_some(loader);

@@ -48,6 +48,9 @@ pub(crate) struct Check {
     /// machine
     #[argh(option, arg_name = "OLD")]
     since: Option<String>,
+    /// also exit 1 for each warning that the manifest does not allow
+    #[argh(switch)]
+    deny_warnings: bool,
     /// print JSON
     #[argh(switch)]
     json: bool,
@@ -134,18 +137,21 @@ impl Check {
             dropped = since.dropped();
             self.warn_of_dropped(dropped.unwrap_or_default(), console);
         }
+        let denied = if self.deny_warnings {
+            warnings.len() + dropped.map_or(0, <[_]>::len)
+        } else {
+            0
+        };
+        let is_ok = mistakes.is_empty() && denied == 0;
         if self.json {
-            console
-                .out
-                .text(&self.as_json(&mistakes, &unchecked, &warnings, dropped, console)?);
+            let mut result = self.as_json(&mistakes, &unchecked, &warnings, dropped, console);
+            result.insert("ok", is_ok);
+            let text = json::to_string(&Value::Map(result), JsonStyle::PRETTY)?;
+            console.out.text(&(text + "\n"));
         } else {
-            self.show(&mistakes, &unchecked, console);
+            self.show(&mistakes, &unchecked, denied, console);
         }
-        Ok(if mistakes.is_empty() {
-            exit::SUCCESS
-        } else {
-            exit::FAILURE
-        })
+        Ok(if is_ok { exit::SUCCESS } else { exit::FAILURE })
     }
 
     fn manifests(&self) -> impl Iterator<Item = &String> {
@@ -270,7 +276,13 @@ impl Check {
         String::new()
     }
 
-    fn show(&self, mistakes: &[Found<'_>], unchecked: &[Found<'_>], console: &Console) {
+    fn show(
+        &self,
+        mistakes: &[Found<'_>],
+        unchecked: &[Found<'_>],
+        denied: usize,
+        console: &Console,
+    ) {
         for found in mistakes {
             problem::list(
                 console,
@@ -287,9 +299,14 @@ impl Check {
             1 => "1 mistake".into(),
             count => format!("{count} mistakes"),
         };
+        let denied = match denied {
+            0 => String::new(),
+            1 => " --deny-warnings refuses 1 warning.".into(),
+            count => format!(" --deny-warnings refuses {count} warnings."),
+        };
         problem::print(
             console,
-            &format!("not checked: {STATE}\n{summary} found.\n"),
+            &format!("not checked: {STATE}\n{summary} found.{denied}\n"),
         );
     }
 
@@ -300,7 +317,7 @@ impl Check {
         warnings: &[(&str, &Error)],
         dropped: Option<&[Dropped]>,
         console: &Console,
-    ) -> Result<String> {
+    ) -> Map {
         let with_position = |manifest: &str, error: &Error| {
             let mut record = Map::new();
             if !self.more.is_empty() {
@@ -340,7 +357,6 @@ impl Check {
         );
         let unchecked = unchecked.iter().map(record).chain([state.into()]);
         let mut result = Map::new();
-        result.insert("ok", mistakes.is_empty());
         result.insert(
             "mistakes",
             mistakes.iter().map(record).collect_small::<Vec<_>>(),
@@ -355,6 +371,6 @@ impl Check {
         {
             result.insert("dropped", self.dropped_as_json(dropped, console));
         }
-        Ok(json::to_string(&Value::Map(result), JsonStyle::PRETTY)? + "\n")
+        result
     }
 }

@@ -6,6 +6,8 @@
 //!                   |            ^^^^^
 //! ```
 
+use std::cell::LazyCell;
+
 use std::borrow::Cow;
 
 use ccm_core::Error;
@@ -82,12 +84,16 @@ pub(crate) fn warn(console: &Console, error: &Error) {
 }
 
 /// Logs the warnings about a whole run, except for those that its top `manifest` allows.
-pub(crate) fn warn_unless_allowed(console: &Console, warnings: &[Error], manifest: &Source) {
-    if warnings.is_empty() {
-        return;
-    }
-    let allowed = allowed_by(manifest);
-    for warning in warnings.iter().filter(|warning| !allowed.hides(warning)) {
+pub(crate) fn warn_unless_allowed<'a>(
+    console: &Console,
+    warnings: impl IntoIterator<Item = &'a Error>,
+    manifest: &Source,
+) {
+    let allowed = LazyCell::new(|| allowed_by(manifest));
+    for warning in warnings
+        .into_iter()
+        .filter(|warning| !allowed.hides(warning))
+    {
         warn(console, warning);
     }
 }

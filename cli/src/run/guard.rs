@@ -212,10 +212,7 @@ impl Guard {
                     "the version of bundle {name} is recorded only in RAM, so an older bundle is \
                      accepted after a boot: put the state directory's `bundles` on a disk"
                 );
-                problem::warn(
-                    console,
-                    &Error::invalid(text).into_plain(Lint::VersionInRam),
-                );
+                problem::warn(console, &Error::invalid(text).named(Lint::VersionInRam));
             }
             return Ok(());
         };

@@ -83,6 +83,19 @@ impl Loader {
         Ok(loaded)
     }
 
+    /// Loads the manifest of an `apply`, and refuses it if this build lacks a part that it needs.
+    /// The run may have just written that manifest.
+    pub(crate) fn load_child(
+        &self,
+        host: &Linux,
+        console: &Console,
+        directory: &str,
+        name: &str,
+    ) -> Result<Loaded> {
+        let child = self.load(host, console, directory, name)?;
+        parts::require_for_manifest(&child, host).map(|()| child)
+    }
+
     /// Replaces the generated manifest of a bundle that is a child by the manifest that its author
     /// wrote, which then gets the `data` of the `apply`.
     fn skip_generated(&self, host: &Linux, console: &Console, mut child: Loaded) -> Result<Loaded> {

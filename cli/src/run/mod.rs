@@ -28,6 +28,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ccm_core::collect::CollectSmall;
 use ccm_core::engine::check::Check;
 use ccm_core::engine::reboot::Reboot;
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
@@ -63,6 +64,17 @@ pub(crate) fn unknown_keys() -> Unknown {
         Some("1") => Unknown::Warn,
         _ => Unknown::Refuse,
     }
+}
+
+/// Which checks can stop a run before its first change. Without them, an error fails only its
+/// resource.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Checks {
+    All,
+    /// Only that of `strict`: an agent has no older version of a local manifest to go on with.
+    Strict,
+    /// The agent has checked this version when it accepted it.
+    None,
 }
 
 /// Everything that is needed to run manifests.
@@ -199,10 +211,13 @@ impl<'a> Setup<'a> {
         if let (Some(loader), Ok(plan)) = (loader, &plan)
             && plan.is_strict()
         {
-            self.require_no_mistake(loaded, session, run, loader)?;
+            let load = |directory: &str, name: &str| self.load_child(loader, directory, name);
+            let errors = Check::before_run(loaded, run, &self.host, &load).into_iter();
+            self.refuse(errors.map(|error| error.doing("strict")).collect_small())?;
         }
         if let Some(overlay) = &run.overlay {
-            problem::warn_unless_allowed(self.console, &overlay.warnings, &loaded.source);
+            let warnings = overlay.warnings.iter().filter(|slip| !slip.is_fatal());
+            problem::warn_unless_allowed(self.console, warnings, &loaded.source);
         }
         let plan = plan.map_err(|error| match loader {
             Some(loader) => self.suggest_check(error, loaded, run, loader),
@@ -210,8 +225,9 @@ impl<'a> Setup<'a> {
         })?;
         let mut shown = NameSet::default();
         for warning in &plan.warnings {
-            // The check does not see what depends on the files of the machine.
-            warning.tolerate(loader.is_some() && plan.is_strict())?;
+            if loader.is_some() {
+                warning.tolerate(plan.is_strict())?;
+            }
             if shown.insert(warning.to_string().into()) {
                 problem::warn(self.console, warning);
             }
@@ -223,10 +239,8 @@ impl<'a> Setup<'a> {
     /// Adds to the first mistake of a manifest that a check finds more.
     #[cold]
     fn suggest_check(&self, error: Error, loaded: &Loaded, run: &Run, loader: &Loader) -> Error {
-        let load =
-            |directory: &str, name: &str| loader.load(&self.host, self.console, directory, name);
-        let session = Session::memory(&self.host);
-        let count = || Check::before_run(loaded, &session, run, &self.host, &load).len();
+        let load = |directory: &str, name: &str| self.load_child(loader, directory, name);
+        let count = || Check::before_run(loaded, run, &self.host, &load).len();
         match error.kind() {
             Kind::Invalid(_) | Kind::Expr(_) | Kind::Render(_) if count() > 1 => {
                 error.with_hint("`ccm check` lists more mistakes")
@@ -235,28 +249,56 @@ impl<'a> Setup<'a> {
         }
     }
 
-    /// Does what `ccm check` does, and fails with the last mistake after showing the others.
-    fn require_no_mistake(
-        &self,
-        loaded: &Loaded,
-        session: &Session,
+    /// Loads the manifest of an `apply`.
+    fn load_child(&self, loader: &Loader, directory: &str, name: &str) -> Result<Loaded> {
+        loader.load_child(&self.host, self.console, directory, name)
+    }
+
+    /// Fails with the last of some errors, after showing the others.
+    fn refuse(&self, mut errors: Vec<Error>) -> Result<()> {
+        let last = errors.pop();
+        for error in errors {
+            problem::report(self.console, Level::Error, &error);
+        }
+        last.map_or(Ok(()), Err)
+    }
+
+    /// Fails if the site's own files have an error that would change what a resource does.
+    fn check(
+        &mut self,
+        plan: &Plan,
         run: &Run,
         loader: &Loader,
+        session: &mut Session,
     ) -> Result<()> {
+        let (host, mut events) = (self.host.companion(), Vec::new());
         let load =
-            |directory: &str, name: &str| loader.load(&self.host, self.console, directory, name);
-        let mut mistakes = Check::before_run(loaded, session, run, &self.host, &load);
-        let last = mistakes.pop();
-        for mistake in mistakes {
-            problem::report(self.console, Level::Error, &mistake.doing("strict"));
-        }
-        last.map_or(Ok(()), |mistake| Err(mistake.doing("strict")))
+            |directory: &str, name: &str| loader.load_child(&host, self.console, directory, name);
+        let stage = Stage {
+            load: &load,
+            ..Stage::new(&mut self.host, session, &mut events)
+        };
+        let errors = stage.check(plan, run);
+        self.refuse(errors)
+    }
+
+    /// Checks a manifest as before a run, for an agent that has yet to accept it.
+    pub(crate) fn accept(&mut self, loaded: &Loaded, loader: &Loader) -> Result<()> {
+        let (run, mut session) = (self.run(loaded)?, Session::memory(&self.host));
+        let plan = self.plan(loaded, &run, &session, Some(loader))?;
+        self.check(&plan, &run, loader, &mut session)
     }
 
     /// Reads a manifest without running it, for `--render`.
     pub(crate) fn render(&self, loaded: &Loaded) -> Result<Plan> {
         let run = self.run(loaded)?;
         let plan = self.plan(loaded, &run, &Session::memory(&self.host), None)?;
+        let mut shown = NameSet::default();
+        for slip in plan.slips(&self.host) {
+            if shown.insert(slip.to_string().into()) {
+                problem::warn(self.console, &slip);
+            }
+        }
         Ok(plan.with_registrations(&self.host))
     }
 
@@ -270,7 +312,7 @@ impl<'a> Setup<'a> {
         self.leave_ram();
         let mut session = self.session();
         session.allow_reboots(reboot::options(None));
-        let (run, plan, lock) = self.prepare(loaded, loader, &mut session)?;
+        let (run, plan, lock) = self.prepare(loaded, loader, Checks::All, &mut session)?;
         let mut reporter = Reporter::new(self.console);
         reporter.open(loaded.source.name(), &plan, run.mode);
         let (summary, reboot) = self.perform(&plan, &run, loader, session, &mut reporter);
@@ -367,7 +409,7 @@ impl<'a> Setup<'a> {
             digest: None,
         };
         let loader = Loader::default();
-        let (run, plan, _lock) = self.prepare(&loaded, &loader, &mut session)?;
+        let (run, plan, _lock) = self.prepare(&loaded, &loader, Checks::All, &mut session)?;
         let (summary, _) = self.perform(&plan, &run, &loader, session, observer);
         Ok(self.end_run(&summary, self.host.stop_requested()))
     }
@@ -378,11 +420,12 @@ impl<'a> Setup<'a> {
         &mut self,
         loaded: &Loaded,
         loader: &Loader,
+        checks: Checks,
         observer: &mut dyn Observer,
     ) -> Result<(Summary, bool)> {
         let mut session = self.session();
         session.allow_reboots(reboot::options(Some(fleet::revision(loaded))));
-        let (run, plan, lock) = self.prepare(loaded, loader, &mut session)?;
+        let (run, plan, lock) = self.prepare(loaded, loader, checks, &mut session)?;
         let has_checks = plan.resources.iter().any(|resource| {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
@@ -398,20 +441,26 @@ impl<'a> Setup<'a> {
         &mut self,
         loaded: &Loaded,
         loader: &Loader,
+        checks: Checks,
         session: &mut Session,
     ) -> Result<(Run, Plan, Option<RunLock>)> {
         let run = self.run(loaded)?;
-        let plan = self.plan(
-            loaded,
-            &run,
-            session,
-            Some(loader).filter(|_| !run.mode.health_only),
-        )?;
+        let checks = if run.mode.health_only {
+            Checks::None
+        } else {
+            checks
+        };
+        let checking = Some(loader).filter(|_| checks != Checks::None);
+        let plan = self.plan(loaded, &run, session, checking)?;
         let lock = lock::take(&self.options, &self.host, self.console)?;
         if self.options.changes()
             && let Err(error) = self.host.recover()
         {
             problem::warn(self.console, &error);
+        }
+        // The run keeps the results of the check, so no other run may come between the two.
+        if checks == Checks::All {
+            self.check(&plan, &run, loader, session)?;
         }
         if self.options.show_private {
             session.show_private();
@@ -497,15 +546,7 @@ impl<'a> Setup<'a> {
     ) {
         let host = self.host.companion();
         let console = self.console;
-        let load = |directory: &str, name: &str| {
-            let child = loader.load(&host, console, directory, name);
-            // Check the child manifest's required parts now, since this run may have just written
-            // it.
-            if let Ok(child) = &child {
-                parts::require_for_manifest(child, &host)?;
-            }
-            child
-        };
+        let load = |directory: &str, name: &str| loader.load_child(&host, console, directory, name);
         let begin = |identity: &str| {
             let guard = &loader.guard;
             guard.record(

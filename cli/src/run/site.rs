@@ -154,7 +154,7 @@ impl Collection {
                      files/{{{{ Data.name }}}}, and do not list the file in .ccmignore"
                 ));
                 errors.push(if is_optional {
-                    error.into_plain(Lint::UnsentFile)
+                    error.named(Lint::UnsentFile)
                 } else {
                     error
                 });

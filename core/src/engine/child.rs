@@ -6,8 +6,8 @@
 //! `shared_data` is inherited.
 //!
 //! The run and all that read ahead of it use [`Child`], so they see the same resources. The check
-//! calls the single steps, since it goes on after a mistake. A local child is not cached, because
-//! the run may rewrite it.
+//! calls the single steps, since it goes on after a mistake. A local child is read again once
+//! the run has changed anything.
 
 use alloc::format;
 use alloc::string::String;
@@ -77,6 +77,11 @@ impl<'a> Child<'a> {
         })
     }
 
+    /// The slips about keys in `data` that this child does not know.
+    pub(super) fn unknown_keys(&self, host: &dyn Host) -> Vec<Error> {
+        unknown_keys(self.common, self.wanted, &self.document, &self.loaded, host)
+    }
+
     /// Resolves the data and reads all resources. `enforce` checks the data against its rules.
     pub(super) fn plan(
         self,
@@ -86,7 +91,7 @@ impl<'a> Child<'a> {
         let (call, host) = (Some(&self.call), &*stage.host);
         let inputs = inputs(&self.loaded, &self.run, Some(self.wanted), host);
         let manifest = Manifest::resolve_with(self.document, &inputs, call, None, enforce)?;
-        let plan = Plan::of(manifest, &self.run, host, stage.session)?;
+        let plan = Plan::of(manifest, &self.run, host)?;
         require_allowed(&self.common.name, self.wanted, &plan.resources)?;
         Ok((plan, self.run))
     }
@@ -103,7 +108,9 @@ pub(super) fn read_ahead(
 ) -> Result<(Plan, Run)> {
     let apply = apply.resolve(env)?;
     let enforce = &mut |own: &Resolved| if is_skipped { Ok(()) } else { own.enforce() };
-    Child::read(&apply, env.world(), run, stage)?.plan(enforce, stage)
+    let (mut plan, run) = Child::read(&apply, env.world(), run, stage)?.plan(enforce, stage)?;
+    plan.match_references(stage.session);
+    Ok((plan, run))
 }
 
 /// Whether the text of a child manifest shows that neither it nor a further child has a package.

@@ -1,7 +1,7 @@
 //! Runs the commands of `output()` and `succeeds()`.
 //!
 //! [`grant`] is the only way to let a template start a command. Its callers are the run itself,
-//! the search of `--select` before it, and `strict` when it asks a `control`.
+//! and the search of `--select` before it.
 
 use alloc::format;
 use alloc::string::String;

@@ -1,6 +1,5 @@
 //! Evaluates `control`, which says whether a resource is managed on this machine.
 
-use super::commands;
 use crate::error::Result;
 use crate::render::{Env, Evaluated};
 use crate::resource::property::common::{Common, Condition, Control};
@@ -29,13 +28,6 @@ fn allows(control: &Control, env: &Env<'_>) -> Result<bool> {
     // A condition writes nothing, and may ask whether a file is still locked.
     env.world().slips.excuse_stand_ins(0, &|| true);
     Ok(is_managed)
-}
-
-/// As [`is_managed`], on the machine as it is now, also in the check before a strict run.
-pub(super) fn is_managed_now(common: &Common, env: &Env<'_>) -> Evaluated<bool> {
-    let is_strict_check = env.is_for_target() && env.is_local();
-    let _permit = is_strict_check.then(|| commands::grant(env.world()));
-    env.on_this_machine(|| is_managed(common, env))
 }
 
 /// Evaluates a resource ahead of time. `None` if it is not managed, or if that fails: the error is

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::limit::MOST;
 use crate::error::{Allowed, Error, Result};
 use crate::manifest::{Item, is_all_data};
-use crate::render::{Entry, Env, Known};
+use crate::render::{Entry, Env, Known, Slip};
 use crate::resource::property::common::Condition;
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
@@ -58,7 +58,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The plain warnings that are not shown for an item.
+    /// The slips that an item allows.
     pub(super) fn allowed(&self, item: &Item) -> Allowed {
         self.reading
             .allowed([Some(&item.body), item.defaults.as_ref()])
@@ -150,7 +150,7 @@ fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<P
     } else {
         slips.of_part(read)?
     };
-    super::slips::add_unless_skipped(found, &mut resource, &reading.env);
+    super::slips::attach(found, &mut resource);
     Ok(resource)
 }
 
@@ -182,15 +182,24 @@ fn read_each(
     let first = all.len();
     let mut warnings = Warnings::default();
     warnings.add(reading.take_warnings());
+    let mut is_repeated = false;
     for (key, value) in entries {
         let entry = Arc::new(Entry::new(reading.env.world(), key, value));
         let mut of_entry = reading.of_entry(&entry);
-        // `ccm check` checks the templates for every entry. A run warns only for the first.
-        of_entry.is_repeated = all.len() > first && !reading.env.is_for_target();
+        of_entry.is_repeated = is_repeated;
         let resource = read_one(item, kind, &of_entry);
-        warnings.add(of_entry.take_warnings());
         let failed = |error| with_filter(error, block).doing(context_of(&entry));
-        all.push(resource.map_err(failed)?);
+        let mut resource = resource.map_err(failed)?;
+        let mut slips = of_entry.take_warnings();
+        // `ccm check` checks the templates for every entry. A run warns only for the first, but
+        // each resource needs its own errors.
+        if !reading.env.is_for_target() {
+            is_repeated |= !slips.iter().any(Error::is_fatal);
+            let errors = slips.extract_if(.., |slip| slip.is_fatal());
+            super::slips::attach(errors.map(Slip::new), &mut resource);
+        }
+        warnings.add(slips);
+        all.push(resource);
     }
     warnings.add(same_names(all.get(first..).unwrap_or_default()));
     warnings.list.into_iter().for_each(|it| reading.warn(it));

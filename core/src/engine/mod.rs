@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! Manifest → Plan        reads and checks all resources before the first one runs   plan
+//! Plan → errors          finds the slips that stop a run before its first change    precheck
 //! Plan → Event …         runs one resource after the other                          apply
 //!     control → require → templates → change → health checks                        step
 //!         observe, decide, carry out, verify                                        change
@@ -54,6 +55,7 @@ mod nested;
 mod parameters;
 mod pending;
 pub mod plan;
+mod precheck;
 mod predicted;
 #[doc(hidden)]
 pub mod reboot;

@@ -31,8 +31,6 @@ pub(super) struct Caller {
     shared: Map,
     /// Whether the `apply` itself keeps its child from changing the machine.
     pub(super) is_dry: bool,
-    /// Whether the child only inherits `strict`, and the check before the run could not read it.
-    pub(super) is_lenient: bool,
 }
 
 /// A key whose value breaks its rules.
@@ -123,7 +121,6 @@ impl Caller {
                 .map(|shared| shared.data.clone())
                 .unwrap_or_default(),
             is_dry: wanted.noop || wanted.health_check_only,
-            is_lenient: false,
         }
     }
 

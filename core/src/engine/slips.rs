@@ -1,14 +1,19 @@
-//! Reports the slips of the author during a run: as warnings, or with `strict` as errors.
+//! Reports the slips of the author during a run: as warnings, or as the error of their resource.
+//!
+//! A resource keeps the slips from reading it, and raises them with those of its templates. So the
+//! checks and the run itself find the same ones.
 
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Note, Plan, Stage, control};
-use crate::error::{Error, Result};
+use super::{Note, Plan, Stage};
+use crate::collect::CollectSmall;
+use crate::error::{Allowed, Error, Result};
+use crate::host::Host;
 use crate::manifest::slips;
-use crate::render::{Env, Slip};
-use crate::resource::{Common, Planned};
+use crate::render::{Env, Slip, World};
+use crate::resource::{Common, Planned, Ready};
 
 impl Stage<'_> {
     /// Reports the slips of an evaluation for a resource.
@@ -24,25 +29,24 @@ impl Stage<'_> {
         if slips.is_empty() {
             return Ok(());
         }
-        let mut warnings = Vec::new();
-        slips::warn(
-            slips,
-            &plan.world,
-            &resource.site,
-            &*self.host,
-            &mut warnings,
-        )?;
-        warnings.retain(|warning| !resource.allowed.hides(warning));
-        self.report_warnings(&warnings, plan.is_strict())
+        let slips = judge(slips, resource, &plan.world, &*self.host).into_iter();
+        let slips: Vec<Error> = slips.map(|slip| slip.error).collect_small();
+        self.report_warnings(&slips, resource.allowed, plan.is_strict())
     }
 
     /// Shows the warnings about a manifest that this run has not shown yet.
     ///
     /// # Errors
-    /// With `is_strict`, the first warning that is not plain.
-    pub(super) fn report_warnings(&mut self, warnings: &[Error], is_strict: bool) -> Result<()> {
-        for warning in warnings {
-            warning.tolerate(is_strict)?;
+    /// The first slip that is not a warning.
+    pub(super) fn report_warnings(
+        &mut self,
+        slips: &[Error],
+        allowed: Allowed,
+        is_strict: bool,
+    ) -> Result<()> {
+        let shown = || slips.iter().filter(|slip| !allowed.hides(slip));
+        shown().try_for_each(|slip| slip.tolerate(is_strict))?;
+        for warning in shown() {
             if self.session.warned.insert(warning.to_string().into()) {
                 self.observer.note(&Note::Fault(warning));
             }
@@ -51,22 +55,63 @@ impl Stage<'_> {
     }
 }
 
-/// Adds the slips from reading a resource to the current evaluation, unless `control` skips the
-/// resource. If that depends on the state of the machine, they are kept for the resource's turn.
-pub(super) fn add_unless_skipped(slips: Vec<Slip>, resource: &mut Planned, env: &Env<'_>) {
-    if slips.is_empty() {
-        return;
+/// The slips of an evaluation for a resource that are to be reported, with their final severities.
+pub(super) fn judge(
+    slips: Vec<Slip>,
+    resource: &Common,
+    world: &World,
+    host: &dyn Host,
+) -> Vec<Slip> {
+    slips::judge(slips, resource.allowed, world, &resource.site, host)
+}
+
+/// Gives a resource some slips from reading it.
+pub(super) fn attach(slips: impl IntoIterator<Item = Slip>, resource: &mut Planned) {
+    let mut slips = slips.into_iter().peekable();
+    if slips.peek().is_some() {
+        let common = Arc::make_mut(&mut resource.common);
+        let earlier = common.slips.iter().flat_map(|earlier| earlier.iter());
+        common.slips = Some(Arc::new(
+            earlier.map(Slip::copy).chain(slips).collect_small(),
+        ));
     }
-    let calls = env.world().commands.calls();
-    let control = control::is_managed_now(&resource.common, env);
-    // No command runs while the top manifest is loaded.
-    let awaits_command =
-        control.result.is_err() && !env.is_for_target() && env.world().commands.calls() != calls;
-    if !control.is_false() && !awaits_command {
-        for slip in slips {
-            env.world().slips.add(slip);
-        }
-    } else if control.has_looked || awaits_command {
-        Arc::make_mut(&mut resource.common).postponed = Some(Arc::new(slips));
+}
+
+/// Adds the slips from reading a resource to the current evaluation.
+pub(super) fn raise(resource: &Common, env: &Env<'_>) {
+    for slip in resource.slips.iter().flat_map(|slips| slips.iter()) {
+        env.world().slips.add(slip.copy());
     }
+}
+
+/// Evaluates the templates of a resource, and adds all its slips to the current evaluation.
+pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
+    let ready = resource.resolve(env);
+    raise(&resource.common, env);
+    ready
+}
+
+/// Evaluates a resource that another one changes for it. `None` if it will fail at its turn.
+pub(super) fn resolve_unless_failing(
+    resource: &Planned,
+    plan: &Plan,
+    host: &dyn Host,
+) -> Option<Ready> {
+    let env = plan.env(host);
+    let ready = env.observe(|| resolve(resource, &env));
+    let slips = judge(ready.slips, &resource.common, &plan.world, host);
+    let is_tolerated = |slip: &Slip| slip.error.tolerate(plan.is_strict()).is_ok();
+    ready.result.ok().filter(|_| slips.iter().all(is_tolerated))
+}
+
+/// Names the resource in one of its errors that no event reports, and hides its secrets.
+pub(super) fn blame(resource: &Planned, mut error: Error) -> Error {
+    let sites = error.sites();
+    if sites.iter().all(|site| site.source.name().is_empty()) {
+        let property = error.property().unwrap_or("name");
+        error = error.at(resource.common.place(property));
+    }
+    let (error, secrets) = (resource.common.with_origin(error), resource.secrets());
+    let error = error.reworded(|text| String::from(secrets.hide(text)));
+    error.doing(["in ", &resource.id()].concat())
 }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::undo::record::Names;
-use super::{Event, Plan, Run, Session, Stage, pending, wildcard};
+use super::{Event, Plan, Run, Session, Stage, pending, slips, wildcard};
 use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::resource::{Common, Planned, Ready, Reference, Undo};
@@ -61,10 +61,9 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     if group.len() < 2 || !run.mode.changes() || is_refused {
         return prepared;
     }
-    let env = plan.env(&*stage.host);
     let ready: Vec<Ready> = group
         .iter()
-        .filter_map(|resource| resource.resolve(&env).ok())
+        .filter_map(|resource| slips::resolve_unless_failing(resource, plan, &*stage.host))
         .collect_small();
     let (known, began) = (stage.session.known.clone(), stage.host.monotonic());
     let (mut saved, mut later) = (Ok(()), ready.iter());

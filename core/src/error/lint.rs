@@ -1,8 +1,8 @@
-//! The names of the plain warnings, and the set of them that `allow_warnings` hides.
+//! The names of slips, what each of them fails, and the set that `allow_warnings` accepts.
 //!
 //! A check that a correct manifest can meet gets a line in `lints!`, and a row in
-//! `docs/reference/slips.md`. Its message stays beside the check. A warning of a lock-out, a leak or
-//! a failure gets no name. A released name stays, also when its check is gone.
+//! `docs/reference/slips.md`. Its message stays beside the check. A lock-out, a leak or a failure
+//! gets no name. A released name stays, also when its check is gone.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,9 +10,25 @@ use alloc::vec::Vec;
 use super::Error;
 use crate::collect::CollectSmall;
 
+/// What a slip makes fail. Each severity includes the earlier ones.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// Nothing is reported, unless more evidence turns up.
+    Silent,
+    /// A run and `ccm check` warn.
+    Warning,
+    /// A run warns, and `ccm check` fails. Every error has this severity at first.
+    FailsCheck,
+    /// The resource fails at its turn, before it acts.
+    FailsResource,
+    /// The slip follows from the site's own files, so a run stops before its first change.
+    FailsRun,
+}
+
 macro_rules! lints {
-    ($($variant:ident $name:literal,)*) => {
-        /// A kind of plain warning.
+    ($($variant:ident $name:literal $severity:ident,)*) => {
+        /// A kind of slip that a manifest can allow.
         #[doc(hidden)]
         #[non_exhaustive]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,66 +39,70 @@ macro_rules! lints {
         /// The names in the order of the variants, each followed by a space.
         const NAMES: &str = concat!($($name, " ",)*);
 
-        const _: () = assert!([$($name,)*].len() <= u64::BITS as usize, "widen `Allowed`");
+        /// The usual severities, in the order of the variants.
+        const SEVERITIES: &[Severity] = &[$(Severity::$severity,)*];
+
+        const _: () = assert!(SEVERITIES.len() <= u128::BITS as usize, "widen `Allowed`");
     };
 }
 
 lints! {
-    AbsentCommand "absent-command",
-    BuilderFacts "builder-facts",
-    ChangedKey "changed-key",
-    ChangesInRam "changes-in-ram",
-    ChrootOffline "chroot-offline",
-    CloudInit "cloud-init",
-    CommandTries "command-tries",
-    ComputedName "computed-name",
-    DataInLevel "data-in-level",
-    DoubtfulMap "doubtful-map",
-    EarlierValue "earlier-value",
-    EmptyAddress "empty-address",
-    EnvReference "env-reference",
-    ExpressionInKey "expression-in-key",
-    FactValue "fact-value",
-    FinalLineBreak "final-line-break",
-    FinalNul "final-nul",
-    ForceFalse "force-false",
-    ForeignHome "foreign-home",
-    HalfDelimiter "half-delimiter",
-    JetComment "jet-comment",
-    JinjaText "jinja-text",
-    JoinedWords "joined-words",
-    KeptFromRole "kept-from-role",
-    LateChange "late-change",
-    LevelFact "level-fact",
-    ListsAhead "lists-ahead",
-    LiteralWildcard "literal-wildcard",
-    LoneDefaults "lone-defaults",
-    MissedEdit "missed-edit",
-    MissingText "missing-text",
-    NewProtocol "new-protocol",
-    OldHostname "old-hostname",
-    OutsideChange "outside-change",
-    PlaceholderFile "placeholder-file",
-    PrintedList "printed-list",
-    PrintedMap "printed-map",
-    ProgramOutput "program-output",
-    QuotedVariable "quoted-variable",
-    RoleResetsValue "role-resets-value",
-    ShellSyntax "shell-syntax",
-    SkippedFact "skipped-fact",
-    SkippedRole "skipped-role",
-    SkippedRule "skipped-rule",
-    SortedMap "sorted-map",
-    SshdFirstValue "sshd-first-value",
-    TextOrder "text-order",
-    UnclosedExpression "unclosed-expression",
-    UnknownWarning "unknown-warning",
-    UnloadedFile "unloaded-file",
-    UnmarkedReboot "unmarked-reboot",
-    UnsafeTag "unsafe-tag",
-    UnseenValue "unseen-value",
-    UnsentFile "unsent-file",
-    VersionInRam "version-in-ram",
+    AbsentCommand "absent-command" Warning,
+    BuilderFacts "builder-facts" Warning,
+    ChangedKey "changed-key" Warning,
+    ChangesInRam "changes-in-ram" Warning,
+    ChrootOffline "chroot-offline" Warning,
+    CloudInit "cloud-init" Warning,
+    CommandTries "command-tries" Warning,
+    ComputedName "computed-name" Warning,
+    DataInLevel "data-in-level" Warning,
+    DoubtfulMap "doubtful-map" Warning,
+    EarlierValue "earlier-value" Warning,
+    EmptyAddress "empty-address" Warning,
+    EnvReference "env-reference" Warning,
+    ExpressionInKey "expression-in-key" Warning,
+    FactValue "fact-value" Warning,
+    FinalLineBreak "final-line-break" Warning,
+    FinalNul "final-nul" Warning,
+    ForceFalse "force-false" FailsRun,
+    ForeignHome "foreign-home" Warning,
+    HalfDelimiter "half-delimiter" Warning,
+    JetComment "jet-comment" Warning,
+    JinjaText "jinja-text" Warning,
+    JoinedWords "joined-words" Warning,
+    KeptFromRole "kept-from-role" Warning,
+    LateChange "late-change" Warning,
+    LevelFact "level-fact" Warning,
+    ListsAhead "lists-ahead" Warning,
+    LiteralWildcard "literal-wildcard" Warning,
+    LoneDefaults "lone-defaults" Warning,
+    MissedEdit "missed-edit" Warning,
+    MissingName "missing-name" Warning,
+    MissingText "missing-text" Warning,
+    NewProtocol "new-protocol" Warning,
+    OldHostname "old-hostname" Warning,
+    OutsideChange "outside-change" Warning,
+    PlaceholderFile "placeholder-file" Warning,
+    PrintedList "printed-list" Warning,
+    PrintedMap "printed-map" Warning,
+    ProgramOutput "program-output" Warning,
+    QuotedVariable "quoted-variable" Warning,
+    RoleResetsValue "role-resets-value" Warning,
+    ShellSyntax "shell-syntax" Warning,
+    SkippedFact "skipped-fact" Warning,
+    SkippedRole "skipped-role" Warning,
+    SkippedRule "skipped-rule" Warning,
+    SortedMap "sorted-map" Warning,
+    SshdFirstValue "sshd-first-value" Warning,
+    TextOrder "text-order" Warning,
+    UnclosedExpression "unclosed-expression" Warning,
+    UnknownWarning "unknown-warning" Warning,
+    UnloadedFile "unloaded-file" Warning,
+    UnmarkedReboot "unmarked-reboot" Warning,
+    UnsafeTag "unsafe-tag" Warning,
+    UnseenValue "unseen-value" Warning,
+    UnsentFile "unsent-file" Warning,
+    VersionInRam "version-in-ram" Warning,
 }
 
 impl Lint {
@@ -91,17 +111,22 @@ impl Lint {
         NAMES.split_terminator(' ')
     }
 
-    /// The name that ends the warning, and that `allow_warnings` takes.
+    /// The name that ends the message, and that `allow_warnings` takes.
     #[must_use]
     pub fn name(self) -> &'static str {
         Self::names().nth(self as usize).unwrap_or("")
     }
+
+    /// The usual severity. A check may choose another one, by the evidence that it has.
+    pub(super) fn severity(self) -> Severity {
+        SEVERITIES[self as usize]
+    }
 }
 
-/// The plain warnings that are not shown.
+/// The slips that neither fail nor are shown.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Allowed(u64);
+pub struct Allowed(u128);
 
 impl Allowed {
     /// The set with one name. `None` if no warning has that name.
@@ -125,13 +150,13 @@ impl Allowed {
         Lint::names().filter(is_in).collect_small()
     }
 
-    /// Whether `warning` is plain, and has a name of this set.
+    /// Whether `slip` has a name of this set.
     #[must_use]
-    pub fn hides(self, warning: &Error) -> bool {
-        warning.lint().is_some_and(|lint| self.has(lint))
+    pub fn hides(self, slip: &Error) -> bool {
+        slip.lint().is_some_and(|lint| self.has(lint))
     }
 
-    /// A plain warning as text that ends with its name. `None` if that name is allowed.
+    /// A warning as text that ends with its name. `None` if that name is allowed.
     #[must_use]
     pub fn warning(self, lint: Lint, text: &str) -> Option<String> {
         (!self.has(lint)).then(|| [text, " [", lint.name(), "]"].concat())

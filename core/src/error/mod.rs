@@ -13,7 +13,7 @@ pub use gotmpl::GotmplFault;
 pub use hiera::HieraFault;
 pub use jet::JetFault;
 #[doc(hidden)]
-pub use lint::{Allowed, Lint};
+pub use lint::{Allowed, Lint, Severity};
 pub(crate) use missing::{Lack, LackKind};
 pub use render::RenderFault;
 pub use yaml::YamlFault;
@@ -50,9 +50,9 @@ struct Inner {
     property: Option<&'static str>,
     /// The output of the command that failed, or a hint. It is printed at the end of the message.
     output: String,
-    /// Whether this slip is only a warning, and not a mistake. `strict` still refuses it.
-    is_warning: bool,
-    /// The name of a plain warning, which changes no exit code, also with `strict`.
+    /// What fails, if this error is reported as a slip.
+    severity: Severity,
+    /// The name by which a manifest can allow this slip.
     lint: Option<Lint>,
     /// The other properties that the wrong property does not go with.
     clashes: &'static [&'static str],
@@ -166,7 +166,7 @@ impl Error {
             alternatives: Vec::new(),
             property: None,
             output: String::new(),
-            is_warning: false,
+            severity: Severity::FailsCheck,
             lint: None,
             clashes: &[],
             needs: &[],
@@ -312,42 +312,75 @@ impl Error {
         &self.0.alternatives
     }
 
-    /// Lowers a slip from a mistake to a warning: right manifests do this too, so `ccm check` only
-    /// warns. `strict` still refuses it, unlike a [plain warning](Error::into_plain).
+    /// Lowers a slip to a warning.
     #[must_use]
-    pub(crate) fn into_warning(mut self) -> Self {
-        self.0.is_warning = true;
-        self
+    pub(crate) fn into_warning(self) -> Self {
+        self.with_severity(Severity::Warning)
     }
 
-    /// See [`Error::into_warning`].
-    pub(crate) fn is_warning(&self) -> bool {
-        self.0.is_warning
-    }
-
-    /// Makes a warning about a manifest a plain warning: a run and `ccm check` show it and go on,
-    /// also with `strict`. A new check must use this level if a right manifest can meet it.
+    /// Makes this error a slip of the kind `lint`, with the usual severity of that kind.
     #[must_use]
     #[doc(hidden)]
-    pub fn into_plain(mut self, lint: Lint) -> Self {
+    pub fn named(mut self, lint: Lint) -> Self {
         self.0.lint = Some(lint);
+        self.with_severity(lint.severity())
+    }
+
+    /// Sets what fails if this error is reported as a slip.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_severity(mut self, severity: Severity) -> Self {
+        self.set_severity(severity);
         self
     }
 
-    /// The name of this warning, if it is plain.
+    pub(crate) fn set_severity(&mut self, severity: Severity) {
+        self.0.severity = severity;
+    }
+
+    /// Lowers the severity to `most`, unless it is lower already.
+    pub(crate) fn limit_severity(&mut self, most: Severity) {
+        self.0.severity = self.0.severity.min(most);
+    }
+
+    /// What fails if this error is reported as a slip.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn severity(&self) -> Severity {
+        self.0.severity
+    }
+
+    /// The name by which a manifest can allow this slip.
     #[doc(hidden)]
     #[must_use]
     pub fn lint(&self) -> Option<Lint> {
         self.0.lint
     }
 
-    /// Applies the rule of `strict` to a warning about a manifest.
+    /// Whether this slip is an error in a run, and not a warning.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_fatal(&self) -> bool {
+        self.0.severity >= Severity::FailsResource
+    }
+
+    /// Whether `strict` refuses this slip: a missing name, or a slip that cannot be allowed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn breaks_strict(&self) -> bool {
+        matches!(self.0.lint, None | Some(Lint::MissingName))
+    }
+
+    /// Lets a run go on after this slip, if it is only a warning.
     ///
     /// # Errors
-    /// The warning, if the manifest `is_strict` and the warning is not plain.
+    /// The slip, if it is fatal, or if the manifest `is_strict` and refuses it.
     #[doc(hidden)]
     pub fn tolerate(&self, is_strict: bool) -> Result<()> {
-        if is_strict && self.lint().is_none() {
+        if self.is_fatal() {
+            return Err(self.copy());
+        }
+        if is_strict && self.breaks_strict() {
             return Err(self.copy().doing("strict"));
         }
         Ok(())
@@ -519,7 +552,7 @@ impl Error {
 }
 
 /// Prints the contexts (outermost first), the message, and the position in parentheses. Hints and
-/// the output of a failed command follow, and a plain warning ends with its name.
+/// the output of a failed command follow, and a slip ends with its name.
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for context in self.0.doing.iter().rev() {

@@ -4,11 +4,10 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Level, Part, Resolved};
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Severity};
 use crate::expr;
 use crate::render::{
-    Env, Severity, TextKind, argument_warning, expressions, mistake_in, script_argument,
-    value_mistake,
+    Env, TextKind, argument_warning, expressions, mistake_in, script_argument, value_mistake,
 };
 use crate::span::{Source, Span};
 use crate::text::bytes;
@@ -58,7 +57,7 @@ impl Resolved {
                 && let Some((mistake, lint)) = key_mistake(entry, source)
             {
                 let warning = Error::invalid(mistake).at(source.at(entry.span));
-                self.warnings.push(warning.into_plain(lint));
+                self.warnings.push(warning.named(lint));
             }
             self.warn_of_keys(&entry.value, source);
         }
@@ -89,7 +88,10 @@ impl Resolved {
                 self.warn(printed_nil(&expression, source), None);
             } else if env.world().has_data() {
                 // Without any data, the read has a warning of its own.
-                env.slip(Severity::Error, not_in_earlier_files(&expression, source));
+                env.slip(
+                    not_in_earlier_files(&expression, source)
+                        .with_severity(Severity::FailsResource),
+                );
             }
         }
     }
@@ -100,7 +102,7 @@ impl Resolved {
             let text = "a level sees facts, but no data: choose in the value, as in \
                         Data.sizes[Data.stage]";
             let warning = level.blame(Error::invalid(text));
-            self.warnings.push(warning.into_plain(Lint::DataInLevel));
+            self.warnings.push(warning.named(Lint::DataInLevel));
         }
     }
 
@@ -109,8 +111,8 @@ impl Resolved {
     pub(super) fn warn_of_misplaced_fact(&mut self, level: &Level<'_>, name: &str, env: &Env<'_>) {
         let warning = level.suggest(&format!("facts.{name}"), &format!("facts.host.info.{name}"));
         match env.world().slips.manifest {
-            Some(_) => env.slip(Severity::Plain(Lint::LevelFact), warning),
-            None => self.warnings.push(warning.into_plain(Lint::LevelFact)),
+            Some(_) => env.slip(warning.named(Lint::LevelFact)),
+            None => self.warnings.push(warning.named(Lint::LevelFact)),
         }
     }
 
@@ -125,24 +127,24 @@ impl Resolved {
         let slips = &env.world().slips;
         if let Some(warning) = level.misspelt_fact(env.world()) {
             if slips.len() == earlier {
-                env.slip(Severity::Plain(Lint::LevelFact), warning);
+                env.slip(warning.named(Lint::LevelFact));
             }
             slips.amend(earlier, &|slip| {
-                if slip.severity == Severity::Silent {
-                    slip.severity = Severity::Plain(Lint::LevelFact);
+                if slip.error.severity() == Severity::Silent {
+                    slip.error = slip.error.copy().named(Lint::LevelFact);
                 }
             });
         }
         // `ccm hiera parse` has no manifest that would report the slips, so report them here.
         if slips.manifest.is_none() {
             for slip in slips.split_off(earlier) {
-                if slip.severity != Severity::Silent {
-                    let lint = slip.severity.lint().unwrap_or(Lint::LevelFact);
+                if slip.error.severity() != Severity::Silent {
+                    let lint = slip.error.lint().unwrap_or(Lint::LevelFact);
                     let warning = match slip.error.place() {
                         Some(_) => slip.error,
                         None => level.blame(slip.error),
                     };
-                    self.warnings.push(warning.into_plain(lint));
+                    self.warnings.push(warning.named(lint));
                 }
             }
         }

@@ -121,7 +121,7 @@ impl Resolved {
                     value.kind()
                 );
                 let warning = Error::invalid(text).at(rule.site.clone());
-                self.warnings.push(warning.into_plain(Lint::SkippedRule));
+                self.warnings.push(warning.named(Lint::SkippedRule));
             }
         }
     }

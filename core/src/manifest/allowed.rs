@@ -57,7 +57,7 @@ pub(crate) fn check(map: &Node, source: &Source) -> Result<Vec<Error>> {
                 hint(name, Lint::names())
             );
             let warning = Error::invalid(text).at(source.at(item.span));
-            warnings.push(warning.into_plain(Lint::UnknownWarning));
+            warnings.push(warning.named(Lint::UnknownWarning));
         }
     }
     Ok(warnings)

@@ -357,6 +357,6 @@ pub(super) fn lone_defaults(root: &Node, source: &Source) -> Option<Error> {
     Some(
         Error::invalid(text)
             .at(source.at(defaults.span))
-            .into_plain(Lint::LoneDefaults),
+            .named(Lint::LoneDefaults),
     )
 }

@@ -58,7 +58,7 @@ pub use unused_keys::misspelt_keys;
 
 use self::built::{Context, Unit};
 use self::overlay::Sources;
-use crate::error::{Allowed, Error, Result};
+use crate::error::{Allowed, Error, Result, Severity};
 use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
@@ -202,6 +202,7 @@ impl Manifest {
         .with_slips(slips);
         if let Some(call) = call {
             world.commands = call.caller.commands.clone();
+            world.early = call.caller.early.clone();
         }
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
@@ -274,9 +275,15 @@ pub(crate) fn message(
     let Some(message) = message else {
         return Ok(None);
     };
-    // A message changes nothing, so reading a suspect value there is not a slip.
-    let evaluate = || env.allowing_lists().strict_text(&message.text);
-    let text = env.world().slips.without_suspects(evaluate);
+    // A message changes nothing, so its slips fail no run, and it may read suspect values.
+    let slips = &env.world().slips;
+    let earlier = slips.len();
+    let text = slips.without_suspects(|| env.allowing_lists().strict_text(&message.text));
+    slips.amend(earlier, &|slip| {
+        if !slip.spoils_result() {
+            slip.ceiling = Severity::FailsCheck;
+        }
+    });
     text.map(Some).map_err(|error| {
         error
             .at(message.site.clone())

@@ -18,7 +18,7 @@ use super::suspects::{differ_at, differences, entries, find, insert};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::Files;
-use crate::render::{Layer, Severity, Shared, Suspect};
+use crate::render::{Layer, Shared, Suspect};
 use crate::value::{Map, NameSet, Value, merge};
 use crate::yaml::{Document, Node};
 
@@ -193,8 +193,7 @@ fn add_outdated(path: &[String], value: &Value, error: &Error, to: &mut Vec<Rc<S
             path: path.to_vec(),
             used: Some(value.clone()),
             meant: None,
-            severity: Severity::Plain(Lint::RoleResetsValue),
-            error: error.copy(),
+            error: error.copy().named(Lint::RoleResetsValue),
         }));
     };
     for (key, value) in map.iter() {
@@ -295,14 +294,13 @@ fn keep_suspects(shared: &mut Shared, inherited: &Shared, steps: &[Step<'_>], in
     };
     let reads_external = steps.iter().flat_map(|step| &step.reads.0).any(is_external);
     for suspect in &mut shared.suspects {
-        if (reads_external || suspect.severity >= Severity::Warning)
+        if (reads_external || suspect.error.lint().is_none())
             && suspect.used.as_ref() == find(&inherited.with_external, &suspect.path)
         {
             *suspect = Rc::new(Suspect {
                 path: suspect.path.clone(),
                 used: find(&shared.with_external, &suspect.path).cloned(),
                 meant: suspect.meant.clone(),
-                severity: suspect.severity,
                 error: suspect.error.copy(),
             });
         }

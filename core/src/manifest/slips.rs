@@ -1,6 +1,6 @@
 //! Judges the slips that an evaluation has collected: see `render::slips`.
 //!
-//! This needs the whole site, since a missing name is only a mistake if a similar name exists that
+//! This needs the whole site, since a missing name only stops a run if a similar name exists that
 //! nothing reads. The site is searched only when that question comes up.
 
 use alloc::rc::Rc;
@@ -8,10 +8,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Call, Document, Inputs, allowed, paths};
-use crate::error::{Error, Lint, Result};
+use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::hiera;
 use crate::host::{Files, Host};
-use crate::render::{Ciphertext, Env, Severity, Slip, Slips, World};
+use crate::render::{Ciphertext, Env, Slip, Slips, World};
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Value};
 
@@ -43,11 +43,13 @@ pub(super) fn begin(
 /// Returns the slips that are to be reported. `site` is the start of what was evaluated.
 pub(crate) fn judge(
     mut all: Vec<Slip>,
+    allowed: Allowed,
     world: &World,
     site: &Site,
     files: &dyn Files,
 ) -> Vec<Slip> {
     let slips = &*world.slips;
+    all.retain(|slip| !allowed.hides(&slip.error));
     for slip in &mut all {
         // A template with a computed name is not among those of the site.
         let own = slip
@@ -61,19 +63,17 @@ pub(crate) fn judge(
                 || is_read(slips, name, files)
         };
         if slip.near.as_ref().is_some_and(|near| !is_used(near)) {
-            (slip.severity, slip.is_open) = (slip.severity.max(Severity::Mistake), false);
+            let severity = slip.error.severity().max(Severity::FailsCheck);
+            slip.error.set_severity(severity);
+            slip.is_open = false;
         }
+        slip.error.limit_severity(slip.ceiling);
     }
-    all.retain(|slip| slip.severity != Severity::Silent);
+    all.retain(|slip| slip.error.severity() != Severity::Silent);
     for slip in &mut all {
         // Such a message quotes no expression, so a private manifest need not hide it.
         if slip.is_stand_in && slip.error.place().is_none() {
             slip.error = slip.error.copy().at(site.clone());
-        }
-        match slip.severity {
-            Severity::Plain(lint) => slip.error = slip.error.copy().into_plain(lint),
-            Severity::Warning => slip.error = slip.error.copy().into_warning(),
-            Severity::Silent | Severity::Mistake | Severity::Error => {}
         }
         slip.error = placed(slip.error.copy(), site);
     }
@@ -83,7 +83,7 @@ pub(crate) fn judge(
 /// As [`judge`], but adds the slips to the warnings of a run.
 ///
 /// # Errors
-/// If a slip is an error.
+/// The first fatal slip.
 pub(crate) fn warn(
     slips: Vec<Slip>,
     world: &World,
@@ -91,8 +91,8 @@ pub(crate) fn warn(
     files: &dyn Files,
     warnings: &mut Vec<Error>,
 ) -> Result<()> {
-    for slip in judge(slips, world, site, files) {
-        if slip.severity == Severity::Error {
+    for slip in judge(slips, world.slips.allowed, world, site, files) {
+        if slip.error.is_fatal() {
             return Err(slip.error);
         }
         warnings.push(slip.error);

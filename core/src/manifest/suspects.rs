@@ -15,7 +15,7 @@ use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint};
-use crate::render::{Env, Layer, Severity, Shared, Slips, Suspect, Watch};
+use crate::render::{Env, Layer, Shared, Slips, Suspect, Watch};
 use crate::span::Source;
 use crate::text::path;
 use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
@@ -36,9 +36,7 @@ pub(super) fn watch(
         value != suspect.meant.as_ref()
             && match &suspect.used {
                 // A mistake remains if the `apply` passes the same value to the role.
-                Some(used) => {
-                    value == Some(used) && (!is_given || suspect.severity >= Severity::Warning)
-                }
+                Some(used) => value == Some(used) && (!is_given || suspect.error.lint().is_none()),
                 None => !is_given,
             }
     };
@@ -143,12 +141,11 @@ impl<'a> Search<'a> {
                     causes.insert(entry.key.clone(), cause.clone());
                     let is_certain = used != find(&certain.data, &path);
                     let has_cause = |data| find(data, &cause).is_some();
-                    let (severity, reason) = match (is_certain, has_cause(secrets), has_cause(lost))
-                    {
-                        (true, true, _) => (Severity::Mistake, BY_SECRET),
-                        (true, false, _) => (Severity::Mistake, BY_MANIFEST),
-                        (false, _, true) => (Severity::Plain(Lint::RoleResetsValue), BY_ROLE),
-                        (false, _, false) => (Severity::Plain(Lint::EarlierValue), BY_LATER_SOURCE),
+                    let (lint, reason) = match (is_certain, has_cause(secrets), has_cause(lost)) {
+                        (true, true, _) => (None, BY_SECRET),
+                        (true, false, _) => (None, BY_MANIFEST),
+                        (false, _, true) => (Some(Lint::RoleResetsValue), BY_ROLE),
+                        (false, _, false) => (Some(Lint::EarlierValue), BY_LATER_SOURCE),
                     };
                     let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
                     let meant = find(&meant.data, &path).cloned();
@@ -157,12 +154,14 @@ impl<'a> Search<'a> {
                         path.join("."),
                         cause.as_deref().unwrap_or("a key")
                     ));
-                    suspects.push(self.suspect(
-                        path,
-                        meant,
-                        severity,
-                        error.at(entry.site(&step.file.yaml)),
-                    ));
+                    suspects.push(
+                        self.suspect(
+                            path,
+                            meant,
+                            lint.into_iter()
+                                .fold(error.at(entry.site(&step.file.yaml)), Error::named),
+                        ),
+                    );
                 }
             }
         }
@@ -240,8 +239,7 @@ impl<'a> Search<'a> {
                         suspects.push(self.suspect(
                             path,
                             meant,
-                            Severity::Plain(Lint::RoleResetsValue),
-                            error,
+                            error.named(Lint::RoleResetsValue),
                         ));
                     }
                 }
@@ -296,8 +294,7 @@ impl<'a> Search<'a> {
                         suspects.push(self.suspect(
                             path,
                             meant.cloned(),
-                            Severity::Plain(Lint::RoleResetsValue),
-                            error,
+                            error.named(Lint::RoleResetsValue),
                         ));
                     }
                 }
@@ -347,7 +344,7 @@ impl<'a> Search<'a> {
                     ));
                     let error = error.at(file.site);
                     let Some(data) = paths.iter().find_map(|path| self.read(path)) else {
-                        warnings.push(error.into_plain(Lint::UnloadedFile));
+                        warnings.push(error.named(Lint::UnloadedFile));
                         continue;
                     };
                     // Shared data would have come before this file, and secrets after all files.
@@ -360,7 +357,7 @@ impl<'a> Search<'a> {
                             if meant.is_some() && later.iter().all(|map| find(map, &path).is_none())
                             {
                                 let error = error.copy();
-                                suspects.push(self.suspect(path, meant, Severity::Mistake, error));
+                                suspects.push(self.suspect(path, meant, error));
                             }
                         }
                     }
@@ -382,18 +379,11 @@ impl<'a> Search<'a> {
         self.inputs.external().cloned().unwrap_or_default()
     }
 
-    fn suspect(
-        &self,
-        path: Vec<String>,
-        meant: Option<Value>,
-        severity: Severity,
-        error: Error,
-    ) -> Suspect {
+    fn suspect(&self, path: Vec<String>, meant: Option<Value>, error: Error) -> Suspect {
         Suspect {
             used: find(&self.shared.with_external, &path).cloned(),
             path,
             meant,
-            severity,
             error,
         }
     }

@@ -211,7 +211,7 @@ impl KnownKeys {
                     let slip = Error::invalid(text).at(entry.site(manifest));
                     let may_be_meant = of_values.has_below(&path);
                     warnings.push(if may_be_meant {
-                        slip.into_plain(Lint::KeptFromRole)
+                        slip.named(Lint::KeptFromRole)
                     } else {
                         slip
                     });

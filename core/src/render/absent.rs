@@ -5,9 +5,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Env;
-use super::slips::{Severity, Slip};
+use super::slips::Slip;
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, RenderFault, Result};
+use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::names::Usage;
 use crate::span::{Site, Source, Span};
 use crate::text::nearest::{has_same_letters, hint, is_one_edit, nearest};
@@ -45,7 +45,7 @@ impl Env<'_> {
                     "lookup never finds {path}: a path starts with facts, data, environ or item{}",
                     hint(root, ROOTS)
                 );
-                self.slip(Severity::Mistake, placed(Error::invalid(text)));
+                self.slip(placed(Error::invalid(text)));
             }
             return Ok(());
         };
@@ -134,7 +134,7 @@ impl Env<'_> {
                     || self.is_unknown_field(map, name, similar.is_some(), &mut root);
                 (
                     if is_mistake {
-                        Severity::Mistake
+                        Severity::FailsCheck
                     } else {
                         Severity::Warning
                     },
@@ -154,7 +154,7 @@ impl Env<'_> {
         let hint = meant.map_or_else(String::new, |path| format!("did you mean {path}? If not, "));
         let error = Error::advising(format!("{parent}.{name} {state}"), &(hint + remedy));
         let error = self.for_role(error, &[parent, name].join("."));
-        let mut slip = Slip::new(severity, placed(error));
+        let mut slip = Slip::new(placed(error).with_severity(severity));
         slip.near = near.map(
             |key| match variable_of(parent.trim_start_matches(['$', '.'])) {
                 Some(variable) => format!("{variable}.{key}").into(),
@@ -214,14 +214,11 @@ impl Env<'_> {
             "do not skip it, or give the fact with --fact",
         ));
         if has_default {
-            self.slip(
-                Severity::Plain(Lint::SkippedFact),
-                error.doing("the default is used"),
-            );
+            self.slip(error.doing("the default is used").named(Lint::SkippedFact));
             return Ok(());
         }
         // jet's `isset` and `try` catch errors.
-        self.slip(Severity::Error, error.copy());
+        self.slip(error.copy().with_severity(Severity::FailsResource));
         Err(error)
     }
 
@@ -243,7 +240,7 @@ impl Env<'_> {
             "the fact {name} is unknown while {file} cannot be used: correct that file"
         ));
         // jet's `isset` and `try` catch errors.
-        self.slip(Severity::Error, error.copy());
+        self.slip(error.copy().with_severity(Severity::FailsResource));
         Err(error)
     }
 
@@ -348,7 +345,7 @@ impl Env<'_> {
     /// Notes the first null that a template prints. The resource fails unless it writes nothing.
     pub(super) fn printed_null(&self, error: &dyn Fn() -> Error) {
         if !self.world.slips.has_error() {
-            let mut slip = Slip::new(Severity::Error, error());
+            let mut slip = Slip::new(error().with_severity(Severity::FailsResource));
             slip.is_open = self
                 .world
                 .target

@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 use core::panic::RefUnwindSafe;
 
+use super::Env;
 use super::functions::between;
 use super::shared::{as_integer, as_text};
-use super::{Env, Severity};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::Host;
@@ -111,7 +111,7 @@ impl Env<'_> {
             Ok(text) => {
                 // The byte stays, since a list from `find -print0` would lose its only name.
                 if text.find('\0') == Some(text.len() - 1) {
-                    self.slip(Severity::Plain(Lint::FinalNul), Error::invalid(FINAL_NUL));
+                    self.slip(Error::invalid(FINAL_NUL).named(Lint::FinalNul));
                 }
                 return fuel.text(text.len()).map(|()| Value::Text(text));
             }
@@ -166,7 +166,7 @@ impl Env<'_> {
         words.iter().for_each(|word| self.warn_of_quoted_name(word));
         let answer = commands.answer(words, runner, host);
         if let Some((text, lint)) = warning(command, &answer, host) {
-            self.slip(Severity::Plain(lint), Error::invalid(text));
+            self.slip(Error::invalid(text).named(lint));
         }
         answer
     }

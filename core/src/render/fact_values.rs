@@ -7,7 +7,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Env, Severity};
+use super::Env;
 use crate::error::{Error, Lint};
 use crate::span::{Site, Span};
 use crate::text::cursor::Cursor;
@@ -41,8 +41,9 @@ impl Env<'_> {
                 };
                 let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
                 self.slip(
-                    Severity::Plain(Lint::FactValue),
-                    Error::invalid(text).at(site_of(span)),
+                    Error::invalid(text)
+                        .at(site_of(span))
+                        .named(Lint::FactValue),
                 );
             }
         }
@@ -65,10 +66,7 @@ impl Env<'_> {
                  IPv{version}: add `?? ''` to allow that, or put it into a value of `data` with \
                  `# @require`"
             );
-            self.slip(
-                Severity::Plain(Lint::EmptyAddress),
-                Error::invalid(text).at(site()),
-            );
+            self.slip(Error::invalid(text).at(site()).named(Lint::EmptyAddress));
         }
     }
 

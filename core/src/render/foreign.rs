@@ -6,8 +6,8 @@
 use alloc::format;
 use alloc::string::String;
 
+use super::Env;
 use super::scan::{Found, expressions, instead_of_statement, is_plain, literal};
-use super::{Env, Severity};
 use crate::error::Error;
 use crate::span::{Site, Source, Span};
 
@@ -136,7 +136,7 @@ impl Env<'_> {
         let at = file.text().find(outer).unwrap_or(0);
         let site = file.at(Span::new(at, at + outer.len()));
         let warning = argument_warning(outer, TextKind::Other, Some(site));
-        self.slip(Severity::Mistake, warning);
+        self.slip(warning);
     }
 
     /// Adds a warning about the current resource. `ccm check` does not treat it as an error.

@@ -7,9 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::template_name::extension;
-use super::{
-    Env, Missing, Pass, Printed, Severity, ipaddr, jinja, printf, reboot, registrations, shared,
-};
+use super::{Env, Missing, Pass, Printed, ipaddr, jinja, printf, reboot, registrations, shared};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result};
 use crate::jet::{self, Delimiters};
@@ -186,7 +184,7 @@ impl Env<'_> {
         if !exists && (path.contains('*') || path.starts_with('$')) {
             let text = "fileExists() takes * and $ literally: write len(glob(PATTERN)) > 0, ~ for \
                         the home, or Environ.NAME + PATH";
-            self.slip(Severity::Plain(Lint::LiteralWildcard), Error::invalid(text));
+            self.slip(Error::invalid(text).named(Lint::LiteralWildcard));
         }
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.

@@ -3,9 +3,9 @@
 
 use alloc::format;
 
+use super::Env;
 use super::template_name::extension;
 use super::unevaluated::jinja_comment;
-use super::{Env, Severity};
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Lint};
 use crate::span::{Source, Span};
@@ -58,10 +58,7 @@ impl Env<'_> {
     fn warn_at(&self, file: &Source, position: Option<usize>, text: &str) {
         if let Some(at) = position {
             let site = file.at(Span::new(at, at + 2));
-            self.slip(
-                Severity::Plain(Lint::JinjaText),
-                Error::invalid(text).at(site),
-            );
+            self.slip(Error::invalid(text).at(site).named(Lint::JinjaText));
         }
     }
 }

@@ -5,9 +5,9 @@
 
 use alloc::format;
 
-use super::slips::{Severity, Slip};
+use super::slips::Slip;
 use super::{Env, Pass, scan};
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Severity};
 use crate::span::{Site, Source, Span};
 use crate::value::Value;
 
@@ -32,7 +32,7 @@ impl Env<'_> {
             return;
         }
         let code = shown(&site);
-        let (result, remedy) = if severity == Severity::Mistake {
+        let (result, remedy) = if severity == Severity::FailsCheck {
             ("[a <nil>]", "remove its null, and ")
         } else {
             ("[a b]", "")
@@ -41,8 +41,13 @@ impl Env<'_> {
             "{code} is a list, and is printed like {result}: {remedy}convert it with join; to keep \
              the brackets, use string, or toString in a Go template"
         ));
-        let mut slip = Slip::new(severity, placed(error.at(site)));
-        slip.is_open = severity == Severity::Mistake && slips.has_open();
+        let error = placed(error.at(site));
+        let mut slip = Slip::new(if severity == Severity::FailsCheck {
+            error
+        } else {
+            error.named(Lint::PrintedList)
+        });
+        slip.is_open = severity == Severity::FailsCheck && slips.has_open();
         slips.add(slip);
     }
 
@@ -54,7 +59,7 @@ impl Env<'_> {
                  with toJSON; to keep that form, use string, or toString in a Go template",
                 shown(&site)
             ));
-            self.slip(Severity::Plain(Lint::PrintedMap), placed(error.at(site)));
+            self.slip(placed(error.at(site)).named(Lint::PrintedMap));
         }
     }
 
@@ -88,8 +93,8 @@ fn shown(site: &Site) -> &str {
 /// The nesting limit of values bounds the recursion.
 fn severity_of(items: &[Value]) -> Severity {
     let of_item = |item: &Value| match item {
-        Value::Null => Severity::Mistake,
-        Value::Text(_) | Value::Map(_) => Severity::Plain(Lint::PrintedList),
+        Value::Null => Severity::FailsCheck,
+        Value::Text(_) | Value::Map(_) => Severity::Warning,
         Value::List(inner) => severity_of(inner),
         Value::Bool(_) | Value::Int(_) | Value::Float(_) => Severity::Silent,
     };

@@ -30,6 +30,7 @@ pub(crate) use ciphertext::Ciphertext;
 pub use ciphertext::has_ciphertext;
 pub(crate) use commands::{Commands, Permission, Permit, needs_bash};
 pub(crate) use each::Entry;
+pub(crate) use early::Early;
 pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
@@ -44,7 +45,7 @@ pub(crate) use reboot::running_kernel;
 pub(crate) use scan::without_texts;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use scan::{is_plain, mistake_in};
-pub(crate) use slips::{Severity, Slip, Slips};
+pub(crate) use slips::{Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
 pub use tree::literals;
@@ -73,6 +74,7 @@ mod commands;
 mod compile;
 mod conditions;
 mod each;
+mod early;
 mod evaluated;
 mod fact_values;
 mod field;
@@ -464,6 +466,7 @@ impl<'a> Env<'a> {
         let slips = &self.world.slips;
         if let Ok(value) = &result {
             slips.ciphertext.refuse_in_value(value)?;
+            self.count_text(value.as_text().map_or(0, str::len));
             if value.as_text() == Some("") {
                 let code = text.get(expression.inner.clone()).unwrap_or("");
                 self.printed_nothing(code, &|| {

@@ -9,7 +9,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Env, Severity};
+use super::Env;
 use crate::error::{Error, Lint, Result};
 use crate::span::{Source, Span};
 use crate::text::cursor::Cursor;
@@ -44,17 +44,14 @@ pub(crate) fn warning_for_condition(expression: &str, has_item: bool) -> Option<
         }
         None => return None,
     };
-    Some(warning.into_plain(Lint::QuotedVariable))
+    Some(warning.named(Lint::QuotedVariable))
 }
 
 impl Env<'_> {
     /// Warns of a variable of Ansible in the argument of a question, in the `content` of a file.
     pub(super) fn warn_of_quoted_name(&self, argument: &str) {
         if self.caller.is_in_content && has_name_of_jinja(argument) {
-            self.slip(
-                Severity::Plain(Lint::QuotedVariable),
-                Error::invalid(QUOTED_NAME),
-            );
+            self.slip(Error::invalid(QUOTED_NAME).named(Lint::QuotedVariable));
         }
     }
 }

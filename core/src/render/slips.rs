@@ -15,7 +15,7 @@ use super::ciphertext::Ciphertext;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, Watch, jet_comments, quoted_code};
 use crate::collect::ExtendSmall;
-use crate::error::{Allowed, Error, Lint, Result};
+use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::names::Notice;
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
@@ -23,52 +23,30 @@ use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
 use crate::value::{Map, NameSet, Text, Value};
 
-/// How sure ccm is that the author has made a slip.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Severity {
-    /// Nothing is reported.
-    Silent,
-    /// A run and `ccm check` warn, also with `strict`.
-    Plain(Lint),
-    /// Right manifests do this too. A run and `ccm check` warn, unless `strict` refuses.
-    Warning,
-    /// There is evidence of a slip. A run warns, and `ccm check` fails.
-    Mistake,
-    /// The result is certainly wrong, so the resource fails.
-    Error,
-}
-
-impl Severity {
-    pub(crate) fn lint(self) -> Option<Lint> {
-        match self {
-            Self::Plain(lint) => Some(lint),
-            Self::Silent | Self::Warning | Self::Mistake | Self::Error => None,
-        }
-    }
-}
-
 /// Something that the author may not have meant.
 #[derive(Debug)]
 pub(crate) struct Slip {
     pub(crate) error: Error,
-    pub(crate) severity: Severity,
     /// An existing name that is one edit away from a missing name, such as `data.port` or a field
-    /// `port`. If nothing reads the existing name, the slip is a mistake.
+    /// `port`. If nothing reads the existing name, the slip stops the run.
     pub(crate) near: Option<Text>,
     /// In `ccm check`: whether the target may have the missing value.
     pub(crate) is_open: bool,
     /// Whether the slip is about a placeholder file, such as a pointer of Git LFS.
     pub(crate) is_stand_in: bool,
+    /// The most that the slip may fail, whatever evidence turns up. A slip that depends on the
+    /// machine fails at most its resource.
+    pub(crate) ceiling: Severity,
 }
 
 impl Slip {
-    pub(crate) fn new(severity: Severity, error: Error) -> Self {
+    pub(crate) fn new(error: Error) -> Self {
         Self {
             error,
-            severity,
             near: None,
             is_open: false,
             is_stand_in: false,
+            ceiling: Severity::FailsRun,
         }
     }
 
@@ -78,6 +56,23 @@ impl Slip {
             near: self.near.clone(),
             ..*self
         }
+    }
+
+    /// Whether the evaluation has no usable result, as after a printed null.
+    pub(crate) fn spoils_result(&self) -> bool {
+        self.error.is_fatal() && self.error.lint().is_none()
+    }
+
+    /// Of two slips at one place, the one with the higher rank is reported.
+    fn rank(&self) -> (bool, Severity, bool, bool) {
+        let is_unnamed = self.error.lint().is_none();
+        let severity = self.error.severity();
+        (
+            self.spoils_result(),
+            severity,
+            is_unnamed,
+            self.near.is_some(),
+        )
     }
 
     fn is_at(&self, other: &Self) -> bool {
@@ -101,9 +96,9 @@ pub(crate) struct Slips {
     pub(crate) caller: Option<Rc<Self>>,
     /// The manifest's data, for the advice to its roles.
     pub(crate) data: OnceCell<Map>,
-    /// Whether mistakes and warnings are errors. Plain warnings never are.
+    /// Whether the manifest or a caller has `strict: true`: see [`Error::breaks_strict`].
     pub(crate) is_strict: bool,
-    /// The plain warnings that the manifest, its callers or their `apply` resources allow.
+    /// The slips that the manifest, its callers or their `apply` resources allow.
     pub(crate) allowed: Allowed,
     pub(crate) ciphertext: Rc<Ciphertext>,
     /// The suspect values of `shared_data`, if the manifest's data has any.
@@ -150,17 +145,12 @@ impl Slips {
     pub(crate) fn add(&self, slip: Slip) {
         let list = &mut self.current.borrow_mut().list;
         let is_full = list.len() >= MOST;
-        // All plain warnings have one rank, whatever their names are.
-        let rank = |slip: &Slip| match slip.severity {
-            Severity::Plain(_) => (Severity::Plain(Lint::PrintedList), slip.near.is_some()),
-            other => (other, slip.near.is_some()),
-        };
         let rival = match list.iter().position(|known| known.is_at(&slip)) {
             None if is_full => list.last_mut(),
             at => at.map(|at| &mut list[at]),
         };
         match rival {
-            Some(known) if rank(known) < rank(&slip) => *known = slip,
+            Some(known) if known.rank() < slip.rank() => *known = slip,
             Some(_) => {}
             None => list.push(slip),
         }
@@ -274,17 +264,13 @@ impl Slips {
     }
 
     pub(super) fn has_error(&self) -> bool {
-        self.current
-            .borrow()
-            .list
-            .iter()
-            .any(|slip| slip.severity == Severity::Error)
+        self.current.borrow().list.iter().any(Slip::spoils_result)
     }
 }
 
 impl Env<'_> {
-    pub(crate) fn slip(&self, severity: Severity, error: Error) {
-        self.world.slips.add(Slip::new(severity, error));
+    pub(crate) fn slip(&self, error: Error) {
+        self.world.slips.add(Slip::new(error));
     }
 
     /// Notes text in a template file that was meant to be evaluated.
@@ -292,7 +278,7 @@ impl Env<'_> {
         if !file.name().is_empty()
             && let Some(mistake) = text_mistake(file, delimiters)
         {
-            self.slip(Severity::Mistake, mistake);
+            self.slip(mistake);
         }
     }
 
@@ -300,12 +286,9 @@ impl Env<'_> {
     #[inline(never)]
     pub(super) fn examine_expressions(&self, file: &Source) {
         if let Some(mistake) = text_mistake(file, ("{{", "}}")) {
-            self.slip(Severity::Mistake, mistake);
+            self.slip(mistake);
         } else if let Some((span, warning)) = unclosed(file.text(), file.is_private()) {
-            self.slip(
-                Severity::Plain(Lint::UnclosedExpression),
-                warning.at(file.at(span)),
-            );
+            self.slip(warning.at(file.at(span)).named(Lint::UnclosedExpression));
         }
     }
 
@@ -313,7 +296,7 @@ impl Env<'_> {
     #[inline(never)]
     pub(super) fn examine_jet(&self, template: &Source, delimiters: (&str, &str)) -> Result<()> {
         if let Some(warning) = jet_comments::warning(template, delimiters) {
-            self.slip(Severity::Plain(Lint::JetComment), warning);
+            self.slip(warning.named(Lint::JetComment));
         }
         self.examine_fact_values(template.text(), &|span| template.at(span));
         quoted_code::refuse_in_template(template, delimiters, Dialect::Jet)
@@ -337,11 +320,9 @@ impl Env<'_> {
             Notice::Needed => return Err(self.needed(site)),
             Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
             Notice::Plain(..) if !self.world.slips.may_examine_plain() => {}
-            Notice::Plain(text, lint) => {
-                self.slip(Severity::Plain(lint), Error::invalid(text).at(site))
-            }
-            Notice::Warning(text) => self.slip(Severity::Warning, Error::invalid(text).at(site)),
-            Notice::Mistake(text) => self.slip(Severity::Mistake, Error::invalid(text).at(site)),
+            Notice::Plain(text, lint) => self.slip(Error::invalid(text).at(site).named(lint)),
+            Notice::Warning(text) => self.slip(Error::invalid(text).at(site).into_warning()),
+            Notice::Mistake(text) => self.slip(Error::invalid(text).at(site)),
         }
         Ok(())
     }
@@ -363,7 +344,7 @@ impl Env<'_> {
         let severity = if may_be_meant {
             Severity::Warning
         } else {
-            Severity::Mistake
+            Severity::FailsCheck
         };
         let remedy = if is_also_printed {
             "to print such a text, test (x ?? \"\") != \"\", or use `with` in a Go template; to \
@@ -374,7 +355,7 @@ impl Env<'_> {
         let text = format!(
             "no, off and \"false\" are strings, so a condition treats them as true: {remedy}"
         );
-        self.slip(severity, Error::invalid(text).at(site));
+        self.slip(Error::invalid(text).at(site).with_severity(severity));
     }
 
     /// Ansible and Puppet write `Debian`, so a translated condition would never hold.
@@ -390,10 +371,7 @@ impl Env<'_> {
             && !line.split(['"', '\'', '\\']).any(|quoted| quoted == lower)
         {
             let text = "the facts platform and platformFamily are in lower case, such as debian";
-            self.slip(
-                Severity::Plain(Lint::FactValue),
-                Error::invalid(text).at(site),
-            );
+            self.slip(Error::invalid(text).at(site).named(Lint::FactValue));
         }
     }
 
@@ -407,10 +385,7 @@ impl Env<'_> {
         {
             let text = "a missing value is not equal to \"\": write (VALUE ?? \"\") before the \
                         comparison if it counts as empty, or else give it another default";
-            self.slip(
-                Severity::Plain(Lint::MissingText),
-                Error::invalid(text).at(site),
-            );
+            self.slip(Error::invalid(text).at(site).named(Lint::MissingText));
         }
     }
 
@@ -437,7 +412,7 @@ impl Env<'_> {
                 "number"
             }
         );
-        self.slip(Severity::Mistake, Error::invalid(text).at(site));
+        self.slip(Error::invalid(text).at(site));
     }
 }
 

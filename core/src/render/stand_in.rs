@@ -7,19 +7,19 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Env, Severity, Slip};
-use crate::error::{Error, Lint, Result};
+use super::{Env, Slip};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::text::stand_in::StandIn;
 
 impl Env<'_> {
     /// Notes that the file which `subject` names is about to be used.
     pub(crate) fn note_stand_in(&self, subject: &str, kind: StandIn) {
-        let severity = if kind.is_mistake && self.is_local() {
-            Severity::Mistake
+        let error = Error::invalid(kind.message(subject));
+        self.add_stand_in(if kind.is_mistake && self.is_local() {
+            error
         } else {
-            Severity::Plain(Lint::PlaceholderFile)
-        };
-        self.add_stand_in(severity, kind.message(subject));
+            error.named(Lint::PlaceholderFile)
+        });
     }
 
     /// Converts the content of the file at `path` to text for an expression.
@@ -30,7 +30,7 @@ impl Env<'_> {
             (None, Err(_)) => Err(Error::invalid(subject() + " is not UTF-8 text")),
             // Without the real content, the rest of the expression cannot be checked.
             (Some(kind), _) if kind.is_mistake && !self.is_local() => {
-                Err(Error::invalid(kind.message(&subject())).into_plain(Lint::PlaceholderFile))
+                Err(Error::invalid(kind.message(&subject())).named(Lint::PlaceholderFile))
             }
             (Some(kind), Ok(text)) => {
                 self.note_stand_in(&subject(), kind);
@@ -41,15 +41,15 @@ impl Env<'_> {
                 if self.caller.is_in_content && self.world.slips.manifest.is_some() =>
             {
                 let message = kind.message(&subject());
-                self.add_stand_in(Severity::Error, message.clone());
+                self.add_stand_in(Error::invalid(&message).with_severity(Severity::FailsResource));
                 Ok(message)
             }
             (Some(kind), Err(_)) => Err(Error::invalid(kind.message(&subject()))),
         }
     }
 
-    fn add_stand_in(&self, severity: Severity, message: String) {
-        let mut slip = Slip::new(severity, Error::invalid(message));
+    fn add_stand_in(&self, error: Error) {
+        let mut slip = Slip::new(error);
         slip.is_stand_in = true;
         self.world.slips.add(slip);
     }

@@ -26,8 +26,6 @@ pub(crate) struct Target {
     pub(crate) has_unknown_data: Cell<bool>,
     /// The files of `shared_data` that the latest manifest lists, and that only the target has.
     unread: RefCell<Vec<Error>>,
-    /// Whether expressions may look at the machine for now: see [`Env::on_this_machine`].
-    may_look: Cell<bool>,
     /// Whether the target is this process, whose environment and files are known: see `strict`.
     pub(crate) is_local: bool,
     /// The names of the keys that a manifest declares without a value.
@@ -150,6 +148,11 @@ impl Env<'_> {
         self.world.target.is_some()
     }
 
+    /// Whether this is `ccm check`, or the check before a run.
+    pub(crate) fn is_check(&self) -> bool {
+        self.is_for_target() || self.world.early.is_active()
+    }
+
     /// Whether templates are evaluated for the machine whose files they can read.
     pub(crate) fn is_local(&self) -> bool {
         self.world
@@ -162,15 +165,6 @@ impl Env<'_> {
     pub(crate) fn has_unknown_data(&self) -> bool {
         let target = self.world.target.as_ref();
         target.is_some_and(|target| target.has_unknown_data.get())
-    }
-
-    /// Evaluates something with the machine's present state, also in the check before a strict run.
-    pub(crate) fn on_this_machine<T>(&self, evaluate: impl FnOnce() -> T) -> T {
-        let target = self.world.target.as_ref().filter(|target| target.is_local);
-        target.inspect(|target| target.may_look.set(true));
-        let result = evaluate();
-        target.inspect(|target| target.may_look.set(false));
-        result
     }
 
     /// Clears the target's `is_unknown` flag after an error was discarded, so that the flag does
@@ -201,13 +195,12 @@ impl Env<'_> {
         }
     }
 
-    /// Records that an expression reads the machine's state. Fails in `ccm check`, where the
-    /// target's state is not available.
+    /// Records that an expression reads the machine's state. Fails in a check, where that state
+    /// is not available, or may still change.
     pub(crate) fn require_machine(&self, what: &str) -> Result<()> {
         self.world.has_looked.set(true);
-        let target = self.world.target.as_ref();
-        let Some(target) = target.filter(|target| !target.may_look.get()) else {
-            return Ok(());
+        let Some(target) = &self.world.target else {
+            return self.world.early.require_machine();
         };
         target.is_unknown.set(true);
         let what = hide_credentials(what);
@@ -241,7 +234,8 @@ impl Env<'_> {
             Some(target) if !target.beside.borrow().contains(located) => {
                 self.require_machine(located)
             }
-            _ => Ok(()),
+            Some(_) => Ok(()),
+            None => self.world.early.require_beside(located),
         }
     }
 }

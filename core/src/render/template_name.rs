@@ -6,8 +6,8 @@
 use alloc::format;
 
 use super::slips::find_word;
-use super::{Env, Severity, whole_expression};
-use crate::error::{Error, Result};
+use super::{Env, whole_expression};
+use crate::error::{Error, Result, Severity};
 use crate::host::FileKind;
 use crate::names::Fuel;
 use crate::text::path;
@@ -76,7 +76,7 @@ impl<'a> Env<'a> {
             if may_be_path || given.contains('/') {
                 return Ok(true);
             }
-            (Severity::Mistake, "plain text needs no call")
+            (Severity::FailsCheck, "plain text needs no call")
         } else if may_be_path && self.caller.is_content() {
             if self.caller.has_part_of(given) || is_relative_path(given) {
                 return Ok(true);
@@ -89,7 +89,7 @@ impl<'a> Env<'a> {
             return Ok(false);
         };
         let text = format!("there is no template {given}, so that name is used as text; {remedy}");
-        self.slip(severity, Error::invalid(text));
+        self.slip(Error::invalid(text).with_severity(severity));
         Ok(false)
     }
 

@@ -47,7 +47,7 @@ pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
     let warning = Error::invalid(message(text.get(range.clone())?, is_private, BRACES));
     Some((
         Span::new(range.start, range.end),
-        warning.into_plain(Lint::UnclosedExpression),
+        warning.named(Lint::UnclosedExpression),
     ))
 }
 

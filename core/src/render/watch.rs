@@ -14,7 +14,7 @@ use core::ops::Range;
 use core::sync::atomic::AtomicBool;
 use core::sync::atomic::Ordering::Relaxed;
 
-use super::{Severity, Slip};
+use super::Slip;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint};
 use crate::value::{LazyMap, Map, NameMap, Shape, Value};
@@ -26,8 +26,7 @@ pub(crate) struct Suspect {
     /// The value that the shared data has, with the external data merged over it.
     pub(crate) used: Option<Value>,
     pub(crate) meant: Option<Value>,
-    /// The level and the text of the slip, if a resource reads the value.
-    pub(crate) severity: Severity,
+    /// The slip, if a resource reads the value.
     pub(crate) error: Error,
 }
 
@@ -163,16 +162,17 @@ impl Watch {
             return;
         }
         for (suspect, flags) in self.suspects.iter().zip(&self.accesses.each) {
-            let severity = match flags.each_ref().map(take) {
-                [_, true] => suspect.severity,
+            let error = match flags.each_ref().map(take) {
+                [_, true] => suspect.error.copy(),
                 // The value may or may not reach the result.
                 [true, false] => {
-                    Severity::Plain(suspect.severity.lint().unwrap_or(Lint::DoubtfulMap))
+                    let lint = suspect.error.lint().unwrap_or(Lint::DoubtfulMap);
+                    suspect.error.copy().named(lint)
                 }
                 [false, false] => continue,
             };
-            let mut slip = Slip::new(severity, suspect.error.copy());
-            slip.is_open = self.is_open && severity.lint().is_none();
+            let mut slip = Slip::new(error);
+            slip.is_open = self.is_open && slip.error.lint().is_none();
             add(slip);
         }
     }

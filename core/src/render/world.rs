@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::compile::Compiled;
-use super::{Commands, Paths, Slips, Suspect, Target};
+use super::{Commands, Early, Paths, Slips, Suspect, Target};
 use crate::text::folder::Folder;
 use crate::text::path;
 use crate::value::{Map, NameSet, Shape, Value};
@@ -35,6 +35,7 @@ pub struct World {
     pub(crate) slips: Rc<Slips>,
     pub(crate) shared: Option<Rc<Shared>>,
     pub(crate) commands: Rc<Commands>,
+    pub(crate) early: Rc<Early>,
     /// Whether a template has printed the resources, so that their expressions may come from data.
     pub(crate) is_printed: bool,
     /// The machine that templates are evaluated for. `None` for the local machine.
@@ -143,6 +144,7 @@ impl World {
             slips: Rc::default(),
             shared: None,
             commands: Rc::default(),
+            early: Rc::default(),
             is_printed: false,
             target: None,
             is_for_paths: false,
@@ -212,6 +214,7 @@ impl World {
             slips: self.slips.clone(),
             shared: self.shared.clone(),
             commands: self.commands.clone(),
+            early: self.early.clone(),
             is_printed: self.is_printed,
             target: self.target.clone(),
             ..Self::of(facts, data, environ, self.missing)
@@ -276,6 +279,7 @@ impl World {
             if let Some(target) = &self.target {
                 target.add_beside(&full);
             }
+            self.early.add_beside(&full);
         }
         full
     }

@@ -232,7 +232,7 @@ impl Document {
                 | Slip::Comma
                 | Slip::LoneKey => error.into_warning(),
                 // The value may be unused, or literal in a file with `template: false`.
-                Slip::Unsafe => error.into_plain(Lint::UnsafeTag),
+                Slip::Unsafe => error.named(Lint::UnsafeTag),
                 // A random password can end with any character.
                 Slip::Unpaired if self.source.is_private() => error.into_warning(),
                 Slip::JoinedItem | Slip::Unpaired | Slip::LostColon | Slip::Conflict => error,

@@ -1,12 +1,12 @@
 //! Turns the errors and slips of evaluations into findings: mistakes, or "not checked".
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Walk;
-use crate::error::{Error, Result};
+use crate::engine::slips::blame;
+use crate::error::{Error, Result, Severity};
 use crate::manifest::slips;
-use crate::render::{Env, Evaluated, Severity, Slip};
+use crate::render::{Env, Evaluated, Slip};
 use crate::resource::Planned;
 use crate::span::Site;
 
@@ -34,7 +34,7 @@ impl Fault {
 
     /// Returns this fault, unless it is open and one of the slips is surely a mistake.
     fn most_certain(self, slips: Vec<Slip>) -> Self {
-        let is_certain = |slip: &Slip| slip.severity == Severity::Mistake && !slip.is_open;
+        let is_certain = |slip: &Slip| slip.error.severity() > Severity::Warning && !slip.is_open;
         match slips.into_iter().find(is_certain) {
             Some(slip) if self.is_open => slip.error.into(),
             _ => self,
@@ -57,10 +57,14 @@ impl Walk<'_> {
         site: &Site,
         env: &Env<'_>,
     ) -> Result<T, Fault> {
-        let mut slips = slips::judge(evaluated.slips, env.world(), site, self.host);
-        let fatal = slips
-            .iter()
-            .position(|slip| slip.severity == Severity::Error);
+        let mut slips = slips::judge(
+            evaluated.slips,
+            self.check.allowed,
+            env.world(),
+            site,
+            self.host,
+        );
+        let fatal = slips.iter().position(Slip::spoils_result);
         let (error, is_open) = match (fatal.map(|at| slips.remove(at)), evaluated.result) {
             (Some(slip), _) => (slip.error, slip.is_open),
             (None, Err(error)) => (error, evaluated.needs_target),
@@ -80,7 +84,7 @@ impl Walk<'_> {
 
     /// Adds a fault as a mistake, or as not checked.
     pub(super) fn fault(&mut self, Fault { error, is_open }: Fault) {
-        let may_be_built = self.is_lenient() && error.missing().is_some();
+        let may_be_built = self.awaits_command() && error.missing().is_some();
         self.check.add(error, !(is_open || may_be_built), false);
     }
 
@@ -89,18 +93,8 @@ impl Walk<'_> {
         result.map_err(|fault| self.blame(resource, fault)).ok()
     }
 
-    pub(super) fn blame(&mut self, resource: &Planned, Fault { mut error, is_open }: Fault) {
-        if error
-            .sites()
-            .iter()
-            .all(|site| site.source.name().is_empty())
-        {
-            let property = error.property().unwrap_or("name");
-            error = error.at(resource.common.place(property));
-        }
-        let (error, secrets) = (resource.common.with_origin(error), resource.secrets());
-        let error = error.reworded(|text| String::from(secrets.hide(text)));
-        let error = error.doing(["in ", &resource.id()].concat());
+    pub(super) fn blame(&mut self, resource: &Planned, Fault { error, is_open }: Fault) {
+        let error = blame(resource, error);
         self.fault(Fault { error, is_open });
     }
 }

@@ -2,10 +2,10 @@
 //!
 //! The check follows the same steps as a run, up to the point where a resource would inspect the
 //! machine: the data and its rules, properties, `control`, templates, sources and child manifests.
-//! It continues after a mistake. Whatever a run warns of is a mistake here, unless its level is
-//! *warning* or *plain warning*.
+//! It continues after a mistake. A slip is a mistake here if its `Severity` fails anything.
 //!
-//! A manifest with `strict` gets the same check before it runs: see the module `strict`.
+//! A manifest with `strict` gets this check before it runs: see the module `strict`. Every run also
+//! has the lighter check of `precheck`.
 
 mod fault;
 mod listing;
@@ -20,8 +20,8 @@ use alloc::vec::Vec;
 use super::child::{self, Load};
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
-use super::{Loaded, Run, Session, control, each, health, limit, register};
-use crate::error::{Allowed, Error, Result};
+use super::{Loaded, Run, Session, control, each, health, limit, register, slips};
+use crate::error::{Allowed, Error, Result, Severity};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, allowed, message};
 use crate::render::{Env, Evaluated, Known, Permission, Target, World, has_expression};
@@ -37,7 +37,6 @@ use fault::Fault;
 use listing::{Listener, NoListener};
 #[doc(hidden)]
 pub use since::{Dropped, Revision, Since};
-pub(super) use strict::Strict;
 
 /// The findings about a manifest, for one or more machines.
 #[derive(Debug, Default)]
@@ -49,16 +48,14 @@ pub struct Check {
     machines: usize,
     /// Warnings about things that work, but are probably unintended, by their text.
     warnings: NameMap<Error>,
-    /// The plain warnings that the current manifest or resource allows.
+    /// The slips that the current manifest or resource allows.
     allowed: Allowed,
     /// Whether the machines may receive external data that this check cannot see.
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
     lacks_secrets: bool,
-    /// Whether the current manifest is strict, so that all but plain warnings are mistakes.
+    /// Whether the current manifest is strict, so that a missing name is a mistake.
     is_strict: bool,
-    /// The top manifest, if the run has parsed it already.
-    parsed: Option<yaml::Document>,
     /// The full paths of the files that the latest machine has named by relative paths.
     beside: NameSet,
     /// See [`Check::is_source`].
@@ -199,7 +196,7 @@ impl Check {
         if self.allowed.hides(&error) {
             return;
         }
-        let is_warning = error.lint().is_some() || error.is_warning();
+        let is_warning = error.severity() <= Severity::Warning;
         if is_mistake && is_warning && error.tolerate(self.is_strict).is_ok() {
             self.warnings.insert(error.to_string().into(), error);
             return;
@@ -237,8 +234,6 @@ struct Walk<'a> {
     conflicts: Conflicts,
     /// Whether the `control` of every enclosing `apply` is known to let it run.
     is_certain: bool,
-    /// Whether the current resource is left to its turn, and only read for its names.
-    is_muted: bool,
     /// Whether an earlier resource is a command that may run.
     follows_command: bool,
     /// The number of resources in the manifests so far.
@@ -247,8 +242,7 @@ struct Walk<'a> {
     is_counted: bool,
     /// The `apply` resources that enclose the current resource, outermost first.
     callers: Vec<Caller>,
-    /// The events before the checked manifest, which its references may name, and the state of
-    /// `strict`.
+    /// The events before the checked manifest, which its references may name.
     session: &'a Session,
     /// With `--since`, collects the things of the resources.
     listener: Option<&'a mut (dyn Listener + 'static)>,
@@ -279,7 +273,6 @@ impl<'a> Walk<'a> {
             earlier: Earlier::default(),
             conflicts: Conflicts::default(),
             is_certain: true,
-            is_muted: false,
             follows_command: false,
             size: 0,
             is_counted: false,
@@ -356,8 +349,7 @@ impl<'a> Walk<'a> {
     fn data_and_items(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
         let (parent, call) = parent.unzip();
         let mut faults = Vec::new();
-        let parsed = self.check.parsed.take();
-        let parsed = parsed.map_or_else(|| yaml::read(&loaded.source, &Limits::default()), Ok);
+        let parsed = yaml::read(&loaded.source, &Limits::default());
         let document = parsed.and_then(|parsed| Document::read_all(parsed, &mut faults));
         self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
         if let Ok((document, _)) = &document {
@@ -531,13 +523,13 @@ impl<'a> Walk<'a> {
                 self.earlier.has_skipped_child |= resource.kind.name == "apply";
                 self.tell(env, run, |listener, cx| listener.skipped(common, cx));
             }
-            is_managed if self.leaves_to_its_turn(resource, is_managed.is_none(), env) => {
+            // Before a run, a `control` that asks the machine may protect its resource. Only the
+            // names of that resource count.
+            None if self.target.is_local => {
                 let findings = core::mem::take(&mut self.check.findings);
                 let indices = core::mem::take(&mut self.check.indices);
-                let was_muted = core::mem::replace(&mut self.is_muted, true);
                 self.managed(resource, false, env, run);
                 (self.check.findings, self.check.indices) = (findings, indices);
-                self.is_muted = was_muted;
             }
             is_managed => self.managed(resource, is_managed.is_some(), env, run),
         }
@@ -547,7 +539,7 @@ impl<'a> Walk<'a> {
     fn managed(&mut self, resource: &Planned, is_sure: bool, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
         let ready = env.observe(|| {
-            let ready = resource.resolve(env);
+            let ready = slips::resolve(resource, env);
             self.excuse_locked_files(env);
             ready
         });
@@ -560,7 +552,7 @@ impl<'a> Walk<'a> {
                 .add(Error::invalid(text).into_warning(), true, false);
         }
         let is_certain = self.is_certain && is_sure;
-        if is_certain && !run.mode.health_only && !self.is_lenient() {
+        if is_certain && !run.mode.health_only {
             self.compare(resource, ready.as_ref(), env);
         }
         self.tell(env, run, |listener, cx| {
@@ -575,9 +567,6 @@ impl<'a> Walk<'a> {
             self.step(resource, read.map_err(|fault| fault.at(&check.site)));
         }
         let Some(wanted) = ready.as_ref().and_then(|ready| ready.child()) else {
-            if resource.kind.name == "apply" {
-                self.note_child(common, run, false);
-            }
             return;
         };
         let name = &*common.name;
@@ -590,7 +579,6 @@ impl<'a> Walk<'a> {
             child::open(name, wanted, env.world(), run, self.load)
         });
         let child = fault::without_slips(child);
-        self.note_child(common, run, child.is_ok());
         match self.step(resource, child) {
             Some((loaded, run)) => {
                 // Ignore a read error here. It is reported when the child manifest is checked

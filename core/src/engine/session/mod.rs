@@ -14,11 +14,10 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::cell::{OnceCell, RefCell};
+use core::cell::{Cell, OnceCell, RefCell};
 use core::time::Duration;
 
 use super::announce::ReadAhead;
-use super::check::Strict;
 use super::ending::Unfinished;
 use super::event::{Event, Properties, Record};
 use super::history::History;
@@ -26,6 +25,7 @@ use super::id::EventId;
 use super::limit::Limit;
 use super::parameters::Caller;
 use super::pending::Pending;
+use super::precheck::Unchanged;
 use super::predicted::PredictedState;
 use super::reboot::{self, Reboots};
 use super::references::Unresolved;
@@ -97,7 +97,8 @@ pub struct Session {
     pub(super) index: usize,
     pub(super) read_ahead: ReadAhead,
     pub(super) limit: Limit,
-    pub(super) strict: Strict,
+    /// Set while the results of the check before the run are still valid.
+    pub(super) unchanged: Cell<Option<Unchanged>>,
     pub(super) selection: Selection,
     pub(super) unresolved: RefCell<Unresolved>,
     /// The state for writing the journal.
@@ -168,13 +169,14 @@ impl Session {
     /// no health checks.
     #[must_use]
     pub fn rehearsal(&self) -> Self {
+        // Its guards may change the files of the site.
+        self.unchanged.set(None);
         let mut session = Self {
             unreadable: self.unreadable,
             last: self.last,
             history: self.history.clone(),
             pending: self.pending.unread_copy(),
             selection: self.selection.unread_copy(),
-            strict: self.strict.share(),
             predicted: PredictedState::for_rehearsal(),
             is_rehearsal: true,
             ..Self::default()

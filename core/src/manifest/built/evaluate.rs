@@ -367,7 +367,7 @@ impl<'a> Builder<'_, '_, 'a> {
                 let slip = Error::invalid(mistake);
                 resolved.warn_of_value(
                     if is_plain {
-                        slip.into_plain(Lint::ComputedName)
+                        slip.named(Lint::ComputedName)
                     } else {
                         slip
                     },

@@ -191,7 +191,7 @@ impl<'a> Unit<'a> {
         let source = &self.draft.source;
         let at = source.text().find(&[".", name].concat()).unwrap_or(0);
         let site = source.at(Span::point(at));
-        Some(Error::invalid(text).at(site).into_plain(Lint::UnseenValue))
+        Some(Error::invalid(text).at(site).named(Lint::UnseenValue))
     }
 }
 

@@ -104,5 +104,5 @@ impl Walk<'_, '_> {
 
 fn only_here(path: &str) -> Error {
     let text = format!("{path} is listed in .ccmignore, so glob() finds it only here");
-    Error::invalid(text).into_plain(Lint::UnsentFile)
+    Error::invalid(text).named(Lint::UnsentFile)
 }

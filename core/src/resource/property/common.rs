@@ -51,12 +51,12 @@ pub struct Common {
     written: [Option<Node>; 2],
     /// The `each` entry that this resource was expanded from.
     pub(crate) entry: Option<Arc<render::Entry>>,
-    /// The plain warnings that the resource or its manifest allows.
+    /// The slips that the resource or its manifest allows.
     pub(crate) allowed: Allowed,
     /// The secrets to redact from the event's other properties. Only set in a display copy.
     pub(crate) private: Secrets,
-    /// The slips from reading a resource that `control` skipped at that time.
-    pub(crate) postponed: Option<Arc<Vec<render::Slip>>>,
+    /// The slips from reading the resource. They count only if `control` lets it run.
+    pub(crate) slips: Option<Arc<Vec<render::Slip>>>,
 }
 
 impl Common {
@@ -175,7 +175,7 @@ impl Common {
             entry,
             allowed: reading.allowed(written),
             private: Secrets::default(),
-            postponed: None,
+            slips: None,
         })
     }
 }

@@ -36,7 +36,7 @@ pub(crate) fn warn_of_wildcard(common: &Common, reading: &Reading<'_>) {
     if is_removed && common.name.contains('*') && is_anchored(&common.name) {
         let text = "the * in this path is not a wildcard, so no other file is affected: list the \
             paths with `each`, or use `exec`. If the name really has a *, add a `control`";
-        reading.warn(common.name_fault(text).into_plain(Lint::LiteralWildcard));
+        reading.warn(common.name_fault(text).named(Lint::LiteralWildcard));
     }
 }
 

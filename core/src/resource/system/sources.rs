@@ -1,5 +1,5 @@
-//! Validates the sources of files and archives for `ccm check`. A real run reads a source only when
-//! it needs it.
+//! Validates the sources of files and archives for a check. A resource itself reads a source only
+//! when it needs it.
 
 use alloc::format;
 
@@ -22,7 +22,7 @@ impl Copied<'_> {
     /// Checks that a source in the manifest's directory exists and has the expected type and
     /// checksum.
     pub(crate) fn check(&self, env: &Env<'_>) -> Result<()> {
-        let Some(files) = env.files().filter(|_| env.is_for_target()) else {
+        let Some(files) = env.files().filter(|_| env.is_check()) else {
             return Ok(());
         };
         let (property, source) = (self.property, self.source);
@@ -38,7 +38,8 @@ impl Copied<'_> {
             Some(FileKind::Directory) if self.is_directory => return Ok(()),
             Some(_) if self.is_directory => "is not a directory",
             Some(FileKind::Regular) => match self.checksum {
-                Some(wanted) if files.digest(source)? != wanted.as_str() => {
+                // A run would read each source twice.
+                Some(wanted) if env.is_for_target() && files.digest(source)? != wanted.as_str() => {
                     let text = format!("has the checksum {}", files.digest(source)?);
                     return Err(fault(&text).about("checksum"));
                 }

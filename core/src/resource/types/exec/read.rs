@@ -11,7 +11,7 @@ use super::shell::Shell;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::{FileKind, Host, Output};
-use crate::render::{Env, Field, Severity};
+use crate::render::{Env, Field};
 use crate::resource::Common;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::regex::Regex;
@@ -62,10 +62,7 @@ pub(super) fn warn_of_absent(exec: &Exec<Field<Text>>, common: &Common, block: &
         let text = "`ensure: absent` does not stop a command: remove the resource, or skip it with \
                     `control`. If it should run, remove `ensure`";
         let warning = Error::invalid(text).at(common.place("ensure"));
-        block
-            .reading()
-            .env
-            .slip(Severity::Plain(Lint::AbsentCommand), warning);
+        block.reading().env.slip(warning.named(Lint::AbsentCommand));
     }
 }
 

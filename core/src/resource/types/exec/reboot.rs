@@ -113,9 +113,7 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
         let text = "this command reboots in the middle of the run, even after a failure, and may \
                     do so at each start: add `reboots: true`";
         let warning = Error::invalid(text).at(common.place(key));
-        block
-            .reading()
-            .warn(warning.into_plain(Lint::UnmarkedReboot));
+        block.reading().warn(warning.named(Lint::UnmarkedReboot));
     }
 }
 

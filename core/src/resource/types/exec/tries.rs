@@ -27,7 +27,7 @@ pub(super) fn check(exec: &Exec<Field<Text>>, block: &Block<'_>) -> Result<()> {
                     health check, or give that its own `tries`";
         block
             .reading()
-            .warn(block.fault("tries", text).into_plain(Lint::CommandTries));
+            .warn(block.fault("tries", text).named(Lint::CommandTries));
     }
     Ok(())
 }

@@ -332,8 +332,9 @@ impl Resource for File {
                 .and_then(|files| slips::unevaluated(self, &common.name, files))
         {
             env.slip(
-                crate::render::Severity::Warning,
-                crate::Error::invalid(text).at(common.place("source")),
+                crate::Error::invalid(text)
+                    .at(common.place("source"))
+                    .into_warning(),
             );
         }
         Ok(())

@@ -74,6 +74,6 @@ pub(super) fn warn_of_force(block: &Block<'_>) {
         let text = "`force: false` does not keep an existing file: write `replace: false`";
         block
             .reading()
-            .warn(block.fault("force", text).into_plain(Lint::ForceFalse));
+            .warn(block.fault("force", text).named(Lint::ForceFalse));
     }
 }

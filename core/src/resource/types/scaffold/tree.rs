@@ -9,7 +9,7 @@ use super::record::Record;
 use super::{Engine, Ensure, Scaffold};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{FileKind, Files};
-use crate::render::{Env, FileTemplates, Language, Severity};
+use crate::render::{Env, FileTemplates, Language};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::paths::locate_source;
@@ -136,7 +136,7 @@ fn render_source(
             "source {directory} is empty, so `purge` removes all files; to empty a directory on \
              purpose, use `file` with `purge` and `recurse`"
         );
-        env.slip(Severity::Mistake, Error::invalid(text));
+        env.slip(Error::invalid(text));
     }
     let (own, entry);
     let env = match &scaffold.data {
@@ -168,6 +168,7 @@ fn render_source(
         made: Templates::default(),
     };
     rendering.directory("", MOST_LEVELS)?;
+    env.count_text(rendering.size);
     let Templates {
         files, directories, ..
     } = rendering.made;

@@ -1,0 +1,327 @@
+//! Finds the slips that stop a run before its first change, and keeps its work for the run.
+//!
+//! The check evaluates each resource and each role as the run would, but reads only the site's own
+//! files. What needs the machine is left to its turn, where the resource raises the same errors.
+//!
+//! The run takes a kept result only while it has changed nothing and started no command of the
+//! manifest, since either may rewrite a template or a role.
+
+use alloc::boxed::Box;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::child::{self, Child};
+use super::{Event, Plan, Run, Stage, control, limit, slips};
+use crate::error::{Error, Result, Severity};
+use crate::hiera::Resolved;
+use crate::host::FileKind;
+use crate::render::{Env, Evaluated, Slip};
+use crate::resource::{Common, Planned, Ready};
+use crate::text::address::has_scheme;
+use crate::text::path;
+
+/// A resource that was evaluated without a slip.
+#[derive(Debug)]
+pub(super) struct Kept {
+    ready: Option<Ready>,
+    /// The manifest of an `apply`.
+    child: Option<Box<(Plan, Run)>>,
+}
+
+/// The counts of commands at the end of the check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Unchanged {
+    runs: u64,
+    calls: usize,
+}
+
+impl Stage<'_> {
+    /// Returns the errors that follow from the site's own files. If there are any, do not run the
+    /// plan. Without this check, each of them fails only its resource.
+    #[must_use]
+    pub fn check(&self, plan: &Plan, run: &Run) -> Vec<Error> {
+        let mut check = Precheck {
+            stage: self,
+            errors: Vec::new(),
+            follows_command: false,
+            paths: Vec::new(),
+            size: 0,
+            room: ROOM,
+        };
+        plan.world.early.during(|| check.manifest(plan, run));
+        self.session.unchanged.set(Some(Unchanged::now(plan, self)));
+        check.errors
+    }
+}
+
+impl Unchanged {
+    fn now(plan: &Plan, stage: &Stage<'_>) -> Self {
+        Self {
+            runs: stage.host.runs(),
+            calls: plan.world.commands.calls(),
+        }
+    }
+}
+
+/// The result that the check has kept for the current resource, if it is still valid.
+pub(super) fn take(resource: &Planned, plan: &Plan, stage: &Stage<'_>) -> Option<Ready> {
+    let mut all = plan.kept.borrow_mut();
+    if stage.session.unchanged.get() != Some(Unchanged::now(plan, stage)) {
+        *all = Vec::new();
+        return None;
+    }
+    let kept = all.get_mut(stage.session.index)?.as_mut()?;
+    // The later members of a batch have the index of the first.
+    (kept.ready).take_if(|ready| Arc::ptr_eq(&ready.common, &resource.common))
+}
+
+/// As [`take`], for the manifest of the current `apply`.
+pub(super) fn take_child(plan: &Plan, stage: &Stage<'_>) -> Option<(Plan, Run)> {
+    let kept = plan
+        .kept
+        .borrow_mut()
+        .get_mut(stage.session.index)?
+        .take()?;
+    let is_valid = stage.session.unchanged.get() == Some(Unchanged::now(plan, stage));
+    kept.child.filter(|_| is_valid).map(|child| *child)
+}
+
+/// Drops all kept results, unless the resource has certainly left the machine alone.
+pub(super) fn end_step(resource: &Planned, event: &Event, stage: &Stage<'_>) {
+    let outcome = event.outcome;
+    let may_run_command =
+        resource.kind.behaviour.is_command || !resource.common.health_checks.is_empty();
+    if outcome.changed
+        || outcome.refreshed
+        || outcome.failed
+        || (may_run_command && !outcome.skipped)
+    {
+        stage.session.unchanged.set(None);
+    }
+}
+
+struct Precheck<'a, 's> {
+    stage: &'a Stage<'s>,
+    errors: Vec<Error>,
+    /// Whether an earlier resource may create any file.
+    follows_command: bool,
+    /// The earlier resources whose names are paths.
+    paths: Vec<Arc<Common>>,
+    /// The number of resources and roles so far.
+    size: usize,
+    /// The bytes that may still be kept.
+    room: usize,
+}
+
+impl Precheck<'_, '_> {
+    /// The nesting limit of `apply` bounds the recursion.
+    fn manifest(&mut self, plan: &Plan, run: &Run) {
+        let stops = |slip: &&Error| slip.severity() == Severity::FailsRun;
+        for slip in plan.warnings.iter().filter(stops) {
+            self.add(slip.copy());
+        }
+        self.size += 1 + plan.resources.len();
+        let mut kept = Vec::with_capacity(plan.resources.len());
+        for resource in &plan.resources {
+            kept.push(self.resource(resource, plan, run));
+            if resource.kind.is_path {
+                self.paths.push(resource.common.clone());
+            }
+        }
+        plan.kept.replace(kept);
+    }
+
+    fn resource(&mut self, resource: &Planned, plan: &Plan, run: &Run) -> Option<Kept> {
+        let (env, early) = (plan.env(&*self.stage.host), &plan.world.early);
+        let (kind, is_role) = (resource.kind, resource.kind.name == "apply");
+        let control = control::is_managed(&resource.common, &env);
+        let has_looked = control.has_looked;
+        let is_managed = self.judge(control, resource, &env).0;
+        if has_looked || is_managed != Some(true) {
+            let may_run = has_looked || is_managed.is_none();
+            self.follows_command |= may_run && (kind.behaviour.is_command || is_role);
+            return None;
+        }
+        let questions = early.questions();
+        let ready = env.observe(|| slips::resolve(resource, &env));
+        let (ready, has_no_slips) = self.judge(ready, resource, &env);
+        let is_clean =
+            plan.world.take_warnings().is_empty() && has_no_slips && early.questions() == questions;
+        let size = early.take_bytes().saturating_add(RESOURCE);
+        let unpacks = |ready| (kind.behaviour.unpacked_file)(ready).is_some();
+        self.follows_command |=
+            kind.behaviour.is_command || ready.as_ref().map_or(is_role, unpacks);
+        let ready = ready?;
+        let child = is_role.then(|| self.role(resource, &ready, plan, run));
+        (is_clean && self.reserve(size)).then(|| Kept {
+            ready: Some(ready),
+            child: child.flatten(),
+        })
+    }
+
+    /// Checks the manifest of an `apply`, and returns it if the run can use it.
+    fn role(
+        &mut self,
+        apply: &Planned,
+        ready: &Ready,
+        parent: &Plan,
+        run: &Run,
+    ) -> Option<Box<(Plan, Run)>> {
+        if ready
+            .child()
+            .is_some_and(|wanted| wanted.noop || wanted.health_check_only)
+        {
+            return None;
+        }
+        let (world, env) = (&parent.world, parent.env(&*self.stage.host));
+        let is_readable = self.size <= limit::MANY && self.is_of_site(&ready.common.name, &env);
+        let questions = (world.early.questions(), world.commands.calls());
+        let read = is_readable.then(|| self.read_role(apply, ready, parent, run));
+        let (plan, run, is_clean) = match read {
+            Some(Ok(role)) => role,
+            Some(Err(error)) => {
+                self.add_of(apply, error);
+                self.follows_command = true;
+                return None;
+            }
+            None => {
+                self.follows_command = true;
+                return None;
+            }
+        };
+        let is_clean = is_clean && questions == (world.early.questions(), world.commands.calls());
+        let keys = plan
+            .world
+            .data()
+            .as_map()
+            .map_or(0, |data| data.outline().len());
+        let size = ROLE + plan.resources.len() * READ_RESOURCE + keys * KEY;
+        let is_kept = is_clean && self.reserve(size.saturating_add(world.early.take_bytes()));
+        let room = self.room;
+        self.manifest(&plan, &run);
+        if !is_kept {
+            self.room = room;
+        }
+        is_kept.then(|| Box::new((plan, run)))
+    }
+
+    /// Reads the manifest of an `apply`. Also returns whether its turn would add nothing to that.
+    fn read_role(
+        &mut self,
+        apply: &Planned,
+        ready: &Ready,
+        parent: &Plan,
+        run: &Run,
+    ) -> Result<(Plan, Run, bool)> {
+        let child = Child::read(ready, &parent.world, run, self.stage)?;
+        let mut unknown = child.unknown_keys(&*self.stage.host);
+        unknown.retain(|slip| !apply.common.allowed.hides(slip));
+        let is_clean = unknown.is_empty() && !child.document.is_strict();
+        for slip in unknown {
+            self.add_of(apply, slip);
+        }
+        let fail_on_error = child.document.fail_on_error_or(parent.fail_on_error);
+        let (mut plan, run) = child.plan(&mut Resolved::enforce, self.stage)?;
+        plan.fail_on_error = fail_on_error;
+        Ok((plan, run, is_clean))
+    }
+
+    /// Whether a child manifest is a plain file of the site. A pipe can be read only once, and an
+    /// archive would be unpacked twice.
+    fn is_of_site(&self, name: &str, env: &Env<'_>) -> bool {
+        let host = &*self.stage.host;
+        let is_folder = || {
+            let found = host.stat_target(&env.locate(name));
+            matches!(found, Ok(Some(found)) if found.kind == FileKind::Directory)
+        };
+        let extension = path::name(name).rsplit_once('.').map(|(_, last)| last);
+        !has_scheme(name)
+            && !name.starts_with(['/', '~'])
+            && (matches!(extension, None | Some("yaml" | "yml" | "json")) || is_folder())
+            && !child::is_pipe(name, env, host)
+    }
+
+    /// Adds the errors of an evaluation. Returns its value, and whether it had no slips.
+    fn judge<T>(
+        &mut self,
+        evaluated: Evaluated<T>,
+        resource: &Planned,
+        env: &Env<'_>,
+    ) -> (Option<T>, bool) {
+        let has_no_slips = evaluated.slips.is_empty();
+        let known = self.errors.len();
+        if !has_no_slips {
+            let (common, host) = (&resource.common, &*self.stage.host);
+            for Slip {
+                error, is_stand_in, ..
+            } in slips::judge(evaluated.slips, common, env.world(), host)
+            {
+                // A command may unlock the file.
+                if !(is_stand_in && self.follows_command) {
+                    self.add_of(resource, error);
+                }
+            }
+        }
+        match evaluated.result {
+            Ok(value) => return (Some(value), has_no_slips),
+            Err(error) if self.errors.len() == known => self.add_of(resource, error),
+            Err(_) => {}
+        }
+        (None, false)
+    }
+
+    /// Adds an error of a resource, if it stops the run.
+    fn add_of(&mut self, resource: &Planned, error: Error) {
+        let may_be_built = || error.missing().is_some_and(|path| self.may_be_built(path));
+        if error.severity() == Severity::FailsRun && !may_be_built() {
+            self.add(slips::blame(resource, error));
+        }
+    }
+
+    /// Adds an error, unless another entry of `each` or another call of a role has the same one.
+    fn add(&mut self, error: Error) {
+        let place = |error: &Error| error.place().map(|site| site.span);
+        let is_same = |known: &Error| known.kind() == error.kind() && place(known) == place(&error);
+        if self.errors.len() < MOST_ERRORS && !self.errors.iter().any(is_same) {
+            self.errors.push(error);
+        }
+    }
+
+    /// Whether an earlier resource may create or fill a file or folder of the site.
+    fn may_be_built(&self, missing: &str) -> bool {
+        if self.follows_command {
+            return true;
+        }
+        let directory = self.stage.host.working_directory().unwrap_or_default();
+        let missing = path::resolve(&directory, missing);
+        let is_related = |earlier: &Arc<Common>| {
+            let earlier = path::clean(&earlier.name);
+            is_within(&missing, &earlier) || is_within(&earlier, &missing)
+        };
+        self.paths.iter().any(is_related)
+    }
+
+    fn reserve(&mut self, bytes: usize) -> bool {
+        let left = self.room.checked_sub(bytes);
+        self.room = left.unwrap_or(self.room);
+        left.is_some()
+    }
+}
+
+fn is_within(path: &str, folder: &str) -> bool {
+    let rest = path.strip_prefix(folder);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// The maximum number of errors that are listed.
+const MOST_ERRORS: usize = 20;
+
+/// The bytes that kept results may take. The others are evaluated again at their turns.
+const ROOM: usize = 4 << 20;
+
+/// The estimated bytes of an evaluated resource without its text, of a resource that was read, of a
+/// role, and of a key in its data.
+const RESOURCE: usize = 400;
+const READ_RESOURCE: usize = 2000;
+const ROLE: usize = 4000;
+const KEY: usize = 48;

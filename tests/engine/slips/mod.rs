@@ -1,0 +1,4 @@
+//! Each kind of slip has a wrong site, and the nearest right one. `site` has what they demand.
+
+mod checks;
+mod site;
