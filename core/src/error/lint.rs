@@ -59,6 +59,7 @@ lints! {
     DoubtfulMap "doubtful-map" Warning,
     EarlierValue "earlier-value" Warning,
     EmptyAddress "empty-address" Warning,
+    EmptyLookup "empty-lookup" Warning,
     EnvReference "env-reference" Warning,
     ExpressionInKey "expression-in-key" Warning,
     FactValue "fact-value" Warning,
