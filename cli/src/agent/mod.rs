@@ -115,6 +115,9 @@ pub(crate) fn check(settings: &Settings, console: &Console) -> Result<u8> {
         .iter()
         .try_for_each(|it| source::check_address(it))?;
     remount::check(&ccm_platform::writable::remount::allowed(), "remount")?;
+    if CAN_FETCH {
+        trial::require_accepted(&config, &sources, console)?;
+    }
     let text = format!("{} is valid. Its manifests:\n", settings.name);
     console.out.text(&text);
     for source in &sources {

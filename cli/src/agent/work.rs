@@ -403,7 +403,7 @@ fn facts(order: &Order, metrics: &mut Metrics, console: &Console) -> Result<(Map
 }
 
 /// Returns where to read the external data. Remote data is read from the cache.
-fn data(config: &Config) -> Data {
+pub(super) fn data(config: &Config) -> Data {
     match config.external_data_url.as_deref() {
         None => Data::None,
         Some(url) if is_remote(url) => Data::Required(Cache::at(&config.cache_dir).data_path(url)),

@@ -8,6 +8,7 @@
 mod decide;
 mod fresh_start;
 mod notes;
+mod program;
 
 use ccm_core::agent::Config;
 use ccm_core::agent::fleet::revision;
@@ -20,6 +21,7 @@ use ccm_platform::journal::Run;
 use self::decide::Trial;
 pub(super) use self::decide::{resume, wait_for_others};
 use self::notes::{Open, Undone};
+pub(super) use self::program::require_accepted;
 use super::report::Report;
 use super::work::{Version, Worker, failed};
 use crate::run::options::Data;
