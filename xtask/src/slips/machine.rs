@@ -83,18 +83,11 @@ impl Prepared {
     }
 
     /// Runs the site with a slip. Runs at the same time need different numbers.
-    pub fn run(&self, number: usize, slip: Option<&Slip>, allows_all: bool) -> Result<Run> {
+    pub fn run(&self, number: usize, slip: Option<&Slip>) -> Result<Run> {
         let lower = format!("{}/prepared:/", self.overlay.folder.display());
         let overlay = Overlay::new(self.overlay.folder.join(number.to_string()), &lower)?;
         if let Some(slip) = slip {
             plant(slip, &overlay.place(&slip.path))?;
-        }
-        let manifest = top_manifest(&overlay.root.join("site"), &self.arguments);
-        // The slip may have removed the manifest, or its section `ccm`.
-        if allows_all && manifest.is_file() {
-            let names = fs::read_to_string(shell::root().join("tests/compat/warnings.txt"))?;
-            let names = Vec::from_iter(names.lines()).join(", ");
-            add_setting(&manifest, &format!("allow_warnings: [{names}]"))?;
         }
         let ccm = |words: &str| overlay.run(&format!("cd /site; /ccm {words} {}", self.arguments));
         let (check_code, _) = ccm("check --facts /facts.json")?;

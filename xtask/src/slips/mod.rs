@@ -26,8 +26,6 @@ pub struct Flags {
     filter: Option<Regex>,
     #[argh(switch)]
     strict: bool,
-    #[argh(switch)]
-    allow: bool,
     #[argh(switch, short = 'v')]
     verbose: bool,
     #[argh(positional)]
@@ -70,7 +68,7 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     )?;
     let machine = Prepared::new(ccm, site, flags.strict)?;
     let slips = select(&machine.site(), flags.filter.as_ref())?;
-    let right = machine.run(0, None, false)?;
+    let right = machine.run(0, None)?;
     ensure!(
         (right.code, right.check_code, has_warned(&right)) == (Some(0), Some(0), false),
         "the site does not pass a check and a run without a warning:\n{}",
@@ -78,20 +76,17 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     );
     ensure!(!right.changes.is_empty(), "the site changes nothing");
     ensure!(
-        right.changes == machine.run(0, None, false)?.changes,
+        right.changes == machine.run(0, None)?.changes,
         "two runs give different machines"
     );
     let (mut counts, mut wrong) = (BTreeMap::new(), 0);
-    let runs = run_all(&machine, &slips, false)?;
-    if flags.allow {
-        compare(&slips, &runs, &run_all(&machine, &slips, true)?)?;
-    }
+    let runs = run_all(&machine, &slips)?;
     for (slip, run) in slips.iter().zip(runs) {
         let verdict = judge(&run, &right, unknowable.is_match(&slip.label));
-        let is_wrong = verdict >= Verdict::Silent || (flags.strict && verdict == Verdict::Warned);
+        let is_wrong = verdict >= Verdict::Silent;
         *counts.entry(verdict).or_insert(0_usize) += 1;
         wrong += usize::from(is_wrong);
-        if is_wrong || flags.verbose {
+        if is_wrong || verdict == Verdict::Warned || flags.verbose {
             let mut paths = run.changes.keys().chain(right.changes.keys());
             let path = paths.find(|path| run.changes.get(*path) != right.changes.get(*path));
             let check = if run.check_code == Some(0) {
@@ -119,23 +114,6 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     Ok(slips.len())
 }
 
-/// Demands that allowing all plain warnings changes no exit code and no machine.
-fn compare(slips: &[Slip], plain: &[Run], allowing: &[Run]) -> Outcome {
-    let (mut different, mut quieter) = (0, 0);
-    for (slip, (plain, allowing)) in slips.iter().zip(plain.iter().zip(allowing)) {
-        quieter += usize::from(has_warned(plain) && !has_warned(allowing));
-        if (plain.code, plain.check_code) != (allowing.code, allowing.check_code)
-            || plain.changes != allowing.changes
-        {
-            different += 1;
-            println!("Different\tline {} of {}", slip.number, slip.label);
-        }
-    }
-    println!("with all names allowed: {different} differ, {quieter} become quiet");
-    ensure!(different == 0, "allow_warnings has changed a result");
-    Ok(())
-}
-
 fn select(site: &Path, filter: Option<&Regex>) -> Result<Vec<Slip>> {
     let mut slips = Vec::new();
     for path in paths_below(site)? {
@@ -148,13 +126,11 @@ fn select(site: &Path, filter: Option<&Regex>) -> Result<Vec<Slip>> {
     Ok(slips)
 }
 
-fn run_all(machine: &Prepared, slips: &[Slip], allows_all: bool) -> Result<Vec<Run>> {
+fn run_all(machine: &Prepared, slips: &[Slip]) -> Result<Vec<Run>> {
     thread::scope(|scope| {
         let mut jobs = Vec::new();
         for (job, part) in slips.chunks(slips.len().div_ceil(JOBS)).enumerate() {
-            let runs = part
-                .iter()
-                .map(move |slip| machine.run(job, Some(slip), allows_all));
+            let runs = part.iter().map(move |slip| machine.run(job, Some(slip)));
             jobs.push(scope.spawn(|| runs.collect::<Result<Vec<_>>>()));
         }
         let mut runs = Vec::new();
