@@ -1,6 +1,6 @@
 //! The instructions of whole runs. They do not depend on the load of the machine.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
@@ -25,6 +25,14 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     }
     let millions = converged(ccm, &folder.join("1000.yaml"))?;
     println!("  1,000 converged: {millions:.1} M instructions (promised: 64)");
+    for (name, manifest) in [
+        ("from a jet list", jet_list(folder)?),
+        ("in 20 roles", roles(folder)?),
+    ] {
+        // The first run converges.
+        shell::output(Command::new(ccm).arg("apply").arg(&manifest))?;
+        println!("  {name}: {:.1} M instructions", converged(ccm, &manifest)?);
+    }
     let (plain, strict) = (folder.join("1000.yaml"), folder.join("strict.yaml"));
     let text = std::fs::read_to_string(plain)?;
     ensure!(text.contains("ccm:\n"), "the manifest has no line `ccm:`");
@@ -48,6 +56,43 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         many / few
     );
     Ok(())
+}
+
+/// Writes a site whose jet template lists 1,000 files from its data, and returns its manifest.
+fn jet_list(folder: &Path) -> Result<PathBuf> {
+    let mut text = String::from("ccm:\n  resources_jet_file: list.jet\ndata:\n  files:\n");
+    for index in 0..1_000 {
+        text += &format!("    - {{name: f{index:05}, port: {}}}\n", 1024 + index);
+    }
+    let list = format!(
+        "[[ range _, file := Data.files ]]\n- file:\n    name: {}/listed-[[ file.name ]]\n    \
+         mode: \"0644\"\n    content: \"listen_port = [[ file.port ]]\"\n[[ end ]]\n",
+        folder.display()
+    );
+    std::fs::write(folder.join("list.jet"), list)?;
+    let manifest = folder.join("list.yaml");
+    std::fs::write(&manifest, text)?;
+    Ok(manifest)
+}
+
+/// Divides the 1,000 files among 20 roles, and returns the manifest that applies them.
+fn roles(folder: &Path) -> Result<PathBuf> {
+    const START: &str = "ccm:\n  resources:\n";
+    const ITEM: &str = "    - file:\n";
+    let all = std::fs::read_to_string(folder.join("1000.yaml"))?;
+    let files: Vec<&str> = all.split(ITEM).skip(1).collect();
+    let mut text = String::from(START);
+    for (index, files) in files.chunks(50).enumerate() {
+        let name = format!("role-{index}.yaml");
+        std::fs::write(
+            folder.join(&name),
+            [START, ITEM, &files.join(ITEM)].concat(),
+        )?;
+        text += &format!("    - apply: {{name: {name}}}\n");
+    }
+    let manifest = folder.join("roles.yaml");
+    std::fs::write(&manifest, text)?;
+    Ok(manifest)
 }
 
 /// The millions of instructions of a run with `count` values, each built from the next one.
