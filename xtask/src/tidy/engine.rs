@@ -24,8 +24,6 @@ const NETWORK: &str = "core/src/engine/undo/network/";
 const REGISTRY: &str = include_str!("../../../core/src/resource/mod.rs");
 /// The engine may not even import these types.
 const REFUSED: [&str; 2] = ["service", "package"];
-/// `cli` imports the hook as `engine::undo::Hook`.
-const RE_EXPORT: &str = "pub use crate::resource::service::Hook;";
 
 pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
     let (file, is_engine) = (name.strip_prefix(RESOURCE), name.starts_with(ENGINE));
@@ -35,7 +33,7 @@ pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
         ));
     };
     if is_engine {
-        for (number, path) in paths::of(&name[SOURCE.len()..], &text.replace(RE_EXPORT, "")) {
+        for (number, path) in paths::of(&name[SOURCE.len()..], text) {
             let kinds = path.iter().filter(|it| REFUSED.contains(&it.as_str()));
             kinds.for_each(|kind| refuse(number, kind));
         }
@@ -91,8 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn the_re_export_of_the_hook_and_comments_are_allowed() {
-        assert_eq!(faults(RE_EXPORT), 0);
+    fn comments_and_apply_are_allowed() {
         assert_eq!(faults("// A \"service\".\nuse crate::resource::apply;"), 0);
     }
 }

@@ -6,9 +6,10 @@
 use std::time::Duration;
 
 use ccm_core::collect::CollectSmall;
-use ccm_core::engine::undo::{self, Etc, Extent, Hook, Options, Reason, Undone};
+use ccm_core::engine::undo::{self, Etc, Extent, Options, Reason, Undone};
 use ccm_core::host::{Files, Processes};
 use ccm_core::resource::hostname;
+use ccm_core::resource::service::Hook;
 use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;

@@ -30,9 +30,10 @@ mod unread;
 
 use std::time::Duration;
 
-use ccm_core::engine::undo::{Hook, Policy, Reason};
+use ccm_core::engine::undo::{Policy, Reason};
 use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{Accounts, Attributes, Content, Files};
+use ccm_core::resource::service::Hook;
 use ccm_core::text::time::duration;
 use ccm_core::{Error, Result};
 use ccm_platform::journal::{Run, State, reserve};

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::time::Duration;
 
-use ccm_core::engine::undo::Hook;
 use ccm_core::remote::Message;
+use ccm_core::resource::service::Hook;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::boot_script;

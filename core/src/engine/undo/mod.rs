@@ -45,7 +45,6 @@ use crate::value::{NameMap, NameSet, Value};
 
 #[doc(hidden)]
 pub use crate::resource::access::is_for_login;
-pub use crate::resource::service::Hook;
 pub use crate::resource::undo::{Stored, texts};
 #[doc(hidden)]
 pub use boot::{needs_ccm_at_boot, require_not_hook};
