@@ -118,6 +118,10 @@ pub enum Notice<'a> {
     Comparison(&'a str, &'a Value),
     /// A short text is compared with the same text in another case.
     OtherCase(&'a str),
+    /// A text is compared with other texts, and may equal none of them.
+    Unequal(&'a str),
+    /// A value gives a result that its author has hardly meant, with the text and name of the slip.
+    Value(&'static str, Lint),
     /// A key in brackets has given this text.
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
@@ -132,34 +136,47 @@ pub enum Notice<'a> {
 
 /// What code does with a value that may be absent.
 #[doc(hidden)]
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Usage {
     /// The name is computed, or is in brackets and has a default. It is never taken for a slip.
     Deliberate,
     /// The code tests the value, or has a default for it.
     Optional,
-    /// The code goes on with null or empty text.
+    /// The code decides by null or empty text, as in a condition.
     Read,
+    /// The code builds its result from null or empty text.
+    Passed,
     /// A jet template prints nothing in its place.
     Printed,
 }
 
 impl<'a> Notice<'a> {
-    /// The notice for `left == right`, if one is a text and the other a boolean, a number, or the same
-    /// text in another case or with a final line break.
+    /// The notice for `left == right`, if one is a text and the other a boolean, a number, or
+    /// another text.
     pub(crate) fn of_comparison(left: &'a Value, right: &'a Value) -> Option<Self> {
         let ((Value::Text(text), other) | (other, Value::Text(text))) = (left, right) else {
             return None;
         };
         if let Value::Text(other) = other {
             if is_line_of(text, other) || is_line_of(other, text) {
-                return Some(Self::Plain(FINAL_BREAK, Lint::FinalLineBreak));
+                return Some(Self::Value(FINAL_BREAK, Lint::FinalLineBreak));
             }
-            let is_near = text.len() <= 24 && text.eq_ignore_ascii_case(other) && text != other;
-            return is_near.then_some(Self::OtherCase(text));
+            let is_near = text.len() <= 24 && text.eq_ignore_ascii_case(other);
+            let notice = if is_near {
+                Self::OtherCase
+            } else {
+                Self::Unequal
+            };
+            return (text != other).then(|| notice(text));
         }
         let is_typed = matches!(other, Value::Bool(_) | Value::Int(_) | Value::Float(_));
         is_typed.then_some(Self::Comparison(text, other))
+    }
+
+    /// The notice for `text endsWith end`, if a final NUL byte changes the answer.
+    pub(crate) fn of_ending(text: &str, end: &str) -> Option<Self> {
+        let is_changed = text.strip_suffix('\0')?.ends_with(end) && !text.ends_with(end);
+        is_changed.then_some(Self::Value(FINAL_BREAK, Lint::FinalLineBreak))
     }
 
     /// The notice for `left < right` and the like, if both texts start with versions or numbers
@@ -167,7 +184,7 @@ impl<'a> Notice<'a> {
     pub(crate) fn of_order(left: &str, right: &str) -> Option<Self> {
         let mut pairs = numbers(left).zip(numbers(right));
         let (one, other) = pairs.find(|(one, other)| one != other)?;
-        (one.cmp(&other) != left.cmp(right)).then_some(Self::Plain(TEXT_ORDER, Lint::TextOrder))
+        (one.cmp(&other) != left.cmp(right)).then_some(Self::Value(TEXT_ORDER, Lint::TextOrder))
     }
 }
 

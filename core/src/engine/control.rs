@@ -1,7 +1,7 @@
 //! Evaluates `control`, which says whether a resource is managed on this machine.
 
-use crate::error::Result;
-use crate::render::{Env, Evaluated};
+use crate::error::{Error, Result};
+use crate::render::{Env, Evaluated, slip_in_condition};
 use crate::resource::property::common::{Common, Condition, Control};
 use crate::resource::{Planned, Ready};
 
@@ -16,6 +16,9 @@ pub(super) fn is_managed(common: &Common, env: &Env<'_>) -> Evaluated<bool> {
 fn allows(control: &Control, env: &Env<'_>) -> Result<bool> {
     let holds = |condition: Option<&Condition>, name: &'static str, default: bool| match condition {
         Some(Condition { expression, site }) => {
+            if let Some(slip) = slip_in_condition(expression, env.entry().is_some()) {
+                env.slip(site.iter().cloned().fold(slip, Error::at));
+            }
             env.condition(expression).map_err(|error| match site {
                 Some(site) => error.at(site.clone()).doing(name),
                 None => error.doing(name),

@@ -9,8 +9,7 @@ use alloc::vec::Vec;
 use super::limit::MOST;
 use crate::error::{Allowed, Error, Result};
 use crate::manifest::{Item, is_all_data};
-use crate::render::{Entry, Env, Known, Slip};
-use crate::resource::property::common::Condition;
+use crate::render::{Entry, Slip};
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
 use crate::resource::{Planned, Type};
@@ -184,7 +183,9 @@ fn read_each(
     warnings.add(reading.take_warnings());
     let mut is_repeated = false;
     for (key, value) in entries {
-        let entry = Arc::new(Entry::new(reading.env.world(), key, value));
+        let mut entry = Entry::new(reading.env.world(), key, value);
+        entry.written = block.node("each").cloned();
+        let entry = Arc::new(entry);
         let mut of_entry = reading.of_entry(&entry);
         of_entry.is_repeated = is_repeated;
         let resource = read_one(item, kind, &of_entry);
@@ -218,45 +219,6 @@ fn with_filter(error: Error, block: &Block<'_>) -> Error {
         "this template is evaluated before `control`: to leave entries out, write each: \"{{ \
          filter(Data.sites, .port != nil) }}\"",
     )
-}
-
-/// Returns an error for each field of `Item` that `control` uses but no `each` entry has.
-pub(super) fn unknown_members(resources: &[Planned], env: &Env<'_>) -> Vec<Error> {
-    let first = resources.first().map(|first| &*first.common);
-    let control = first.and_then(|first| first.entry.as_ref().and(first.control.as_ref()));
-    let conditions = control.iter().flat_map(|it| [&it.when, &it.unless]);
-    let mut errors = Vec::new();
-    for Condition { expression, site } in conditions.flatten() {
-        let is_of_path = |letter: char| letter.is_alphanumeric() || "._".contains(letter);
-        for path in expression.split(|letter| !is_of_path(letter)) {
-            if path.starts_with("Item.") {
-                let error = unknown_member(path, expression, resources, env);
-                errors.extend(error.map(|error| site.iter().cloned().fold(error, Error::at)));
-            }
-        }
-    }
-    errors
-}
-
-fn unknown_member(path: &str, condition: &str, all: &[Planned], env: &Env<'_>) -> Option<Error> {
-    let mut similar = None;
-    for resource in all {
-        match resource.common.env(env).known_path(path) {
-            Known::Fine => return None,
-            Known::Missing(nearest) => similar = similar.or(nearest),
-        }
-    }
-    // Report nothing if the condition handles a missing field with `??` or `nil`.
-    let hint = match similar {
-        _ if condition.contains("??") => return None,
-        None if condition.contains("nil") => return None,
-        Some(similar) => format!("did you mean {similar}? If not, "),
-        None => String::new(),
-    };
-    let text = format!(
-        "`control` uses {path}, but no entry of `each` has that key; {hint}give a default with ??"
-    );
-    Some(Error::invalid(text))
 }
 
 /// Describes an `each` entry for an error message. Only the key is used, since the value may be a

@@ -2,17 +2,19 @@
 //!
 //! A resource keeps the slips from reading it, and raises them with those of its templates. So the
 //! checks and the run itself find the same ones.
+//!
+//! A missing name is only a warning, unless it lets a command or a removal run, or shapes one.
 
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Note, Plan, Stage};
+use super::{Note, Plan, Stage, control};
 use crate::collect::CollectSmall;
-use crate::error::{Allowed, Error, Result};
+use crate::error::{Allowed, Error, Result, Severity};
 use crate::host::Host;
 use crate::manifest::slips;
-use crate::render::{Env, Slip, World};
+use crate::render::{Env, Evaluated, Slip, World};
 use crate::resource::{Common, Planned, Ready};
 
 impl Stage<'_> {
@@ -88,7 +90,54 @@ pub(super) fn raise(resource: &Common, env: &Env<'_>) {
 pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
     let ready = resource.resolve(env);
     raise(&resource.common, env);
+    let slips = &env.world().slips;
+    if slips.len() > 0 && ready.as_ref().is_ok_and(is_destructive) {
+        slips.amend(0, &refuse_missing_value);
+    }
     ready
+}
+
+/// As [`control::is_managed`], for a resource whose slips will be reported. The missing names that
+/// have let its roles run are slips of a command or a removal too.
+pub(super) fn is_managed(resource: &Planned, env: &Env<'_>, host: &dyn Host) -> Evaluated<bool> {
+    let (world, mut control) = (env.world(), control::is_managed(&resource.common, env));
+    let runs = matches!(control.result, Ok(true));
+    let own = || {
+        control
+            .slips
+            .iter()
+            .filter(|slip| runs && slip.lacks_value())
+    };
+    if resource.kind.name == "apply" {
+        let own = own().map(Slip::copy).collect_small();
+        let own = judge(own, &resource.common, world, host);
+        world.slips.of_role.replace(own);
+        return control;
+    }
+    let mut inherited = Vec::new();
+    for caller in core::iter::successors(world.slips.caller.as_ref(), |it| it.caller.as_ref()) {
+        inherited.extend(caller.of_role.borrow().iter().map(Slip::copy));
+    }
+    if !runs || (inherited.is_empty() && own().next().is_none()) {
+        return control;
+    }
+    let preview = || env.observe(|| resource.preview(&world.for_paths(), host));
+    if resource.kind.behaviour.is_command || preview().result.as_ref().is_ok_and(is_destructive) {
+        control.slips.append(&mut inherited);
+        control.slips.iter_mut().for_each(refuse_missing_value);
+    }
+    control
+}
+
+fn is_destructive(resource: &Ready) -> bool {
+    let behaviour = &resource.kind.behaviour;
+    behaviour.is_command || (behaviour.is_destructive)(resource)
+}
+
+fn refuse_missing_value(slip: &mut Slip) {
+    if slip.lacks_value() {
+        slip.error.set_severity(Severity::FailsResource);
+    }
 }
 
 /// Evaluates a resource that another one changes for it. `None` if it will fail at its turn.
@@ -98,7 +147,8 @@ pub(super) fn resolve_unless_failing(
     host: &dyn Host,
 ) -> Option<Ready> {
     let env = plan.env(host);
-    let ready = env.observe(|| resolve(resource, &env));
+    let mut ready = env.observe(|| resolve(resource, &env));
+    ready.slips.extend(is_managed(resource, &env, host).slips);
     let slips = judge(ready.slips, &resource.common, &plan.world, host);
     let is_tolerated = |slip: &Slip| slip.error.tolerate(plan.is_strict()).is_ok();
     ready.result.ok().filter(|_| slips.iter().all(is_tolerated))

@@ -60,6 +60,9 @@ impl<'t> Runtime<'t> {
             let what = "in takes a list or a map; for text write indexOf(text, part) >= 0".into();
             return Err(self.fault(span, JetFault::Type(what)));
         }
+        if let [Value::Text(text), Value::List(_)] = &sides {
+            self.notice(Notice::Unequal(text), item.span)?;
+        }
         self.run_shared("in", &sides, span)
     }
 

@@ -281,7 +281,10 @@ pub(crate) fn message(
     let text = slips.without_suspects(|| env.allowing_lists().strict_text(&message.text));
     slips.amend(earlier, &|slip| {
         if !slip.spoils_result() {
-            slip.ceiling = Severity::FailsCheck;
+            slip.ceiling = match slip.error.severity().min(slip.ceiling) {
+                Severity::FailsResource => Severity::Warning,
+                _ => Severity::FailsCheck,
+            };
         }
     });
     text.map(Some).map_err(|error| {

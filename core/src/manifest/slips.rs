@@ -27,6 +27,8 @@ pub(super) fn begin(
     let caller = call.map(|call| call.caller.slips.clone());
     let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
     slips.is_strict = document.is_strict();
+    slips.origins.given = call.and_then(|call| call.written).cloned();
+    slips.origins.external = inputs.external().cloned().unwrap_or_default();
     let inherited = call.map(|call| call.allowed).unwrap_or_default();
     slips.allowed = inherited.join(allowed::of_manifest(&document.yaml));
     if let Some(caller) = &slips.caller {
@@ -63,8 +65,7 @@ pub(crate) fn judge(
                 || is_read(slips, name, files)
         };
         if slip.near.as_ref().is_some_and(|near| !is_used(near)) {
-            let severity = slip.error.severity().max(Severity::FailsCheck);
-            slip.error.set_severity(severity);
+            slip.error.set_severity(Severity::FailsRun);
             slip.is_open = false;
         }
         slip.error.limit_severity(slip.ceiling);

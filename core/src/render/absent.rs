@@ -4,14 +4,15 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::Env;
+use super::origin::collect;
 use super::slips::Slip;
+use super::{Env, Missing};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
-use crate::names::Usage;
+use crate::names::{ITEM, Usage};
 use crate::span::{Site, Source, Span};
 use crate::text::nearest::{has_same_letters, hint, is_one_edit, nearest};
-use crate::value::{Map, Shape, Value};
+use crate::value::{Map, NameSet, Shape, Value};
 
 impl Env<'_> {
     /// Notes that the code at `site` reads a member that `map` lacks, or that is null.
@@ -23,9 +24,8 @@ impl Env<'_> {
         site: Site,
     ) -> Result<()> {
         let parent = parent_path(&site, name);
-        let placed = |error: Error| error.at(site.clone());
-        self.require_gathered(map, name, false, &placed)?;
-        self.absent(map, parent, name, usage, &|_| false, &placed)
+        self.require_gathered(map, name, false, &|error| error.at(site.clone()))?;
+        self.absent(map, parent, name, usage, None, &site)
     }
 
     /// Notes that `lookup` has found no value at `path`.
@@ -35,28 +35,22 @@ impl Env<'_> {
         let Some(root) = names.next().filter(|_| path.len() <= LONGEST) else {
             return Ok(());
         };
-        let placed = |error: Error| error.at(Source::anonymous(path).at(Span::new(0, path.len())));
+        let site = || Source::anonymous(path).at(Span::new(0, path.len()));
         let variable = ROOTS
             .iter()
             .position(|known| *known == root || (root == "env" && *known == "environ"));
         let Some((_, top)) = variable.and_then(|at| self.variables().get(at)) else {
             if variable.is_none() && self.world.slips.may_examine() {
-                let text = format!(
-                    "lookup never finds {path}: a path starts with facts, data, environ or item{}",
-                    hint(root, ROOTS)
-                );
-                self.slip(placed(Error::invalid(text)));
+                self.wrong_root(path, root, usage, site());
             }
             return Ok(());
         };
-        let is_computed = |name: &str| !self.caller.has_path_with(name);
         let (mut value, mut end) = (top, root.len());
         for name in names {
             let Some(map) = value.as_map() else { break };
             match map.field(name) {
                 None | Some(Value::Null) => {
-                    let parent = &path[..end];
-                    return self.absent(map, parent, name, usage, &is_computed, &placed);
+                    return self.absent(map, &path[..end], name, usage, Some(path), &site());
                 }
                 Some(member) => (value, end) = (member, end + 1 + name.len()),
             }
@@ -64,23 +58,56 @@ impl Env<'_> {
         Ok(())
     }
 
-    /// `parent` is the path of `map` as the code spells it, and `placed` adds the position. A name
-    /// that `is_computed` cannot be misspelt.
+    /// Notes a path of `lookup` that starts with no variable.
+    fn wrong_root(&self, path: &str, root: &str, usage: Usage, site: Site) {
+        let hint = hint(root, ROOTS);
+        let has_root = |(_, variable): &(&str, Value)| {
+            let map = variable.as_map();
+            map.is_some_and(|map| map.outline().get(root).is_some())
+        };
+        let is_meant = !hint.is_empty() || self.variables().iter().any(has_root);
+        let severity = match (is_meant, self.caller.code.contains(root)) {
+            (true, true) if !self.is_level => Severity::FailsRun,
+            (true, false) if !self.is_level => Severity::FailsResource,
+            _ => Severity::FailsCheck,
+        };
+        let text = format!(
+            "lookup never finds {path}: a path starts with facts, data, environ or item{hint}"
+        );
+        let error = Error::invalid(text).at(site).named(self.lint_of(true));
+        let mut slip = Slip::new(error.with_severity(severity));
+        slip.usage = Some(usage);
+        self.world.slips.add(slip);
+    }
+
+    /// The name of the slip of a missing value. The specification allows a level and a `lookup` in
+    /// data to lack one, so `strict` does too.
+    fn lint_of(&self, is_lookup: bool) -> Lint {
+        match self.world.missing {
+            _ if self.is_level => Lint::LevelFact,
+            Missing::Empty if is_lookup => Lint::EmptyLookup,
+            Missing::Empty | Missing::Refused => Lint::MissingName,
+        }
+    }
+
+    /// `parent` is the path of `map` as the code spells it, and `lookup` the argument of that
+    /// function.
     fn absent(
         &self,
         map: &Map,
         parent: &str,
         name: &str,
         usage: Usage,
-        is_computed: &dyn Fn(&str) -> bool,
-        placed: &dyn Fn(Error) -> Error,
+        lookup: Option<&str>,
+        site: &Site,
     ) -> Result<()> {
+        let placed = |error: Error| error.at(site.clone());
         let is_null = map.field(name).is_some();
         let mut root = root_of(parent);
         if !is_null {
             self.require_all_facts(map, root, name).map_err(placed)?;
         }
-        if usage == Usage::Read {
+        if matches!(usage, Usage::Read | Usage::Passed) {
             self.world.slips.lacks_default.set(true);
         }
         let is_allowed = usage == Usage::Deliberate || (usage == Usage::Optional && is_null);
@@ -100,7 +127,9 @@ impl Env<'_> {
         };
         let near = keys()
             .find(|key| is_one_edit(name, key) && self.is_evidence(map, key, name))
-            .filter(|_| !is_computed(name));
+            // A computed name cannot be misspelt, and neither is a key of another override.
+            .filter(|_| lookup.is_none() || self.caller.has_path_with(name))
+            .filter(|_| !self.is_of_override(root, name));
         let mut similar = near.map(|key| &**key);
         let (severity, remedy) = match usage {
             Usage::Optional | Usage::Deliberate if near.is_none() => return Ok(()),
@@ -119,7 +148,7 @@ impl Env<'_> {
                     _ => "write the name as an index, such as Data[\"name\"]",
                 },
             ),
-            Usage::Read => {
+            Usage::Read | Usage::Passed => {
                 let mut names = keys().map(|key| &**key);
                 similar = similar.or_else(|| names.find(|key| is_one_edit(name, key)));
                 (
@@ -130,22 +159,23 @@ impl Env<'_> {
             Usage::Printed => {
                 similar = nearest(name, keys().map(|key| &**key));
                 // A lower-case root is a variable of the template, such as the entry of a loop.
-                let is_mistake = root.starts_with(char::is_uppercase)
-                    || self.is_unknown_field(map, name, similar.is_some(), &mut root);
-                (
-                    if is_mistake {
-                        Severity::FailsCheck
-                    } else {
-                        Severity::Warning
-                    },
-                    "put it inside of an if",
-                )
+                let is_entry = root == ITEM || !root.starts_with(char::is_uppercase);
+                let severity = if is_entry
+                    && !self.is_unknown_field(map, name, similar.is_some(), &mut root)
+                {
+                    Severity::Warning
+                } else if is_null || self.is_of_override(root, name) {
+                    Severity::FailsResource
+                } else {
+                    Severity::FailsRun
+                };
+                (severity, "put it inside of an if")
             }
         };
         let state = match usage {
             _ if is_null => "is null",
             Usage::Printed => "does not exist and prints nothing",
-            Usage::Deliberate | Usage::Optional | Usage::Read => "does not exist",
+            Usage::Deliberate | Usage::Optional | Usage::Read | Usage::Passed => "does not exist",
         };
         let meant = match similar {
             Some(key) => Some(format!("{parent}.{key}")),
@@ -154,7 +184,15 @@ impl Env<'_> {
         let hint = meant.map_or_else(String::new, |path| format!("did you mean {path}? If not, "));
         let error = Error::advising(format!("{parent}.{name} {state}"), &(hint + remedy));
         let error = self.for_role(error, &[parent, name].join("."));
-        let mut slip = Slip::new(placed(error).with_severity(severity));
+        let error = placed(error).named(self.lint_of(lookup.is_some()));
+        let mut slip = Slip::new(error.with_severity(severity));
+        slip.usage = Some(usage);
+        let may_stop = near.is_some() || severity == Severity::FailsRun;
+        if self.is_level {
+            slip.ceiling = Severity::FailsCheck;
+        } else if may_stop && !self.world.slips.has(&slip) && self.is_map_of_machine(parent, site) {
+            slip.ceiling = Severity::FailsResource;
+        }
         slip.near = near.map(
             |key| match variable_of(parent.trim_start_matches(['$', '.'])) {
                 Some(variable) => format!("{variable}.{key}").into(),
@@ -162,12 +200,26 @@ impl Env<'_> {
             },
         );
         if let Some(target) = &self.world.target {
-            slip.is_open = target.may_have(root, similar.is_some());
+            // Other facts may choose the override, or build the map.
+            let is_by_facts = || {
+                self.is_of_override(root, name)
+                    || (similar.is_none() && self.is_map_of_machine(parent, site))
+            };
+            slip.is_open = target.may_have(root, similar.is_some())
+                || (target.has_sample_facts && is_by_facts());
             slip.near
                 .take_if(|_| slip.is_open && target.expects(root, name));
         }
         self.world.slips.add(slip);
         Ok(())
+    }
+
+    /// Whether an override that does not apply here has the missing `name`.
+    fn is_of_override(&self, root: &str, name: &str) -> bool {
+        let shared = self.world.shared.as_ref();
+        matches!(variable_of(root), Some("data") | None)
+            && (self.origins().overridden.contains(name)
+                || shared.is_some_and(|shared| shared.keys.get(name).is_some()))
     }
 
     /// Whether the similar `key` of `map` suggests that `name` is misspelt. Most built-in facts and
@@ -178,7 +230,22 @@ impl Env<'_> {
             // Variables such as `http_proxy` come in both cases.
             return has_same_letters(name, key) && !name.eq_ignore_ascii_case(key);
         }
-        has_same_letters(name, key) || !(is(self.world.facts()) && BUILT_IN.contains(&key))
+        if has_same_letters(name, key) {
+            return true;
+        }
+        // A fact, or a key of another file, may serve other manifests.
+        let is_fact = is(self.world.facts());
+        let is_own = || !is_fact && (self.origins().own.contains(key) || self.is_in_each(key));
+        !(is_fact && BUILT_IN.contains(&key)) && (!is_other_word(name, key) || is_own())
+    }
+
+    /// Whether any entry that is written in the current `each` has this key.
+    fn is_in_each(&self, key: &str) -> bool {
+        let mut keys = NameSet::default();
+        if let Some(each) = self.entry.and_then(|entry| entry.written.as_ref()) {
+            collect(each, "", &mut Vec::new(), &mut keys);
+        }
+        keys.contains(key)
     }
 
     /// As [`Env::require_gathered`], for each step of a path of `lookup`.
@@ -247,8 +314,7 @@ impl Env<'_> {
     /// Whether no entry beside `map` has the field `name`, which would show that the field is
     /// optional. Sets `root` to the variable that holds the map.
     fn is_unknown_field(&self, map: &Map, name: &str, has_similar: bool, root: &mut &str) -> bool {
-        // The search takes long, and a run warns in either case.
-        if !self.is_for_target() {
+        if self.is_in_each(name) {
             return false;
         }
         let (entry, mut holder) = (Value::Map(map.clone()), None);
@@ -354,6 +420,18 @@ impl Env<'_> {
             self.world.slips.add(slip);
         }
     }
+}
+
+/// Whether two similar names differ in the first letter or the final `s` of a word, as `wan` and
+/// `lan`, or `http_port` and `https_port` do.
+fn is_other_word(name: &str, other: &str) -> bool {
+    let mut words = name.split(['_', '-']).zip(other.split(['_', '-']));
+    let differs = |one: &str, other: &str| {
+        let rest = one.get(1..);
+        one.strip_suffix('s') == Some(other) || rest == Some(other) || rest == other.get(1..)
+    };
+    let found = words.find(|(one, other)| one != other);
+    found.is_some_and(|(one, other)| differs(one, other) || differs(other, one))
 }
 
 /// The code before the member `name` at `site`: `Data.web` for `Data.web.port`.

@@ -13,7 +13,7 @@ use super::Env;
 use super::functions::between;
 use super::shared::{as_integer, as_text};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::names::Fuel;
 use crate::text::shell;
@@ -111,7 +111,9 @@ impl Env<'_> {
             Ok(text) => {
                 // The byte stays, since a list from `find -print0` would lose its only name.
                 if text.find('\0') == Some(text.len() - 1) {
-                    self.slip(Error::invalid(FINAL_NUL).named(Lint::FinalNul));
+                    // It counts once it is printed, or changes the answer of a comparison.
+                    let error = Error::invalid(FINAL_NUL).named(Lint::FinalNul);
+                    self.slip(error.with_severity(Severity::Silent));
                 }
                 return fuel.text(text.len()).map(|()| Value::Text(text));
             }
@@ -146,6 +148,7 @@ impl Env<'_> {
         self.world.slips.ciphertext.refuse_in_value(command)?;
         refused_lookup::check(command)?;
         fuel.step(STEPS)?;
+        words.iter().for_each(|word| self.examine_quoted_name(word));
         let commands = &self.world.commands;
         commands.calls.set(commands.calls().wrapping_add(1));
         let permission = commands.permission.get();
@@ -163,16 +166,16 @@ impl Env<'_> {
                  file(\"{program}\") for a shell script of the site"
             )));
         }
-        words.iter().for_each(|word| self.warn_of_quoted_name(word));
         let answer = commands.answer(words, runner, host);
         if let Some((text, lint)) = warning(command, &answer, host) {
-            self.slip(Error::invalid(text).named(lint));
+            let error = Error::invalid(text).named(lint);
+            self.slip(error.with_severity(Severity::FailsResource));
         }
         answer
     }
 }
 
-/// Warns of an answer that says nothing about the machine, because the command is mistyped.
+/// Finds an answer that says nothing about the machine, because the command is mistyped.
 fn warning(
     command: &Value,
     answer: &Result<Text>,
@@ -180,7 +183,7 @@ fn warning(
 ) -> Option<(&'static str, Lint)> {
     let Value::Text(line) = command else {
         let program = command.as_list()?.first()?.as_text()?;
-        return (program.contains(' ') && !program.starts_with('/'))
+        return (answer.is_err() && program.contains(' ') && !program.starts_with('/'))
             .then_some((JOINED_WORDS, Lint::JoinedWords));
     };
     let complains = |error: &Error| shell::is_misunderstood(&error.to_string());

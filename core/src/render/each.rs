@@ -3,11 +3,14 @@
 use super::{Env, World};
 use crate::names::{ITEM, KEY};
 use crate::value::Value;
+use crate::yaml::Node;
 
 /// The variables for one iteration of `each`: `Facts`, `Data` and `Environ`, plus `Item` and `Key`.
 #[derive(Debug)]
 pub(crate) struct Entry {
     variables: [(&'static str, Value); 5],
+    /// The `each` as typed.
+    pub(crate) written: Option<Node>,
 }
 
 impl Entry {
@@ -16,6 +19,7 @@ impl Entry {
         let [facts, data, environ] = world.variables.clone();
         Self {
             variables: [facts, data, environ, (ITEM, item), (KEY, key)],
+            written: None,
         }
     }
 

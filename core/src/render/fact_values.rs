@@ -1,55 +1,57 @@
-//! Warns of a fact that has another value than its reader expects: an empty address, or another word
+//! Finds a fact that has another value than its reader expects: an empty address, or another word
 //! than in `kernelArch == "amd64"`.
 //!
-//! Such a condition holds on no machine. The warning comes only on a machine that the word
-//! describes, since that is where the result is wrong.
+//! Such a condition holds on no machine. It is a slip only on a machine that the word describes,
+//! and only if the comparison is evaluated, since that is where the result is wrong.
 
 use alloc::format;
 use alloc::vec::Vec;
 
 use super::Env;
 use crate::error::{Error, Lint};
-use crate::span::{Site, Span};
+use crate::span::Site;
 use crate::text::cursor::Cursor;
 use crate::text::scan::{self, is_space};
 use crate::value::Value;
 
 impl Env<'_> {
-    /// Examines the comparisons in an expression or a jet template. `site_of` places a part of it.
+    /// Examines the comparison of `value` that is evaluated at `site`.
     #[inline(never)]
-    pub(super) fn examine_fact_values(&self, code: &str, site_of: &dyn Fn(Span) -> Site) {
-        for (at, _) in code.match_indices(PARENT).take(MOST) {
-            let mut cursor = Cursor::new(code);
-            cursor.seek(at + PARENT.len());
-            let fact = scan::word(&mut cursor);
-            let span = cursor.span(at + PARENT.len());
-            let (words, is_list) = compared_words(&mut cursor);
-            // `platform_in_other_case` has reported a single word already.
-            let is_reported = |word: &str| {
-                !is_list && fact.starts_with("platform") && self.is_host_fact(fact, word)
+    pub(super) fn examine_fact_value(&self, value: &str, site: &Site) {
+        let (code, end) = (site.source.text(), site.span.end as usize);
+        let start = (end.saturating_sub(REACH)..end).find(|at| code.is_char_boundary(*at));
+        let start = start.unwrap_or(end);
+        let Some(at) = code.get(start..end).and_then(|near| near.rfind(PARENT)) else {
+            return;
+        };
+        let mut cursor = Cursor::new(code);
+        cursor.seek(start + at + PARENT.len());
+        let fact = scan::word(&mut cursor);
+        let span = cursor.span(start + at + PARENT.len());
+        let (words, is_list) = compared_words(&mut cursor);
+        // `platform_in_other_case` reports a single word.
+        let is_reported =
+            |word: &str| !is_list && fact.starts_with("platform") && self.is_host_fact(fact, word);
+        if let Some(own) = self.host_fact(fact).filter(|own| *own == value)
+            && let Some(word) = words.iter().find(|word| self.describes(fact, word))
+            && !is_reported(word)
+            && self.world.slips.may_examine_plain()
+            // Code that has the right word too allows for both spellings.
+            && !code.split(QUOTES).any(|quoted| quoted == own || quoted.strip_suffix('.') == Some(word))
+        {
+            let advice = match fact {
+                "platformVersion" => "compare its start, as with hasPrefix()",
+                // Another platform may have that word for its packages.
+                "packageArch" | "releaseArch" => "compare kernelArch, which has your word",
+                _ => "write that, or find another fact with `ccm facts host.info`",
             };
-            if let Some(word) = words.iter().find(|word| self.describes(fact, word))
-                && let Some(own) = self.host_fact(fact).filter(|_| !is_reported(word))
-                // Code that has the right word too allows for both spellings.
-                && !code.split(QUOTES).any(|quoted| quoted == own || quoted.strip_suffix('.') == Some(word))
-            {
-                let advice = match fact {
-                    "platformVersion" => "compare its start, as with hasPrefix()",
-                    // Another platform may have that word for its packages.
-                    "packageArch" | "releaseArch" => "compare kernelArch, which has your word",
-                    _ => "write that, or find another fact with `ccm facts host.info`",
-                };
-                let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
-                self.slip(
-                    Error::invalid(text)
-                        .at(site_of(span))
-                        .named(Lint::FactValue),
-                );
-            }
+            let text = format!("{fact} is not \"{word}\" here, but \"{own}\": {advice}");
+            let error = Error::invalid(text).at(site.source.at(span));
+            self.value_slip(error.named(Lint::FactValue));
         }
     }
 
-    /// Warns if `code` has printed the address of a machine without a default route. Code with an
+    /// Notes that `code` has printed the address of a machine without a default route. Code with an
     /// empty string allows for that, and a level is skipped then.
     #[inline(never)]
     pub(super) fn printed_nothing(&self, code: &str, site: &dyn Fn() -> Site) {
@@ -136,5 +138,5 @@ const QUOTES: [char; 3] = ['"', '\'', '`'];
 /// Ansible's names of distributions and families, each with ccm's name.
 const SYNONYMS: [(&str, &str); 2] = [("redhat", "rhel"), ("archlinux", "arch")];
 
-/// The maximum number of facts that are examined in one text.
-const MOST: usize = 32;
+/// The maximum distance in bytes from a fact to the operator that compares it.
+const REACH: usize = 64;

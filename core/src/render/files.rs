@@ -80,7 +80,9 @@ impl<'a> FileTemplates<'a> {
     /// The error of the template with its position.
     pub fn render(&self, name: &str, text: &str) -> Result<String> {
         let source = Source::new(name, text);
+        let earlier = self.env.world.slips.len();
         let text = self.render_with(&source, None, &Fuel::new())?;
+        self.env.world.slips.printed(earlier, &text);
         self.env.world.slips.ciphertext.refuse_in(&text)?;
         refused_lookup::check_text(&text)?;
         Ok(text)

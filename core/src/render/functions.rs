@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::template_name::extension;
 use super::{Env, Missing, Pass, Printed, ipaddr, jinja, printf, reboot, registrations, shared};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, RenderFault, Result};
+use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Site, Source, Span};
@@ -178,13 +178,19 @@ impl Env<'_> {
         // A system call takes about as long as this many steps.
         fuel.step(100)?;
         let full = self.locate(path);
+        self.examine_quoted_name(path);
         self.require_readable(&full)?;
         let exists = files.stat_target(&full)?.is_some();
-        self.warn_of_quoted_name(path);
         if !exists && (path.contains('*') || path.starts_with('$')) {
             let text = "fileExists() takes * and $ literally: write len(glob(PATTERN)) > 0, ~ for \
                         the home, or Environ.NAME + PATH";
-            self.slip(Error::invalid(text).named(Lint::LiteralWildcard));
+            let severity = if self.exists_if_expanded(path, fuel) {
+                Severity::FailsResource
+            } else {
+                Severity::Warning
+            };
+            let error = Error::invalid(text).named(Lint::LiteralWildcard);
+            self.slip(error.with_severity(severity));
         }
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.
@@ -196,6 +202,18 @@ impl Env<'_> {
             }
         }
         Ok(exists.into())
+    }
+
+    /// Whether a shell would find a file for a path with `*`, or with a variable at its start.
+    fn exists_if_expanded(&self, path: &str, fuel: &Fuel) -> bool {
+        let (first, rest) = path.split_at(path.find('/').unwrap_or(path.len()));
+        let variable = |name: &str| {
+            let environ = self.world.environ().as_map()?;
+            environ.get(name.trim_matches(['{', '}']))?.as_text()
+        };
+        let first = first.strip_prefix('$').and_then(variable).unwrap_or(first);
+        let found = self.glob(&[[first, rest].concat().into()], fuel);
+        found.is_ok_and(|found| found.as_list().is_some_and(|paths| !paths.is_empty()))
     }
 
     /// `rebootRequired()`: whether the system asks for a reboot.

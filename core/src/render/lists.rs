@@ -1,7 +1,7 @@
 //! The rule for a list or a map that is printed into text, in all three languages.
 //!
-//! Few programs read `[a b]`, but it can be meant in a comment. A list of numbers is left alone, and
-//! so is a list that the author has converted with a function.
+//! Few programs read `[a b]`, but it can be meant in a comment. A list with at most one number is left
+//! alone, and so is a list that the author has converted with a function.
 
 use alloc::format;
 
@@ -27,12 +27,12 @@ impl Env<'_> {
         site: Site,
         placed: &dyn Fn(Error) -> Error,
     ) {
-        let (severity, slips) = (severity_of(items), &self.world.slips);
-        if self.allows_lists || severity == Severity::Silent || !slips.may_examine_plain() {
+        let (has_null, slips) = (has_null(items), &self.world.slips);
+        if self.allows_lists || is_harmless(items) || !slips.may_examine_plain() {
             return;
         }
         let code = shown(&site);
-        let (result, remedy) = if severity == Severity::FailsCheck {
+        let (result, remedy) = if has_null {
             ("[a <nil>]", "remove its null, and ")
         } else {
             ("[a b]", "")
@@ -42,13 +42,13 @@ impl Env<'_> {
              the brackets, use string, or toString in a Go template"
         ));
         let error = placed(error.at(site));
-        let mut slip = Slip::new(if severity == Severity::FailsCheck {
-            error
+        let mut slip = Slip::new(if has_null {
+            error.with_severity(Severity::FailsRun)
         } else {
             error.named(Lint::PrintedList)
         });
-        slip.is_open = severity == Severity::FailsCheck && slips.has_open();
-        slips.add(slip);
+        slip.is_open = has_null && slips.has_open();
+        self.add_value_slip(slip);
     }
 
     /// As [`Env::printed_list`], for a map.
@@ -59,7 +59,7 @@ impl Env<'_> {
                  with toJSON; to keep that form, use string, or toString in a Go template",
                 shown(&site)
             ));
-            self.slip(placed(error.at(site)).named(Lint::PrintedMap));
+            self.value_slip(placed(error.at(site)).named(Lint::PrintedMap));
         }
     }
 
@@ -91,12 +91,16 @@ fn shown(site: &Site) -> &str {
 }
 
 /// The nesting limit of values bounds the recursion.
-fn severity_of(items: &[Value]) -> Severity {
-    let of_item = |item: &Value| match item {
-        Value::Null => Severity::FailsCheck,
-        Value::Text(_) | Value::Map(_) => Severity::Warning,
-        Value::List(inner) => severity_of(inner),
-        Value::Bool(_) | Value::Int(_) | Value::Float(_) => Severity::Silent,
-    };
-    items.iter().map(of_item).fold(Severity::Silent, Ord::max)
+fn has_null(items: &[Value]) -> bool {
+    let is_null = |item: &Value| *item == Value::Null || item.as_list().is_some_and(has_null);
+    items.iter().any(is_null)
+}
+
+/// Whether a list is printed as in JSON.
+fn is_harmless(items: &[Value]) -> bool {
+    match items {
+        [] | [Value::Bool(_) | Value::Int(_) | Value::Float(_)] => true,
+        [Value::List(inner)] => is_harmless(inner),
+        _ => false,
+    }
 }

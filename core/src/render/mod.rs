@@ -40,7 +40,7 @@ pub(crate) use functions::is_function;
 pub use nearest::Known;
 #[doc(hidden)]
 pub use nearest::meant_fact;
-pub(crate) use quoted_code::warning_for_condition;
+pub(crate) use quoted_code::slip_in_condition;
 pub(crate) use reboot::running_kernel;
 pub(crate) use scan::without_texts;
 pub use scan::{expressions, has_expression, literal, probable_mistake};
@@ -64,7 +64,7 @@ use crate::expr::Program;
 use crate::host::{Accounts, Clock, Files, Host, Network};
 use crate::names::{Fuel, Scope};
 use crate::span::{Source, Span};
-use crate::text::{bytes, path};
+use crate::text::path;
 use crate::value::show::{append_bounded, reserve};
 use crate::value::{Value, refused_lookup};
 
@@ -87,6 +87,7 @@ mod jet_comments;
 mod jinja;
 mod lists;
 mod nearest;
+mod origin;
 mod printf;
 mod quoted_code;
 mod reboot;
@@ -327,7 +328,6 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(&fuel);
         let compile = |source: &Source| Program::compile_bool(source, &scope);
-        self.examine_fact_values(expression, &|span| Source::anonymous(expression).at(span));
         cached(&self.compiled().conditions, expression, &compile)
             .map_err(|fault| conditions::explain_invalid(fault, expression))?
             .evaluate_bool(&scope)
@@ -347,9 +347,6 @@ impl<'a> Env<'a> {
         let env = self.in_code(expression);
         let scope = env.scope(fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
-        if bytes::has(expression, b'?') {
-            self.examine_fact_values(expression, &|span| Source::anonymous(expression).at(span));
-        }
         cached(&self.compiled().programs, expression, &compile)?
             .evaluate_value(&scope)
             .map_err(|fault| self.suggest_path(fault))
@@ -467,6 +464,13 @@ impl<'a> Env<'a> {
         if let Ok(value) = &result {
             slips.ciphertext.refuse_in_value(value)?;
             self.count_text(value.as_text().map_or(0, str::len));
+            // A value of data that is only an unset variable may still be tested.
+            let is_passed_on = || self.passes_on && expression.outer.len() == text.trim().len();
+            if let Some(result) = value.as_text()
+                && !(result.is_empty() && is_passed_on())
+            {
+                slips.printed(earlier, result);
+            }
             if value.as_text() == Some("") {
                 let code = text.get(expression.inner.clone()).unwrap_or("");
                 self.printed_nothing(code, &|| {

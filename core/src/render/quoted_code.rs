@@ -21,9 +21,9 @@ pub(super) fn refuse_in_expression(code: &Source) -> Result<()> {
     in_expression(code).map(drop)
 }
 
-/// Warns of any other quoted code in a condition, as in `Facts.role == '{{ Data.role }}'`. The
-/// warning is plain, since a condition may search a file for such text.
-pub(crate) fn warning_for_condition(expression: &str, has_item: bool) -> Option<Error> {
+/// Finds any other quoted code in a condition, as in `Facts.role == '{{ Data.role }}'`. The slip
+/// has a name, since a condition may search a file for such text.
+pub(crate) fn slip_in_condition(expression: &str, has_item: bool) -> Option<Error> {
     if !expression.contains('{') {
         return None;
     }
@@ -48,10 +48,15 @@ pub(crate) fn warning_for_condition(expression: &str, has_item: bool) -> Option<
 }
 
 impl Env<'_> {
-    /// Warns of a variable of Ansible in the argument of a question, in the `content` of a file.
-    pub(super) fn warn_of_quoted_name(&self, argument: &str) {
+    /// Notes a variable of Ansible in the argument of a question, in the `content` of a file.
+    pub(super) fn examine_quoted_name(&self, argument: &str) {
         if self.caller.is_in_content && has_name_of_jinja(argument) {
-            self.slip(Error::invalid(QUOTED_NAME).named(Lint::QuotedVariable));
+            let error = Error::invalid(QUOTED_NAME).named(Lint::QuotedVariable);
+            if has_name_of_jinja(self.caller.code) {
+                self.slip(error);
+            } else {
+                self.value_slip(error);
+            }
         }
     }
 }

@@ -12,11 +12,12 @@ use core::cell::{Cell, OnceCell, RefCell};
 use core::panic::RefUnwindSafe;
 
 use super::ciphertext::Ciphertext;
+use super::origin::Origins;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, Watch, jet_comments, quoted_code};
 use crate::collect::ExtendSmall;
 use crate::error::{Allowed, Error, Lint, Result, Severity};
-use crate::names::Notice;
+use crate::names::{Notice, Usage};
 use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
@@ -30,6 +31,8 @@ pub(crate) struct Slip {
     /// An existing name that is one edit away from a missing name, such as `data.port` or a field
     /// `port`. If nothing reads the existing name, the slip stops the run.
     pub(crate) near: Option<Text>,
+    /// For a missing name: what the code does with it.
+    pub(crate) usage: Option<Usage>,
     /// In `ccm check`: whether the target may have the missing value.
     pub(crate) is_open: bool,
     /// Whether the slip is about a placeholder file, such as a pointer of Git LFS.
@@ -44,6 +47,7 @@ impl Slip {
         Self {
             error,
             near: None,
+            usage: None,
             is_open: false,
             is_stand_in: false,
             ceiling: Severity::FailsRun,
@@ -63,19 +67,29 @@ impl Slip {
         self.error.is_fatal() && self.error.lint().is_none()
     }
 
+    /// Whether code has gone on without a value, and so far only warns of that.
+    pub(crate) fn lacks_value(&self) -> bool {
+        matches!(
+            self.error.lint(),
+            Some(Lint::MissingName | Lint::EmptyLookup)
+        ) && self.usage != Some(Usage::Optional)
+            && matches!(
+                self.error.severity(),
+                Severity::Warning | Severity::FailsCheck
+            )
+    }
+
     /// Of two slips at one place, the one with the higher rank is reported.
-    fn rank(&self) -> (bool, Severity, bool, bool) {
+    fn rank(&self) -> (Severity, bool, bool) {
         let is_unnamed = self.error.lint().is_none();
-        let severity = self.error.severity();
-        (
-            self.spoils_result(),
-            severity,
-            is_unnamed,
-            self.near.is_some(),
-        )
+        (self.error.severity(), is_unnamed, self.near.is_some())
     }
 
     fn is_at(&self, other: &Self) -> bool {
+        // A name that is printed as `<nil>` may also be misspelt.
+        if self.spoils_result() != other.spoils_result() {
+            return false;
+        }
         match (self.error.sites().first(), other.error.sites().first()) {
             (Some(a), Some(b)) => a.span == b.span && a.source.text() == b.source.text(),
             _ => self.error.kind() == other.error.kind(),
@@ -101,6 +115,9 @@ pub(crate) struct Slips {
     /// The slips that the manifest, its callers or their `apply` resources allow.
     pub(crate) allowed: Allowed,
     pub(crate) ciphertext: Rc<Ciphertext>,
+    pub(crate) origins: Origins,
+    /// The missing names that have let the manifest's current `apply` run.
+    pub(crate) of_role: RefCell<Vec<Slip>>,
     /// The suspect values of `shared_data`, if the manifest's data has any.
     pub(crate) watch: OnceCell<Watch>,
     /// Whether the reads of these values are ignored for now.
@@ -154,6 +171,27 @@ impl Slips {
             Some(_) => {}
             None => list.push(slip),
         }
+    }
+
+    /// Whether the current evaluation has this slip already.
+    pub(super) fn has(&self, slip: &Slip) -> bool {
+        let is_same = |known: &Slip| known.is_at(slip) && known.rank() >= slip.rank();
+        self.current.borrow().list.iter().any(is_same)
+    }
+
+    /// Notes that an evaluation has resulted in `text`. All slips but the first `count` are its
+    /// own, and those whose value is part of the text become errors.
+    pub(super) fn printed(&self, count: usize, text: &str) {
+        self.amend(count, &|slip| {
+            let is_printed = match slip.error.lint() {
+                Some(Lint::MissingName) => slip.usage == Some(Usage::Passed),
+                Some(Lint::FinalNul) => text.contains('\0') || text.contains("\\u0000"),
+                _ => false,
+            };
+            if is_printed && !slip.error.is_fatal() {
+                slip.error.set_severity(Severity::FailsResource);
+            }
+        });
     }
 
     /// Begins an evaluation without slips, and returns the state of the enclosing one.
@@ -263,6 +301,11 @@ impl Slips {
         self.current.borrow().list.iter().any(|slip| slip.is_open)
     }
 
+    fn has_named(&self, lint: Lint) -> bool {
+        let list = &self.current.borrow().list;
+        list.iter().any(|slip| slip.error.lint() == Some(lint))
+    }
+
     pub(super) fn has_error(&self) -> bool {
         self.current.borrow().list.iter().any(Slip::spoils_result)
     }
@@ -298,7 +341,6 @@ impl Env<'_> {
         if let Some(warning) = jet_comments::warning(template, delimiters) {
             self.slip(warning.named(Lint::JetComment));
         }
-        self.examine_fact_values(template.text(), &|span| template.at(span));
         quoted_code::refuse_in_template(template, delimiters, Dialect::Jet)
     }
 
@@ -316,7 +358,13 @@ impl Env<'_> {
             Notice::Condition(text) => self.text_as_condition(text, site),
             Notice::Comparison(_, Value::Null) => self.null_is_not_empty(site),
             Notice::Comparison(text, other) => self.text_in_comparison(text, other, site),
-            Notice::OtherCase(text) => self.platform_in_other_case(text, site),
+            Notice::OtherCase(text) => {
+                self.examine_fact_value(text, &site);
+                self.platform_in_other_case(text, site);
+            }
+            Notice::Unequal(text) => self.unequal(text, site),
+            Notice::Value(..) if !self.world.slips.may_examine_plain() => {}
+            Notice::Value(text, lint) => self.odd_value(text, lint, site),
             Notice::Needed => return Err(self.needed(site)),
             Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
             Notice::Plain(..) if !self.world.slips.may_examine_plain() => {}
@@ -325,6 +373,23 @@ impl Env<'_> {
             Notice::Mistake(text) => self.slip(Error::invalid(text).at(site)),
         }
         Ok(())
+    }
+
+    fn odd_value(&self, text: &str, lint: Lint, site: Site) {
+        // Only `output()` removes a final line break, and keeps a NUL byte.
+        let slips = &self.world.slips;
+        if lint == Lint::FinalLineBreak && slips.has_named(Lint::FinalNul) {
+            return slips.printed(0, "\0");
+        }
+        self.value_slip(Error::invalid(text).at(site).named(lint));
+    }
+
+    fn unequal(&self, text: &str, site: Site) {
+        self.examine_fact_value(text, &site);
+        let quoted = || nearby(site.line(), 0).split(['"', '\'', '`']);
+        if (text.strip_suffix('\0')).is_some_and(|meant| quoted().any(|word| word == meant)) {
+            self.world.slips.printed(0, text);
+        }
     }
 
     fn text_as_condition(&self, text: &[u8], site: Site) {
@@ -340,11 +405,10 @@ impl Env<'_> {
         let after = nearby(all, site.span.end as usize);
         let body = find_word(after, " end").map_or(after, |end| &after[..end]);
         let is_also_printed = find_word(body, site.span.of(all).trim()).is_some();
-        let may_be_meant = text.eq_ignore_ascii_case("false") && is_also_printed;
-        let severity = if may_be_meant {
+        let severity = if is_also_printed {
             Severity::Warning
         } else {
-            Severity::FailsCheck
+            Severity::FailsRun
         };
         let remedy = if is_also_printed {
             "to print such a text, test (x ?? \"\") != \"\", or use `with` in a Go template; to \
@@ -355,7 +419,8 @@ impl Env<'_> {
         let text = format!(
             "no, off and \"false\" are strings, so a condition treats them as true: {remedy}"
         );
-        self.slip(Error::invalid(text).at(site).with_severity(severity));
+        let error = Error::invalid(text).at(site).named(Lint::TextCondition);
+        self.value_slip(error.with_severity(severity));
     }
 
     /// Ansible and Puppet write `Debian`, so a translated condition would never hold.
@@ -371,21 +436,21 @@ impl Env<'_> {
             && !line.split(['"', '\'', '\\']).any(|quoted| quoted == lower)
         {
             let text = "the facts platform and platformFamily are in lower case, such as debian";
-            self.slip(Error::invalid(text).at(site).named(Lint::FactValue));
+            self.value_slip(Error::invalid(text).at(site).named(Lint::FactValue));
         }
     }
 
     /// `Data.domain != ""` holds where the key is missing. A check may lack values of the target.
     fn null_is_not_empty(&self, site: Site) {
         if self.world.slips.may_examine_plain()
-            && !self.is_for_target()
+            && !self.has_unknown_data()
             && !nearby(site.source.text(), 0)
                 .split(|letter| !is_word(letter))
                 .any(|word| word == "nil")
         {
             let text = "a missing value is not equal to \"\": write (VALUE ?? \"\") before the \
                         comparison if it counts as empty, or else give it another default";
-            self.slip(Error::invalid(text).at(site).named(Lint::MissingText));
+            self.value_slip(Error::invalid(text).at(site).named(Lint::MissingText));
         }
     }
 
@@ -412,7 +477,7 @@ impl Env<'_> {
                 "number"
             }
         );
-        self.slip(Error::invalid(text).at(site));
+        self.value_slip(Error::invalid(text).at(site).named(Lint::TextCondition));
     }
 }
 

@@ -16,7 +16,7 @@ use crate::text::path;
 #[derive(Clone, Copy, Default)]
 pub(super) struct Caller<'a> {
     /// The expression or the template.
-    code: &'a str,
+    pub(super) code: &'a str,
     /// The expression that is the whole `content` of a file, if that is being evaluated.
     content: &'a str,
     /// Whether any part of the `content` of a file is being evaluated.

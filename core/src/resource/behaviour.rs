@@ -49,6 +49,12 @@ pub(crate) trait Behaviour: Resource {
         None
     }
 
+    /// Whether the resource removes something or runs commands, which a missing name must not
+    /// bring about. `ensure: absent` and [`Behaviour::IS_COMMAND`] count anyway.
+    fn is_destructive(&self) -> bool {
+        false
+    }
+
     /// Whether the sweep would change nothing that it does not name. False if that is not known.
     fn sweeps_nothing(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
         false
@@ -118,6 +124,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) reads_ahead: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) ensure_of_all: Option<&'static str>,
     pub(crate) sweep: fn(&Ready) -> Option<Sweep>,
+    pub(crate) is_destructive: fn(&Ready) -> bool,
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
     pub(crate) sweeps_nothing: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
@@ -147,6 +154,10 @@ impl BehaviourTable {
             },
             ensure_of_all: R::ENSURE_OF_ALL,
             sweep: |resource| resource.own::<R>()?.sweep(&resource.common.name),
+            is_destructive: |resource| {
+                &*resource.common.ensure == "absent"
+                    || resource.own().is_some_and(R::is_destructive)
+            },
             declared_user: |resource| resource.own::<R>()?.declared_user(&resource.common.name),
             sweeps_nothing: |resource, known, host| {
                 let own = resource.own::<R>();
@@ -173,6 +184,7 @@ impl BehaviourTable {
         Self {
             reads_ahead: |_, _, _| false,
             sweep: |_| None,
+            is_destructive: |_| false,
             declared_user: |_| None,
             sweeps_nothing: |_, _, _| false,
             unpacked_file: |_| None,

@@ -1,4 +1,6 @@
 //! Each kind of slip has a wrong site, and the nearest right one. `site` has what they demand.
 
 mod checks;
+mod names;
+mod read_values;
 mod site;

@@ -144,7 +144,7 @@ impl Lister {
             ..Walk::new(&mut check, Target::default(), &session, (cx.host, cx.load))
         };
         for apply in all.iter().flatten() {
-            walk.resource(apply, false, &cx.env, cx.run);
+            walk.resource(apply, &cx.env, cx.run);
         }
         let (is_whole, size) = (walk.is_whole(), walk.size);
         self.outlined = self.outlined.max(size);

@@ -20,7 +20,7 @@ use alloc::vec::Vec;
 use super::child::{self, Load};
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
-use super::{Loaded, Run, Session, control, each, health, limit, register, slips};
+use super::{Loaded, Run, Session, each, health, limit, register, slips};
 use crate::error::{Allowed, Error, Result, Severity};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, allowed, message};
@@ -75,8 +75,8 @@ pub struct Finding {
     /// The zero-based indices of the machines that this finding applies to, in the order in which
     /// they were checked.
     pub machines: Vec<usize>,
-    /// Whether the finding is about a missing fact used by the hierarchy, or a missing field of
-    /// `Item`. Such a finding is reported only if it applies to every machine.
+    /// Whether the finding is about a missing fact used by the hierarchy. Such a finding is
+    /// reported only if it applies to every machine.
     is_missing_fact: bool,
 }
 
@@ -254,8 +254,6 @@ struct Walk<'a> {
 struct Read {
     /// The number of resources that the item produced.
     count: usize,
-    /// Whether `control` reads a field that no entry of `each` has.
-    has_unknown_member: bool,
     fault: Option<Fault>,
     warnings: Vec<Error>,
 }
@@ -434,17 +432,8 @@ impl<'a> Walk<'a> {
                 return self.check.add(too_many, true, false);
             }
             let fault = self.judge(read, &items.source.at(item.span), env).err();
-            let own = all.get(before..).filter(|_| fault.is_none());
-            let unknown = each::unknown_members(own.unwrap_or_default(), env);
-            let has_unknown_member = !unknown.is_empty();
-            for unknown in unknown {
-                // Report this only if it affects every machine, since another machine's `each`
-                // entries may have the field.
-                self.check.add(unknown, true, true);
-            }
             results.push(Read {
                 count: all.len() - before,
-                has_unknown_member,
                 fault,
                 warnings: reading.take_warnings(),
             });
@@ -473,7 +462,7 @@ impl<'a> Walk<'a> {
                 }
                 let unsatisfied = self.earlier.unsatisfied(resource, &all, self.session);
                 self.mistakes(unsatisfied);
-                self.resource(resource, read.has_unknown_member, env, run);
+                self.resource(resource, env, run);
                 self.earlier.add(resource);
                 if self.size > limit::MOST && resource.kind.name == "apply" {
                     return;
@@ -505,18 +494,14 @@ impl<'a> Walk<'a> {
         }
     }
 
-    fn resource(&mut self, resource: &Planned, has_unknown_member: bool, env: &Env<'_>, run: &Run) {
+    fn resource(&mut self, resource: &Planned, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
         let provider = common.provider.as_deref();
         let provider = offer::require_known(&(resource.kind.offers)(), provider);
         self.step(resource, provider.map_err(Fault::from));
         // If `control` cannot be evaluated here, assume that the resource may run, and keep
         // checking.
-        let mut control = control::is_managed(common, env);
-        if has_unknown_member {
-            // That mistake has been reported for all entries together.
-            control.slips = Vec::new();
-        }
+        let control = slips::is_managed(resource, env, self.host);
         let is_managed = self.judge(control, &common.site, env);
         match self.step(resource, is_managed) {
             Some(false) => {

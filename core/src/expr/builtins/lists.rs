@@ -379,7 +379,7 @@ fn sort(call: &mut Call<'_>) -> Result<Val> {
         None => false,
     };
     if matches!(call.argument(0), Val::Plain(Value::Map(map)) if !map.is_empty()) {
-        let notice = Notice::Plain(
+        let notice = Notice::Value(
             "sort() of a map gives an empty list: write keys(MAP), which is sorted",
             Lint::SortedMap,
         );

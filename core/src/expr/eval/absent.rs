@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::Evaluator;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
-use crate::expr::ast::{Ast, Binary, Id, Node};
+use crate::expr::ast::{Ast, Binary, Id, Loop, Node};
 use crate::expr::ops;
 use crate::expr::val::Val;
 use crate::names::{Notice, Usage};
@@ -17,6 +17,8 @@ use crate::value::Value;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Guard {
     None,
+    /// A condition, a comparison or a key: the value decides, but is not part of the result.
+    Choice,
     /// `== nil`, `!= ''`, `?.`, `type()` or `let`.
     Test,
     /// `??`
@@ -39,13 +41,13 @@ impl Evaluator<'_> {
             .guards
             .get_or_init(|| guards(self.ast, self.optional_roots()))[id.index()];
         let usage = match (self.ast.node(id), guard) {
-            (Node::Index { key, .. }, Guard::None)
-                if matches!(self.ast.node(*key), Node::Text(_)) =>
+            (Node::Index { key, .. }, _)
+                if guard >= Guard::Test || !matches!(self.ast.node(*key), Node::Text(_)) =>
             {
-                Usage::Read
+                Usage::Deliberate
             }
-            (Node::Index { .. }, _) => Usage::Deliberate,
-            (_, Guard::None) => Usage::Read,
+            (_, Guard::None) => Usage::Passed,
+            (_, Guard::Choice) => Usage::Read,
             (_, Guard::Test | Guard::Default) => Usage::Optional,
         };
         self.notice(id, Notice::Absent(map, name, usage))?;
@@ -129,6 +131,8 @@ fn guards(ast: &Ast, optional_roots: &[Option<Id>]) -> Vec<Guard> {
     for id in ast.ids().rev() {
         let own = guards[id.index()];
         let mut set = |child: Id, guard| guards[child.index()] = guard;
+        // A test or a default covers only its operand, but a choice covers all that is inside it.
+        let inherited = own.min(Guard::Choice);
         match *ast.node(id) {
             Node::Binary(Binary::Coalesce, left, right) => {
                 set(left, Guard::Default);
@@ -142,7 +146,26 @@ fn guards(ast: &Ast, optional_roots: &[Option<Id>]) -> Vec<Guard> {
                 set(left, Guard::Test);
                 set(right, Guard::Test);
             }
-            Node::If { yes, no, .. } => {
+            Node::Binary(Binary::Add, left, right) => {
+                set(left, inherited);
+                set(right, inherited);
+            }
+            Node::Binary(_, left, right) => {
+                set(left, Guard::Choice);
+                set(right, Guard::Choice);
+            }
+            Node::Elvis(left, right) => {
+                set(left, Guard::Choice);
+                set(right, inherited);
+            }
+            Node::Unary(_, left)
+            | Node::Matches(left, _)
+            | Node::InSet { left, .. }
+            | Node::InRange { left, .. } => set(left, Guard::Choice),
+            Node::If {
+                condition, yes, no, ..
+            } => {
+                set(condition, Guard::Choice);
                 set(yes, own);
                 set(no, own);
             }
@@ -167,6 +190,26 @@ fn guards(ast: &Ast, optional_roots: &[Option<Id>]) -> Vec<Guard> {
                 for argument in ast.list(arguments) {
                     set(*argument, Guard::Test);
                 }
+            }
+            Node::Index { key, .. } => set(key, Guard::Choice),
+            Node::Builtin(_, children) | Node::Call(children) | Node::List(children) => {
+                ast.list(children).iter().for_each(|id| set(*id, inherited));
+            }
+            Node::Compare(children) => {
+                ast.list(children)
+                    .iter()
+                    .for_each(|id| set(*id, Guard::Choice));
+            }
+            // Only the predicate of `map` gives the result.
+            Node::Loop {
+                kind, arguments, ..
+            } => {
+                let guard = if matches!(kind, Loop::Map) {
+                    inherited
+                } else {
+                    Guard::Choice
+                };
+                ast.list(arguments).iter().for_each(|id| set(*id, guard));
             }
             _ => {}
         }

@@ -104,7 +104,11 @@ impl Evaluator<'_> {
             (Binary::Equal | Binary::NotEqual, Value::Null, Value::Text(text)) => {
                 (text.is_empty() && is_literal()).then_some(Notice::Comparison(text, left))
             }
-            (Binary::Equal | Binary::NotEqual, ..) => Notice::of_comparison(left, right),
+            (Binary::Equal | Binary::NotEqual | Binary::EqualTexts | Binary::NotEqualTexts, ..) => {
+                Notice::of_comparison(left, right)
+            }
+            (Binary::In, Value::Text(text), Value::List(_)) => Some(Notice::Unequal(text)),
+            (Binary::EndsWith, Value::Text(text), Value::Text(end)) => Notice::of_ending(text, end),
             (_, Value::Text(left), Value::Text(right)) if operator.is_comparison() => {
                 Notice::of_order(left, right)
             }
@@ -162,6 +166,9 @@ impl Evaluator<'_> {
     /// operand counts as `""` or 0, and an operand of any other mismatched type is an error.
     pub(super) fn in_set(&mut self, id: Id, texts: bool, left: Id, items: Children) -> Result<Val> {
         let needle = self.eval(left)?;
+        if let Some(text) = needle.as_text() {
+            self.notice(id, Notice::Unequal(text))?;
+        }
         let items = self.ast.list(items);
         self.scope.fuel.step(items.len() as u64)?;
         let found = match (&needle, texts) {

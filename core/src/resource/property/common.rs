@@ -13,9 +13,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Allowed, Error, Result};
 use crate::manifest::allowed;
 use crate::registration::Entry;
-use crate::render::{
-    self, Env, has_expression, literal, literals, warning_for_condition, whole_expression,
-};
+use crate::render::{self, Env, has_expression, literal, literals, whole_expression};
 use crate::resource::Type;
 use crate::span::Site;
 use crate::text::operators;
@@ -315,10 +313,6 @@ impl Condition {
         let expression = whole_expression(&text).map_or_else(|| text.clone(), Text::from);
         if let Err(error) = control.reading().env.compile_condition(&expression) {
             control.warn_of_expression(key, node, error);
-        } else if let Some(warning) =
-            warning_for_condition(&expression, control.reading().entry.is_some())
-        {
-            control.reading().warn(warning.at(control.site(key)));
         }
         Ok(Some(Self {
             expression,

@@ -245,6 +245,10 @@ keywords! {
 impl Behaviour for File {
     const IS_FILE: bool = true;
 
+    fn is_destructive(&self) -> bool {
+        self.purge
+    }
+
     fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
         things::list(self, common, (detail == Detail::All).then_some(files), to);
     }

@@ -193,6 +193,10 @@ impl Provider for Manager {
 impl Behaviour for Package {
     const ENSURE_OF_ALL: Option<&'static str> = Some("latest");
 
+    fn is_destructive(&self) -> bool {
+        self.ensure.removes() || self.autoremove
+    }
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         let name = &*common.name;
         if name != ALL {

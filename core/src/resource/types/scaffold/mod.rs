@@ -105,6 +105,10 @@ keywords! {
 impl Behaviour for Scaffold {
     const PASSES_FOR_FILE: bool = true;
 
+    fn is_destructive(&self) -> bool {
+        self.purge || !self.post.is_empty()
+    }
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, &path_key(&common.name), to);
     }

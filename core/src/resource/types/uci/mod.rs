@@ -142,6 +142,10 @@ impl Behaviour for Uci {
     // Read ahead, because a new section is inserted before those that later resources declare.
     const READS_AHEAD: bool = true;
 
+    fn is_destructive(&self) -> bool {
+        self.purge
+    }
+
     fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, &common.name, detail, to);
     }

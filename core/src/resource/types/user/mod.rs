@@ -166,6 +166,10 @@ pub struct State {
 impl Behaviour for User {
     const HAS_HOME: bool = true;
 
+    fn is_destructive(&self) -> bool {
+        self.only_keys || self.only_groups
+    }
+
     fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, &common.name, detail, to);
     }

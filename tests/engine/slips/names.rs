@@ -1,0 +1,173 @@
+//! Names that are missing or null.
+
+use ccm_core::host::memory::Reply;
+
+use super::site::{Site, site};
+
+const REMOVAL: &str = "- file: {name: /db, ensure: absent, control: {unless: CONDITION}}";
+
+fn removal_unless(condition: &str) -> Site {
+    site(&REMOVAL.replace("CONDITION", &format!("\"{condition}\""))).file("/db", "rows")
+}
+
+pub(super) fn printing(text: &str) -> Site {
+    site(&format!("- file: {{name: /a, content: \"{text}\"}}"))
+}
+
+pub(super) fn jet(template: &str) -> Site {
+    printing("{{ jet('a.jet') }}").file("a.jet", template)
+}
+
+pub(super) fn role(resources: &str) -> String {
+    let lines: String = resources.lines().map(|it| format!("    {it}\n")).collect();
+    format!("ccm:\n  resources:\n{lines}")
+}
+
+#[test]
+fn a_misspelt_name_stops_the_run() {
+    let guarded = removal_unless("Data.keep_dbb").with("data: {keep_db: true}");
+    guarded
+        .stops("did you mean Data.keep_db?")
+        .has("/db", "rows");
+    guarded.allowing("missing-name").runs().lacks("/db");
+    let default = printing("{{ Data.vlan ?? 1 }}").with("data: {lan: 2}");
+    default.stops("Data.vlan");
+    default.allowing("missing-name").runs().has("/a", "1");
+    let both = printing("{{ Data.vlan ?? 1 }} {{ Data.lan }}").with("data: {lan: 2}");
+    both.runs().has("/a", "1 2");
+}
+
+#[test]
+fn a_misspelt_name_that_cannot_be_printed_stops_the_run() {
+    let data = "data: {port: 80}";
+    printing("={{ Data.prot }}").with(data).stops("Data.prot");
+    let template = printing("{{ template('a.templ') }}").file("a.templ", "={{ Data.prot }}");
+    template.with(data).stops("Data.prot");
+    let named = role("- file: {name: '/a{{ Data.prot }}', content: x}");
+    let parent = site("- apply: {name: role.yaml}");
+    let parent = parent.file("role.yaml", &format!("{data}\n{named}"));
+    parent.stops("Data.prot");
+}
+
+#[test]
+fn a_misspelt_fact_fails_only_its_resource() {
+    let fact = printing("{{ Facts.rakc ?? 1 }}").facts(r#"{"rack": 7}"#);
+    fact.fails("Facts.rakc").lacks("/a");
+}
+
+#[test]
+fn another_word_among_the_facts_is_not_similar() {
+    let facts = r#"{"lan": 1, "http_port": 80}"#;
+    let text = "{{ Facts.wan ?? 2 }} {{ Facts.https_port ?? 443 }}";
+    printing(text).facts(facts).runs().has("/a", "2 443");
+}
+
+#[test]
+fn a_key_of_another_override_fails_only_its_resource() {
+    let data = "hierarchy: {order: ['{{ Facts.unit }}']}\ndata: {lan: a}\n\
+                overrides: {gate: {wan: b}}";
+    let on_other = |site: Site| site.with(data).facts(r#"{"unit": "other"}"#);
+    on_other(jet("[[ Data.wan ]]")).fails("Data.wan");
+    on_other(printing("={{ Data.wan }}")).fails("Data.wan");
+    on_other(printing("{{ Data.wan ?? 1 }}")).runs();
+}
+
+#[test]
+fn jet_prints_no_missing_name() {
+    let wrong = jet("allow [[ Data.network ]];").with("data: {port: 1}");
+    wrong.stops("Data.network");
+    wrong.allowing("missing-name").runs().has("/a", "allow ;");
+    let fact = jet("[[ Facts.unit ]]").facts(r#"{"os": "linux"}"#);
+    fact.fails("Facts.unit");
+}
+
+#[test]
+fn jet_may_print_a_field_that_other_entries_have() {
+    let template = "[[ range _, h := Data.hosts ]][[ h.name ]][[ h.note ]] [[ end ]]";
+    let with = |hosts: &str| jet(template).with(&format!("data: {{hosts: {hosts}}}"));
+    let some = with("[{name: a}, {name: b, note: '!'}]");
+    some.warns("h.note").has("/a", "a b! ");
+    with("[{name: a}, {name: b}]").stops("h.note");
+    let each = "- file: {name: '/{{ Item.name }}', content: \"{{ jet('a.jet') }}\", \
+                each: [{name: a}, {name: b, note: x}]}";
+    site(each)
+        .file("a.jet", "[[ Item.note ]]")
+        .warns("Item.note");
+}
+
+#[test]
+fn a_missing_name_that_is_printed_fails_its_resource() {
+    let with = |text| printing(text).with("data: {port: 1}");
+    with("{{ upper(string(Data.zone)) }}").fails("Data.zone");
+    with("home={{ Environ.CCM_UNSET }}").fails("CCM_UNSET");
+    with("home={{ Environ.CCM_UNSET ?? '' }}").runs();
+    with("{{ Data.zone == 'a' ? 'x' : 'y' }}").warns("Data.zone");
+    with("{{ Data.debug ? 'x' : 'y' }}").warns("Data.debug");
+}
+
+#[test]
+fn a_missing_name_lets_no_removal_or_command_run() {
+    let data = "data: {port: 1}";
+    let removal = removal_unless("Data.keep").with(data);
+    removal.fails("Data.keep").has("/db", "rows");
+    removal.fails_the_check("Data.keep");
+    let default = removal_unless("Data.keep ?? false");
+    default.with(data).runs().lacks("/db");
+    let command = |word: &str| {
+        let text = format!("- exec: {{name: /bin/wipe, control: {{{word}: Data.keep}}}}");
+        (site(&text).with(data)).on(|host| host.with_command("/bin/wipe", Reply::exits(0)))
+    };
+    command("unless").fails("Data.keep");
+    command("if").warns("Data.keep");
+    let state = "- file: {name: /db, ensure: \"{{ Data.keep ? 'present' : 'absent' }}\"}";
+    let computed = site(state).with(data).file("/db", "rows");
+    computed.fails("Data.keep").has("/db", "rows");
+    let purge = "- file: {name: /d, ensure: directory, source: d, recurse: true, purge: true, \
+                 control: {unless: Data.keep}}";
+    site(purge).with(data).file("d/a", "x").fails("Data.keep");
+}
+
+#[test]
+fn a_missing_switch_only_warns_unless_the_manifest_is_strict() {
+    for control in [
+        "control: {unless: Data.maintenance}",
+        "control: {unless: Item.maintenance}, each: [{name: a}]",
+    ] {
+        let site = site(&format!("- file: {{name: /a, content: x, {control}}}"));
+        let site = site.with("data: {port: 1}");
+        site.warns("maintenance").has("/a", "x");
+        site.passes_the_check();
+        site.strict().stops("maintenance");
+    }
+}
+
+#[test]
+fn a_misspelt_field_of_an_entry_stops_the_run() {
+    let each = "- file: {name: /a, content: x, each: [{disabled: true}], \
+                control: {unless: Item.disabeld}}";
+    site(each).stops("Item.disabeld");
+}
+
+#[test]
+fn a_role_that_a_missing_name_lets_run_removes_nothing() {
+    let roles = "- apply: {name: outer.yaml, control: {unless: Data.keep}}\n\
+                 - apply: {name: other.yaml}";
+    let inner = role("- file: {name: /db, ensure: absent}\n- file: {name: /a, content: x}");
+    let site = (site(roles).with("data: {port: 1}"))
+        .file("outer.yaml", &role("- apply: {name: inner.yaml}"))
+        .file("inner.yaml", &inner)
+        .file("other.yaml", &role("- file: {name: /old, ensure: absent}"))
+        .file("/db", "rows")
+        .file("/old", "x");
+    let outcome = site.fails("Data.keep");
+    outcome.has("/db", "rows").has("/a", "x").lacks("/old");
+    site.fails_the_check("Data.keep");
+    site.allowing("missing-name").runs().lacks("/db");
+}
+
+#[test]
+fn a_lookup_needs_its_variable() {
+    let wrong = printing("{{ lookup('port', 80) }}").with("data: {port: 1}");
+    wrong.stops("lookup never finds port");
+    wrong.allowing("missing-name").runs().has("/a", "80");
+}

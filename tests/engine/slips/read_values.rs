@@ -1,0 +1,155 @@
+//! Values that code prints or compares in a way that its author has hardly meant.
+
+use ccm_core::host::memory::Reply;
+
+use super::names::{jet, printing, role};
+use super::site::{Site, site};
+
+const FACTS: &str = r#"{"peers": ["a", "b"], "tls": "true", "release": "4.19",
+    "network": {"default_ipv4": ""},
+    "host": {"info": {"platform": "debian", "platformFamily": "debian",
+        "platformVersion": "12.11", "packageArch": "amd64", "kernelArch": "x86_64"}}}"#;
+
+fn only_if(condition: &str) -> Site {
+    let text = format!("- file: {{name: /a, content: x, control: {{if: \"{condition}\"}}}}");
+    site(&text).facts(FACTS)
+}
+
+#[test]
+fn no_is_not_a_condition() {
+    let data = "data: {root: 'no'}";
+    let wrong = jet("[[ if Data.root ]]yes[[ end ]]").with(data);
+    wrong.stops("are strings");
+    wrong.allowing("text-condition").runs().has("/a", "yes");
+    let printed = jet("[[ if Data.root ]]Root [[ Data.root ]][[ end ]]").with(data);
+    printed.warns("are strings").has("/a", "Root no");
+    printed.strict().warns("are strings");
+}
+
+#[test]
+fn a_text_is_not_compared_with_a_boolean() {
+    let data = "data: {tls: 'true'}";
+    only_if("Data.tls == true").with(data).stops("never equal");
+    let both = only_if("Facts.release != '' && Data.tls == true");
+    both.with(data).stops("never equal");
+    only_if("Facts.tls == true").fails("never equal");
+    only_if("Data.tls == 'true'").with(data).runs();
+}
+
+#[test]
+fn a_list_or_map_is_not_printed() {
+    let with = |value: &str| printing("={{ Data.x }}").with(&format!("data: {{x: {value}}}"));
+    with("[a, b]").stops("is a list");
+    with("[22, 80]").stops("is a list");
+    with("[22]").runs().has("/a", "=[22]");
+    with("[a, b]").allowing("printed-list").runs();
+    with("[1, null]").allowing("printed-list").stops("<nil>");
+    with("{a: b}").stops("is a map");
+    with("{a: b}").allowing("printed-map").runs();
+}
+
+#[test]
+fn a_value_of_the_machine_fails_only_its_resource() {
+    let data = "data: {built: '{{ Facts.peers }}', both: {own: [a, b], far: '{{ Facts.peers }}'}}";
+    let with = |site: Site| site.with(data).facts(FACTS);
+    let inner = role("- file: {name: /a, content: '={{ Data.x }}'}");
+    let passing = |code: &str| {
+        let apply = format!("- apply: {{name: role.yaml, data: {{x: '{{{{ {code} }}}}'}}}}");
+        site(&apply).file("role.yaml", &inner)
+    };
+    let each = |code: &str| {
+        let each = format!("each: '{{{{ [{code}] }}}}'");
+        site(&format!(
+            "- file: {{name: /a, content: '={{{{ Item }}}}', {each}}}"
+        ))
+    };
+    let variable = |code: &str| jet(&format!("[[ Facts.release ]][[ x := {code} ]][[ x ]]"));
+    let direct = |code: &str| printing(&format!("{{{{ Facts.release }}}} {{{{ {code} }}}}"));
+    let all: [&dyn Fn(&str) -> Site; 4] = [&direct, &variable, &each, &passing];
+    for reading in all {
+        for code in ["Facts.peers", "Data.built", "Data.both.far"] {
+            with(reading(code)).fails("is a list").lacks("/a");
+        }
+        with(reading("Data.both.own")).stops("is a list");
+    }
+}
+
+#[test]
+fn a_map_is_not_sorted() {
+    let with = |code: &str| printing(code).with("data: {x: {a: 1}}");
+    let wrong = with("={{ join(sort(Data.x), ' ') }}");
+    wrong.stops("sort() of a map");
+    wrong.allowing("sorted-map").runs().has("/a", "=");
+    with("={{ join(keys(Data.x), ' ') }}").runs();
+}
+
+#[test]
+fn an_empty_address_is_not_printed() {
+    let wrong = printing("{{ Facts.network.default_ipv4 }}:22").facts(FACTS);
+    wrong.fails("no default route").lacks("/a");
+    wrong.allowing("empty-address").runs().has("/a", ":22");
+}
+
+#[test]
+fn a_final_nul_counts_where_it_changes_the_result() {
+    let on_board =
+        |site: Site| site.on(|host| host.with_command("/bin/model", Reply::says("Board 4\0")));
+    let printed = on_board(printing("{{ output(['/bin/model']) }}"));
+    printed.fails("NUL byte").lacks("/a");
+    printed.allowing("final-nul").runs();
+    let testing = |test: &str| on_board(only_if(&format!("output(['/bin/model']) {test}")));
+    for test in ["== 'Board 4'", "in ['Board 4']", "endsWith '4'"] {
+        testing(test).fails("NUL byte");
+    }
+    testing("contains 'Board'").runs().has("/a", "x");
+    testing("== 'Board 5'").runs();
+}
+
+#[test]
+fn another_word_for_a_fact_counts_if_it_is_compared() {
+    for test in [
+        "platformVersion == '12'",
+        "platform == 'Debian'",
+        "packageArch in ['x86_64', 'i686']",
+    ] {
+        let wrong = only_if(&format!("Facts.host.info.{test}"));
+        wrong.fails("[fact-value]");
+        wrong.allowing("fact-value").runs().lacks("/a");
+    }
+    let in_jet = jet("[[ if Facts.host.info.platformVersion == \"12\" ]]x[[ end ]]");
+    in_jet.facts(FACTS).fails("[fact-value]");
+    only_if("Facts.host.info.platform == 'rocky' && Facts.host.info.packageArch == 'x86_64'")
+        .runs();
+}
+
+#[test]
+fn a_comparison_with_a_wrong_answer_fails_its_resource() {
+    let line = only_if("file('/mode') == 'on'").file("/mode", "on\n");
+    line.fails("final line break");
+    line.allowing("final-line-break").runs();
+    let order = only_if("Facts.release >= '4.8'");
+    order.fails("letter by letter");
+    order.allowing("text-order").runs();
+    let missing = only_if("Data.domain != ''").with("data: {port: 1}");
+    missing.fails("[missing-text]");
+    missing.allowing("missing-text").runs().has("/a", "x");
+}
+
+#[test]
+fn a_quoted_variable_stops_the_run_although_its_resource_is_skipped() {
+    let wrong = only_if("Facts.release == '{{ Data.release }}'").with("data: {release: a}");
+    wrong.stops("between quotes");
+    wrong.allowing("quoted-variable").runs().lacks("/a");
+}
+
+#[test]
+fn a_mistyped_question_fails_its_resource() {
+    let joined = only_if("succeeds(['id -u', 'ann'])");
+    joined.fails("its own item");
+    joined.allowing("joined-words").runs();
+    let star = only_if("fileExists('/*.pem')");
+    star.warns("literally");
+    let star = star.file("/a.pem", "x");
+    star.fails("literally");
+    star.allowing("literal-wildcard").runs().lacks("/a");
+}
