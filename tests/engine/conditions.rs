@@ -130,7 +130,7 @@ fn a_refused_condition_names_its_fix() {
 }
 
 #[test]
-fn a_condition_with_the_wrong_answer_warns() {
+fn a_condition_with_the_wrong_answer_fails() {
     for (condition, warning) in [
         ("'{{ Data.disk }}' == 'sda'", "not filled in"),
         ("fileExists('/{{ disk }}')", "not filled in"),
@@ -153,7 +153,7 @@ fn a_condition_with_the_wrong_answer_warns() {
     ] {
         let (outcome, notes) = under(condition);
         assert!(
-            outcome == "skipped" && notes.contains(warning),
+            outcome == "failed" && notes.contains(warning),
             "{condition}: {notes}"
         );
     }
@@ -186,7 +186,7 @@ fn the_nearest_right_conditions_hold_without_a_word() {
 }
 
 #[test]
-fn the_content_of_a_file_gets_the_same_warnings() {
+fn the_content_of_a_file_fails_in_the_same_way() {
     for (code, warning) in [
         ("fileExists('/{{ disk }}') ? 'a' : 'b'", "not filled in"),
         (
@@ -199,7 +199,7 @@ fn the_content_of_a_file_gets_the_same_warnings() {
             "",
         );
         assert!(
-            outcome == "changed" && notes.contains(warning),
+            outcome == "failed" && notes.contains(warning),
             "{code}: {notes}"
         );
     }
