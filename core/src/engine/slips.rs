@@ -98,7 +98,8 @@ pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
 }
 
 /// As [`control::is_managed`], for a resource whose slips will be reported. The missing names that
-/// have let its roles run are slips of a command or a removal too.
+/// have let its roles run, and the slips that have shaped a printed list of resources, are slips of
+/// a command or a removal too.
 pub(super) fn is_managed(resource: &Planned, env: &Env<'_>, host: &dyn Host) -> Evaluated<bool> {
     let (world, mut control) = (env.world(), control::is_managed(&resource.common, env));
     let runs = matches!(control.result, Ok(true));
@@ -118,6 +119,8 @@ pub(super) fn is_managed(resource: &Planned, env: &Env<'_>, host: &dyn Host) -> 
     for caller in core::iter::successors(world.slips.caller.as_ref(), |it| it.caller.as_ref()) {
         inherited.extend(caller.of_role.borrow().iter().map(Slip::copy));
     }
+    let of_list = world.slips.of_list.borrow();
+    inherited.extend(of_list.iter().map(|(slip, _)| slip.copy()));
     if !runs || (inherited.is_empty() && own().next().is_none()) {
         return control;
     }

@@ -15,6 +15,7 @@ mod built;
 mod document;
 mod given;
 mod handover;
+mod list_slips;
 mod mistakes;
 mod needs;
 mod overlay;
@@ -254,11 +255,10 @@ fn printed(
     let bytes = inputs.host.read(&path, JET_FILE)?;
     let text = String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{path} is not UTF-8 text")))?;
-    let printed = env.jet_text(
-        &Source::new(path.as_str(), text),
-        &Delimiters::default(),
-        &Fuel::new(),
-    )?;
+    let template = Source::new(path.as_str(), text);
+    let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
+    let (printed, slips) = env.world().slips.of_part(render)?;
+    list_slips::assign(slips, &template, &printed, env, inputs.host);
     let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
     warnings.extend(document.ignored());

@@ -118,6 +118,8 @@ pub(crate) struct Slips {
     pub(crate) origins: Origins,
     /// The missing names that have let the manifest's current `apply` run.
     pub(crate) of_role: RefCell<Vec<Slip>>,
+    /// The slips of a `resources_jet_file` that no resource has taken, with their printed offsets.
+    pub(crate) of_list: RefCell<Vec<(Slip, Vec<u32>)>>,
     /// The suspect values of `shared_data`, if the manifest's data has any.
     pub(crate) watch: OnceCell<Watch>,
     /// Whether the reads of these values are ignored for now.

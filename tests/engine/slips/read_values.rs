@@ -153,3 +153,20 @@ fn a_mistyped_question_fails_its_resource() {
     star.fails("literally");
     star.allowing("literal-wildcard").runs().lacks("/a");
 }
+
+#[test]
+fn a_printed_list_of_resources_fails_only_what_a_fact_has_spoilt() {
+    let listing = |list: &str| {
+        let site = site("- apply: {name: role.yaml}").facts(FACTS);
+        let site = site.file("role.yaml", "ccm: {resources_jet_file: list.jet}");
+        let uplink = "- file:\n    name: /b\n    content: dhcp\n";
+        site.file("list.jet", &[uplink, list].concat())
+    };
+    let address = "- file:\n    name: /a\n    content: to [[ Facts.network.default_ipv4 ]]\n";
+    let outcome = listing(address).fails("no default route");
+    outcome.lacks("/a").has("/b", "dhcp");
+    let removal = "[[ if Facts.host.info.platformVersion != \"12\" ]]\n\
+                   - file: {name: /db, ensure: absent}\n[[ end ]]";
+    let outcome = listing(removal).file("/db", "rows").fails("[fact-value]");
+    outcome.has("/db", "rows").has("/b", "dhcp");
+}
