@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::span::Site;
 use crate::value::{Map, Text, Value};
 
@@ -126,12 +126,8 @@ pub enum Notice<'a> {
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
     Needed,
-    /// Code that `strict` does not refuse, with the text and the name of the warning.
-    Plain(&'static str, Lint),
-    /// Code that right templates have too, with the text of the warning.
-    Warning(&'static str),
-    /// Code with evidence of a slip, with the text of the warning.
-    Mistake(&'static str),
+    /// Any other slip, with its text and its name. The severity is the most that it may fail.
+    Slip(&'static str, Lint, Severity),
 }
 
 /// What code does with a value that may be absent.

@@ -206,12 +206,9 @@ fn the_content_of_a_file_fails_in_the_same_way() {
 }
 
 #[test]
-fn a_comment_that_jet_misreads_warns() {
+fn a_comment_that_may_be_meant_does_not_fail() {
     for (template, warning) in [
-        ("[[ 1 ]]\n{*port = 1*}\n", "this comment is written"),
         ("{# note #}\n[[ 1 ]]", "copies {# #}"),
-        ("echo ${*} ${f%.*} [[ 1 ]]", "drops all from here"),
-        ("{* note *}\n#!/bin/sh", "above #!"),
         ("{*port = 1*}\n[[ 1 ]]\n{* port = 2 *}", ""),
         ("[[ \"${*}\" ]] rm [[ 1 ]]{*,.*} ${#list}", ""),
         ("{*.conf*} server {# main [[ 1 ]]{*~,#*}", ""),

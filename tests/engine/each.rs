@@ -130,8 +130,7 @@ fn too_many_resources_are_counted_before_they_are_read() {
 
 #[test]
 fn a_warning_is_given_once_for_all_entries() {
-    let exec =
-        r#"exec: {each: [a, b, c], name: x, command: "/bin/true {{ Item }", refreshonly: true}"#;
+    let exec = r#"exec: {each: [a, b, c], name: x, command: “/bin/true”, refreshonly: true}"#;
     let told = run(&manifest("", &[exec]), &mut machine());
     assert_eq!(told.notes.len(), 2, "{:?}", told.notes);
     assert!(told.notes[1].contains("the same name"));

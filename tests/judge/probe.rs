@@ -212,7 +212,7 @@ impl Functions for Recorder<'_> {
     }
 
     fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
-        if let Notice::Plain(text, ..) | Notice::Warning(text) | Notice::Mistake(text) = notice {
+        if let Notice::Slip(text, ..) = notice {
             self.warnings
                 .borrow_mut()
                 .insert((site.position().line, text));

@@ -250,9 +250,13 @@ impl Warnings {
 /// Warns if `each` entries produce resources with the same name. This is allowed for resources that
 /// edit part of a file, and for `apply`.
 fn same_names(resources: &[Planned]) -> Option<Error> {
-    let [first, second, ..] = resources else {
-        return None;
-    };
+    let (first, later) = resources.split_first()?;
+    let entry = first.common.entry.as_ref()?;
+    // A joined list may repeat an entry, which then has the same name with any template.
+    let is_repeat = |other: &Entry| other.item() == entry.item() && other.key().as_text().is_none();
+    let second = later
+        .iter()
+        .find(|it| !it.common.entry.as_deref().is_some_and(is_repeat))?;
     let (one, other) = (&first.common, &second.common);
     let is_same = one.name == other.name && one.alias == other.alias;
     if !is_same || first.is_part() || first.kind.name == "apply" {

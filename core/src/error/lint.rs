@@ -61,6 +61,7 @@ lints! {
     EmptyAddress "empty-address" FailsResource,
     EmptyLookup "empty-lookup" Warning,
     EnvReference "env-reference" Warning,
+    EvaluatedText "evaluated-text" FailsRun,
     ExpressionInKey "expression-in-key" Warning,
     FactValue "fact-value" FailsResource,
     FinalLineBreak "final-line-break" FailsResource,
@@ -68,8 +69,9 @@ lints! {
     ForceFalse "force-false" FailsRun,
     ForeignHome "foreign-home" Warning,
     HalfDelimiter "half-delimiter" Warning,
-    JetComment "jet-comment" Warning,
-    JinjaText "jinja-text" Warning,
+    JetComment "jet-comment" FailsRun,
+    JetNumber "jet-number" FailsRun,
+    JinjaText "jinja-text" FailsRun,
     JoinedWords "joined-words" FailsResource,
     KeptFromRole "kept-from-role" Warning,
     LateChange "late-change" Warning,
@@ -86,6 +88,7 @@ lints! {
     PlaceholderFile "placeholder-file" Warning,
     PrintedList "printed-list" FailsRun,
     PrintedMap "printed-map" FailsRun,
+    PrintfMismatch "printf-mismatch" FailsRun,
     ProgramOutput "program-output" Warning,
     QuotedVariable "quoted-variable" FailsRun,
     RoleResetsValue "role-resets-value" Warning,
@@ -97,7 +100,8 @@ lints! {
     SshdFirstValue "sshd-first-value" Warning,
     TextCondition "text-condition" FailsRun,
     TextOrder "text-order" FailsResource,
-    UnclosedExpression "unclosed-expression" Warning,
+    UnclosedExpression "unclosed-expression" FailsRun,
+    UnevaluatedText "unevaluated-text" FailsRun,
     UnknownWarning "unknown-warning" Warning,
     UnloadedFile "unloaded-file" Warning,
     UnmarkedReboot "unmarked-reboot" Warning,
@@ -120,7 +124,7 @@ impl Lint {
     }
 
     /// The usual severity. A check may choose another one, by the evidence that it has.
-    pub(super) fn severity(self) -> Severity {
+    pub(crate) fn severity(self) -> Severity {
         SEVERITIES[self as usize]
     }
 }

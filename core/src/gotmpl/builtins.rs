@@ -100,8 +100,14 @@ impl Builtin {
         }
     }
 
-    /// Calls the function. The number of arguments has been checked.
-    pub(super) fn apply<'a>(self, arguments: &[Val<'a>], fuel: &Fuel) -> Result<Val<'a>> {
+    /// Calls the function. The number of arguments has been checked. `has_mark` is set if `printf`
+    /// writes an error into its result.
+    pub(super) fn apply<'a>(
+        self,
+        arguments: &[Val<'a>],
+        has_mark: &mut bool,
+        fuel: &Fuel,
+    ) -> Result<Val<'a>> {
         let (first, rest) = arguments.split_first().unwrap_or((&Val::Absent, &[]));
         let second = rest.first().unwrap_or(&Val::Absent);
         let text = |bytes: Vec<u8>| {
@@ -135,7 +141,11 @@ impl Builtin {
             Self::Print => text(printf::sprint(arguments, fuel)?),
             Self::Println => text(printf::sprintln(arguments, fuel)?),
             Self::Printf => match first {
-                Val::Text(format) => text(printf::sprintf(format.as_slice(), rest, fuel)?),
+                Val::Text(format) => {
+                    let bytes;
+                    (bytes, *has_mark) = printf::sprintf(format.as_slice(), rest, fuel)?;
+                    text(bytes)
+                }
                 Val::Absent | Val::Nil => nil("printf needs text as its format, not nil"),
                 other => wrong(&format!(
                     "printf needs text as its format, not {}",

@@ -51,7 +51,7 @@ mod val;
 /// Go's `Sprintf`, for the other languages.
 pub(crate) fn sprintf(format: &str, values: &[Value], fuel: &Fuel) -> Result<Value> {
     let values: Vec<val::Val<'_>> = values.iter().map(val::Val::from).collect_small();
-    let bytes = printf::sprintf(format.as_bytes(), &values, fuel)?;
+    let (bytes, _) = printf::sprintf(format.as_bytes(), &values, fuel)?;
     Ok(Value::text(String::from_utf8_lossy(&bytes)))
 }
 

@@ -32,7 +32,8 @@ impl Resolved {
                 outer
             };
             let warning = argument_warning(outer, TextKind::Other, part.site());
-            self.warnings.push(warning);
+            self.warnings
+                .push(warning.with_severity(Severity::FailsCheck));
         }
         for item in part.items().unwrap_or_default() {
             self.warn_of_values(item, has_data);

@@ -72,10 +72,9 @@ impl<'t> Runtime<'t> {
 
     pub(super) fn run(mut self) -> Result<String> {
         let template = self.template;
-        if let Some((notice, span)) = template.parsed.in_braces {
+        for &(notice, span) in &template.parsed.slips {
             self.notice(notice, span)?;
         }
-        self.notice_half_action()?;
         self.list(&template.parsed.root)?;
         self.out.finish()
     }
@@ -310,6 +309,9 @@ impl<'t> Runtime<'t> {
         };
         let (mut value, mut code) = (None, first.span);
         if let Some(input) = &pipe.input {
+            if matches!(input.kind, ExprKind::Binary(..) | ExprKind::Not(_)) {
+                self.notice_shell_test(input)?;
+            }
             value = Some(self.eval(input)?);
         }
         for (at, stage) in pipe.stages.iter().enumerate() {

@@ -1,14 +1,14 @@
-//! Finds valid code that means something else in jet than in Jinja.
+//! Finds valid code that means something else in jet than in Jinja or in bash.
 
 use alloc::format;
 use alloc::vec::Vec;
 
 use super::Delimiters;
-use super::ast::{Expr, ExprKind, Set};
+use super::ast::{Expr, ExprKind, Operator, Set};
 use super::lexer::{Token, TokenKind};
 use super::render::Runtime;
 use super::value::Val;
-use crate::error::{Lint, Result};
+use crate::error::{Lint, Result, Severity};
 use crate::names::{ITEM, KEY, Notice};
 use crate::span::Span;
 use crate::text::scan::is_word;
@@ -19,8 +19,9 @@ use crate::value::Value;
 pub(super) struct Braces {
     /// The declarations of the variables that are visible at the parser's position.
     pub(super) variables: Vec<Span>,
-    found: Option<Span>,
-    pub(super) half_action: Option<Span>,
+    /// The first place in braces of each variable.
+    found: Vec<Span>,
+    half_action: Option<Span>,
 }
 
 impl Braces {
@@ -31,15 +32,18 @@ impl Braces {
             self.half_action = self.find_half_action(source, span, delimiters);
         }
         let mut rest = span.of(source);
-        while self.found.is_none()
+        while self.found.len() < MOST_VARIABLES
             && let Some((before, after)) = rest.split_once("{{")
         {
             rest = after.trim_start_matches(['-', ' ']);
             let name = first_word(rest);
             // `${{ name }}` belongs to GitHub's workflows.
-            if !before.ends_with('$') && self.is_variable(source, name) {
+            if !before.ends_with('$')
+                && self.is_variable(source, name)
+                && !self.found.iter().any(|known| known.of(source) == name)
+            {
                 let start = span.end as usize - rest.len();
-                self.found = Some(Span::new(start, start + name.len()));
+                self.found.push(Span::new(start, start + name.len()));
             }
         }
     }
@@ -78,32 +82,67 @@ impl Braces {
         }
     }
 
-    /// The warning for what was found. It is a mistake if no action reads the variable.
-    pub(super) fn notice(&self, source: &str, tokens: &[Token]) -> Option<(Notice<'static>, Span)> {
-        let span = self.found?;
-        let name = span.of(source);
-        // The output may be a Jinja template with a variable of the same name.
-        if ["for", "set"]
-            .iter()
-            .any(|word| source.contains(&*format!("{{% {word} {name} ")))
-        {
-            return None;
-        }
-        let text = "a variable of jet between {{ and }} is treated as plain text: write [[ name ]]; \
-            to keep the braces, write [[ `{{ name }}` ]]";
-        let is_read = tokens
-            .iter()
-            .filter(|token| token.span.of(source) == name)
-            .count()
-            > 1;
-        Some((
-            if is_read {
-                Notice::Warning(text)
+    /// The slips of a whole template, which do not depend on its values.
+    pub(super) fn slips(&self, source: &str, tokens: &[Token]) -> Vec<(Notice<'static>, Span)> {
+        let mut slips = Vec::new();
+        let mut add =
+            |text, lint, ceiling, span| slips.push((Notice::Slip(text, lint, ceiling), span));
+        for &span in &self.found {
+            let name = span.of(source);
+            // The output may be a Jinja template with a variable of the same name.
+            let is_declared = |word: &&str| source.contains(&*format!("{{% {word} {name} "));
+            if ["for", "set"].iter().any(is_declared) {
+                continue;
+            }
+            // The author knows how to print it, so the braces may be for a program such as Grafana.
+            let ceiling = if is_printed(name, source, tokens) {
+                Severity::Warning
             } else {
-                Notice::Mistake(text)
-            },
-            span,
-        ))
+                Severity::FailsRun
+            };
+            add(IN_BRACES, Lint::UnevaluatedText, ceiling, span);
+        }
+        if let Some(span) = self.half_action {
+            add(HALF_ACTION, Lint::HalfDelimiter, Severity::Warning, span);
+        }
+        let is_include = |token: &&Token| {
+            token.kind == TokenKind::Identifier && token.span.of(source) == "includeIfExists"
+        };
+        if let Some(token) = tokens.iter().find(is_include) {
+            add(
+                NO_INCLUDE,
+                Lint::UnevaluatedText,
+                Severity::Warning,
+                token.span,
+            );
+        }
+        slips
+    }
+}
+
+/// Whether an action that prints something reads the variable `name`.
+fn is_printed(name: &str, source: &str, tokens: &[Token]) -> bool {
+    let is_silent = |token: &Token| {
+        matches!(
+            token.kind,
+            TokenKind::Keyword("if" | "range" | "block" | "catch")
+                | TokenKind::Operator(":=" | "=")
+        )
+    };
+    let is_name =
+        |token: &Token| token.kind == TokenKind::Identifier && token.span.of(source) == name;
+    tokens
+        .split(|token| token.kind == TokenKind::LeftDelimiter)
+        .any(|action| action.iter().any(is_name) && !action.iter().any(is_silent))
+}
+
+/// Whether an expression has only literals. The height of expressions bounds the recursion.
+fn is_constant(expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::Bool(_) | ExprKind::Number(_) | ExprKind::Text(_) => true,
+        ExprKind::Not(of) | ExprKind::Sign { of, .. } => is_constant(of),
+        ExprKind::Binary(_, left, right) => is_constant(left) && is_constant(right),
+        _ => false,
     }
 }
 
@@ -155,18 +194,22 @@ pub(super) fn is_used_as_entry(source: &str, variable: Span, body: &[Token]) -> 
 }
 
 impl Runtime<'_> {
-    /// Warns of an action that has only half of its left delimiter.
+    /// Reports a test of bash, such as `[[ "$1" == "start" ]]`, if the operation `printed` is one.
     #[inline(never)]
-    pub(super) fn notice_half_action(&self) -> Result<()> {
-        let text = "a variable after half a delimiter is treated as plain text: complete the \
-            delimiter, as in [[ name ]]; to keep the text, write [[ `TEXT` ]]";
-        let found = self.template.parsed.half_action;
-        found.map_or(Ok(()), |span| {
-            self.notice(Notice::Plain(text, Lint::HalfDelimiter), span)
-        })
+    pub(super) fn notice_shell_test(&self, printed: &Expr) -> Result<()> {
+        use Operator::{Add, Divide, Multiply, Remainder, Subtract};
+        let is_sum = matches!(
+            printed.kind,
+            ExprKind::Binary(Add | Subtract | Multiply | Divide | Remainder, ..)
+        );
+        if is_sum || !is_constant(printed) || self.template.delimiters.pair().0 != "[[" {
+            return Ok(());
+        }
+        let notice = Notice::Slip(SHELL_TEST, Lint::EvaluatedText, Severity::FailsRun);
+        self.notice(notice, printed.span)
     }
 
-    /// Warns if a loop takes the index of a list for its entry.
+    /// Reports a loop that takes the index of a list for its entry.
     #[inline(never)]
     pub(super) fn notice_index(&self, set: Option<&Set>, over: &Val, span: Span) -> Result<()> {
         let is_list = matches!(
@@ -181,10 +224,13 @@ impl Runtime<'_> {
         }
         let text = "the only variable of a range is the index 0, 1, …: for the entries write \
             range _, x := list; for the index write range i, _ := list";
-        self.notice(Notice::Warning(text), span)
+        self.notice(
+            Notice::Slip(text, Lint::JetNumber, Severity::FailsRun),
+            span,
+        )
     }
 
-    /// Warns if `expr`, which is in a place for text, is a character such as `'y'`.
+    /// Reports `expr`, which is in a place for text, if it is a character such as `'y'`.
     #[inline(never)]
     pub(super) fn notice_character(&self, expr: &Expr) -> Result<()> {
         if !matches!(expr.kind, ExprKind::Number(_))
@@ -193,9 +239,22 @@ impl Runtime<'_> {
             return Ok(());
         }
         let text = "in jet, single quotes give the number of a character: write double quotes, or the number";
-        self.notice(Notice::Mistake(text), expr.span)
+        self.notice(
+            Notice::Slip(text, Lint::JetNumber, Severity::FailsRun),
+            expr.span,
+        )
     }
 }
+
+const IN_BRACES: &str = "a variable of jet between {{ and }} is treated as plain text: write \
+    [[ name ]]; to keep the braces, write [[ `{{ name }}` ]]";
+const HALF_ACTION: &str = "a variable after half a delimiter is treated as plain text: complete the \
+    delimiter, as in [[ name ]]; to keep the text, write [[ `TEXT` ]]";
+const NO_INCLUDE: &str = "includeIfExists never finds a template: test with fileExists(), and call \
+    template() or render()";
+const SHELL_TEST: &str = "jet evaluates this test of literals, and prints true or false; if [[ is \
+    meant as text, write [[ \"[[\" ]], or choose other delimiters: jet(\"NAME.jet\", \"<%\", \"%>\"), \
+    or left_delimiter of a scaffold";
 
 /// The maximum number of variables that are compared with a name in braces.
 const MOST_VARIABLES: usize = 32;

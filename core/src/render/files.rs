@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use super::functions::{Offered, text};
-use super::{Env, quoted_code, sprig};
+use super::{Env, copied_code, quoted_code, sprig, text_of};
 use crate::collect::ExtendSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::gotmpl;
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature};
@@ -86,6 +86,19 @@ impl<'a> FileTemplates<'a> {
         self.env.world.slips.ciphertext.refuse_in(&text)?;
         refused_lookup::check_text(&text)?;
         Ok(text)
+    }
+
+    /// Reports a file that is copied since it is not UTF-8, if it is a template all the same.
+    pub(crate) fn examine_copied(&self, name: &str, bytes: &[u8]) {
+        if text_of(bytes)
+            .is_some_and(|text| copied_code(&text, self.delimiters, self.env).is_some())
+        {
+            let text = format!(
+                "{name} is not UTF-8, so its code is copied as text: convert the file, as with iconv"
+            );
+            self.env
+                .slip(Error::invalid(text).named(Lint::UnevaluatedText));
+        }
     }
 
     /// Takes the names and contents of the files that templates have written since the last call.

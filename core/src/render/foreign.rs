@@ -1,14 +1,14 @@
 //! Detects syntax from other languages that looks like a ccm expression, such as shell variables.
 //!
 //! Most such text fails to evaluate, and a hint is added to the error. Positional shell parameters
-//! such as `${1}` are valid expressions, so they produce a warning instead.
+//! such as `${1}` are valid expressions, so they are slips instead.
 
 use alloc::format;
 use alloc::string::String;
 
 use super::Env;
 use super::scan::{Found, expressions, instead_of_statement, is_plain, literal};
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::span::{Site, Source, Span};
 
 /// The kind of text that an expression is in.
@@ -114,11 +114,11 @@ pub(crate) fn script_argument(text: &str) -> Option<&str> {
     all.find(|outer| is_script_argument(outer))
 }
 
-/// Builds the warning about `outer`, a shell parameter found by [`script_argument`]. `site` is the
+/// Builds the slip about `outer`, a shell parameter found by [`script_argument`]. `site` is the
 /// position of the text that contains the parameter.
 #[cold]
 pub(crate) fn argument_warning(outer: &str, kind: TextKind, site: Option<Site>) -> Error {
-    let warning = Error::invalid(hint(outer, kind).unwrap_or_default());
+    let warning = Error::invalid(hint(outer, kind).unwrap_or_default()).named(Lint::EvaluatedText);
     let own = Source::anonymous(outer).at(Span::new(0, outer.len()));
     match site {
         Some(site) => warning.at(site.narrowed(&own)),
@@ -148,7 +148,7 @@ impl Env<'_> {
     }
 }
 
-/// The maximum number of warnings about the template files of one resource.
+/// The maximum number of warnings about one resource.
 const MOST_WARNINGS: usize = 10;
 
 /// The characters that can follow the variable name in a shell's `${…}` expansion.

@@ -7,7 +7,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::template_name::extension;
-use super::{Env, Missing, Pass, Printed, ipaddr, jinja, printf, reboot, registrations, shared};
+use super::whole::with_line_break;
+use super::{
+    Env, Missing, Pass, Printed, conflict_marker, ipaddr, jinja, printf, reboot, registrations,
+    shared,
+};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::jet::{self, Delimiters};
@@ -101,10 +105,8 @@ impl Env<'_> {
             "printf" => printf::call(arguments, fuel),
             "ipaddr" => ipaddr::call(arguments, fuel),
             "glob" => self.glob(arguments, fuel),
-            "file" => Ok(Value::from(self.read(text("file", arguments, 0)?, fuel)?)),
-            "readFile" => Ok(Value::from(
-                self.read(text("readFile", arguments, 0)?, fuel)?,
-            )),
+            "file" => self.file(text("file", arguments, 0)?, fuel),
+            "readFile" => self.file(text("readFile", arguments, 0)?, fuel),
             "fileExists" => self.file_exists(text("fileExists", arguments, 0)?, fuel),
             "kvGet" => self.key_value(arguments, fuel),
             "registrations" => self.registrations(arguments, fuel),
@@ -169,6 +171,16 @@ impl Env<'_> {
                 Err(self.for_role(fault.into(), path))
             }
         }
+    }
+
+    /// `file(path)`: the text of a file.
+    fn file(&self, path: &str, fuel: &Fuel) -> Result<Value> {
+        let text = self.read(path, fuel)?;
+        if self.caller.is_in_content && conflict_marker(&text).is_some() {
+            let text = format!("{path} has <<<<<<<, which marks a merge conflict: resolve it");
+            self.slip(Error::invalid(text).named(Lint::UnevaluatedText));
+        }
+        Ok(text.into())
     }
 
     /// `fileExists(path)`: whether the path exists, following symlinks.
@@ -272,14 +284,25 @@ impl Env<'_> {
         self.warn_of_argument(&source);
         self.examine_expressions(&source);
         self.warn_of_jinja_comment(&source);
-        env.typed_with(
-            source.text(),
-            &Pass {
-                origin: Some(&source),
-                ..pass
-            },
-        )
-        .map_err(|fault| jinja::with_hint(fault, &source).doing(format!("in template {given}")))
+        let pass = Pass {
+            origin: Some(&source),
+            ..pass
+        };
+        // A file that is one expression gives only its value, without the final line break.
+        match env.typed_with(source.text(), &pass) {
+            Ok(value @ (Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_)))
+                if self.caller.is_whole_file() =>
+            {
+                Ok(Value::Text(with_line_break(
+                    show::text(&value),
+                    source.text(),
+                )))
+            }
+            Ok(value) => Ok(value),
+            Err(fault) => {
+                Err(jinja::with_hint(fault, &source).doing(format!("in template {given}")))
+            }
+        }
     }
 
     /// Implements `jet(template)` and `jet(template, left, right)`. `template` is either inline jet

@@ -1,13 +1,14 @@
-//! Warns of a jet template whose comment is written, or whose text is taken for a comment.
+//! Finds a jet template whose comment is written, or whose text is taken for a comment.
 
-use crate::error::Error;
+use crate::error::{Error, Lint, Severity};
 use crate::span::{Source, Span};
 use crate::text::cursor::Cursor;
 use crate::text::scan::markup::{Boundary, Dialect, Markup};
 use crate::text::scan::quoted;
 
-/// The plain warning for the first such place in a template that has been parsed.
-pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<Error> {
+/// The slip for the first such place in a template that has been parsed. A comment of Jinja comes
+/// last and only warns, since it may be meant for another program.
+pub(super) fn slip(template: &Source, (left, right): (&str, &str)) -> Option<Error> {
     let all = template.text();
     // A file for a program that reads Jinja has more of it than comments.
     let has_stray_jinja =
@@ -16,12 +17,14 @@ pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<
         return None;
     }
     let at = |start: usize, text: &str| {
-        Some(Error::invalid(text).at(template.at(Span::new(start, start + 2))))
+        let site = template.at(Span::new(start, start + 2));
+        Some(Error::invalid(text).at(site).named(Lint::JetComment))
     };
     let (mut markup, mut cursor) = (
         Markup::new(all, left, right, Dialect::Jet),
         Cursor::new(all),
     );
+    let mut of_jinja = None;
     while !cursor.is_done() {
         let start = cursor.at();
         let (span, boundary) = markup.text(&mut cursor);
@@ -29,8 +32,8 @@ pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<
         if let Some(mark) = kept_comment(all, span) {
             return at(mark, KEPT);
         }
-        if has_stray_jinja && let Some(mark) = text.find("{# ") {
-            return at(start + mark, OF_JINJA);
+        if has_stray_jinja && of_jinja.is_none() {
+            of_jinja = text.find("{# ").map(|mark| start + mark);
         }
         let end = start + text.len();
         match boundary {
@@ -47,7 +50,7 @@ pub(super) fn warning(template: &Source, (left, right): (&str, &str)) -> Option<
             | Boundary::End => {}
         }
     }
-    None
+    Some(at(of_jinja?, OF_JINJA)?.with_severity(Severity::Warning))
 }
 
 /// The position of the first `{*` in plain text that begins a line, and is closed.

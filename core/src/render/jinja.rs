@@ -1,5 +1,5 @@
 //! Finds Jinja in a template file that was not translated. The ending of a file never changes its
-//! language, so right templates can have this text too, and the warnings are plain.
+//! language, so only text that the function would copy is a slip.
 
 use alloc::format;
 

@@ -49,9 +49,11 @@ pub(crate) use slips::{Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
 pub use tree::literals;
-pub(crate) use unevaluated::{unclosed, undelimited, value_mistake};
+pub(crate) use unevaluated::{
+    conflict_marker, copied_code, text_of, unclosed, undelimited, value_mistake,
+};
 pub(crate) use watch::{Suspect, Watch};
-pub(crate) use whole::whole_expression;
+pub(crate) use whole::{whole_expression, with_line_break};
 pub(crate) use world::{Layer, Shared};
 pub use world::{Missing, World};
 

@@ -333,15 +333,15 @@ impl Env<'_> {
         if let Some(mistake) = text_mistake(file, ("{{", "}}")) {
             self.slip(mistake);
         } else if let Some((span, warning)) = unclosed(file.text(), file.is_private()) {
-            self.slip(warning.at(file.at(span)).named(Lint::UnclosedExpression));
+            self.slip(warning.at(file.at(span)));
         }
     }
 
     /// Looks for slips in a jet template that has been parsed.
     #[inline(never)]
     pub(super) fn examine_jet(&self, template: &Source, delimiters: (&str, &str)) -> Result<()> {
-        if let Some(warning) = jet_comments::warning(template, delimiters) {
-            self.slip(warning.named(Lint::JetComment));
+        if let Some(slip) = jet_comments::slip(template, delimiters) {
+            self.slip(slip);
         }
         quoted_code::refuse_in_template(template, delimiters, Dialect::Jet)
     }
@@ -368,11 +368,7 @@ impl Env<'_> {
             Notice::Value(..) if !self.world.slips.may_examine_plain() => {}
             Notice::Value(text, lint) => self.odd_value(text, lint, site),
             Notice::Needed => return Err(self.needed(site)),
-            Notice::Warning(_) | Notice::Mistake(_) if !self.world.slips.may_examine() => {}
-            Notice::Plain(..) if !self.world.slips.may_examine_plain() => {}
-            Notice::Plain(text, lint) => self.slip(Error::invalid(text).at(site).named(lint)),
-            Notice::Warning(text) => self.slip(Error::invalid(text).at(site).into_warning()),
-            Notice::Mistake(text) => self.slip(Error::invalid(text).at(site)),
+            Notice::Slip(text, lint, ceiling) => self.named_slip(text, lint, ceiling, site),
         }
         Ok(())
     }
@@ -391,6 +387,25 @@ impl Env<'_> {
         let quoted = || nearby(site.line(), 0).split(['"', '\'', '`']);
         if (text.strip_suffix('\0')).is_some_and(|meant| quoted().any(|word| word == meant)) {
             self.world.slips.printed(0, text);
+        }
+    }
+
+    fn named_slip(&self, text: &str, lint: Lint, ceiling: Severity, site: Site) {
+        let slips = &self.world.slips;
+        let has_time = if lint.severity().min(ceiling) == Severity::FailsRun {
+            slips.may_examine()
+        } else {
+            slips.may_examine_plain()
+        };
+        if has_time {
+            let mut error = Error::invalid(text).at(site).named(lint);
+            error.limit_severity(ceiling);
+            slips.add(Slip {
+                ceiling,
+                // The target may have the fact that `printf` lacks here.
+                is_open: ceiling == Severity::FailsResource && !self.is_local(),
+                ..Slip::new(error)
+            });
         }
     }
 

@@ -6,8 +6,8 @@
 use alloc::format;
 
 use super::slips::find_word;
-use super::{Env, whole_expression};
-use crate::error::{Error, Result, Severity};
+use super::{Env, whole_expression, without_texts};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::host::FileKind;
 use crate::names::Fuel;
 use crate::text::path;
@@ -19,6 +19,8 @@ pub(super) struct Caller<'a> {
     pub(super) code: &'a str,
     /// The expression that is the whole `content` of a file, if that is being evaluated.
     content: &'a str,
+    /// Whether that `content` has a line break after the expression.
+    has_line_break: bool,
     /// Whether any part of the `content` of a file is being evaluated.
     pub(super) is_in_content: bool,
     /// Whether data may have supplied this code, or any code that has called it.
@@ -35,6 +37,7 @@ impl<'a> Env<'a> {
     /// This environment, for evaluating `text` as the `content` of a file.
     pub(crate) fn for_content(mut self, text: &'a str) -> Self {
         self.caller.content = whole_expression(text).unwrap_or("");
+        self.caller.has_line_break = text.ends_with('\n');
         self.caller.is_in_content = true;
         self
     }
@@ -76,7 +79,7 @@ impl<'a> Env<'a> {
             if may_be_path || given.contains('/') {
                 return Ok(true);
             }
-            (Severity::FailsCheck, "plain text needs no call")
+            (Severity::FailsRun, "plain text needs no call")
         } else if may_be_path && self.caller.is_content() {
             if self.caller.has_part_of(given) || is_relative_path(given) {
                 return Ok(true);
@@ -89,7 +92,11 @@ impl<'a> Env<'a> {
             return Ok(false);
         };
         let text = format!("there is no template {given}, so that name is used as text; {remedy}");
-        self.slip(Error::invalid(text).with_severity(severity));
+        self.slip(
+            Error::invalid(text)
+                .named(Lint::UnevaluatedText)
+                .with_severity(severity),
+        );
         Ok(false)
     }
 
@@ -133,6 +140,12 @@ impl Caller<'_> {
     fn is_content(&self) -> bool {
         let function = self.code.split('(').next().unwrap_or("").trim_end();
         self.code == self.content && FUNCTIONS.contains(&function) && self.code.ends_with(')')
+    }
+
+    /// Whether the result of the only call is the whole file, so that nothing else can end its line.
+    pub(super) fn is_whole_file(&self) -> bool {
+        let has_one_call = || without_texts(self.code).matches('(').count() == 1;
+        !self.has_line_break && self.is_content() && has_one_call()
     }
 
     /// Whether `given` was made from a literal that looks like a part of a path.

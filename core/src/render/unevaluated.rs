@@ -3,6 +3,7 @@
 //! Other programs use braces and brackets too. So text counts as code only if it names ccm's
 //! variables, or closes more brackets than it has opened.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,44 +12,104 @@ use core::ops::Range;
 use super::scan::expressions;
 use super::{Env, Known};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Severity};
 use crate::names::KEY;
 use crate::span::{Source, Span};
 use crate::text::bytes;
 
-/// Warns of the first piece of a template file that was probably not meant as text.
+/// The slip for the first piece of a template file that was probably not meant as text.
 pub(crate) fn text_mistake(source: &Source, delimiters: (&str, &str)) -> Option<Error> {
     let text = source.text();
-    let conflict = text.starts_with(&CONFLICT[1..]).then_some(0);
-    let range = match conflict.or_else(|| Some(text.find(CONFLICT)? + 1)) {
-        Some(at) => at..at + "<<<<<<<".len(),
-        None => stray_code(text, delimiters, code_length)?,
-    };
+    let range = first_mistake(text, delimiters)?;
     let message = message(text.get(range.clone())?, source.is_private(), delimiters);
-    Some(Error::invalid(message).at(source.at(Span::new(range.start, range.end))))
+    let site = source.at(Span::new(range.start, range.end));
+    Some(
+        Error::invalid(message)
+            .at(site)
+            .named(Lint::UnevaluatedText),
+    )
 }
 
-/// Warns of code in a property or in data that would be copied as text.
+/// As [`text_mistake`], for a property or a value of data. Returns the text of the slip.
 pub(crate) fn value_mistake(text: &str, is_private: bool) -> Option<String> {
-    Some(message(
-        text.get(stray_code(text, BRACES, code_length)?)?,
-        is_private,
-        BRACES,
-    ))
+    let found = text.get(first_mistake(text, BRACES)?)?;
+    Some(message(found, is_private, BRACES))
+}
+
+fn first_mistake(text: &str, delimiters: (&str, &str)) -> Option<Range<usize>> {
+    let marker = conflict_marker(text).map(|at| at..at + CONFLICT.trim_end().len());
+    marker.or_else(|| stray_code(text, delimiters, code_length))
+}
+
+/// The position of the marker that begins a merge conflict. A document may show one in a code block
+/// of Markdown, and a banner has no label after it.
+pub(crate) fn conflict_marker(text: &str) -> Option<usize> {
+    if !bytes::has(text, b'<') || !text.contains(CONFLICT) {
+        return None;
+    }
+    let (mut at, mut is_in_block) = (0, false);
+    for line in text.split_inclusive('\n') {
+        is_in_block ^= line.starts_with("```");
+        let label = line.strip_prefix(CONFLICT).filter(|_| !is_in_block);
+        if label.is_some_and(|label| !label.contains(">>>") && !label.contains("<<<")) {
+            return Some(at);
+        }
+        at += line.len();
+    }
+    None
+}
+
+/// The content of a file as text, also in an encoding such as Latin-1. `None` for a binary file.
+pub(crate) fn text_of(bytes: &[u8]) -> Option<Cow<'_, str>> {
+    (!bytes.contains(&0)).then(|| String::from_utf8_lossy(bytes))
+}
+
+/// Finds the first code of a template in a file that is only copied. Returns its start, such as
+/// `{{ Data.`. Other programs have such brackets too, so any unusual form must name a value of `env`.
+pub(crate) fn copied_code<'t>(
+    text: &'t str,
+    (left, right): (&str, &str),
+    env: &Env<'_>,
+) -> Option<&'t str> {
+    text.match_indices(left)
+        .take(MOST_BRACKETS)
+        .find_map(|(at, _)| {
+            let line = line_start(&text[at..]);
+            let code = line.get(left.len()..)?.split(right).next()?;
+            if let Some(start) = USUAL_STARTS.iter().find(|start| code.starts_with(**start)) {
+                return line.get(..left.len() + start.len());
+            }
+            let is_end = |letter: char| !letter.is_alphanumeric() && !"._".contains(letter);
+            let is_known = |word: &&str| {
+                let path = word.trim_start_matches('.');
+                let is_rooted = match path.split_once('.') {
+                    Some(("Data" | "Facts" | "Item", rest)) => !rest.is_empty() && *word == path,
+                    // Go's spelling.
+                    Some(("data" | "facts", rest)) => !rest.is_empty() && *word != path,
+                    _ => false,
+                };
+                is_rooted && has_value(path, env)
+            };
+            let word = code.split(is_end).find(is_known)?;
+            line.get(..line.find(word)? + word.len())
+        })
 }
 
 /// Finds an expression that is never closed, in a text without a mistake. Returns its position and
-/// a plain warning, since the text of another program may look the same.
+/// its slip.
 pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
     if !text.contains("${ ") && !text.contains(KEY) {
         return None;
     }
     let range = stray_code(text, BRACES, unclosed_length)?;
-    let warning = Error::invalid(message(text.get(range.clone())?, is_private, BRACES));
-    Some((
-        Span::new(range.start, range.end),
-        warning.named(Lint::UnclosedExpression),
-    ))
+    let code = text.get(range.clone())?;
+    let mut slip =
+        Error::invalid(message(code, is_private, BRACES)).named(Lint::UnclosedExpression);
+    // A bare word is no valid expression, but may be a command in a shell's `${ …; }`.
+    if !code.contains(['(', '.', '[']) && !code.contains(KEY) {
+        slip.limit_severity(Severity::Warning);
+    }
+    Some((Span::new(range.start, range.end), slip))
 }
 
 /// The position of the first comment of Jinja outside of expressions.
@@ -60,7 +121,7 @@ pub(super) fn jinja_comment(text: &str) -> Option<usize> {
     found.map(|range| range.start)
 }
 
-/// Warns of a property that names an existing value without braces, or in the brackets of jet.
+/// The text of the slip for a property that names an existing value without braces, or in the brackets of jet.
 pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
     let path = match text.split_once("[[") {
         Some((_, rest)) => rest.split_once("]]")?.0.trim(),
@@ -76,7 +137,12 @@ pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
     let is_text = !code_ranges(text, BRACES)?
         .iter()
         .any(|code| code.contains(&at));
-    (is_text && matches!(env.known_path(path), Known::Fine)).then(|| message(path, false, BRACES))
+    (is_text && has_value(path, env)).then(|| message(path, false, BRACES))
+}
+
+fn has_value(path: &str, env: &Env<'_>) -> bool {
+    (env.entry().is_some() || !path.starts_with("Item"))
+        && matches!(env.known_path(path), Known::Fine)
 }
 
 #[cold]
@@ -141,6 +207,13 @@ fn stray_code(
             }
             depth =
                 (depth + usize::from(byte == opening)).saturating_sub(usize::from(byte == closing));
+        }
+        // An expression such as {{ "{" }} writes brackets, which later text may close.
+        let inner =
+            text.get(code.start + delimiters.0.len()..code.end.saturating_sub(delimiters.1.len()));
+        let written = inner.unwrap_or("").trim_matches([' ', '"', '\'', '`']);
+        if written.bytes().all(|byte| byte == opening) {
+            depth += written.len();
         }
         from = code.end;
     }
@@ -209,7 +282,18 @@ fn names_variable(code: &str) -> bool {
 }
 
 const BRACES: (&str, &str) = ("{{", "}}");
-const CONFLICT: &str = "\n<<<<<<< ";
+const CONFLICT: &str = "<<<<<<< ";
+
+/// The beginnings of code that no other program has.
+const USUAL_STARTS: [&str; 7] = [
+    " Data.",
+    " Facts.",
+    " if Data.",
+    " lookup('data.",
+    " lookup(\"data.",
+    " lookup('facts.",
+    " lookup(\"facts.",
+];
 
 /// The usual beginnings of an expression.
 const STARTS: [&str; 7] = [

@@ -110,6 +110,16 @@ pub(super) fn as_text(value: &Value) -> Result<Text> {
     }
 }
 
+/// Gives the result of a `template` that is one expression its final line break, unless it has one.
+pub(crate) fn with_line_break(result: Text, template: &str) -> Text {
+    let is_lost = template.ends_with('\n') && !result.is_empty() && !result.ends_with('\n');
+    match template.strip_suffix("\r\n") {
+        _ if !is_lost => result,
+        Some(_) => [&result, "\r\n"].concat().into(),
+        None => [&result, "\n"].concat().into(),
+    }
+}
+
 /// Surrounds `result` with the leading and trailing white space of `template`.
 fn padded(result: Text, template: &str) -> Text {
     match template.split_once(template.trim()) {

@@ -7,7 +7,7 @@ bundle 2 '- file: [/data/filler: {ensure: absent}]'; is_applied OK 2
 [ ! -e /data/filler ] && [ -s $STORE/reserve ] || fail "the partition has: $(ls -R /data)"
 
 cp /etc/default/ccm-stick settings
-{ echo KEY=/etc/choria/ccm/keys/site.pub; cat settings; echo 'FLAGS="--remount /'; } | sed 's/$/\r/' >/etc/default/ccm-stick
+{ printf '\357\273\277'; cat settings; echo KEY=/etc/choria/ccm/keys/site.pub; echo 'FLAGS="--remount /'; } | sed 's/$/\r/' >/etc/default/ccm-stick
 bundle 3; is_applied OK 3
 
 # The kernel refuses a read-only mount of a partition that is mounted for writing.

@@ -143,30 +143,6 @@ fn a_dry_run_shows_the_changes_in_a_directory_first_what_is_removed() {
 }
 
 #[test]
-fn an_expression_in_a_source_is_copied_with_a_warning() {
-    let text = |name| format!("file: {{name: /etc/x, ensure: present, source: {name}}}");
-    let mut host = Memory::new()
-        .with_file("/srv/site/x.conf", "server {{ Data.who }}")
-        .with_file("/srv/site/x.yaml", "who: {{ Data.who }}");
-    let ran = converge(&text("x.conf"), &mut host);
-    let [warning] = &*ran.done.warnings else {
-        panic!("{ran:?}");
-    };
-    let remedy = "content: \"{{ template(file('/srv/site/x.conf')) }}\"";
-    assert!(warning.contains(remedy), "{warning}");
-    assert_eq!(host.text("/etc/x"), Some("server {{ Data.who }}"));
-    assert!(
-        converge(&text("x.yaml"), &mut host)
-            .done
-            .warnings
-            .is_empty()
-    );
-    let evaluated = format!("file: {{name: /etc/x, ensure: present, {remedy}}}");
-    converge(&evaluated, &mut host);
-    assert_eq!(host.text("/etc/x"), Some("server root"));
-}
-
-#[test]
 fn a_tilde_alone_is_the_home_directory() {
     let name = |text: &str| read(text, &Memory::new()).unwrap().common.name.to_string();
     for home in ["'~'", "~/"] {

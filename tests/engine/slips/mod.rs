@@ -4,3 +4,4 @@ mod checks;
 mod names;
 mod read_values;
 mod site;
+mod text;

@@ -52,8 +52,8 @@ pub(super) fn sprintln(values: &[Val<'_>], fuel: &Fuel) -> Result<Vec<u8>> {
     Ok(out)
 }
 
-/// Implements `Sprintf`.
-pub(super) fn sprintf(format: &[u8], values: &[Val<'_>], fuel: &Fuel) -> Result<Vec<u8>> {
+/// Implements `Sprintf`. Also returns whether it has written an error mark.
+pub(super) fn sprintf(format: &[u8], values: &[Val<'_>], fuel: &Fuel) -> Result<(Vec<u8>, bool)> {
     fuel.text(format.len())?;
     let mut out = Vec::with_capacity(format.len());
     let mut printer = Printer::new(&mut out, fuel);
@@ -74,7 +74,8 @@ pub(super) fn sprintf(format: &[u8], values: &[Val<'_>], fuel: &Fuel) -> Result<
     if !operands.has_index && !operands.unused.is_empty() {
         printer.extra(operands.unused);
     }
-    printer.finish().map(|()| out)
+    let has_mark = printer.has_mark;
+    printer.finish().map(|()| (out, has_mark))
 }
 
 /// The values of one call of `printf`.
@@ -95,13 +96,17 @@ impl Operands<'_, '_> {
             let width = self.take_size();
             flags.minus |= width.is_some_and(i32::is_negative);
             flags.width = width.map(|width| width.unsigned_abs() as usize);
-            printer.write(width.map_or("%!(BADWIDTH)", |_| ""));
+            if width.is_none() {
+                printer.mark("(BADWIDTH)");
+            }
         }
         self.seek(directive.misplaced);
         if let Some(operand) = directive.precision {
             is_valid &= self.seek(operand);
             flags.precision = self.take_size().and_then(|size| size.try_into().ok());
-            printer.write(flags.precision.map_or("%!(BADPREC)", |_| ""));
+            if flags.precision.is_none() {
+                printer.mark("(BADPREC)");
+            }
         }
         is_valid &= self.seek(directive.value);
         match (directive.verb, self.unused) {
@@ -114,7 +119,7 @@ impl Operands<'_, '_> {
             (Some(verb), _) => {
                 printer.fault(verb, if is_valid { "(MISSING)" } else { "(BADINDEX)" })
             }
-            (None, _) => printer.write("%!(NOVERB)"),
+            (None, _) => printer.mark("(NOVERB)"),
         }
     }
 

@@ -88,6 +88,8 @@ pub(super) struct Printer<'o> {
     depth: u16,
     /// The first error. Nothing is written after it.
     stopped: Option<Error>,
+    /// Whether an error mark such as `%!d(string=x)` was written.
+    pub(super) has_mark: bool,
 }
 
 /// The peak memory use as a multiple of the output size: the buffer doubles as it grows, and is
@@ -104,6 +106,7 @@ impl<'o> Printer<'o> {
             most,
             depth: 0,
             stopped: None,
+            has_mark: false,
         }
     }
 
@@ -130,18 +133,26 @@ impl<'o> Printer<'o> {
         self.out.extend_from_slice(text.as_ref());
     }
 
+    /// Writes the start of an error mark.
+    pub(super) fn mark(&mut self, text: &str) {
+        self.has_mark = true;
+        self.write("%!");
+        self.write(text);
+    }
+
     /// Writes the error mark for values that the format has not used.
     pub(super) fn extra(&mut self, values: &[Val<'_>]) {
         self.flags = Flags::default();
+        self.mark("(EXTRA ");
         for (at, value) in values.iter().enumerate() {
-            self.write(if at == 0 { "%!(EXTRA " } else { ", " });
+            self.write(if at == 0 { "" } else { ", " });
             self.with_type(value);
         }
         self.write(")");
     }
 
     pub(super) fn fault(&mut self, verb: char, what: &str) {
-        self.out.extend_from_slice(b"%!");
+        self.mark("");
         self.push_char(verb);
         self.out.extend_from_slice(what.as_bytes());
     }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{CALL_STEPS, Fault, Renderer};
-use crate::error::Result;
+use crate::error::{Lint, Result, Severity};
 use crate::gotmpl::ast::{Command, Field, Function, Operand, OperandKind, Pipeline, Variable};
 use crate::gotmpl::builtins::Builtin;
 use crate::gotmpl::val::{Bytes, Val};
@@ -269,11 +269,40 @@ impl<'a> Renderer<'a> {
             self.notice(Notice::Absent(map.map(), key, Usage::Deliberate), span)?;
         }
         match function {
-            Function::Builtin(builtin) => builtin
-                .apply(values, self.fuel)
-                .map_err(|error| self.place(error, span)),
+            Function::Builtin(builtin) => {
+                let mut has_mark = false;
+                let result = builtin.apply(values, &mut has_mark, self.fuel);
+                if has_mark {
+                    self.notice_mismatch(values, span)?;
+                }
+                result.map_err(|error| self.place(error, span))
+            }
             Function::Provided { at, .. } => self.provided(at, span, values),
         }
+    }
+
+    /// Reports that `printf` has written an error into its result.
+    #[cold]
+    fn notice_mismatch(&self, values: &[Val<'a>], span: Span) -> Result<()> {
+        let is_missing = values.iter().any(Val::is_nil);
+        let text = if is_missing {
+            "printf gets a missing value, and writes %!s(<nil>) or the like: correct the name, or \
+             give it a default"
+        } else {
+            "printf writes an error such as %!s(int=80) into the text: give each verb one value of \
+             its type; %v takes any value, and %% is a percent sign"
+        };
+        // A variable may hold a fact, so the whole template counts.
+        let may_be_of_machine = is_missing
+            && [".facts", ".Facts", ".environ", ".Environ", "facts."]
+                .iter()
+                .any(|root| self.text.contains(root));
+        let ceiling = if may_be_of_machine {
+            Severity::FailsResource
+        } else {
+            Severity::FailsRun
+        };
+        self.notice(Notice::Slip(text, Lint::PrintfMismatch, ceiling), span)
     }
 
     /// Evaluates the format argument of `printf`. As in Go, a format that is not a string fails

@@ -43,10 +43,8 @@ pub(super) struct Parsed {
     pub(super) blocks: NameMap<Block>,
     /// The indices of all names in the template.
     pub(super) names: NameMap<Id>,
-    /// The warning about the first variable that is written between `{{` and `}}`.
-    pub(super) in_braces: Option<(Notice<'static>, Span)>,
-    /// The first action that has only half of its left delimiter.
-    pub(super) half_action: Option<Span>,
+    /// The slips that do not depend on values.
+    pub(super) slips: Vec<(Notice<'static>, Span)>,
 }
 
 pub(super) fn parse(source: &Source, tokens: &[Token], delimiters: &Delimiters) -> Result<Parsed> {
@@ -69,8 +67,7 @@ pub(super) fn parse(source: &Source, tokens: &[Token], delimiters: &Delimiters) 
     Ok(Parsed {
         root: tree.list,
         blocks: tree.blocks,
-        in_braces: parser.braces.notice(source.text(), tokens),
-        half_action: parser.braces.half_action,
+        slips: parser.braces.slips(source.text(), tokens),
         names: parser.names,
     })
 }

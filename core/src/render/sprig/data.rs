@@ -48,7 +48,12 @@ pub(super) fn number(value: &Value) -> i64 {
         Value::Int(int) => int.wrapping_i64(),
         Value::Float(float) => *float as i64,
         Value::Bool(flag) => i64::from(*flag),
-        Value::Text(text) => text.trim().parse().unwrap_or(0),
+        Value::Text(text) => match text.trim().split_once('.') {
+            Some((whole, zeros)) if zeros.bytes().all(|digit| digit == b'0') => whole,
+            _ => text.trim(),
+        }
+        .parse()
+        .unwrap_or(0),
         Value::Null | Value::List(_) | Value::Map(_) => 0,
     }
 }
@@ -123,7 +128,8 @@ pub(super) fn compact(given: &Arguments<'_>) -> Result<Value> {
 }
 
 pub(super) fn has(given: &Arguments<'_>) -> Result<Value> {
-    Ok(given.list(1)?.contains(given.at(0)).into())
+    let is_missing = matches!(given.at(1), Value::Null);
+    Ok((!is_missing && given.list(1)?.contains(given.at(0))).into())
 }
 
 pub(super) fn without(given: &Arguments<'_>) -> Result<Value> {
@@ -216,18 +222,18 @@ pub(super) fn select(given: &Arguments<'_>, wanted: bool) -> Result<Value> {
 
 /// Merges all maps. For each key, the first map with a value wins.
 pub(super) fn merge(given: &Arguments<'_>) -> Result<Value> {
-    merged(given, |known, next| combined(known, next, LEVELS))
+    merged(given, is_empty)
 }
 
-/// Merges all maps. For each key, the last map with a value wins.
+/// Merges all maps. For each key, the last map wins, also with an empty value.
 pub(super) fn merge_over(given: &Arguments<'_>) -> Result<Value> {
-    merged(given, |known, next| combined(next, known, LEVELS))
+    merged(given, |_| true)
 }
 
-fn merged(given: &Arguments<'_>, combine: fn(&Map, &Map) -> Map) -> Result<Value> {
+fn merged(given: &Arguments<'_>, gives_way: fn(&Value) -> bool) -> Result<Value> {
     let mut merged = map(given, 0)?.clone();
     for index in 1..given.all.len() {
-        merged = combine(&merged, map(given, index)?);
+        merged = combined(&merged, map(given, index)?, gives_way, LEVELS);
     }
     Ok(Value::Map(merged))
 }
@@ -236,15 +242,15 @@ fn merged(given: &Arguments<'_>, combine: fn(&Map, &Map) -> Map) -> Result<Value
 /// precedence.
 const LEVELS: usize = 100;
 
-/// Merges two maps recursively, filling missing or empty values of `first` from `second`.
-fn combined(first: &Map, second: &Map, levels: usize) -> Map {
+/// Merges two maps recursively. A value of `first` is replaced if it `gives_way`.
+fn combined(first: &Map, second: &Map, gives_way: fn(&Value) -> bool, levels: usize) -> Map {
     let mut all = first.clone();
     for (key, value) in second.iter() {
         match (first.get(key), value) {
             (Some(Value::Map(one)), Value::Map(other)) if levels > 0 => {
-                all.insert(key.clone(), combined(one, other, levels - 1));
+                all.insert(key.clone(), combined(one, other, gives_way, levels - 1));
             }
-            (Some(known), _) if !is_empty(known) => {}
+            (Some(known), _) if !gives_way(known) => {}
             _ => all.insert(key.clone(), value.clone()),
         }
     }

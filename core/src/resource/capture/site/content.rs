@@ -9,6 +9,7 @@ use core::ops::Range;
 use super::list::Properties;
 use super::{Draft, LEFT_OUT, SECRET, escape};
 use crate::collect::CollectSmall;
+use crate::render::text_of;
 use crate::resource::capture::secrets::{Guess, guess, values_in};
 use crate::resource::capture::snapshot::{File, Snapshot};
 use crate::resource::system::uci;
@@ -112,10 +113,20 @@ fn is_uci(path: &str, text: &str) -> bool {
 /// `checksum` and `template` say that a placeholder or a template is copied on purpose.
 fn copy(path: &str, content: &[u8], properties: Properties, draft: &mut Draft) -> Properties {
     let checksum = StandIn::of(content).map(|_| sha256(content));
-    let text = str::from_utf8(content).unwrap_or_default();
-    let has_code = ["{{", "{%", " Data.", " Facts."]
-        .iter()
-        .any(|code| text.contains(code));
+    let text = text_of(content).unwrap_or_default();
+    let has_code = [
+        "{{",
+        "{%",
+        "Data.",
+        "Facts.",
+        ".data.",
+        ".facts.",
+        "[[ lookup(",
+        "${ lookup(",
+        "<<<<<<< ",
+    ]
+    .iter()
+    .any(|code| text.contains(code));
     properties
         .text("source", &draft.copies.add(path, "", content))
         .text("checksum", &checksum.unwrap_or_default())

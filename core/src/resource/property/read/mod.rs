@@ -17,7 +17,7 @@ use core::time::Duration;
 
 use self::hints::{kind, meant_reference};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Allowed, Error, Result};
+use crate::error::{Allowed, Error, Lint, Result};
 use crate::manifest::allowed;
 use crate::render::{
     self, Env, Field, Template, TextKind, has_expression, is_plain, value_mistake,
@@ -279,7 +279,8 @@ impl<'a> Block<'a> {
         if !self.reading.is_repeated
             && let Some(mistake) = value_mistake(text, site.source.is_private())
         {
-            self.reading.warn(Error::invalid(mistake).at(site.clone()));
+            let slip = Error::invalid(mistake).named(Lint::UnevaluatedText);
+            self.reading.warn(slip.at(site.clone()));
         }
         self.evaluated("name", text, &|error| {
             error.at(site.clone()).doing(resolving("name"))
@@ -477,9 +478,21 @@ impl<'a> Block<'a> {
             }
         }
         let resolved = self.reading.env.passing_on(true).expand_members(&merged);
-        resolved
-            .map(Some)
-            .map_err(|error| error.at(self.reading.site(node.span)))
+        let mut resolved = resolved.map_err(|error| error.at(self.reading.site(node.span)))?;
+        let written = [find(self.beneath, key), find(self.own, key)]
+            .into_iter()
+            .flatten();
+        for entry in written.flat_map(|node| node.entries().unwrap_or_default()) {
+            // Skip a value of `defaults` that the resource has replaced.
+            if typed::has_block(&entry.value)
+                && merged.get(&entry.key) == Some(&entry.value.to_value())
+            {
+                resolved.update(&entry.key, |value| {
+                    typed::keep_line_breaks(&entry.value, value)
+                });
+            }
+        }
+        Ok(Some(resolved))
     }
 
     fn resolve(&self, key: &str, node: &Node) -> Result<Text> {
@@ -525,7 +538,8 @@ impl<'a> Block<'a> {
         if node.is_binary() && key == "content" {
             return Err(self.fault(key, "content is text, so !!binary would write base64: put the bytes into a file, and name it in `source`"));
         }
-        if node.is_result() || !slips::may_have_code(&text) {
+        let has_marker = || key == "content" && render::conflict_marker(&text).is_some();
+        if node.is_result() || !(slips::may_have_code(&text) || has_marker()) {
             return Ok(Field::Ready(text));
         }
         self.warn_of_mistake(key, node);

@@ -1,9 +1,10 @@
 //! Warnings about properties that are valid, but have lost a value or a brace.
 
 use super::{Block, find};
-use crate::error::Error;
-use crate::render::{mistake_in, unclosed, undelimited};
+use crate::error::{Error, Lint, Severity};
+use crate::render::{mistake_in, unclosed, undelimited, value_mistake};
 use crate::resource::property::Schema;
+use crate::span::Span;
 use crate::text::bytes;
 use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number};
 use crate::yaml::{Entry, Node};
@@ -49,20 +50,52 @@ impl Block<'_> {
         }
     }
 
-    /// Warns of half an expression, and of typographic quotes.
+    /// Reports code that would be taken as text, and typographic quotes.
     pub(super) fn warn_of_mistake(&self, key: &str, node: &Node) {
-        let warning =
-            || Some(Error::invalid(undelimited(node.text()?, &self.reading.env)?).into_warning());
-        let plain = || Some(unclosed(node.text()?, self.reading.source.is_private())?.1);
         if !self.reading.is_repeated
-            && let Some(slip) = mistake_in(node, self.reading.source)
-                .map(Error::invalid)
-                .or_else(warning)
-                .or_else(plain)
+            && let Some(slip) = self.mistake(key, node)
             && !(matches!(key, "content" | "values")
                 && matches!(self.flag("template"), Ok(Some(false))))
         {
             self.reading.warn(slip.at(self.reading.site(node.span)));
+        }
+    }
+
+    fn mistake(&self, key: &str, node: &Node) -> Option<Error> {
+        let (text, source) = (node.text()?, self.reading.source);
+        if let Some(message) = mistake_in(node, source) {
+            let slip = Error::invalid(message);
+            // Typographic quotes may be meant.
+            let is_code = value_mistake(text, true).is_some();
+            return Some(if is_code {
+                slip.named(Lint::UnevaluatedText)
+            } else {
+                slip
+            });
+        }
+        let Some(message) = undelimited(text, &self.reading.env) else {
+            return Some(unclosed(text, source.is_private())?.1);
+        };
+        let mut slip = Error::invalid(message).named(Lint::UnevaluatedText);
+        // A role or an entry may pass the text to `jet()`.
+        if matches!(key, "data" | "each") && text.contains("[[") {
+            slip.limit_severity(Severity::Warning);
+        }
+        Some(slip)
+    }
+
+    /// Lets a run go on after the slips in a property whose value it does not use.
+    pub(crate) fn excuse(&self, key: &str) {
+        let Some(Span { start, end }) = self.node(key).map(|node| node.span) else {
+            return;
+        };
+        for slip in self.reading.warnings.borrow_mut().iter_mut() {
+            if slip
+                .place()
+                .is_some_and(|site| (start..end).contains(&site.span.start))
+            {
+                slip.limit_severity(Severity::FailsCheck);
+            }
         }
     }
 

@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 use super::{Block, find, resolving};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
-use crate::render::{literals, whole_expression};
+use crate::render::{literals, whole_expression, with_line_break};
 use crate::value::{Int, Map, Value};
-use crate::yaml::Node;
+use crate::yaml::{Node, Style};
 
 impl Block<'_> {
     /// The items of a list, after evaluating those that are a single expression. An omitted list is
@@ -123,4 +123,34 @@ impl Block<'_> {
 fn whole(node: &Node) -> Option<&str> {
     node.text()
         .filter(|text| !node.is_result() && whole_expression(text).is_some())
+}
+
+/// Whether a node has a text below `|`.
+pub(super) fn has_block(node: &Node) -> bool {
+    let mut is_found = false;
+    node.each_scalar(&mut |scalar| is_found |= scalar.style() == Some(Style::Literal));
+    is_found
+}
+
+/// Gives each text below `|` its final line break, which a whole expression has dropped from `value`.
+/// The nesting limit of documents bounds the recursion.
+pub(super) fn keep_line_breaks(node: &Node, value: &mut Value) {
+    match value {
+        Value::Text(text) if node.style() == Some(Style::Literal) => {
+            *text = with_line_break(text.clone(), node.text().unwrap_or(""));
+        }
+        Value::Map(map) => {
+            for entry in node.entries().unwrap_or_default() {
+                map.update(&entry.key, |value| keep_line_breaks(&entry.value, value));
+            }
+        }
+        Value::List(items) => {
+            let mut items = items.to_vec();
+            for (node, item) in node.items().unwrap_or_default().iter().zip(&mut items) {
+                keep_line_breaks(node, item);
+            }
+            *value = Value::list(items);
+        }
+        _ => {}
+    }
 }

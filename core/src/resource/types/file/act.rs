@@ -83,8 +83,6 @@ pub(super) fn carry_out(
             if write(wanted, common, &attributes, known, host)? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
             }
-            done.warnings
-                .extend(super::slips::unevaluated(wanted, path, host));
         }
         Action::Copy(_) => {}
     }
@@ -147,9 +145,6 @@ pub(super) fn difference(
     let is_private = wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0);
     Some(FileChange::new(path, old, new, is_private, host).into())
 }
-
-/// The largest source that is searched for mistakes.
-pub(super) const SEARCHED: u64 = 64 << 10;
 
 /// Checks that the owner, group, parent directory, source and `validate` program exist. Returns the
 /// attributes to set.

@@ -328,19 +328,7 @@ impl Resource for File {
         self.excuse_unwritten(common, env);
         settings::check(self)?;
         self.check_copied(&common.name, env)?;
-        // A run warns when it copies the file.
-        if env.is_for_target()
-            && self.ensure == Ensure::Present
-            && let Some(text) = env
-                .files()
-                .and_then(|files| slips::unevaluated(self, &common.name, files))
-        {
-            env.slip(
-                crate::Error::invalid(text)
-                    .at(common.place("source"))
-                    .into_warning(),
-            );
-        }
+        slips::examine_source(self, common, env);
         Ok(())
     }
 

@@ -22,6 +22,9 @@ impl File<Field<Text>> {
         {
             super::slips::warn_of_file_name(text, block);
         }
+        if self.ensure == Ensure::Absent {
+            block.excuse("content");
+        }
         if !self.template {
             self.content = block
                 .literal("content")?

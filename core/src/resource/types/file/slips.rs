@@ -1,51 +1,70 @@
-//! Warns if `source` and `content` are taken for each other, or `force` for `replace`.
+//! Finds `source` and `content` that are taken for each other, and `force` for `replace`.
 
 use alloc::format;
 use alloc::string::String;
 
-use super::File;
-use super::act::SEARCHED;
-use crate::error::Lint;
-use crate::host::{FileKind, Files};
+use super::{Ensure, File};
+use crate::error::{Error, Lint};
+use crate::host::FileKind;
+use crate::render::{Env, conflict_marker, copied_code, text_of};
+use crate::resource::Common;
 use crate::resource::property::read::Block;
 use crate::text::address::is_remote;
 
-/// Warns if the source has expressions, which `source` copies unevaluated. Manifests are exempt, and
-/// so are templates that stay templates at `target`.
-pub(super) fn unevaluated(wanted: &File, target: &str, files: &dyn Files) -> Option<String> {
-    let path = &*wanted.source.as_ref().filter(|_| wanted.template)?.0;
-    let is_for_ccm = match path.rsplit('.').next()? {
-        "yaml" | "yml" => true,
-        ending @ ("jet" | "templ") => target.ends_with(ending),
-        _ => false,
-    };
-    if is_for_ccm || is_remote(path) || files.stat_target(path).ok()??.size > SEARCHED {
+/// Reports a source with a merge conflict, or with code, which `source` copies unevaluated.
+pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) -> Option<()> {
+    let source = wanted.source.as_ref().filter(|_| wanted.template)?;
+    let (path, files) = (&*source.0, env.files()?);
+    if wanted.ensure != Ensure::Present || is_remote(path) || env.world().is_for_paths() {
         return None;
     }
-    let text = String::from_utf8(files.read(path, SEARCHED).ok()?).ok()?;
-    let mut starts = [
-        "{{ Data.",
-        "{{ Facts.",
-        "{{ lookup(",
-        "[[ Data.",
-        "[[ Facts.",
-        ":= Data.",
-        "[[ if Data.",
+    let found = files.stat_target(path).ok()??;
+    if found.kind != FileKind::Regular || !(1..=SEARCHED).contains(&found.size) {
+        return None;
+    }
+    let bytes = files.read(path, SEARCHED).ok()?;
+    let text = source_mistake(&text_of(&bytes)?, path, &common.name, env)?;
+    let is_kept =
+        !wanted.replace && env.is_local() && matches!(files.stat_target(&common.name), Ok(Some(_)));
+    if !is_kept {
+        env.slip(
+            Error::invalid(text)
+                .at(common.place("source"))
+                .named(Lint::UnevaluatedText),
+        );
+    }
+    Some(())
+}
+
+/// Manifests may have code, and so may templates that stay templates at `target`.
+fn source_mistake(text: &str, path: &str, target: &str, env: &Env<'_>) -> Option<String> {
+    if let Some(at) = conflict_marker(text) {
+        let line = text[..at].lines().count() + 1;
+        return Some(format!(
+            "{path}:{line} has <<<<<<<, which marks a merge conflict: resolve it, or else add \
+             `template: false`"
+        ));
+    }
+    match path.rsplit('.').next()? {
+        "yaml" | "yml" => return None,
+        ending @ ("jet" | "templ") if target.ends_with(ending) => return None,
+        _ => {}
+    }
+    let mut languages = [
+        ("template", ("{{", "}}")),
+        ("jet", ("[[", "]]")),
+        ("template", ("${", "}")),
     ]
     .into_iter();
-    let found = starts.find(|start| text.contains(start))?;
-    let function = if found.starts_with('{') {
-        "template"
-    } else {
-        "jet"
-    };
+    let (function, found) = languages
+        .find_map(|(function, delimiters)| Some((function, copied_code(text, delimiters, env)?)))?;
     Some(format!(
         "{path} has {found}…, and `source` copies it as it is: to evaluate it, write content: \
          \"{{{{ {function}(file('{path}')) }}}}\" instead, or else add `template: false`"
     ))
 }
 
-/// Warns if `text`, a literal `content`, is the name of a file beside the manifest.
+/// Reports `text`, a literal `content`, if it is the name of a file beside the manifest.
 pub(super) fn warn_of_file_name(text: &str, block: &Block<'_>) {
     let env = &block.reading().env;
     if text
@@ -64,7 +83,7 @@ pub(super) fn warn_of_file_name(text: &str, block: &Block<'_>) {
             file's content, or else add `template: false`";
         block
             .reading()
-            .warn(block.fault("content", text).into_warning());
+            .warn(block.fault("content", text).named(Lint::UnevaluatedText));
     }
 }
 
@@ -77,3 +96,6 @@ pub(super) fn warn_of_force(block: &Block<'_>) {
             .warn(block.fault("force", text).named(Lint::ForceFalse));
     }
 }
+
+/// The largest source that is searched for mistakes.
+const SEARCHED: u64 = 64 << 10;

@@ -231,7 +231,10 @@ impl Rendering<'_> {
         // Copy binary files unchanged.
         let rendered = match String::from_utf8(bytes) {
             Ok(text) => self.templates.render(full, &text)?.into_bytes(),
-            Err(binary) => binary.into_bytes(),
+            Err(binary) => {
+                self.templates.examine_copied(full, binary.as_bytes());
+                binary.into_bytes()
+            }
         };
         let written = self.templates.take_written();
         let is_in_place = || {
