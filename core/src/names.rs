@@ -126,7 +126,7 @@ pub enum Notice<'a> {
     Indexed(&'a str),
     /// A function needs this value, which is missing or null.
     Needed,
-    /// Any other slip, with its text and its name. The severity is the most that it may fail.
+    /// A slip in the code itself, with its text and its name. The severity is the most that it may fail.
     Slip(&'static str, Lint, Severity),
 }
 

@@ -400,12 +400,7 @@ impl Env<'_> {
         if has_time {
             let mut error = Error::invalid(text).at(site).named(lint);
             error.limit_severity(ceiling);
-            slips.add(Slip {
-                ceiling,
-                // The target may have the fact that `printf` lacks here.
-                is_open: ceiling == Severity::FailsResource && !self.is_local(),
-                ..Slip::new(error)
-            });
+            self.slip(error);
         }
     }
 

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{CALL_STEPS, Fault, Renderer};
-use crate::error::{Lint, Result, Severity};
+use crate::error::{Lint, Result};
 use crate::gotmpl::ast::{Command, Field, Function, Operand, OperandKind, Pipeline, Variable};
 use crate::gotmpl::builtins::Builtin;
 use crate::gotmpl::val::{Bytes, Val};
@@ -284,25 +284,14 @@ impl<'a> Renderer<'a> {
     /// Reports that `printf` has written an error into its result.
     #[cold]
     fn notice_mismatch(&self, values: &[Val<'a>], span: Span) -> Result<()> {
-        let is_missing = values.iter().any(Val::is_nil);
-        let text = if is_missing {
+        let text = if values.iter().any(Val::is_nil) {
             "printf gets a missing value, and writes %!s(<nil>) or the like: correct the name, or \
              give it a default"
         } else {
             "printf writes an error such as %!s(int=80) into the text: give each verb one value of \
              its type; %v takes any value, and %% is a percent sign"
         };
-        // A variable may hold a fact, so the whole template counts.
-        let may_be_of_machine = is_missing
-            && [".facts", ".Facts", ".environ", ".Environ", "facts."]
-                .iter()
-                .any(|root| self.text.contains(root));
-        let ceiling = if may_be_of_machine {
-            Severity::FailsResource
-        } else {
-            Severity::FailsRun
-        };
-        self.notice(Notice::Slip(text, Lint::PrintfMismatch, ceiling), span)
+        self.notice(Notice::Value(text, Lint::PrintfMismatch), span)
     }
 
     /// Evaluates the format argument of `printf`. As in Go, a format that is not a string fails
