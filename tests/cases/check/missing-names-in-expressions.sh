@@ -1,12 +1,12 @@
 # An expression reads a name that is missing or null.
-# Right: that is a mistake if nothing reads a similar name, silent if the expression allows for it, and else a warning.
+# Right: that stops the run if nothing reads a similar name, silent if the expression allows for it, and else a warning.
 # Tier: slow
 . "$LIB/levels.sh"
 data='live: v2, lan: eth0, eth0: 1, unset: null, port: "80", users: [{admin: true}]'
 when() { writes "content: '{{ Data.lan }}', control: {if: \"$1\"}"; }
 for condition in "'v1' != Data.liev" 'Data.Live == nil' "(Data.liev ?? '') == ''" "lookup('data.liev', true)" "Data['liev']" \
     'any(Data.users, .admni == true)' "lookup('Data.live', true)"; do
-    when "$condition"; is mistake 'did you mean'
+    when "$condition"; is stop 'did you mean'
 done
 for condition in Data.maintenance Data.unset 'Data.wan == true' "string(Data.other) != ''"; do
     when "$condition"; is warning 'give a default'
@@ -16,19 +16,19 @@ for condition in 'Data.wan != nil' 'Data.unset ?? Data.other ?? true' 'Data.othe
     when "$condition"; is silent ''
 done
 when 'Data.lna ?? true'; is warning Data.lan
-when 'Data.port == 80'; is mistake 'never equal'
-when 'Facts.keep == true'; is mistake 'never equal' --fact keep=true
+when 'Data.port == 80'; is stop 'never equal'
+when 'Facts.keep == true'; refuses 4 'never equal' m.yaml --fact keep=true
 
-# The warning comes once for all entries, with its position.
+# The error comes once for all entries, with its position.
 manifest <<<'- file: {name: "/srv/{{ Item }}", each: [v2, v1], ensure: absent, control: {if: Item != Data.liev}}'
 echo "data: {$data}" >>m.yaml
-is mistake Data.liev; grep -q m.yaml:3:98 out.txt || fail "no position: $(head -n1 out.txt)"
+is stop Data.liev; grep -q m.yaml:3:98 out.txt || fail "no position: $(head -n1 out.txt)"
 
 writes "content: \"{{ Environ.NO_SUCH ?? 'a' }}\""; is silent ''; wrote a
-writes 'content: "password={{ Environ.DB_PASSWROD }}"'; DB_PASSWORD=s3cret is warning DB_PASSWROD
+writes 'content: "password={{ Environ.DB_PASSWROD }}"'; DB_PASSWORD=s3cret refuses 4 DB_PASSWROD
 
 data="stage: \"{{ lookup('facts.staeg') }}\""
-writes 'content: "{{ Data.stage }}"'; is mistake facts.staeg --fact stage=test
+writes 'content: "{{ Data.stage }}"'; is error facts.staeg --fact stage=test
 
 # Another role reads the similar name, and `control` skips what would read a missing name.
 manifest a.yaml <<<'- file: [/srv/a: {ensure: present, content: "{{ Data.vlan ?? 1 }}"}]'

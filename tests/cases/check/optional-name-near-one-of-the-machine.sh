@@ -12,8 +12,8 @@ reads "lookup('facts.gpu', 'none') + (Facts.networks ?? '') + (Facts.gpu?.model 
 jet '[[ all := Facts ]][[ if Facts.gpu || all.hosts ]]on[[ end ]]'; is silent ''
 go '{{ if .facts.gpu }}on{{ end }}'; is silent ''
 writes "control: {if: Facts.gpu == 'a'}"; is warning Facts.gpu
-reads "Facts.cpuu ?? 1"; is mistake Facts.cpu
-reads "Facts.stge ?? 1"; is mistake Facts.stage --fact stage=prod
+reads "Facts.cpuu ?? 1"; is error Facts.cpu
+reads "Facts.stge ?? 1"; is error Facts.stage --fact stage=prod
 
 reads "(Environ.https_proxy ?? 'DIRECT') + lookup('environ.NO_PROXY', '')"
 http_proxy=a no_proxy=b is silent ''; wrote DIRECT
@@ -22,8 +22,8 @@ reads "lookup('data.workers.' + Facts.host.info.hostname, 2)"; is silent ''; wro
 jet '[[ lookup("data.workers." + Facts.host.info.hostname, 2) ]]'; is silent ''
 go '{{ lookup (print "data.workers." .facts.host.info.hostname) 2 }}'; is silent ''
 writes "control: {if: \"lookup('data.workers.' + Facts.host.info.hostname, true)\"}"; is silent ''
-reads "lookup('data.ports.' + Facts.host.info.hostname + '.prot', 2)"; is mistake web-a.port
-jet '[[ lookup("data.wokers", 2) ]]'; is mistake data.workers
-go '{{ lookup "data.wokers" 2 }}'; is mistake data.workers
+reads "lookup('data.ports.' + Facts.host.info.hostname + '.prot', 2)"; is stop web-a.port
+jet '[[ lookup("data.wokers", 2) ]]'; is stop data.workers
+go '{{ lookup "data.wokers" 2 }}'; is stop data.workers
 
 reads "join(Data.servers ?? [Data.server])"; is silent ''; wrote a

@@ -5,8 +5,9 @@ guarded() { manifest <<END; strict; }
 - file: [/srv/first: {ensure: present}]
 - exec: [join: {command: "touch /srv/joined {{ Environ.TOKEN }}", $1}]
 END
-for guard in "control: {unless: \"fileExists('/srv/joined')\"}" 'creates: /srv/joined'; do guarded "$guard"; refuses 1 TOKEN; done
+guarded 'creates: /srv/joined'; refuses 1 TOKEN
 [ ! -e /srv/first ] || fail "the run has begun"
+guarded "control: {unless: \"fileExists('/srv/joined')\"}"; refuses 4 TOKEN
 guarded "control: {if: \"fileExists('/srv/first')\"}"; refuses 4 TOKEN
 # A refresh runs a command in spite of `creates`.
 echo 'touch /srv/joined "/srv/{{ Data.token }}"' >join.templ

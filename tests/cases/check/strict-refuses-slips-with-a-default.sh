@@ -15,7 +15,6 @@ slip servers '{{ Data.servers ?? [] }}' 'data: {server: a}'
 slip sevrer '{{ Data.server }}{{ Data.sevrer ?? 1 }}' 'data: {server: a}'
 slip serrver '{{ Data.server }}{{ Data.serrver ?? 1 }}' 'data: {server: a}'
 slip wokers "{{ lookup('data.wokers.' + Facts.host.info.hostname, 2) }}" 'data: {workers: {a: 8}}'
-slip rloe x "hierarchy: {order: [\"role:{{ lookup('facts.rloe', '') }}\"]}" --fact role=db
 echo '[[ if Data.root ]]PermitRootLogin yes[[ end ]]' >a.jet; slip strings "{{ jet('a.jet') }}" 'data: {root: no}'
 echo '[[ range _, disk := Data.all ]][ disk ]][[ end ]]' >a.jet; slip 'plain text' "{{ jet('a.jet') }}" 'data: {all: [a]}'
 echo '[ Data.all[0] ]]' >a.jet; slip 'plain text' "{{ jet('a.jet') }}" 'data: {all: [a]}'

@@ -1,4 +1,4 @@
-# A role prints a list, and its machine's manifest lists files of which one is not sent. The manifest then allows both warnings.
+# A role reads a missing switch, and its machine's manifest lists files of which one is not sent. The manifest then allows both warnings.
 # Right: each road shows the role's warning with its name at first, and is quiet afterwards.
 # Tier: slow
 . "$LIB/roads.sh"
@@ -6,18 +6,18 @@
 . "$LIB/ssh.sh"
 SETUP='umount /srv' target nas 2201; installed; server
 mkdir repo/files; touch repo/files/{a,b}; echo b >repo/.ccmignore
-manifest repo/role.yaml <<<'- file: [/srv/out: {content: "list {{ [`a`] }}"}]'
+manifest repo/role.yaml <<<'- file: [/srv/out: {content: a, control: {unless: Data.maintenance}}]'; echo 'data: {port: 1}' >>repo/role.yaml
 echo 'machines: {nas: {manifest: nas.yaml}}' >repo/mesh.yaml
 site() {
     printf '%s\n' '- apply: [role.yaml: {}]' '- file: [/srv/count: {content: "{{ len(glob(`files/*`)) }}"}]' | manifest repo/nas.yaml
-    printf '  strict: true\n  allow_warnings: [%s]\n' "$1" >>repo/nas.yaml
+    printf '  allow_warnings: [%s]\n' "$1" >>repo/nas.yaml
 }
-names() { grep -ohE '\[(printed-list|unsent-file)\]' "$@" | sort -u | xargs; }
-delivers() { echo "ccm $*" >&2; ends 0 ccm "$@"; has_text /srv/out 'list [a]'; rm /srv/out; }
+names() { grep -ohE '\[(missing-name|unsent-file)\]' "$@" | sort -u | xargs; }
+delivers() { echo "ccm $*" >&2; ends 0 ccm "$@"; has_text /srv/out a; rm /srv/out; }
 hostname nas
 echo '{manifests: [obj://FLEET/nas], report: kv://FLEET_STATUS}' >agent.yaml
-for allowed in '' 'printed-list, unsent-file'; do
-    site "$allowed"; shown='[printed-list] [unsent-file]'; [ -z "$allowed" ] || shown=
+for allowed in '' 'missing-name, unsent-file'; do
+    site "$allowed"; shown='[missing-name] [unsent-file]'; [ -z "$allowed" ] || shown=
     delivers apply --host nas repo/nas.yaml; is "$shown" "$(names out.txt)"
     delivers mesh push --mesh repo/mesh.yaml; is "$shown" "$(names out.txt)"
     ccm bundle create repo/nas.yaml -o stick.ccm --key key >packed.txt 2>&1 || fail "no bundle"

@@ -5,13 +5,13 @@ data='passwords: "no", tls: "no", tls_key: a'
 jet() { echo "$1" >t.jet; writes "content: \"{{ jet('t.jet') }}\""; }
 advice() { tr -d '\\' <check.txt | grep -qF -- "$1" || fail "the advice: $(head -n 1 check.txt)"; }
 jet '[[ if Data.passwords ]]PasswordAuthentication [[ Data.passwords ]][[ end ]]'
-is mistake 'are strings'; wrote 'PasswordAuthentication no'; advice '(x ?? "") != ""'
+is plain 'are strings'; wrote 'PasswordAuthentication no'; advice '(x ?? "") != ""'
 jet '[[ if (Data.passwords ?? "") != "" ]]PasswordAuthentication [[ Data.passwords ]][[ end ]][[ if (Data.other ?? "") != "" ]]b[[ end ]]'
 is silent ''; wrote 'PasswordAuthentication no'
 jet '[[ if Data.tls ]]key [[ Data.tls_key ]][[ end ]] [[ Data.tls ]]'
-is mistake 'are strings'; advice '== "yes"'
+is stop 'are strings'; advice '== "yes"'
 
 mkdir go; manifest <<<'- scaffold: [/srv/go: {ensure: present, source: go, engine: go}]'; echo "data: {$data}" >>m.yaml
-echo '{{ if .data.passwords }}PasswordAuthentication {{ .data.passwords }}{{ end }}' >go/t; is mistake '`with` in a Go template'
+echo '{{ if .data.passwords }}PasswordAuthentication {{ .data.passwords }}{{ end }}' >go/t; is plain '`with` in a Go template'
 echo '{{ with .data.passwords }}PasswordAuthentication {{ . }}{{ end }}' >go/t; is silent ''
 has_text /srv/go/t 'PasswordAuthentication no'

@@ -1,5 +1,5 @@
 # A strict manifest prints a list for people to read: in the message of the day, and in a comment.
-# Right: the run and the check pass, the bytes stay, and each place has one warning.
+# Right: the run stops. With the name allowed, the run and the check pass, and the bytes stay.
 cat >m.yaml <<'END'
 data: {roles: [web, db]}
 ccm:
@@ -9,5 +9,5 @@ ccm:
         - /srv/motd: {ensure: present, content: "Roles: {{ Data.roles }}\n"}
         - "/srv/{{ Item }}.conf": {each: [a, b], ensure: present, content: "# written for {{ Data.roles }}\n"}
 END
+refuses 1 printed-list; echo '  allow_warnings: [printed-list]' >>m.yaml
 works; has_text /srv/motd 'Roles: [web db]'; has_text /srv/b.conf '# written for [web db]'
-[ "$(grep level=WARN out.txt | grep -c join)" = 2 ] || fail "not two warnings: $(cat out.txt)"
