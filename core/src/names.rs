@@ -110,6 +110,8 @@ pub enum Notice<'a> {
     List(&'a [Value]),
     /// A map is printed as `map[a:b]`.
     Map,
+    /// This number is printed.
+    Number(&'a Value),
     /// An empty text is printed.
     Empty,
     /// A text is used as a condition.

@@ -65,7 +65,10 @@ const OF_RESOURCES: &[(&str, &str)] = &[
         "file: {name: /a, content: x, allow_warnings: [final-null]}",
     ),
     ("unmarked-reboot", "exec: {@name: reboot}"),
-    ("unsafe-tag", "file: {name: /a, content: !unsafe '{{ 1 }}'}"),
+    (
+        "unsafe-tag",
+        "file: {name: /a, content: !unsafe '{{ Data.port }}'}",
+    ),
 ];
 
 /// A name, and an expression that gets its warning in `content`.

@@ -228,7 +228,7 @@ impl Parse {
         };
         if let Some(file) = &self.data_file {
             let source = source::load_data(host, file)?.into_data();
-            set(inputs::map_of(&source, console)?, &source, "--data-file");
+            set(inputs::map_of(&source, console)?.0, &source, "--data-file");
         }
         let mut pairs = Map::new();
         for pair in &self.data {

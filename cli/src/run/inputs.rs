@@ -7,7 +7,7 @@ use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, misspelt_keys};
 use ccm_core::span::Source;
-use ccm_core::value::{LazyMap, Map, Text, Value, json, merge};
+use ccm_core::value::{ChangedNumber, LazyMap, Map, Text, Value, json, merge};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
 use ccm_platform::facts::{Family, Lazy};
@@ -42,8 +42,8 @@ pub(super) fn facts_and_supplied(
         None => with_files(Lazy::without(skipped), Instant::now(), console),
     };
     if let Some(file) = &options.facts {
-        let given = read(console, file, || outside(|| map(file, host, console)));
-        let given = given.map_err(|error| {
+        let given = read(console, file, || outside(|| facts_in(file, host, console)));
+        let (given, numbers) = given.map_err(|error| {
             if file.contains('=') && !file.contains('/') {
                 error.doing("--facts takes a file, and --fact takes K=V")
             } else {
@@ -53,7 +53,7 @@ pub(super) fn facts_and_supplied(
         if outside(|| Ok(source::is_private(file)))? {
             console.private.add(&given);
         }
-        facts.merge_file(file, given);
+        facts.merge_file(file, given, numbers);
     }
     let mut supplied = facts.supplied().clone();
     for fact in &options.fact {
@@ -128,20 +128,26 @@ pub(crate) fn nest(map: &mut Map, key: &str, value: &str) {
 
 /// Reads a YAML or JSON file that must hold a map.
 pub(crate) fn map(file: &str, host: &Linux, console: &Console) -> Result<Map> {
+    Ok(facts_in(file, host, console)?.0)
+}
+
+/// As [`map`], with the numbers that YAML has changed.
+fn facts_in(file: &str, host: &Linux, console: &Console) -> Result<(Map, Vec<ChangedNumber>)> {
     map_of(&source::load_data(host, file)?.into_data(), console)
 }
 
-/// Like [`map`], but parses a source that is already loaded.
-pub(crate) fn map_of(source: &Source, console: &Console) -> Result<Map> {
+/// Like [`facts_in`], but parses a source that is already loaded.
+pub(crate) fn map_of(source: &Source, console: &Console) -> Result<(Map, Vec<ChangedNumber>)> {
     let file = source.name();
-    let value = if source.text().trim_start().starts_with(['{', '[']) {
-        json::read(source)?
+    let (value, numbers) = if source.text().trim_start().starts_with(['{', '[']) {
+        (json::read(source)?, Vec::new())
     } else {
-        read_yaml(source, console)?.root().to_value()
+        let document = read_yaml(source, console)?;
+        (document.root().to_value(), document.changed_facts())
     };
     match value {
-        Value::Map(map) => Ok(map),
-        Value::Null => Ok(Map::new()),
+        Value::Map(map) => Ok((map, numbers)),
+        Value::Null => Ok((Map::new(), numbers)),
         other => Err(Error::invalid(format!(
             "{file} must hold a map, found {}",
             other.kind()
@@ -194,7 +200,6 @@ pub(crate) fn resolve_overlay(
         if source.is_private() {
             console.private.add(&resolved.data);
             private = merge::deep_maps(private, resolved.data.clone());
-            all.warnings.extend(SecretFile::unquoted(source));
         }
         all.merge(&resolved);
         all.levels.extend(resolved.levels);

@@ -14,7 +14,7 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Session;
 use ccm_core::error::Lint;
 use ccm_core::host::Processes;
-use ccm_core::value::{LazyMap, Map, NameMap, NameSet, Shape, Value};
+use ccm_core::value::{ChangedNumber, LazyMap, Map, NameMap, NameSet, Shape, Value};
 use ccm_platform::Linux;
 
 /// Shows a plain warning, unless the top manifest allows it.
@@ -196,6 +196,10 @@ impl LazyMap for Tracked {
 
     fn skipped_family(&self, key: &str) -> Option<&'static str> {
         self.map.skipped_family(key)
+    }
+
+    fn changed_numbers(&self) -> &[ChangedNumber] {
+        self.map.changed_numbers()
     }
 
     fn encrypted_files(&self) -> &[(String, Map)] {

@@ -310,6 +310,7 @@ pub(super) fn call<'a>(common: &'a Common, wanted: &Apply, caller: &'a World) ->
     Call {
         lists,
         written: common.typed("data"),
+        flaws: common.passed.as_deref(),
         allowed: common.allowed,
         caller,
     }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::limit::MOST;
 use crate::error::{Allowed, Error, Result};
-use crate::manifest::{Item, is_all_data};
+use crate::manifest::{Item, passed_flaws};
 use crate::render::{Entry, Slip};
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
@@ -143,12 +143,13 @@ fn count_later(later: &[Item], reading: &Reading<'_>, mut count: usize) -> Resul
 fn read_one(item: &Item, kind: &'static Type, reading: &Reading<'_>) -> Result<Planned> {
     let slips = &reading.env.world().slips;
     let read = || read_properties(item, kind, reading);
-    // A role that gets all data reports the suspect values that it reads itself.
-    let (mut resource, found) = if kind.name == "apply" && is_all_data(item.body.get("data")) {
-        slips.of_part(|| slips.without_suspects(read))?
-    } else {
-        slips.of_part(read)?
-    };
+    let (mut resource, mut found) = slips.of_part(read)?;
+    if kind.name == "apply"
+        && let Some(data) = resource.common.typed("data")
+    {
+        let passed = passed_flaws(data, reading.source, &reading.env, &mut found);
+        Arc::make_mut(&mut resource.common).passed = passed.map(Arc::new);
+    }
     super::slips::attach(found, &mut resource);
     Ok(resource)
 }

@@ -7,12 +7,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::hierarchy::Merge;
+use super::mistakes::{Search, add_evaluated};
+use super::part::Trail;
 use super::{Part, Privacy, Resolved};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::names::Fuel;
-use crate::render::Env;
+use crate::render::{Env, Flaws, Mark, Slip};
 use crate::span::Source;
-use crate::value::{Map, NameSet, Text, Value, merge};
+use crate::value::{ITEM, Map, NameSet, Text, Value, merge};
 
 /// The data of a document, with the sections that it was merged from.
 pub(crate) struct Draft {
@@ -22,8 +24,14 @@ pub(crate) struct Draft {
     pub(crate) fuel: Fuel,
     /// The templates whose results must not be shown, since they read a secret.
     pub(crate) private_templates: NameSet,
+    /// The top-level keys of the overrides that do not apply.
+    pub(crate) keys_of_overrides: NameSet,
     pub(super) privacy: Privacy,
     pub(super) merge: Merge,
+    /// The slips that reading the YAML has found.
+    pub(super) of_yaml: Vec<Error>,
+    /// Whether the values can read `Data`.
+    pub(super) has_data: bool,
     /// The defaults, and then each level that is used.
     pub(super) sections: Vec<Section>,
 }
@@ -52,8 +60,11 @@ impl Draft {
             resolved: Resolved::default(),
             fuel: Fuel::new(),
             private_templates: NameSet::default(),
+            keys_of_overrides: NameSet::default(),
             privacy: Privacy::default(),
             merge: Merge::First,
+            of_yaml: Vec::new(),
+            has_data: false,
             sections: Vec::new(),
         }
     }
@@ -67,21 +78,59 @@ impl Draft {
         postpone: &mut Postpone<'a, '_>,
     ) -> Result<Map> {
         let members = section.members().unwrap_or_default();
+        let mut flaws = self.search(name, section).flaws;
         let mut entries = Vec::with_capacity(members.len());
         for (key, part) in members {
             let section = self.sections.len();
             let value = match postpone(Written { key, part, section }) {
                 Some(placeholder) => placeholder,
-                None => part.expand(name, key, &mut |_, text| self.evaluate(text, env))?,
+                None => part.expand(name, key, &mut |part, text, trail| {
+                    let earlier = env.world().slips.len();
+                    let value = self.evaluate(text, env)?;
+                    add_evaluated(&mut flaws, env, earlier, part, trail, &value);
+                    Ok(value)
+                })?,
             };
             entries.push((key.clone(), value));
         }
         let data = Map::from_entries(entries);
+        let (own, none) = (&mut self.resolved, Map::new());
+        if self.merge == Merge::First {
+            own.flaws.list.retain(|flaw| data.get(flaw.key()).is_none());
+        }
+        let base = if self.merge == Merge::Deep {
+            &own.data
+        } else {
+            &none
+        };
+        own.flaws.merge(base, &data, &flaws);
         self.sections.push(Section {
             name: name.into(),
             data: data.clone(),
         });
         Ok(data)
+    }
+
+    /// Searches the text of a section.
+    pub(super) fn search(&mut self, name: &str, section: Part<'_>) -> Search<'_> {
+        let mut search = Search {
+            of_yaml: &self.of_yaml,
+            has_data: self.has_data,
+            flaws: Flaws::default(),
+            warnings: &mut self.resolved.warnings,
+        };
+        search.value(section, &Trail::of(name));
+        search
+    }
+
+    /// Gives a slip to each value that an override would have set, had its level not missed it.
+    pub(super) fn add_missed(&mut self, section: Part<'_>, slip: &Slip) {
+        let Part::Yaml(_, node) = section else { return };
+        node.each_scalar_at(&mut Vec::new(), &mut |_, path| {
+            let keys = path.iter().take_while(|step| **step != ITEM);
+            let path = keys.map(|key| String::from(*key)).collect();
+            self.resolved.flaws.add(path, Mark::Path, slip.copy());
+        });
     }
 
     fn evaluate(&mut self, template: &str, env: &Env<'_>) -> Result<Value> {

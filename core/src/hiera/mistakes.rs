@@ -1,85 +1,158 @@
-//! Warnings about values that are valid, but probably not what was meant.
+//! Finds the values that are valid, but probably not what was meant.
+//!
+//! A slip that could fail a resource becomes a flaw of its value: see `render::flaws`.
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
+use super::part::Trail;
 use super::{Level, Part, Resolved};
 use crate::error::{Error, Lint, Severity};
 use crate::expr;
 use crate::render::{
-    Env, TextKind, argument_warning, expressions, mistake_in, script_argument, value_mistake,
+    Env, Flaws, Mark, Slip, TextKind, argument_warning, expressions, mistake_in, script_argument,
+    unclosed, value_mistake,
 };
 use crate::span::{Source, Span};
 use crate::text::bytes;
-use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number, odd_space};
+use crate::value::{ChangedNumber, Value};
+use crate::yaml::pitfalls::{changed_number, odd_space};
 use crate::yaml::{Entry, Node, Style};
 
-impl Resolved {
-    /// Warns of probable mistakes in the values of a section, including levels that this machine
-    /// does not use. `has_data` says that the values can read `Data`.
-    pub(super) fn warn_of_values(&mut self, part: Part<'_>, has_data: bool) {
-        if self.warnings.len() >= MOST {
-            return;
+/// The search in the text of one section.
+pub(super) struct Search<'a> {
+    /// The slips that reading the YAML has found.
+    pub(super) of_yaml: &'a [Error],
+    /// Whether the values can read `Data`.
+    pub(super) has_data: bool,
+    pub(super) flaws: Flaws,
+    pub(super) warnings: &'a mut Vec<Error>,
+}
+
+impl Search<'_> {
+    /// The nesting limit of documents bounds the recursion.
+    pub(super) fn value(&mut self, part: Part<'_>, trail: &Trail<'_>) {
+        if let Some(items) = part.items() {
+            for (at, item) in items.into_iter().enumerate() {
+                self.value(item, &trail.item(at));
+            }
+        } else if let Some(members) = part.members() {
+            if let Part::Yaml(document, node) = part {
+                self.keys(node.entries().unwrap_or_default(), document.source(), trail);
+            }
+            for (key, member) in members {
+                if let Some((_, mistake)) = odd_space(key) {
+                    self.warn(member.place(Error::invalid(mistake)));
+                }
+                self.value(member, &trail.key(key));
+            }
+        } else {
+            self.scalar(part, trail);
         }
-        if let Some(mistake) = mistake(part, has_data) {
-            self.warn(mistake, part.site());
+    }
+
+    fn scalar(&mut self, part: Part<'_>, trail: &Trail<'_>) {
+        // The result of a template is not known yet.
+        let mark = || match part.text() {
+            Some(text) if !expressions(text).is_ok_and(|found| found.is_empty()) => Mark::Path,
+            _ => Mark::Value(part.value()),
+        };
+        if let Part::Yaml(document, node) = part {
+            if let Some(number) = changed_number(node, document.source()) {
+                let slip = number.slip("");
+                self.flaws.add(trail.path(), Mark::Number(number), slip);
+            }
+            for slip in at(self.of_yaml, node.span) {
+                self.add(slip.copy(), trail, mark());
+            }
         }
-        if let Some(outer) = part.text().and_then(script_argument) {
+        if let Some(mistake) = mistake(part, self.has_data) {
+            self.add(part.place(mistake), trail, mark());
+        }
+        if let Some(outer) = part.template().and_then(script_argument) {
             // Do not quote a private file: the text in `${1…}` may be part of a password.
-            let outer = if part.source().is_private() {
-                "${1}"
-            } else {
-                outer
-            };
-            let warning = argument_warning(outer, TextKind::Other, part.site());
-            self.warnings
-                .push(warning.with_severity(Severity::FailsCheck));
+            let is_private = part.source().is_private();
+            let outer = if is_private { "${1}" } else { outer };
+            let slip = argument_warning(outer, TextKind::Other, part.site());
+            self.add(slip, trail, Mark::Path);
         }
-        for item in part.items().unwrap_or_default() {
-            self.warn_of_values(item, has_data);
-        }
-        for (key, member) in part.members().unwrap_or_default() {
-            if let Some((_, mistake)) = odd_space(key) {
-                self.warn(mistake, member.site());
+    }
+
+    /// Searches the keys of a map. A wrong key also spoils the key that was meant.
+    fn keys(&mut self, entries: &[Entry], source: &Source, trail: &Trail<'_>) {
+        for (index, entry) in entries.iter().enumerate() {
+            let (key, written) = (&*entry.key, entry.span.of(source.text()));
+            if let Some(slip) = key_mistake(entry, source) {
+                self.add(slip.copy(), &trail.key(key), Mark::Path);
+                if slip.lint() == Some(Lint::ChangedKey) {
+                    self.add(slip, &trail.key(written), Mark::Path);
+                }
             }
-            self.warn_of_values(member, has_data);
-        }
-    }
-
-    /// Warns of the keys in and below `node` that are not what they seem: a number with other digits,
-    /// or an expression. The nesting limit of documents bounds the recursion.
-    pub(super) fn warn_of_keys(&mut self, node: &Node, source: &Source) {
-        for item in node.items().unwrap_or_default() {
-            self.warn_of_keys(item, source);
-        }
-        for entry in node.entries().unwrap_or_default() {
-            // These warnings are plain, and must leave room for the mistakes that `strict` refuses.
-            if self.warnings.len() < MOST / 4
-                && let Some((mistake, lint)) = key_mistake(entry, source)
-            {
-                let warning = Error::invalid(mistake).at(source.at(entry.span));
-                self.warnings.push(warning.named(lint));
+            for slip in at(self.of_yaml, entry.span) {
+                self.add(slip.copy(), &trail.key(key), Mark::Path);
+                let has_colon = source.text()[entry.span.end as usize..].starts_with(':');
+                // In braces, a space is lacking after a colon, or a comma has cut the value before.
+                let meant = match key.split_once([':', ' ']) {
+                    _ if has_colon => None,
+                    Some((meant, _)) => Some(meant),
+                    None => entries[..index].last().map(|before| &*before.key),
+                };
+                if let Some(meant) = meant {
+                    self.add(slip.copy(), &trail.key(meant), Mark::Path);
+                }
             }
-            self.warn_of_keys(&entry.value, source);
+            if entry.value.is_blank() {
+                let text = format!(
+                    "{} has no value, so it replaces a whole map: remove the key, or write null",
+                    entry.shown_key(source)
+                );
+                let error = Error::invalid(text).at(source.at(entry.span));
+                let slip = Slip::new(error.named(Lint::EmptyValue));
+                self.flaws.add(trail.key(key).path(), Mark::Blank, slip);
+            }
         }
     }
 
-    /// Adds a warning about one value, unless the document has many already.
-    pub(crate) fn warn_of_value(&mut self, slip: Error, part: Part<'_>) {
-        if self.warnings.len() < MOST {
-            self.warnings
-                .push(part.site().into_iter().fold(slip, Error::at));
+    fn add(&mut self, slip: Error, trail: &Trail<'_>, mark: Mark) {
+        if slip.is_fatal() {
+            self.flaws.add(trail.path(), mark, Slip::new(slip));
+        } else {
+            self.warn(slip);
         }
     }
 
-    /// Warns of the expressions in `part` that have printed `<nil>`.
-    pub(crate) fn warn_of_nils(&mut self, env: &Env<'_>, part: Part<'_>) {
-        for expression in env.world().take_nils() {
-            self.warn_of_value(
-                Error::invalid(printed_nil(&expression, part.source())),
-                part,
-            );
+    fn warn(&mut self, slip: Error) {
+        let is_same = |known: &Error| known.kind() == slip.kind() && span(known) == span(&slip);
+        // Mere warnings must leave room for those that fail `ccm check`.
+        let is_plain = slip.severity() <= Severity::Warning;
+        let most = if is_plain { MOST / 2 } else { MOST };
+        if self.warnings.len() < most && !self.warnings.last().is_some_and(is_same) {
+            self.warnings.push(slip);
         }
+    }
+
+    /// Reports the flaws of an override that does not apply. They fail only `ccm check`.
+    pub(super) fn report_unused(mut self) {
+        for flaw in core::mem::take(&mut self.flaws.list) {
+            let mut slip = flaw.slip.error;
+            slip.limit_severity(match flaw.mark {
+                Mark::Blank => continue,
+                Mark::Number(_) => Severity::Warning,
+                Mark::Value(_) | Mark::Path | Mark::Suspect(_) => Severity::FailsCheck,
+            });
+            self.warn(slip);
+        }
+    }
+}
+
+impl Resolved {
+    /// Turns the flaws into warnings, for data that no resource is going to read.
+    pub(crate) fn warn_of_flaws(&mut self) {
+        let flaws = core::mem::take(&mut self.flaws);
+        let slips = flaws.warnings(&|_| true).into_iter();
+        let shown = slips.filter(|slip| slip.error.severity() != Severity::Silent);
+        self.warnings.extend(shown.map(|slip| slip.error));
     }
 
     /// Reports the expressions that have printed `<nil>` so far.
@@ -152,6 +225,64 @@ impl Resolved {
     }
 }
 
+/// Makes flaws of the slips that evaluating a template of the value at `trail` has left in
+/// `env`, apart from the `earlier` ones.
+pub(crate) fn add_evaluated(
+    flaws: &mut Flaws,
+    env: &Env<'_>,
+    earlier: usize,
+    part: Part<'_>,
+    trail: &Trail<'_>,
+    value: &Value,
+) {
+    let (world, source) = (env.world(), part.source());
+    let (template, mut slips) = (part.text().unwrap_or(""), world.slips.split_off(earlier));
+    for expression in world.take_nils() {
+        let error = if !part.is_in_manifest() && world.has_data() && reads("Data", &expression) {
+            not_in_earlier_files(&expression, source)
+        } else {
+            part.place(Error::invalid(printed_nil(&expression, source)))
+        };
+        let mut slip = Slip::new(error.with_severity(Severity::FailsRun));
+        slip.is_open = env.nearest_to(&expression).is_none() && !reads("Data", &expression);
+        slips.push(slip);
+    }
+    let is_of_machine = flaws.is_of_machine(template);
+    if is_of_machine {
+        flaws.of_machine.add(trail.top());
+    }
+    if let Value::Int(_) | Value::Float(_) = value
+        && let Some(number) = env.changed_number(value, template, "")
+    {
+        let mut slip = number.slip("");
+        slip.error.set_severity(Severity::Silent);
+        flaws.add(trail.path(), Mark::Number(number), slip);
+    }
+    for mut slip in slips {
+        let lint = slip.error.lint();
+        if slip.error.place().is_none() {
+            // The warning of an empty address names only a fact.
+            if source.is_private() && lint != Some(Lint::EmptyAddress) {
+                slip.error = slip.error.reworded(|_| Slip::PRIVATE.into());
+            }
+            slip.error = part.place(slip.error);
+        }
+        if is_of_machine {
+            slip.ceiling = slip.ceiling.min(Severity::FailsResource);
+            slip.is_open |= matches!(lint, Some(Lint::EmptyAddress | Lint::EmptyLookup));
+        }
+        flaws.add_value(trail.path(), value, &slip);
+    }
+}
+
+fn span(slip: &Error) -> Option<Span> {
+    slip.sites().first().map(|site| site.span)
+}
+
+fn at(slips: &[Error], place: Span) -> impl Iterator<Item = &Error> {
+    slips.iter().filter(move |slip| span(slip) == Some(place))
+}
+
 fn printed_nil(expression: &str, source: &Source) -> String {
     let shown = if source.is_private() {
         "…"
@@ -175,25 +306,34 @@ fn not_in_earlier_files(expression: &str, source: &Source) -> Error {
     Error::invalid(text).at(source.at(Span::point(at)))
 }
 
-fn mistake(part: Part<'_>, has_data: bool) -> Option<String> {
+fn mistake(part: Part<'_>, has_data: bool) -> Option<Error> {
     let is_private = part.source().is_private();
-    if !has_data && let Some(expression) = part.text().and_then(use_of_data) {
+    if !has_data && let Some(expression) = part.template().and_then(use_of_data) {
         let expression = if is_private { "…" } else { expression };
-        return Some(format!(
+        return Some(Error::invalid(format!(
             "{{{{ {expression} }}}} finds nothing: external data can use facts, but no other data; \
              combine the values in the manifest, or list this file in its shared_data"
-        ));
+        )));
     }
-    match part {
+    let text = part.template()?;
+    let message = match part {
         Part::Yaml(_, node) => in_yaml(node, part.source()),
-        Part::Json(..) => value_mistake(part.text()?, is_private),
+        Part::Json(..) => value_mistake(text, is_private),
+    };
+    let mut slip = match message.map(Error::invalid) {
+        Some(slip) if value_mistake(text, true).is_some() => slip.named(Lint::UnevaluatedText),
+        Some(slip) => slip,
+        None if is_private || !bytes::has(text, b'{') => return None,
+        None => unclosed(text, false)?.1,
+    };
+    // A random password can have braces.
+    if is_private {
+        slip.limit_severity(Severity::FailsCheck);
     }
+    Some(slip)
 }
 
 fn in_yaml(node: &Node, source: &Source) -> Option<String> {
-    if is_changed_number(node) {
-        return Some(CHANGED_NUMBER.into());
-    }
     if node.style() == Some(Style::Plain)
         && let Some((_, mistake)) = odd_space(node.text()?)
     {
@@ -202,18 +342,21 @@ fn in_yaml(node: &Node, source: &Source) -> Option<String> {
     mistake_in(node, source)
 }
 
-fn key_mistake(entry: &Entry, source: &Source) -> Option<(&'static str, Lint)> {
+/// The slip of a key that is not what it seems: a number with other digits, or an expression.
+pub(super) fn key_mistake(entry: &Entry, source: &Source) -> Option<Error> {
     let (key, written) = (&*entry.key, entry.span.of(source.text()));
     let is_number =
         |text: &str| text.starts_with(|first| matches!(first, '0'..='9' | '+' | '-' | '.'));
-    if is_number(key) && is_number(written) && key != written {
-        return Some((CHANGED_NUMBER, Lint::ChangedKey));
-    }
-    (bytes::has(key, b'{') && use_of("Data", key).or(use_of("Facts", key)).is_some()).then_some((
-        "a key in data is not evaluated, and keeps its braces: use a list of maps, and put the \
-         expression into a value",
-        Lint::ExpressionInKey,
-    ))
+    let (text, lint) = if is_number(key) && is_number(written) && key != written {
+        (ChangedNumber::MESSAGE, Lint::ChangedKey)
+    } else if bytes::has(key, b'{') && use_of("Data", key).or(use_of("Facts", key)).is_some() {
+        let text = "a key in data is not evaluated, and keeps its braces: use a list of maps, and \
+                    put the expression into a value";
+        (text, Lint::ExpressionInKey)
+    } else {
+        return None;
+    };
+    Some(Error::invalid(text).at(source.at(entry.span)).named(lint))
 }
 
 /// Finds the first expression in `text` that refers to `Data`.
@@ -235,5 +378,5 @@ fn reads(variable: &str, expression: &str) -> bool {
         .any(|read| read.certainty == expr::Certainty::Certain)
 }
 
-/// Values are no longer checked once a document has this many warnings.
+/// The maximum number of warnings about the values of a document.
 const MOST: usize = 100;

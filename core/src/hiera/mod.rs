@@ -45,9 +45,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, HieraFault, Kind, Result};
+use crate::error::{Error, HieraFault, Kind, Result, Severity};
 use crate::host::Host;
-use crate::render::Env;
+use crate::render::{Env, Flaws, Slip};
 use crate::span::{Site, Source, Span};
 use crate::value::{Map, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
@@ -61,8 +61,8 @@ use draft::Postpone;
 use hierarchy::{Hierarchy, Level, Merge};
 
 pub(crate) use draft::{Draft, Written};
-pub(crate) use mistakes::use_of_data;
-pub(crate) use part::Part;
+pub(crate) use mistakes::{add_evaluated, use_of_data};
+pub(crate) use part::{Part, Trail};
 pub(crate) use privacy::{Privacy, read, reads_in};
 
 /// A hiera document that was read but not resolved.
@@ -70,8 +70,9 @@ pub(crate) use privacy::{Privacy, read, reads_in};
 pub enum Document {
     /// YAML, with source positions and comments.
     Yaml(yaml::Document),
-    /// JSON. It has no comments, and therefore no rules.
-    Json(Source, Value),
+    /// JSON. It has no comments, and therefore no rules. The position is that of an object with a
+    /// repeated key.
+    Json(Source, Value, Option<Span>),
 }
 
 /// Options for [`Document::resolve`].
@@ -95,6 +96,9 @@ pub struct Resolved {
     pub levels: Vec<UsedLevel>,
     /// Warnings about parts of the document that probably do not do what their author intended.
     pub warnings: Vec<Error>,
+    /// The slips that count only where a resource reads their values.
+    #[doc(hidden)]
+    pub flaws: Flaws,
 }
 
 /// A level of a hierarchy that has data for this machine.
@@ -161,7 +165,8 @@ impl Document {
             .strip_prefix('\u{feff}')
             .map(|text| source.with_text(text));
         let source = bare.as_ref().unwrap_or(source);
-        let document = Self::Json(source.clone(), json::read(source)?);
+        let (value, repeats) = json::read_data(source)?;
+        let document = Self::Json(source.clone(), value, repeats);
         document.root().map(|_| document.clone())
     }
 
@@ -170,14 +175,14 @@ impl Document {
     pub fn source(&self) -> &Source {
         match self {
             Self::Yaml(document) => document.source(),
-            Self::Json(source, _) => source,
+            Self::Json(source, ..) => source,
         }
     }
 
     fn root(&self) -> Result<Part<'_>> {
         let (root, source) = match self {
             Self::Yaml(document) => (Part::Yaml(document, document.root()), document.source()),
-            Self::Json(source, value) => (Part::Json(source, value), source),
+            Self::Json(source, value, _) => (Part::Json(source, value), source),
         };
         let fault = match root {
             root if root.is_map() => return Ok(root),
@@ -193,7 +198,9 @@ impl Document {
     /// # Errors
     /// A [`HieraFault`], or the error of an expression.
     pub fn resolve(&self, env: &Env<'_>, options: &Options) -> Result<Resolved> {
-        Ok(self.draft(env, options, None, None)?.resolved)
+        let mut resolved = self.draft(env, options, None, None)?.resolved;
+        resolved.warn_of_flaws();
+        Ok(resolved)
     }
 
     /// As [`Document::resolve`]. Only a caller that can `postpone` values lets them read `Data`.
@@ -211,10 +218,17 @@ impl Document {
             None => &mut |_| None,
         };
         let root = self.root()?;
-        let slips = match self {
+        let is_manifest = root.get("ccm").is_some();
+        let mut slips = match self {
             Self::Yaml(document) => document.slips()?,
             Self::Json(..) => Vec::new(),
         };
+        if let Self::Yaml(document) = self
+            && document.source().is_private()
+            && !is_manifest
+        {
+            slips.extend(document.cut_values());
+        }
         let hierarchy = Hierarchy::read(root)?;
         // An empty key falls back to `data`, but disables rules (test vector
         // hiera/annotations-285).
@@ -222,16 +236,30 @@ impl Document {
         let data_key = if asked.is_empty() { DATA } else { asked };
         let base = root.get(data_key).filter(|base| base.is_map());
         let mut draft = Draft::new(self.source().clone());
-        draft.merge = hierarchy.merge;
+        (draft.merge, draft.of_yaml, draft.has_data) = (hierarchy.merge, slips, has_data);
         if let Some(host) = host {
             draft.privacy = Privacy::new(host, None);
         }
         draft.resolved.warn_of_plain_data(root, data_key);
         if let Some(base) = base {
             draft.resolved.data = draft.add_section(data_key, base, env, postpone)?;
+        } else if let Some(ignored) = root.get(data_key) {
+            draft.search(data_key, ignored).report_unused();
         }
         let base_key = base.map(|_| data_key);
         self.merge_levels(&mut draft, env, &hierarchy, base_key, postpone)?;
+        for (name, section) in root
+            .get("overrides")
+            .and_then(Part::members)
+            .unwrap_or_default()
+        {
+            if draft.sections.iter().all(|used| *used.name != **name) {
+                draft.search(name, section).report_unused();
+                for (key, _) in section.members().unwrap_or_default() {
+                    draft.keys_of_overrides.add(key);
+                }
+            }
+        }
         if let Some(host) = host {
             draft.privacy.publish(host);
         }
@@ -250,22 +278,26 @@ impl Document {
         }
         resolved.overlay(options.data_overrides.clone());
         resolved.check_extent()?;
-        let sections = [data_key, "overrides"];
-        for section in sections.into_iter().filter_map(|key| root.get(key)) {
-            resolved.warn_of_values(section, has_data);
+        if let Self::Json(source, _, Some(object)) = self {
+            let text =
+                "this object has a key twice, and only the last one counts: remove the other";
+            resolved.warn(text.into(), Some(source.at(*object)));
         }
         if let Self::Yaml(document) = self {
-            for section in sections
-                .into_iter()
-                .filter_map(|key| document.root().get(key))
-            {
-                resolved.warn_of_keys(section, document.source());
+            let overrides = document.root().get("overrides");
+            for entry in overrides.and_then(|it| it.entries()).unwrap_or_default() {
+                let slip = mistakes::key_mistake(entry, document.source());
+                let slip = slip.map(|slip| slip.with_severity(Severity::FailsCheck));
+                resolved.warnings.extend(slip);
             }
             rules::collect(document, asked, resolved);
             // The parser of manifests gives these warnings itself.
-            if root.get("ccm").is_none() {
+            if !is_manifest {
                 resolved.warnings.extend(document.ignored());
-                resolved.warnings.extend(slips);
+                let slips = core::mem::take(&mut draft.of_yaml);
+                resolved
+                    .warnings
+                    .extend(document.outside_of(&[data_key, "overrides"], slips));
             }
         }
         Ok(draft)
@@ -328,6 +360,8 @@ impl Document {
             if !counts || data_key == Some(name.as_str()) {
                 continue;
             }
+            self.note_missed_override(draft, env, level.text, &name, hierarchy);
+            let resolved = &mut draft.resolved;
             let Some(over) = hierarchy.overrides.get(name.as_str()) else {
                 let reason = filled.collection.map(hierarchy::not_one_name);
                 resolved.warn_of_level(level, reason.or_else(|| hierarchy.near_miss(level, &name)));
@@ -361,6 +395,32 @@ impl Document {
         }
         Ok(())
     }
+
+    /// Adds the flaws for an override that a `level` misses, because YAML has changed a number in
+    /// the level's `name` or in the name of the override.
+    fn note_missed_override(
+        &self,
+        draft: &mut Draft,
+        env: &Env<'_>,
+        level: &str,
+        name: &str,
+        hierarchy: &Hierarchy<'_>,
+    ) {
+        for (typed, slip) in env.names_as_typed(level, name) {
+            if let Some(over) = hierarchy.overrides.get(typed.as_str()) {
+                draft.add_missed(*over, &slip);
+            }
+        }
+        let Self::Yaml(document) = self else { return };
+        let overrides = document.root().get("overrides");
+        for entry in overrides.and_then(|it| it.entries()).unwrap_or_default() {
+            if document.raw(entry.span) == name
+                && let Some(slip) = mistakes::key_mistake(entry, document.source())
+            {
+                draft.add_missed(Part::Yaml(document, &entry.value), &Slip::new(slip));
+            }
+        }
+    }
 }
 
 fn is_json(source: &Source) -> bool {
@@ -373,6 +433,7 @@ impl Resolved {
     /// merge modes of the two sources are. The rules of both apply. The warnings of `over` are not
     /// copied.
     pub fn merge(&mut self, over: &Self) {
+        self.flaws.merge(&self.data, &over.data, &over.flaws);
         self.overlay(over.data.clone());
         self.add_rules(over);
     }

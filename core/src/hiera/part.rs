@@ -11,7 +11,7 @@ use crate::error::{Error, Kind, Result};
 use crate::render::is_function;
 use crate::span::{Site, Source, Span};
 use crate::text::bytes;
-use crate::value::{Map, Text, Value, json, show};
+use crate::value::{ITEM, Map, Text, Value, json, show};
 use crate::yaml::{self, Node};
 
 /// A YAML node or a JSON value. Only a YAML node has a position.
@@ -21,8 +21,8 @@ pub(crate) enum Part<'a> {
     Json(&'a Source, &'a Value),
 }
 
-/// Gives the result of a template. It gets the template's part and text.
-type Evaluate<'a, 'e> = dyn FnMut(Part<'a>, &str) -> Result<Value> + 'e;
+/// Gives the result of a template. It gets the template's part, text and path.
+type Evaluate<'a, 'e> = dyn FnMut(Part<'a>, &str, &Trail<'_>) -> Result<Value> + 'e;
 
 impl<'a> Part<'a> {
     pub(crate) fn is_map(self) -> bool {
@@ -57,6 +57,32 @@ impl<'a> Part<'a> {
                 .filter(|_| matches!(node.to_value(), Value::Text(_))),
             Self::Json(_, value) => value.as_text(),
         }
+    }
+
+    /// The text, unless it is literal.
+    pub(super) fn template(self) -> Option<&'a str> {
+        self.text().filter(|_| !self.is_literal())
+    }
+
+    pub(super) fn is_in_manifest(self) -> bool {
+        matches!(self, Self::Yaml(document, _) if document.root().get("ccm").is_some())
+    }
+
+    fn is_literal(self) -> bool {
+        matches!(self, Self::Yaml(_, node) if node.is_result())
+    }
+
+    /// The value as it is written.
+    pub(super) fn value(self) -> Value {
+        match self {
+            Self::Yaml(_, node) => node.to_value(),
+            Self::Json(_, value) => value.clone(),
+        }
+    }
+
+    /// Gives an error the position of this part, if it has one.
+    pub(crate) fn place(self, error: Error) -> Error {
+        self.site().into_iter().fold(error, Error::at)
     }
 
     pub(super) fn items(self) -> Option<Vec<Self>> {
@@ -125,10 +151,7 @@ impl<'a> Part<'a> {
 
     /// The part as it is shown in messages.
     pub(super) fn shown(self) -> String {
-        match self {
-            Self::Yaml(_, node) => String::from(&*show::text(&node.to_value())),
-            Self::Json(_, value) => String::from(&*show::text(value)),
-        }
+        String::from(&*show::text(&self.value()))
     }
 
     /// Visits the texts in this part that may have expressions. The nesting limit of documents bounds
@@ -154,38 +177,30 @@ impl<'a> Part<'a> {
         key: &str,
         evaluate: &mut Evaluate<'a, '_>,
     ) -> Result<Value> {
-        let top = Trail {
-            parent: None,
-            step: Step::Key(section),
-        };
-        self.expand_at(evaluate, &top.inside(Step::Key(key)))
+        self.expand_at(evaluate, &Trail::of(section).key(key))
     }
 
     fn expand_at(self, evaluate: &mut Evaluate<'a, '_>, trail: &Trail<'_>) -> Result<Value> {
         if let Some(members) = self.members() {
             let mut map = Vec::with_capacity(members.len());
             for (key, part) in members {
-                map.push((
-                    key.clone(),
-                    part.expand_at(evaluate, &trail.inside(Step::Key(key)))?,
-                ));
+                map.push((key.clone(), part.expand_at(evaluate, &trail.key(key))?));
             }
             return Ok(Value::Map(Map::from_entries(map)));
         }
         if let Some(items) = self.items() {
             let mut list = Vec::with_capacity(items.len());
             for (at, part) in items.into_iter().enumerate() {
-                list.push(part.expand_at(evaluate, &trail.inside(Step::Item(at)))?);
+                list.push(part.expand_at(evaluate, &trail.item(at))?);
             }
             return Ok(Value::list(list));
         }
-        let value = match self {
-            Self::Yaml(_, node) => node.to_value(),
-            Self::Json(_, value) => value.clone(),
-        };
+        let value = self.value();
         match &value {
-            Value::Text(text) if text.contains("{{") || text.contains("${") => {
-                evaluate(self, text).map_err(|fault| self.blame(fault, trail))
+            Value::Text(text)
+                if (text.contains("{{") || text.contains("${")) && !self.is_literal() =>
+            {
+                evaluate(self, text, trail).map_err(|fault| self.blame(fault, trail))
             }
             // Convert whole floats such as `1.0` to integers if they fit in an `i64` (test vectors
             // hiera/numbers).
@@ -217,18 +232,14 @@ impl<'a> Part<'a> {
                  text containing {{ or ${ as {{ `text` }}",
             );
         }
-        let fault = fault.doing(format!("resolving {trail}"));
-        match self.site() {
-            Some(site) => fault.at(site),
-            None => fault,
-        }
+        self.place(fault.doing(format!("resolving {trail}")))
     }
 }
 
 /// As [`Part::visit_templates`], without copying the members. This runs for every manifest.
 fn templates_of_node(node: &Node, visit: &mut dyn FnMut(&str)) {
     if let Some(text) = node.text() {
-        if bytes::has(text, b'{') {
+        if bytes::has(text, b'{') && !node.is_result() {
             visit(text);
         }
         return;
@@ -242,7 +253,7 @@ fn templates_of_node(node: &Node, visit: &mut dyn FnMut(&str)) {
 }
 
 /// The path from the top of the document to a part. It is only formatted for errors.
-struct Trail<'a> {
+pub(crate) struct Trail<'a> {
     parent: Option<&'a Trail<'a>>,
     step: Step<'a>,
 }
@@ -253,11 +264,46 @@ enum Step<'a> {
 }
 
 impl<'a> Trail<'a> {
-    fn inside(&'a self, step: Step<'a>) -> Self {
-        Trail {
-            parent: Some(self),
-            step,
+    pub(super) fn of(section: &'a str) -> Self {
+        Self {
+            parent: None,
+            step: Step::Key(section),
         }
+    }
+
+    pub(super) fn key(&'a self, key: &'a str) -> Self {
+        Self {
+            parent: Some(self),
+            step: Step::Key(key),
+        }
+    }
+
+    pub(super) fn item(&'a self, at: usize) -> Self {
+        Self {
+            parent: Some(self),
+            step: Step::Item(at),
+        }
+    }
+
+    /// The steps below the section, from the last to the first.
+    fn steps(&self) -> impl Iterator<Item = &str> {
+        let trails = core::iter::successors(Some(self), |trail| trail.parent);
+        trails.filter_map(|trail| match trail.step {
+            Step::Key(key) => trail.parent.and(Some(key)),
+            Step::Item(_) => Some(ITEM),
+        })
+    }
+
+    /// The top-level key.
+    pub(super) fn top(&self) -> &str {
+        self.steps().last().unwrap_or("")
+    }
+
+    /// The path in the data.
+    pub(crate) fn path(&self) -> Vec<String> {
+        let mut path: Vec<String> = self.steps().map(String::from).collect_small();
+        path.reverse();
+        path
     }
 }
 

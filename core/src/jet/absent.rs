@@ -107,6 +107,10 @@ impl Runtime<'_> {
             Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) if text.is_empty() => {
                 self.notice(Notice::Empty, span)
             }
+            Val::Plain(number @ (Value::Int(_) | Value::Float(_)))
+            | Val::Inside(number @ (Value::Int(_) | Value::Float(_))) => {
+                self.notice(Notice::Number(number), span)
+            }
             _ => Ok(()),
         }
     }

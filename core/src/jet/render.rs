@@ -146,15 +146,21 @@ impl<'t> Runtime<'t> {
             let Some(variable) = variable else { continue };
             match self.variables.get(&variable.name) {
                 Some(Slot::Item(items, at)) => match items.get(*at) {
-                    Some(item @ (Value::Null | Value::List(_) | Value::Map(_))) => {
-                        self.print(&Val::Inside(item.clone()), variable.span)?;
-                    }
-                    Some(item) => self.out.data(item)?,
+                    Some(item @ (Value::Text(_) | Value::Bool(_))) => self.out.data(item)?,
+                    Some(item) => self.print(&Val::Inside(item.clone()), variable.span)?,
                     None => {}
                 },
                 Some(Slot::Value(
-                    value @ (Val::Inside(Value::Null | Value::List(_) | Value::Map(_))
-                    | Val::Plain(Value::List(_) | Value::Map(_))
+                    value @ (Val::Inside(
+                        Value::Null
+                        | Value::List(_)
+                        | Value::Map(_)
+                        | Value::Int(_)
+                        | Value::Float(_),
+                    )
+                    | Val::Plain(
+                        Value::List(_) | Value::Map(_) | Value::Int(_) | Value::Float(_),
+                    )
                     | Val::Texts(_)),
                 )) => self.print(&value.clone(), variable.span)?,
                 Some(Slot::Value(Val::Missing)) => self.print_missing_variable(&variable.name)?,

@@ -165,7 +165,11 @@ impl Document {
         if let Some(warning) = yaml.ignored() {
             warnings.push(warning);
         }
-        warnings.extend(yaml.slips()?);
+        // Resources and values of data raise their own slips. The others change nothing.
+        let mut slips = yaml.slips()?;
+        let resources = yaml.root().get("ccm").and_then(|ccm| ccm.get("resources"));
+        warnings.extend(slips.extract_if(.., |slip| resources.is_some_and(|it| it.has_slip(slip))));
+        warnings.extend(yaml.outside_of(&["data", "overrides"], slips));
         let source = yaml.source().clone();
         let at = |span| source.at(span);
         let root = yaml.root();
@@ -211,6 +215,17 @@ impl Document {
             warnings: Vec::new(),
             yaml,
         })
+    }
+}
+
+impl Document {
+    /// Lets the expressions in values with the tag `!unsafe` be evaluated.
+    pub(super) fn ignore_unsafe_tags(&mut self) -> Result<()> {
+        self.yaml = self.yaml.without_unsafe_tags();
+        if let Some(ccm) = self.yaml.root().get("ccm") {
+            self.resources = Resources::of(ccm, self.yaml.source(), &mut Vec::new())?;
+        }
+        Ok(())
     }
 }
 

@@ -13,6 +13,7 @@
 pub(crate) mod allowed;
 mod built;
 mod document;
+mod flaws;
 mod given;
 mod handover;
 mod list_slips;
@@ -38,6 +39,7 @@ use alloc::vec::Vec;
 #[doc(hidden)]
 pub use allowed::allowed_by;
 pub use document::{Document, Item, Items, Message, Resources, Unknown};
+pub(crate) use flaws::passed_flaws;
 pub(crate) use given::{GivenLists, is_all_data};
 #[doc(hidden)]
 pub use handover::Handover;
@@ -59,12 +61,12 @@ pub use unused_keys::misspelt_keys;
 
 use self::built::{Context, Unit};
 use self::overlay::Sources;
-use crate::error::{Allowed, Error, Result, Severity};
+use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
-use crate::render::{Env, Target, World};
+use crate::render::{Env, Flaws, Target, World};
 use crate::span::Source;
 use crate::value::{Map, Value};
 use crate::yaml;
@@ -113,6 +115,8 @@ pub(crate) struct Call<'a> {
     pub(crate) lists: GivenLists,
     /// The `data` as typed.
     pub(crate) written: Option<&'a Node>,
+    /// The flaws in that `data`.
+    pub(crate) flaws: Option<&'a Flaws>,
     /// The warnings that the `apply` and its manifest allow.
     pub(crate) allowed: Allowed,
     /// The world of the calling manifest.
@@ -143,7 +147,11 @@ impl Manifest {
         let slips = slips::begin(&document, inputs, call)?;
         let inherited = call.and_then(|call| call.caller.shared.clone());
         let before = inherited.clone().unwrap_or_default();
-        let files = SharedFiles::beside(&document.yaml, &before, inputs, target.as_deref())?;
+        let mut files = SharedFiles::beside(&document.yaml, &before, inputs, target.as_deref())?;
+        if slips.allowed.has(Lint::UnsafeTag) {
+            document.ignore_unsafe_tags()?;
+            files.ignore_unsafe_tags()?;
+        }
         let is_open = target
             .as_ref()
             .is_some_and(|target| target.has_unknown_data.get());
@@ -165,6 +173,10 @@ impl Manifest {
             None => resolved.warnings.extend(own.warnings_of_files),
         }
         let shared = shared?;
+        let mut written = own.flaws_of_files;
+        written.merge(&Map::new(), &Map::new(), &resolved.flaws);
+        let mut flaws =
+            flaws::of_sources(&written, &resolved.data, shared.as_deref(), inputs, call);
         context.merge_sources(&mut resolved, shared.as_deref(), document.yaml.source());
         let keys = shared.as_ref().map(|shared| shared.keys.clone());
         let unused = unused_keys::in_manifest(&document, &files, &keys.unwrap_or_default(), inputs);
@@ -188,9 +200,19 @@ impl Manifest {
             let given = inputs
                 .given
                 .filter(|_| !is_all_data(call.and_then(|call| call.written)));
-            resolved.data = suspects::watch(resolved.data, shared, given, is_open, &slips);
-            built::repeat_reads(&own.final_reads, &resolved.data);
+            suspects::add_flaws(&resolved.data, shared, given, is_open, &mut flaws);
         }
+        flaws::add_built(&own.built, inputs, &mut flaws);
+        let unread = flaws::unread(
+            &written,
+            &flaws,
+            &resolved.data,
+            call.is_none(),
+            &slips,
+            inputs,
+        );
+        flaws::settle(&mut flaws, target.as_deref());
+        resolved.data = slips.watched(resolved.data, flaws);
         let mut world = World::new(
             inputs.facts.clone(),
             Value::Map(resolved.data),
@@ -205,6 +227,13 @@ impl Manifest {
             world.commands = call.caller.commands.clone();
             world.early = call.caller.early.clone();
         }
+        flaws::warn(
+            unread,
+            &world,
+            document.yaml.source(),
+            inputs,
+            &mut warnings,
+        );
         let env = Env::new(&world, inputs.host);
         let post_message = message(document.post_message.as_ref(), "post_message", &env)?;
         let pre_message = message(document.pre_message.as_ref(), "pre_message", &env)?;

@@ -15,7 +15,7 @@ use crate::text::address::{NO_DIRECTORY, has_scheme};
 use crate::text::folder::Folder;
 use crate::text::{lines, path, stand_in};
 use crate::value::Value;
-use crate::yaml::{self, Entry, Limits, Node, Style};
+use crate::yaml::{self, Limits, Node};
 
 /// An entry of `secrets`, or of `shared_data`.
 #[derive(Debug)]
@@ -162,60 +162,12 @@ impl SecretFile {
         }
         Ok(())
     }
-
-    /// Warns of the first password that YAML has taken, in part or whole, for a comment or an anchor.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn unquoted(data: &Source) -> Option<Error> {
-        if !data.text().contains(" #") && !data.text().contains(" &") {
-            return None;
-        }
-        let document = yaml::read(data, &Limits::default()).ok()?;
-        let entry = lost_value(document.root(), data.text(), data.text().contains(" *"))?;
-        let text = if entry.value.is_null() {
-            "this key has no value: quote a password that starts with # or &, or write null"
-        } else {
-            "YAML drops a part of this value: quote a password that has # or &, or start a comment with \"# \""
-        };
-        Some(Error::invalid(text).at(data.at(entry.span)).into_warning())
-    }
 }
 
 fn root_of(data: &Source) -> Result<Value> {
     Ok(match hiera::Document::read(data)? {
         hiera::Document::Yaml(document) => document.root().to_value(),
-        hiera::Document::Json(_, root) => root,
-    })
-}
-
-/// The first entry with `#word` after an unquoted value, or with `&word` in a text without aliases.
-fn lost_value<'a>(node: &'a Node, text: &str, has_aliases: bool) -> Option<&'a Entry> {
-    if let Some(items) = node.items() {
-        return items
-            .iter()
-            .find_map(|item| lost_value(item, text, has_aliases));
-    }
-    node.entries()?.iter().find_map(|entry| {
-        let value = &entry.value;
-        if value.style() != Some(Style::Plain) {
-            return lost_value(value, text, has_aliases);
-        }
-        let follows = |end: u32, mark: char| {
-            let after = text
-                .get(end as usize..)
-                .unwrap_or("")
-                .trim_start_matches([':', ' ']);
-            after
-                .strip_prefix(mark)
-                .is_some_and(|word| !word.starts_with(char::is_whitespace))
-        };
-        let is_anchor = follows(entry.span.end, '&') && (value.is_null() || !has_aliases);
-        let end = if value.is_null() {
-            entry.span.end
-        } else {
-            value.span.end
-        };
-        (is_anchor || follows(end, '#')).then_some(entry)
+        hiera::Document::Json(_, root, _) => root,
     })
 }
 

@@ -158,6 +158,15 @@ impl SharedFiles {
         Ok(loaded)
     }
 
+    /// Lets the expressions in values with the tag `!unsafe` be evaluated.
+    pub(super) fn ignore_unsafe_tags(&mut self) -> Result<()> {
+        for file in &mut self.0 {
+            file.yaml = file.yaml.without_unsafe_tags();
+            file.hiera = hiera::Document::of_parsed(&file.yaml)?;
+        }
+        Ok(())
+    }
+
     /// The texts of the files.
     pub fn sources(&self) -> impl Iterator<Item = &Source> {
         self.documents().map(yaml::Document::source)
@@ -213,6 +222,11 @@ impl SharedFiles {
         let (shared, _) = self.merge(units, &mut own, context)?;
         let mut resolved = own.draft.resolved;
         resolved.warnings.extend(own.warnings_of_files);
+        resolved.flaws.extend(&own.flaws_of_files.list);
+        if let Some(overlay) = inputs.overlay {
+            resolved.flaws.extend(&overlay.flaws.list);
+        }
+        resolved.warn_of_flaws();
         context.merge_sources(&mut resolved, Some(&shared), document.source());
         Ok(resolved)
     }
@@ -280,7 +294,8 @@ impl SharedFiles {
         Ok(Some(Rc::new(shared)))
     }
 
-    /// Merges the resolved files in order, over the inherited values.
+    /// Merges the resolved files in order, over the inherited values. The manifest's flaws join
+    /// those of the files.
     fn merge(
         &self,
         units: Vec<Unit<'_>>,
@@ -308,10 +323,10 @@ impl SharedFiles {
                 data: unit.data().clone(),
             };
             unit.built_keys.iter().for_each(|key| built_keys.add(key));
-            manifest.final_reads.0.extend(unit.final_reads.0);
             keys = merge::shallow(keys, file.keys.clone());
             let resolved = unit.draft.resolved;
             own.add_rules(&resolved);
+            (manifest.flaws_of_files).merge(&data, &resolved.data, &resolved.flaws);
             own.levels.extend(resolved.levels);
             warnings.extend(resolved.warnings);
             data = merge::only_maps(data, resolved.data);
@@ -320,6 +335,9 @@ impl SharedFiles {
             warn_of_stale_reads(&step, &merged, host, warnings);
             steps.push(step);
         }
+        // The manifest's own values win over those of its files.
+        let of_manifest = core::mem::take(&mut own.flaws);
+        (manifest.flaws_of_files).merge(&data, &own.data, &of_manifest);
         for key in manifest
             .built_keys
             .iter()

@@ -149,7 +149,7 @@ pub(super) fn resolve_in(
 }
 
 /// Whether the code of the site has this name. The nesting limit of `apply` bounds the recursion.
-fn is_read(slips: &Slips, name: &str, files: &dyn Files) -> bool {
+pub(super) fn is_read(slips: &Slips, name: &str, files: &dyn Files) -> bool {
     let in_own = |(source, directory): &(Source, String)| {
         slips
             .words
@@ -185,11 +185,7 @@ fn placed(mut error: Error, start: &Site) -> Error {
     });
     // The warning of an empty address names only a fact.
     if start.source.is_private() && error.lint() != Some(Lint::EmptyAddress) {
-        error = error.reworded(|_| {
-            "an expression reads a missing name, compares different types, or prints a list \
-             without join (not shown because the file is private)"
-                .into()
-        });
+        error = error.reworded(|_| Slip::PRIVATE.into());
     }
     error.at(found.unwrap_or_else(|| start.clone()))
 }

@@ -15,23 +15,23 @@ use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint};
-use crate::render::{Env, Layer, Shared, Slips, Suspect, Watch};
+use crate::render::{Env, Flaws, Layer, Mark, Shared, Slip, Suspect};
 use crate::span::Source;
 use crate::text::path;
-use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
+use crate::value::{ITEM, Map, NameMap, NameSet, Text, Value, merge};
 use crate::yaml::{self, Entry, Node};
 
-/// Returns a manifest's final data, which reports to `slips` whenever a suspect is read. `given` is
-/// the `data` of the manifest's `apply`, and `is_open` says that a check lacks some data.
-pub(super) fn watch(
-    data: Map,
+/// Adds the suspects that a manifest's final `data` has to its `flaws`. `given` is the `data` of the
+/// manifest's `apply`, and `is_open` says that a check lacks some data.
+pub(super) fn add_flaws(
+    data: &Map,
     shared: &Shared,
     given: Option<&Map>,
     is_open: bool,
-    slips: &Slips,
-) -> Map {
+    flaws: &mut Flaws,
+) {
     let is_in_effect = |suspect: &&Rc<Suspect>| {
-        let value = find(&data, &suspect.path);
+        let value = find(data, &suspect.path);
         let is_given = given.is_some_and(|given| find(given, &suspect.path).is_some());
         value != suspect.meant.as_ref()
             && match &suspect.used {
@@ -40,19 +40,38 @@ pub(super) fn watch(
                 None => !is_given,
             }
     };
-    let suspects: Vec<_> = shared
-        .suspects
-        .iter()
-        .filter(is_in_effect)
-        .cloned()
-        .collect_small();
-    if suspects.is_empty() {
-        return data;
+    for suspect in shared.suspects.iter().filter(is_in_effect) {
+        let (path, mut slip) = (&suspect.path, Slip::new(suspect.error.copy()));
+        slip.is_open = is_open && slip.error.lint().is_none();
+        let used = find(data, path);
+        let Some(fields) = different_fields(used, suspect.meant.as_ref()) else {
+            flaws.add(path.clone(), Mark::Suspect(used.cloned()), slip);
+            continue;
+        };
+        for (key, value) in fields {
+            let path = [path, &[ITEM.into(), String::from(&**key)][..]].concat();
+            flaws.add(path, Mark::Suspect(value.cloned()), slip.copy());
+        }
     }
-    slips
-        .watch
-        .get_or_init(|| Watch::new(suspects, is_open))
-        .data(&data)
+}
+
+/// The fields in which two lists of maps differ, with their values in `used`. `None` if they differ
+/// in another way.
+fn different_fields<'v>(
+    used: Option<&'v Value>,
+    meant: Option<&'v Value>,
+) -> Option<Vec<(&'v Text, Option<&'v Value>)>> {
+    let (used, meant, mut fields) = (used?.as_list()?, meant?.as_list()?, Vec::new());
+    for (used, meant) in used.iter().zip(meant).filter(|(used, meant)| used != meant) {
+        let (used, meant) = (used.as_map()?, meant.as_map()?);
+        for (key, _) in used.iter().chain(meant.iter()) {
+            let field = (key, used.get(key));
+            if field.1 != meant.get(key) && !fields.contains(&field) {
+                fields.push(field);
+            }
+        }
+    }
+    (used.len() == meant.len()).then_some(fields)
 }
 
 /// The search in the shared files of one manifest.

@@ -15,7 +15,7 @@ use crate::names::{Fuel, Functions, Notice, Scope, Signature};
 use crate::span::{Site, Source};
 use crate::text::path;
 use crate::text::scan::markup::Dialect;
-use crate::value::{Map, Value, refused_lookup};
+use crate::value::{Value, refused_lookup};
 
 /// A template language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -157,13 +157,7 @@ impl<'a> FileTemplates<'a> {
         let both = variables.flat_map(|(name, value)| {
             [name.to_string(), name.to_ascii_lowercase()].map(|name| (name.into(), value.clone()))
         });
-        // Building the map measures the data, which uses none of its values.
-        Value::Map(
-            self.env
-                .world
-                .slips
-                .without_suspects(|| both.collect::<Map>()),
-        )
+        Value::Map(both.collect())
     }
 
     /// Implements `render(name)` and `render(name, data)`, which render another template from the

@@ -141,6 +141,7 @@ impl Env<'_> {
         let has_default = arguments.len() == 2;
         self.require_gathered_path(path, has_default)?;
         if found.is_none() {
+            let earlier = self.world.slips.len();
             self.absent_path(
                 path,
                 if has_default {
@@ -149,6 +150,9 @@ impl Env<'_> {
                     Usage::Read
                 },
             )?;
+            if !has_default && self.world.missing == Missing::Empty && !self.is_level {
+                self.empty_lookup(path, earlier);
+            }
         }
         if let Some(value) = found {
             self.world.slips.ciphertext.refuse_in_value(&value)?;

@@ -34,6 +34,9 @@ pub(crate) use early::Early;
 pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
+#[doc(hidden)]
+pub use flaws::Flaws;
+pub(crate) use flaws::{Flaw, Mark};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub use functions::Offered;
 pub(crate) use functions::is_function;
@@ -52,7 +55,8 @@ pub use tree::literals;
 pub(crate) use unevaluated::{
     conflict_marker, copied_code, text_of, unclosed, undelimited, value_mistake,
 };
-pub(crate) use watch::{Suspect, Watch};
+pub(crate) use watch::Suspect;
+use watch::Watch;
 pub(crate) use whole::{whole_expression, with_line_break};
 pub(crate) use world::{Layer, Shared};
 pub use world::{Missing, World};
@@ -81,6 +85,7 @@ mod evaluated;
 mod fact_values;
 mod field;
 mod files;
+mod flaws;
 mod foreign;
 mod functions;
 mod glob;
@@ -89,6 +94,7 @@ mod jet_comments;
 mod jinja;
 mod lists;
 mod nearest;
+mod numbers;
 mod origin;
 mod printf;
 mod quoted_code;
@@ -473,11 +479,17 @@ impl<'a> Env<'a> {
             {
                 slips.printed(earlier, result);
             }
-            if value.as_text() == Some("") {
-                let code = text.get(expression.inner.clone()).unwrap_or("");
-                self.printed_nothing(code, &|| {
+            let code = text.get(expression.inner.clone()).unwrap_or("");
+            match value {
+                Value::Text(result) if result.is_empty() => self.printed_nothing(code, &|| {
                     Source::anonymous(code).at(Span::new(0, code.len()))
-                });
+                }),
+                Value::Text(result) => self.converted_numbers(result, code),
+                Value::Int(_) | Value::Float(_) if !is_passed_on() => {
+                    let before = text.get(..expression.outer.start).unwrap_or("");
+                    self.printed_number(value, code, before, "");
+                }
+                _ => {}
             }
         }
         let result = result.and_then(|value| match value {

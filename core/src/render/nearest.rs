@@ -117,7 +117,7 @@ impl Env<'_> {
 
     /// Returns the most similar existing path if `path` does not exist. In `ccm check`, also
     /// records whether the missing path may exist on the target.
-    pub(super) fn nearest_to(&self, path: &str) -> Option<String> {
+    pub(crate) fn nearest_to(&self, path: &str) -> Option<String> {
         match known_in(self.variables(), path, Use::Value) {
             Known::Missing(nearest) => {
                 if let Some(target) = &self.world.target {

@@ -12,6 +12,7 @@ use core::cell::{Cell, OnceCell, RefCell};
 use core::panic::RefUnwindSafe;
 
 use super::ciphertext::Ciphertext;
+use super::numbers::Readable;
 use super::origin::Origins;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, Watch, jet_comments, quoted_code};
@@ -43,6 +44,10 @@ pub(crate) struct Slip {
 }
 
 impl Slip {
+    /// Replaces a message that would quote an expression of a private file.
+    pub(crate) const PRIVATE: &str = "an expression reads a missing name, compares different \
+        types, or prints a list without join (not shown because the file is private)";
+
     pub(crate) fn new(error: Error) -> Self {
         Self {
             error,
@@ -85,7 +90,7 @@ impl Slip {
         (self.error.severity(), is_unnamed, self.near.is_some())
     }
 
-    fn is_at(&self, other: &Self) -> bool {
+    pub(crate) fn is_at(&self, other: &Self) -> bool {
         // A name that is printed as `<nil>` may also be misspelt.
         if self.spoils_result() != other.spoils_result() {
             return false;
@@ -120,8 +125,10 @@ pub(crate) struct Slips {
     pub(crate) of_role: RefCell<Vec<Slip>>,
     /// The slips of a `resources_jet_file` that no resource has taken, with their printed offsets.
     pub(crate) of_list: RefCell<Vec<(Slip, Vec<u32>)>>,
-    /// The suspect values of `shared_data`, if the manifest's data has any.
-    pub(crate) watch: OnceCell<Watch>,
+    /// The numbers of the data and the properties that are not printed as they are written.
+    pub(super) numbers: RefCell<Vec<Readable>>,
+    /// The flaws in the manifest's data, if it has any.
+    pub(super) watch: OnceCell<Watch>,
     /// Whether the reads of these values are ignored for now.
     ignores_suspects: Cell<bool>,
 }
@@ -243,7 +250,7 @@ impl Slips {
         }
     }
 
-    /// Evaluates something that may read the suspect values of `shared_data` without a slip.
+    /// Evaluates something that may read values with flaws without a slip.
     pub(crate) fn without_suspects<T>(&self, evaluate: impl FnOnce() -> T) -> T {
         self.add_suspects();
         self.ignores_suspects.set(true);
@@ -353,6 +360,7 @@ impl Env<'_> {
             Notice::Indexed(text) => return self.world.slips.ciphertext.refuse_in(text),
             Notice::Placeholder(placeholder) => self.placeholder(placeholder, site),
             Notice::List(items) => self.printed_list(items, site, &|error| error),
+            Notice::Number(value) => self.printed_in_template(value, &site),
             Notice::Map => self.printed_map(site, &|error| error),
             Notice::Empty => {
                 self.printed_nothing(site.span.of(site.source.text()), &|| site.clone())

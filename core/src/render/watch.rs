@@ -1,25 +1,24 @@
-//! Notices when code reads a suspect value of `shared_data`. `manifest::suspects` finds those values.
+//! Notices when code reads a value with a flaw: see `flaws`.
 //!
-//! The maps that lead to a suspect are replaced by lazy maps, which record each access. So only what
+//! The maps that lead to a flaw are replaced by lazy maps, which record each access. So only what
 //! is really evaluated counts, in every language. `Slips` turns the records into slips.
 //!
 //! A map cannot reach the `Env` that reads it, so the records are flags. `Env::observe` collects them
 //! before and after an evaluation, which thus gets only its own reads.
 
-use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::ops::Range;
 use core::sync::atomic::AtomicBool;
 use core::sync::atomic::Ordering::Relaxed;
 
-use super::Slip;
-use crate::collect::CollectSmall;
+use super::{Flaws, Mark, Slip, Slips};
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Lint};
-use crate::value::{LazyMap, Map, NameMap, Shape, Value};
+use crate::value::{Extent, ITEM, LazyMap, Map, NameMap, Shape, Value};
 
-/// A value of `shared_data` that its author has probably not meant.
+/// A value of `shared_data` that its author has probably not meant. `manifest::suspects` finds it,
+/// and makes it a flaw of each manifest that has the value.
 #[derive(Debug)]
 pub(crate) struct Suspect {
     pub(crate) path: Vec<String>,
@@ -30,127 +29,121 @@ pub(crate) struct Suspect {
     pub(crate) error: Error,
 }
 
-/// The suspects in the data of one manifest.
+/// The flaws in the data of one manifest.
 #[derive(Debug)]
 pub(crate) struct Watch {
-    suspects: Vec<Rc<Suspect>>,
+    flaws: Flaws,
     accesses: Arc<Accesses>,
-    /// In `ccm check`: whether the target may have other values.
-    is_open: bool,
 }
 
 /// The accesses since the slips were last taken. A map must be `Sync`, hence the atomics.
 #[derive(Debug)]
 struct Accesses {
     has_any: AtomicBool,
-    /// For each suspect: whether a map around it was used as a whole, and whether it was read itself.
+    /// For each flaw: whether its map was used as a whole, and whether it was read itself.
     each: Vec<[AtomicBool; 2]>,
 }
 
-/// A map with suspects in or below it.
+/// A map with flaws in or below it.
 #[derive(Debug)]
 struct Watched {
+    /// The entries, with watched maps in them.
     map: Map,
-    /// The indices of all these suspects.
-    below: Range<usize>,
-    members: NameMap<Member>,
+    /// The indices of the flaws that reading a key reads.
+    members: NameMap<Vec<usize>>,
     accesses: Arc<Accesses>,
 }
 
-#[derive(Debug)]
-enum Member {
-    /// Reading the member reads the suspects with these indices.
-    Suspect(Range<usize>),
-    /// The member's value, with watched maps in it.
-    Around(Value),
+impl Slips {
+    /// The flaws of the manifest's data, if it has any.
+    pub(crate) fn flaws(&self) -> Option<&Flaws> {
+        self.watch.get().map(|watch| &watch.flaws)
+    }
+
+    /// Returns `data` with the same values, whose `flaws` become slips when they are read.
+    pub(crate) fn watched(&self, data: Map, flaws: Flaws) -> Map {
+        if flaws.list.is_empty() {
+            return data;
+        }
+        self.add_numbers(&data, &flaws);
+        let is_watched =
+            |at: &usize| !matches!(flaws.list[*at].mark, Mark::Number(_) | Mark::Blank);
+        let watched: Vec<usize> = (0..flaws.list.len()).filter(is_watched).collect_small();
+        let accesses = Arc::new(Accesses {
+            has_any: AtomicBool::new(false),
+            each: (flaws.list.iter().map(|_| Default::default())).collect_small(),
+        });
+        let watch = self.watch.get_or_init(|| Watch { flaws, accesses });
+        watch.in_map(&data, &watched, 0).unwrap_or(data)
+    }
 }
 
 impl Watch {
-    /// `suspects` must be sorted by path.
-    pub(crate) fn new(suspects: Vec<Rc<Suspect>>, is_open: bool) -> Self {
-        let accesses = Accesses {
-            has_any: AtomicBool::new(false),
-            each: suspects.iter().map(|_| Default::default()).collect_small(),
-        };
-        Self {
-            suspects,
-            accesses: Arc::new(accesses),
-            is_open,
-        }
-    }
-
-    /// Returns the data with the same values, which reports its accesses to this watch.
-    pub(crate) fn data(&self, data: &Map) -> Map {
-        let data = self.around(data, 0..self.suspects.len(), 0);
-        // Building a list has measured its maps.
-        self.take(&|_| {});
-        data
-    }
-
-    /// Watches the map at this depth of the paths of some suspects. The nesting limit of data bounds
-    /// the recursion.
-    fn around(&self, map: &Map, below: Range<usize>, depth: usize) -> Map {
-        let (mut members, mut start) = (NameMap::default(), below.start);
-        let all = &self.suspects[below.clone()];
-        for group in all.chunk_by(|left, right| left.path.get(depth) == right.path.get(depth)) {
-            let (first, range) = (&group[0], start..start + group.len());
-            start = range.end;
-            let Some(key) = first.path.get(depth) else {
-                continue;
-            };
-            let member = match map.get(key) {
-                value if first.path.len() == depth + 1 => {
-                    self.member(value, first.meant.as_ref(), range)
-                }
-                Some(Value::Map(inner)) => {
-                    Member::Around(self.around(inner, range, depth + 1).into())
-                }
-                _ => Member::Suspect(range),
-            };
-            members.insert(key.as_str().into(), member);
-        }
-        self.watched(map, below, members)
-    }
-
-    /// Watches a suspect. In a list of maps, only the fields that differ from `meant` count.
-    fn member(&self, used: Option<&Value>, meant: Option<&Value>, range: Range<usize>) -> Member {
-        let (Some(Value::List(used)), Some(Value::List(meant))) = (used, meant) else {
-            return Member::Suspect(range);
-        };
-        let item = |(used, meant): (&Value, &Value)| {
-            if used == meant {
-                return Some(used.clone());
+    /// Watches the map at this depth of the paths of some flaws. `None` if it has none of them. The
+    /// length of the paths bounds the recursion.
+    fn in_map(&self, map: &Map, flaws: &[usize], depth: usize) -> Option<Map> {
+        let mut groups = NameMap::<Vec<usize>>::default();
+        for &at in flaws {
+            if let Some(key) = self.flaws.list[at].path.get(depth) {
+                groups.entry(key.as_str().into()).push(at);
             }
-            let (used, meant, mut members) = (used.as_map()?, meant.as_map()?, NameMap::default());
-            for (key, _) in used.iter().chain(meant.iter()) {
-                if used.get(key) != meant.get(key) {
-                    members.insert(key.clone(), Member::Suspect(range.clone()));
+        }
+        let (mut watched, mut members) = (None, NameMap::default());
+        for (key, group) in groups.iter() {
+            let mut read = Vec::new();
+            if let Some(value) = self.in_value(map.get(key), group, depth + 1, &mut read) {
+                let entries = watched.get_or_insert_with(|| map.clone());
+                entries.insert(key.clone(), value);
+            }
+            if !read.is_empty() {
+                members.insert(key.clone(), read);
+            }
+        }
+        (watched.is_some() || !members.is_empty()).then(|| {
+            Map::lazy(Arc::new(Watched {
+                map: watched.unwrap_or_else(|| map.clone()),
+                members,
+                accesses: self.accesses.clone(),
+            }))
+        })
+    }
+
+    /// As [`Watch::in_map`]. Adds to `read` the flaws that no map in the value can watch.
+    fn in_value(
+        &self,
+        value: Option<&Value>,
+        flaws: &[usize],
+        depth: usize,
+        read: &mut Vec<usize>,
+    ) -> Option<Value> {
+        let mut below = Vec::new();
+        for &at in flaws {
+            let flaw = &self.flaws.list[at];
+            match (flaw.path.get(depth), value) {
+                (Some(step), Some(Value::List(_))) if step == ITEM => below.push(at),
+                (Some(step), Some(Value::Map(_))) if step != ITEM => below.push(at),
+                (step, _) => {
+                    let is_new =
+                        flaw.mark.matches(value.filter(|_| step.is_none())) && !read.contains(&at);
+                    read.extend(is_new.then_some(at));
                 }
             }
-            Some(self.watched(used, range.clone(), members).into())
-        };
-        let items: Vec<Value> = used
-            .iter()
-            .zip(meant.iter())
-            .map_while(item)
-            .collect_small();
-        if items.len() == used.len().max(meant.len()) {
-            Member::Around(Value::list(items))
-        } else {
-            Member::Suspect(range)
+        }
+        match value.filter(|_| !below.is_empty())? {
+            Value::Map(map) => self.in_map(map, &below, depth).map(Value::Map),
+            list => {
+                let (mut items, mut has_any) = (Vec::new(), false);
+                items.extend_small(list.as_list()?.iter().map(|item| {
+                    let watched = self.in_value(Some(item), &below, depth + 1, read);
+                    has_any |= watched.is_some();
+                    watched.unwrap_or_else(|| item.clone())
+                }));
+                has_any.then(|| Value::list(items))
+            }
         }
     }
 
-    fn watched(&self, map: &Map, below: Range<usize>, members: NameMap<Member>) -> Map {
-        Map::lazy(Arc::new(Watched {
-            map: map.clone(),
-            below,
-            members,
-            accesses: self.accesses.clone(),
-        }))
-    }
-
-    /// Passes a slip to `add` for each suspect that was accessed since the last call.
+    /// Passes a slip to `add` for each flaw that was accessed since the last call.
     pub(super) fn take(&self, add: &dyn Fn(Slip)) {
         // Some processors cannot swap a byte atomically, and only one thread evaluates.
         let take = |flag: &AtomicBool| {
@@ -161,49 +154,51 @@ impl Watch {
         if !take(&self.accesses.has_any) {
             return;
         }
-        for (suspect, flags) in self.suspects.iter().zip(&self.accesses.each) {
-            let error = match flags.each_ref().map(take) {
-                [_, true] => suspect.error.copy(),
+        for (flaw, flags) in self.flaws.list.iter().zip(&self.accesses.each) {
+            let [is_used, is_read] = flags.each_ref().map(take);
+            if is_used || is_read {
+                let mut slip = flaw.slip.copy();
                 // The value may or may not reach the result.
-                [true, false] => {
-                    let lint = suspect.error.lint().unwrap_or(Lint::DoubtfulMap);
-                    suspect.error.copy().named(lint)
+                if !is_read && matches!(flaw.mark, Mark::Suspect(_)) && slip.error.lint().is_none()
+                {
+                    (slip.error, slip.is_open) = (slip.error.named(Lint::DoubtfulMap), false);
                 }
-                [false, false] => continue,
-            };
-            let mut slip = Slip::new(error);
-            slip.is_open = self.is_open && slip.error.lint().is_none();
-            add(slip);
+                add(slip);
+            }
         }
     }
 }
 
 impl Watched {
-    fn record(&self, suspects: &Range<usize>, is_read: bool) {
+    fn record(&self, flaws: &[usize], is_read: bool) {
         self.accesses.has_any.store(true, Relaxed);
-        for flags in &self.accesses.each[suspects.clone()] {
-            flags[usize::from(is_read)].store(true, Relaxed);
+        for &at in flaws {
+            self.accesses.each[at][usize::from(is_read)].store(true, Relaxed);
         }
     }
 }
 
 impl LazyMap for Watched {
     fn get(&self, key: &str) -> Option<&Value> {
-        match self.members.get(key) {
-            Some(Member::Around(value)) => return Some(value),
-            Some(Member::Suspect(suspects)) => self.record(suspects, true),
-            None => {}
+        if let Some(flaws) = self.members.get(key) {
+            self.record(flaws, true);
         }
         self.map.get(key)
     }
 
     fn all(&self) -> &Map {
-        self.record(&self.below, false);
+        for (_, flaws) in self.members.iter() {
+            self.record(flaws, false);
+        }
         &self.map
     }
 
     fn outline(&self) -> &Map {
         self.map.outline()
+    }
+
+    fn extent(&self) -> Extent {
+        self.map.extent()
     }
 
     fn shape(&self) -> Shape {

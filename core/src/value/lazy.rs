@@ -9,7 +9,41 @@ use alloc::vec::Vec;
 use core::fmt::{self, Debug};
 use core::panic::RefUnwindSafe;
 
-use super::{Entries, Map, Shape, Value};
+use super::{Entries, Extent, Map, Shape, Text, Value};
+use crate::span::Site;
+
+/// The step of a path that stands for any item of a list.
+pub(crate) const ITEM: &str = "\0";
+
+/// A number that is printed differently from how it is written.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct ChangedNumber {
+    /// The keys that lead to the number, with [`ITEM`] for an item of a list.
+    pub(crate) path: Vec<String>,
+    pub(crate) typed: Text,
+    pub(crate) value: Value,
+    pub(crate) site: Site,
+    pub(crate) is_fact: bool,
+}
+
+impl ChangedNumber {
+    /// This does not show the number, which may be a secret.
+    pub(crate) const MESSAGE: &str = "this number is not printed as it is written (010 becomes 8, \
+        1.50 becomes 1.5): put it in quotes to keep its digits";
+
+    /// Whether the facts `over` set this number anew.
+    #[must_use]
+    pub fn is_replaced_by(&self, over: &Map) -> bool {
+        let Some((last, above)) = self.path.split_last() else {
+            return false;
+        };
+        let map = above
+            .iter()
+            .try_fold(over, |map, key| map.get(key)?.as_map());
+        map.is_some_and(|map| map.get(last).is_some())
+    }
+}
 
 /// The source of a [`Map::lazy`]. It computes each value at most once.
 #[doc(hidden)]
@@ -23,6 +57,16 @@ pub trait LazyMap: Send + Sync + RefUnwindSafe {
     /// All keys, with null in place of the values that would have to be computed.
     fn outline(&self) -> &Map {
         self.all()
+    }
+
+    /// The size of [`LazyMap::all`].
+    fn extent(&self) -> Extent {
+        self.all().extent()
+    }
+
+    /// The numbers among these facts whose files have other digits.
+    fn changed_numbers(&self) -> &[ChangedNumber] {
+        &[]
     }
 
     /// The shape of the map, which is that of [`LazyMap::all`].
@@ -94,6 +138,16 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => Vec::new(),
             Content::Lazy(source) => source.keys_read(),
+        }
+    }
+
+    /// See [`LazyMap::changed_numbers`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn changed_numbers(&self) -> &[ChangedNumber] {
+        match &*self.0 {
+            Content::Stored(_) => &[],
+            Content::Lazy(source) => source.changed_numbers(),
         }
     }
 

@@ -9,8 +9,9 @@ use alloc::vec::Vec;
 use core::fmt::Write as _;
 
 pub use extent::Extent;
+pub(crate) use lazy::ITEM;
 #[doc(hidden)]
-pub use lazy::LazyMap;
+pub use lazy::{ChangedNumber, LazyMap};
 pub use list::List;
 pub use name_map::NameMap;
 #[doc(hidden)]
@@ -439,7 +440,10 @@ impl Map {
     /// The size of the map with all that is in it.
     #[must_use]
     pub fn extent(&self) -> Extent {
-        self.0.entries().extent
+        match &*self.0 {
+            Content::Stored(entries) => entries.extent,
+            Content::Lazy(source) => source.extent(),
+        }
     }
 
     /// Sets a key. Inserting in key order is cheap; use [`Map::from_entries`] for many unsorted
@@ -512,13 +516,13 @@ impl Map {
     /// The number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.entries().len()
+        self.outline().entries().len()
     }
 
     /// Whether the map is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.entries().is_empty()
+        self.outline().entries().is_empty()
     }
 
     fn find(&self, key: &str) -> Result<usize, usize> {

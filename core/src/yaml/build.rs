@@ -165,8 +165,11 @@ impl<'a> Builder<'a> {
                 let text = events.text_of(event);
                 if matches!(event.tag, parser::Tag::Other) {
                     let (start, end) = events.tag_of(event);
-                    self.slips
-                        .tag(self.source, Span::new(start, end), text, style);
+                    let tag = Span::new(start, end);
+                    if self.slips.tag(self.source, tag, span, text, style) && !self.expects_key() {
+                        self.count(span)?;
+                        return self.add(Node::result(&text.into(), span), event.anchor, 1, 0);
+                    }
                 } else if Slips::is_suspect(text, style, span) {
                     let is_item = self
                         .frames

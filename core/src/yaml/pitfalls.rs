@@ -3,29 +3,79 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{Content, Node, Style, Tag};
-use crate::value::{Value, json, show};
+use alloc::vec::Vec;
 
-/// The warning for [`is_changed_number`]. It does not show the number, which may be a secret.
-pub(crate) const CHANGED_NUMBER: &str = "this number is not printed as it is written \
-    (010 becomes 8, 1.50 becomes 1.5): put it in quotes to keep its digits";
+use super::{Content, Document, Node, Style, Tag};
+use crate::span::Source;
+use crate::value::{ChangedNumber, ITEM, Value, json, show};
 
-/// Whether a node is a number that is printed differently from how it is written.
-pub(crate) fn is_changed_number(node: &Node) -> bool {
+/// The number of a node, if it is printed differently from how it is written. Its path is empty.
+pub(crate) fn changed_number(node: &Node, source: &Source) -> Option<ChangedNumber> {
     let Content::Scalar {
         text,
         style: Style::Plain,
         tag: Tag::None,
     } = &node.content
     else {
-        return false;
+        return None;
     };
-    match node.to_value() {
-        Value::Int(int) => *int.digits() != **text,
-        Value::Float(float) => float.is_finite() && show::text(&json::number(float)) != *text,
-        _ => false,
+    let value = match node.to_value() {
+        Value::Int(int) if *int.digits() != **text => Value::Int(int),
+        Value::Float(float) if float.is_finite() => {
+            Some(json::number(float)).filter(|number| show::text(number) != *text)?
+        }
+        _ => return None,
+    };
+    Some(ChangedNumber {
+        path: Vec::new(),
+        typed: text.clone(),
+        value,
+        site: source.at(node.span),
+        is_fact: false,
+    })
+}
+
+impl Document {
+    /// The numbers in a file of facts that are printed differently from how they are written.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn changed_facts(&self) -> Vec<ChangedNumber> {
+        let mut found = Vec::new();
+        self.root
+            .each_scalar_at(&mut Vec::new(), &mut |node, path| {
+                if let Some(mut number) = changed_number(node, &self.source) {
+                    (number.path, number.is_fact) =
+                        (path.iter().map(|key| (*key).into()).collect(), true);
+                    found.extend((found.len() < MOST).then_some(number));
+                }
+            });
+        found
     }
 }
+
+impl Node {
+    /// Visits the scalars with their paths, which begin with `path`. The nesting limit of documents
+    /// bounds the recursion.
+    pub(crate) fn each_scalar_at<'a>(
+        &'a self,
+        path: &mut Vec<&'a str>,
+        visit: &mut dyn FnMut(&Self, &[&str]),
+    ) {
+        if self.text().is_some() {
+            return visit(self, path);
+        }
+        let items = self.items().into_iter().flatten().map(|item| (ITEM, item));
+        let entries = self.entries().into_iter().flatten();
+        for (step, node) in items.chain(entries.map(|entry| (&*entry.key, &entry.value))) {
+            path.push(step);
+            node.each_scalar_at(path, visit);
+            path.pop();
+        }
+    }
+}
+
+/// The maximum number of changed numbers that are noted for a file of facts.
+const MOST: usize = 100;
 
 /// Finds a character that looks like a space where YAML needs a real one: in the indentation, or
 /// after the first colon. Returns its offset in the line, and a message.

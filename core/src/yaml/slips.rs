@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{Content, Document, Entry, Node, Style, Tag};
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::span::{Source, Span};
 use crate::text::bytes;
 
@@ -36,8 +36,8 @@ impl Slip {
                  with age or sops"
             }
             Self::Unsafe => {
-                "!unsafe does not keep ccm from evaluating expressions: write {{ `TEXT` }} for \
-                 literal text, and remove the tag"
+                "a value with !unsafe names a variable of ccm: remove the tag to evaluate it, or \
+                 write {{ `TEXT` }} for literal text"
             }
             Self::JoinedItem | Self::WrappedItem => {
                 "YAML joins the next line to this text: give each item its own \"- \" at the same \
@@ -77,21 +77,32 @@ impl Slips {
         }
     }
 
-    /// Checks the tag at `span`, which is not a standard tag, of a scalar.
+    /// Checks the tag at `span`, which is not a standard tag, of the scalar at `scalar`. Returns
+    /// whether the tag keeps expressions in the text from being evaluated.
     #[cold]
-    pub(super) fn tag(&mut self, source: &Source, span: Span, text: &str, style: Style) {
+    pub(super) fn tag(
+        &mut self,
+        source: &Source,
+        span: Span,
+        scalar: Span,
+        text: &str,
+        style: Style,
+    ) -> bool {
         let tag = span.of(source.text());
         let is_local = tag.rfind('!') == Some(0) && !tag.starts_with("!<");
         let is_bare = matches!(style, Style::Plain | Style::Literal | Style::Folded);
         if tag.starts_with("!vault") {
             self.add(Slip::Vault, span);
         } else if tag == "!unsafe" {
-            if text.contains("{{") || text.contains("${") {
-                self.add(Slip::Unsafe, span);
+            let has_code = text.contains("{{") || text.contains("${");
+            if !has_code || !names_variable(text) {
+                return has_code;
             }
+            self.add(Slip::Unsafe, scalar);
         } else if is_bare && (is_local || text.is_empty()) {
             self.add(Slip::Tag, span);
         }
+        false
     }
 
     /// A fast test whether [`Slips::scalar`] can find anything.
@@ -122,7 +133,10 @@ impl Slips {
         };
         let is_marker = |line: &str| line.trim_start().starts_with("<<<<<<< ");
         let slip = match style {
-            Style::Literal if written.lines().any(is_marker) => Slip::Conflict,
+            // A document may show a marker in a code block of Markdown.
+            Style::Literal if written.lines().any(is_marker) && !written.contains("```") => {
+                Slip::Conflict
+            }
             Style::Literal => return,
             _ if goes_on_with("- ") => Slip::JoinedItem,
             _ if is_unpaired('"', '"') || is_unpaired('[', ']') || is_unpaired('{', '}') => {
@@ -186,6 +200,19 @@ impl Slips {
     }
 }
 
+/// Whether code in a text reads data or facts. `.Data` belongs to other programs.
+fn names_variable(text: &str) -> bool {
+    let names = |code: &str| {
+        let mut words = code.split(|letter: char| !letter.is_alphanumeric() && letter != '.');
+        words.any(|word| match word.split('.').next() {
+            Some("data" | "facts") => code.contains("lookup("),
+            root => matches!(root, Some("Data" | "Facts")),
+        })
+    };
+    let codes = text.split('{').skip(1);
+    codes.filter_map(|rest| rest.split('}').next()).any(names)
+}
+
 /// Whether a text ends with `key: value,`. In a set such as `{a, b}`, no key has a value.
 fn follows_value(before: &str) -> bool {
     let entry = before
@@ -196,7 +223,8 @@ fn follows_value(before: &str) -> bool {
 }
 
 impl Document {
-    /// Warns of text that was probably meant as structure.
+    /// The slips of text that was probably meant as structure. Each has the position of its scalar
+    /// or key, and the severity for a resource that uses it.
     ///
     /// # Errors
     /// If a value has a tag whose loss changes its meaning.
@@ -224,21 +252,91 @@ impl Document {
             .filter(|(slip, _)| !allowed.contains(slip))
         {
             let error = Error::invalid(slip.message()).at(self.source.at(span));
-            warnings.push(match slip {
+            let severity = match slip {
                 Slip::Tag | Slip::Vault => return Err(error),
-                Slip::WrappedItem
-                | Slip::Apostrophe
-                | Slip::LoneText
-                | Slip::Comma
-                | Slip::LoneKey => error.into_warning(),
-                // The value may be unused, or literal in a file with `template: false`.
-                Slip::Unsafe => error.named(Lint::UnsafeTag),
+                Slip::WrappedItem | Slip::Apostrophe | Slip::LoneText => Severity::Warning,
                 // A random password can end with any character.
-                Slip::Unpaired if self.source.is_private() => error.into_warning(),
-                Slip::JoinedItem | Slip::Unpaired | Slip::LostColon | Slip::Conflict => error,
-            });
+                Slip::Unpaired | Slip::Comma if self.source.is_private() => Severity::Warning,
+                Slip::Unsafe
+                | Slip::JoinedItem
+                | Slip::Unpaired
+                | Slip::LostColon
+                | Slip::Conflict
+                | Slip::Comma
+                | Slip::LoneKey => Severity::FailsRun,
+            };
+            let lint = if slip == Slip::Unsafe {
+                Lint::UnsafeTag
+            } else if slip == Slip::Conflict {
+                // The check of each text finds this marker too, and one name must allow both.
+                Lint::UnevaluatedText
+            } else {
+                Lint::YamlText
+            };
+            warnings.push(error.named(lint).with_severity(severity));
         }
         Ok(warnings)
+    }
+
+    /// The `slips` that lie in none of these top-level sections, as warnings.
+    pub(crate) fn outside_of(&self, sections: &[&str], mut slips: Vec<Error>) -> Vec<Error> {
+        let sections = sections.iter().filter_map(|key| self.root.get(key));
+        slips.retain(|slip| !sections.clone().any(|section| section.has_slip(slip)));
+        for slip in &mut slips {
+            slip.limit_severity(Severity::Warning);
+        }
+        slips
+    }
+
+    /// The slips of the passwords that YAML has taken, in part or whole, for a comment or an anchor.
+    pub(crate) fn cut_values(&self) -> Vec<Error> {
+        let (text, mut slips) = (self.source.text(), Vec::new());
+        if text.contains(" #") || text.contains(" &") {
+            self.add_cut_values(&self.root, text.contains(" *"), &mut slips);
+        }
+        slips
+    }
+
+    /// Finds `#word` after an unquoted value, and `&word` in a text without aliases. The nesting
+    /// limit of documents bounds the recursion.
+    fn add_cut_values(&self, node: &Node, has_aliases: bool, slips: &mut Vec<Error>) {
+        let follows = |end: u32, mark: char| {
+            let after = self.source.text().get(end as usize..).unwrap_or("");
+            let word = after.trim_start_matches([':', ' ']).strip_prefix(mark);
+            word.is_some_and(|word| !word.starts_with(char::is_whitespace))
+        };
+        for item in node.items().unwrap_or_default() {
+            self.add_cut_values(item, has_aliases, slips);
+        }
+        for Entry { span, value, .. } in node.entries().unwrap_or_default() {
+            self.add_cut_values(value, has_aliases, slips);
+            let is_anchor = follows(span.end, '&') && (value.is_null() || !has_aliases);
+            let (end, text) = if value.is_null() {
+                (
+                    span.end,
+                    "this key has no value: quote a password that starts with # or &, or write null",
+                )
+            } else {
+                (
+                    value.span.end,
+                    "YAML drops a part of this value: quote a password that has # or &, or start a \
+                 comment with \"# \"",
+                )
+            };
+            let is_cut = value.style() == Some(Style::Plain) && (is_anchor || follows(end, '#'));
+            if is_cut && slips.len() < MOST {
+                let error = Error::invalid(text).at(self.source.at(*span));
+                slips.push(error.named(Lint::YamlText));
+            }
+        }
+    }
+
+    /// This document, as if no value had the tag `!unsafe`.
+    pub(crate) fn without_unsafe_tags(&self) -> Self {
+        Self {
+            root: self.root.as_templates(),
+            ..self.clone()
+        }
     }
 
     /// Whether a node has an anchor itself.
@@ -283,6 +381,34 @@ impl Document {
 }
 
 impl Node {
+    /// The nesting limit of documents bounds the recursion.
+    fn as_templates(&self) -> Self {
+        let content = match &self.content {
+            Content::Result(result) => result.node.content.clone(),
+            Content::List(items) => Content::List(items.iter().map(Self::as_templates).collect()),
+            Content::Map(_) | Content::Scalar { .. } => {
+                return self.with_entries(&|entry| entry.value.as_templates());
+            }
+        };
+        Self { content, ..*self }
+    }
+
+    /// Whether a slip of [`Document::slips`] lies in this node.
+    pub(crate) fn has_slip(&self, slip: &Error) -> bool {
+        slip.sites()
+            .first()
+            .is_some_and(|site| self.reaches(site.span))
+    }
+
+    /// Whether this node or a key or value in it has the position `span`, also through an alias.
+    /// The nesting limit of documents bounds the recursion.
+    fn reaches(&self, span: Span) -> bool {
+        let (items, entries) = (self.items(), self.entries());
+        self.span == span
+            || items.into_iter().flatten().any(|item| item.reaches(span))
+            || (entries.into_iter().flatten()).any(|it| it.span == span || it.value.reaches(span))
+    }
+
     /// Whether nothing is written for this value, not even `null`.
     #[inline(always)]
     pub(crate) fn is_blank(&self) -> bool {

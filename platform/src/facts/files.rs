@@ -11,7 +11,7 @@ use std::os::fd::OwnedFd;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::span::Source;
-use ccm_core::value::{Map, json};
+use ccm_core::value::{ChangedNumber, Map, json};
 use ccm_core::{Error, Result, Value, yaml};
 use nix::errno::Errno;
 use nix::fcntl::OFlag;
@@ -129,9 +129,9 @@ impl Merged {
 
     fn add(&mut self, facts: &mut Lazy, directory: &OwnedFd, name: &str, path: String) {
         match load(directory, name, &path) {
-            Ok(Some((more, ignored))) => {
-                self.warnings.extend(ignored);
-                facts.merge_file(&path, more);
+            Ok(Some(file)) => {
+                self.warnings.extend(file.warning);
+                facts.merge_file(&path, file.facts, file.numbers);
                 self.files.push(path);
             }
             Ok(None) => {}
@@ -190,9 +190,16 @@ fn entries(directory: &OwnedFd) -> nix::Result<(OwnedFd, Vec<String>)> {
     Ok((inner, names))
 }
 
-/// Reads a facts file. Returns its facts, with a warning if a second YAML document was ignored.
-/// Returns `None` if the file is missing or is a directory.
-fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<(Map, Option<Error>)>> {
+/// The content of a file of facts.
+struct File {
+    facts: Map,
+    /// The first slip, such as a second YAML document.
+    warning: Option<Error>,
+    numbers: Vec<ChangedNumber>,
+}
+
+/// Reads a facts file. Returns `None` if the file is missing or is a directory.
+fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<File>> {
     let Some(text) = trusted::text_in(directory, name, path, LARGEST)? else {
         return Ok(None);
     };
@@ -202,21 +209,31 @@ fn load(directory: &OwnedFd, name: &str, path: &str) -> Result<Option<(Map, Opti
     parse(&crate::source::owned_source(path.to_owned(), text), is_json).map(Some)
 }
 
-fn parse(source: &Source, is_json: bool) -> Result<(Map, Option<Error>)> {
+fn parse(source: &Source, is_json: bool) -> Result<File> {
+    let mut numbers = Vec::new();
     let read = if is_json {
         json::read(source).map(|value| (value, None))
     } else {
         let document = yaml::read(source, &yaml::Limits::default());
         document.and_then(|document| {
+            numbers = document.changed_facts();
             let slip = document.slips_in_facts()?.into_iter().next();
             Ok((document.root().to_value(), document.ignored().or(slip)))
         })
     };
-    let (value, ignored) =
+    let (value, warning) =
         read.map_err(|error| error.doing(format!("reading {}", source.name())))?;
     match value {
-        Value::Map(map) => Ok((map, ignored)),
-        Value::Null => Ok((Map::new(), ignored)),
+        Value::Map(map) => Ok(File {
+            facts: map,
+            warning,
+            numbers,
+        }),
+        Value::Null => Ok(File {
+            facts: Map::new(),
+            warning,
+            numbers,
+        }),
         other => Err(Error::invalid(format!(
             "{} holds a {}, but facts must be a map",
             source.name(),

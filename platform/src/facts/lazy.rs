@@ -11,7 +11,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
 use ccm_core::render::has_ciphertext;
-use ccm_core::value::{LazyMap, Map, Value, merge};
+use ccm_core::value::{ChangedNumber, LazyMap, Map, Value, merge};
 
 use super::{Family, Options, Roots, gather};
 use crate::root;
@@ -30,6 +30,8 @@ pub struct Lazy {
     pub(super) unread: Option<String>,
     /// See [`LazyMap::encrypted_files`].
     encrypted: Vec<(String, Map)>,
+    /// See [`LazyMap::changed_numbers`].
+    numbers: Vec<ChangedNumber>,
     /// The families that are not gathered.
     skipped: Vec<Family>,
 }
@@ -62,6 +64,7 @@ impl Lazy {
             supplied: Map::new(),
             unread: None,
             encrypted: Vec::new(),
+            numbers: Vec::new(),
             skipped: skipped.to_vec(),
         }
     }
@@ -90,8 +93,10 @@ impl Lazy {
         self.known = merge::deep_maps(std::mem::take(&mut self.known), over);
     }
 
-    /// As [`Lazy::merge`], for the facts of the file `name`.
-    pub fn merge_file(&mut self, name: &str, over: Map) {
+    /// As [`Lazy::merge`], for the facts of the file `name` with its changed `numbers`.
+    pub fn merge_file(&mut self, name: &str, over: Map, numbers: Vec<ChangedNumber>) {
+        self.numbers.retain(|number| !number.is_replaced_by(&over));
+        self.numbers.extend(numbers);
         if has_ciphertext(&over) {
             self.encrypted.push((name.into(), over.clone()));
         }
@@ -122,7 +127,7 @@ impl Lazy {
     #[must_use]
     pub fn into_map(mut self) -> Map {
         let is_complete = self.system.is_none() && self.unread.is_none() && self.skipped.is_empty();
-        if is_complete && self.encrypted.is_empty() {
+        if is_complete && self.encrypted.is_empty() && self.numbers.is_empty() {
             return self.known;
         }
         for &family in &self.skipped {
@@ -172,6 +177,7 @@ impl From<Map> for Lazy {
         Self {
             supplied: Map::new(),
             unread: known.unread_source().map(Into::into),
+            numbers: known.changed_numbers().to_vec(),
             encrypted: known.encrypted_files().to_vec(),
             known,
             system: None,
@@ -299,6 +305,10 @@ impl LazyMap for Layers {
     fn skipped_family(&self, key: &str) -> Option<&'static str> {
         let family = Family::from_key(key).filter(|family| self.facts.skipped.contains(family));
         family.map(Family::key)
+    }
+
+    fn changed_numbers(&self) -> &[ChangedNumber] {
+        &self.facts.numbers
     }
 
     fn encrypted_files(&self) -> &[(String, Map)] {

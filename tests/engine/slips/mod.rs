@@ -5,3 +5,4 @@ mod names;
 mod read_values;
 mod site;
 mod text;
+mod values;

@@ -248,7 +248,10 @@ impl<'a> Renderer<'a> {
                 self.notice(Notice::Placeholder("<no value>"), span)?;
                 self.write(b"<no value>")
             }
-            Val::Int(int) => self.write(Int::from(*int).digits().as_bytes()),
+            Val::Int(int) => {
+                self.notice(Notice::Number(&Value::Int((*int).into())), span)?;
+                self.write(Int::from(*int).digits().as_bytes())
+            }
             other => {
                 let text = printf::sprint(slice::from_ref(other), self.fuel)
                     .map_err(|error| self.place(error, span))?;
@@ -256,6 +259,8 @@ impl<'a> Renderer<'a> {
                     self.notice(Notice::List(list.items()), span)?;
                 } else if matches!(other, Val::Map(_)) {
                     self.notice(Notice::Map, span)?;
+                } else if let Val::Float(float) = other {
+                    self.notice(Notice::Number(&(*float).into()), span)?;
                 }
                 self.write(&text)
             }

@@ -9,16 +9,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::graph::{Access, Graph, MANIFEST, Node};
-use super::{Context, Unit, sandbox};
+use super::{Built, Context, Unit, sandbox};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::expr::{Certainty, Read};
-use crate::hiera::{Part, Privacy, Written, read, reads_in, use_of_data};
+use crate::hiera::{Part, Privacy, Trail, Written, add_evaluated, read, reads_in, use_of_data};
 use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
-use crate::render::Env;
-use crate::text::nearest::hint;
-use crate::value::{Map, NameMap, NameSet, Value, merge};
+use crate::names::Usage;
+use crate::render::{Env, Slip};
+use crate::text::nearest::{hint, is_one_edit};
+use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 
 /// Replaces all placeholders. The first of the `units` is the manifest.
 pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<()> {
@@ -227,7 +228,9 @@ impl<'a> Builder<'_, '_, 'a> {
         };
         for written in &node.values {
             let section = String::from(self.units[node.unit].draft.section_of(*written));
-            let mut evaluate = |part, text: &str| self.evaluate(&node, component, part, text);
+            let mut evaluate = |part, text: &str, trail: &Trail<'_>| {
+                self.evaluate(&node, component, part, text, trail)
+            };
             match written.part.expand(&section, &node.key, &mut evaluate) {
                 Ok(value) => self.units[node.unit].draft.set(*written, value),
                 // The rule will end the run, with an error that names the caller.
@@ -294,7 +297,6 @@ impl<'a> Builder<'_, '_, 'a> {
                     if self.graph.nodes_of(key).iter().any(is_in_component) {
                         gap = Some(Gap::Circle(key));
                     } else if let Some(value) = self.read_final(node.unit, key) {
-                        self.units[node.unit].final_reads.0.insert(path.clone());
                         is_built |= value != Value::Null;
                         has_final |= value != Value::Null && access == Access::Final;
                         found.insert(key, value);
@@ -328,14 +330,20 @@ impl<'a> Builder<'_, '_, 'a> {
         component: &[usize],
         part: Part<'_>,
         text: &str,
+        trail: &Trail<'_>,
     ) -> Result<Value> {
         let (reads, inputs) = (Reads::of_part(part), self.context.inputs);
         let (data, gap) = self.data_for(node, component, &reads, text);
         let is_open = self.context.is_open
             && matches!(gap, None | Some(Gap::Missing(_)))
             && reads.0.iter().any(|path| is_unset(read(&data, path)));
-        let mistake = gap.filter(|_| !is_open);
-        let mistake = mistake.and_then(|gap| self.describe(&gap, node, part, text));
+        let gap = gap.filter(|_| !is_open);
+        let mistake = gap
+            .as_ref()
+            .and_then(|gap| self.describe(gap, node, part, text));
+        let near = gap.as_ref().and_then(|gap| self.near(gap, node, text));
+        let is_of_machine = self.is_of_machine(text, &reads, &data);
+        (self.units[MANIFEST].built).push(Built::new(trail, text, &reads, &data));
         let unit = &mut self.units[node.unit];
         let seen = Some(&data).filter(|data| node.unit != MANIFEST || !data.is_empty());
         let world = sandbox(seen, inputs, &unit.slips);
@@ -360,28 +368,66 @@ impl<'a> Builder<'_, '_, 'a> {
                 return Err(Error::invalid(mistake));
             }
             Some(mistake) => {
-                unit.slips.truncate(earlier_slips);
                 // The name may be that of an earlier value, here or on another machine.
                 let may_be_earlier = data.is_empty() || !self.earlier[node.unit].data.is_empty();
-                let is_plain = node.unit != MANIFEST && reads.has(&[]) && may_be_earlier;
-                let slip = Error::invalid(mistake);
-                resolved.warn_of_value(
-                    if is_plain {
-                        slip.named(Lint::ComputedName)
-                    } else {
-                        slip
-                    },
-                    part,
-                );
+                let is_computed = node.unit != MANIFEST && reads.has(&[]) && may_be_earlier;
+                let error = part.place(Error::invalid(mistake));
+                let mut slip = slip_of_gap(error, is_computed, &env, earlier_slips);
+                if let Some(near) = near.filter(|_| !is_of_machine) {
+                    if slip.error.lint() == Some(Lint::UnknownKey) {
+                        slip.error = slip.error.named(Lint::MissingName);
+                        slip.usage = Some(Usage::Optional);
+                    }
+                    slip.near = Some(near);
+                }
+                unit.slips.add(slip);
             }
-            None if node.unit == MANIFEST => resolved.warn_of_nils(&env, part),
-            None => resolved.note_nils(&env, part.source()),
+            None => {}
+        }
+        if is_of_machine {
+            resolved.flaws.of_machine.add(&node.key);
+        }
+        if let Ok(value) = &result {
+            let known = resolved.flaws.list.len();
+            add_evaluated(&mut resolved.flaws, &env, earlier_slips, part, trail, value);
+            for flaw in resolved.flaws.list[known..]
+                .iter_mut()
+                .filter(|_| is_of_machine)
+            {
+                flaw.slip.ceiling = flaw.slip.ceiling.min(Severity::FailsResource);
+            }
         }
         if is_secret {
             unit.draft.private_templates.add(text);
             result = self.privacy.guard(text, result);
         }
         result.map_err(|error| with_null_key(error, &node.key, &reads, &data))
+    }
+
+    /// Whether a template reads a value that is built from facts or the environment, or lacks a
+    /// key that an override gives to other machines.
+    fn is_of_machine(&self, text: &str, reads: &Reads, data: &Map) -> bool {
+        let is_of_override = |key: &String| {
+            let has = |unit: &&mut Unit<'_>| unit.draft.keys_of_overrides.contains(key);
+            self.units.iter().any(has)
+        };
+        let lacking = reads.0.iter().filter(|path| is_unset(read(data, path)));
+        lacking.filter_map(|path| path.first()).any(is_of_override)
+            || (self.units.iter()).any(|unit| unit.draft.resolved.flaws.is_of_machine(text))
+    }
+
+    /// The manifest's own key that is one edit away from a missing one: see [`Slip::near`]. A name
+    /// in brackets is meant as it is.
+    #[cold]
+    fn near(&self, gap: &Gap<'_>, node: &Node<'_>, text: &str) -> Option<Text> {
+        let (Gap::Missing(missing), unit) = (gap, &self.units[node.unit]) else {
+            return None;
+        };
+        let may_compare = unit.draft.resolved.flaws.list.len() < MOST_HINTS
+            && text.contains(&[".", missing].concat());
+        let mut keys = unit.data().iter().take_while(|_| may_compare);
+        let (key, _) = keys.find(|(key, _)| **key != node.key && is_one_edit(missing, key))?;
+        Some(format!("data.{key}").into())
     }
 
     /// The message for a read that finds nothing. `None` if `text` may not read data at all.
@@ -407,7 +453,7 @@ impl<'a> Builder<'_, '_, 'a> {
             Gap::Circle(key) => (key, format!("that key is built from {own} in turn")),
             Gap::Missing(key) => {
                 let keys = unit.data().iter().chain(self.context.inherited.data.iter());
-                let may_compare = !is_private && unit.draft.resolved.warnings.len() < MOST_HINTS;
+                let may_compare = !is_private && unit.draft.resolved.flaws.list.len() < MOST_HINTS;
                 let keys = keys
                     .map(|(key, _)| &**key)
                     .take_while(|_| may_compare)
@@ -422,6 +468,32 @@ impl<'a> Builder<'_, '_, 'a> {
         let key = if is_private { "…" } else { key };
         Some(format!("{own} finds nothing in Data.{key}: {reason}"))
     }
+}
+
+/// The slip for a read that has found nothing. It replaces all but the `earlier` slips of `env`.
+#[cold]
+fn slip_of_gap(error: Error, is_computed: bool, env: &Env<'_>, earlier: usize) -> Slip {
+    let world = env.world();
+    let (has_nil, others) = (
+        !world.take_nils().is_empty(),
+        world.slips.split_off(earlier),
+    );
+    let is_lookup = |slip: &Slip| slip.error.lint() == Some(Lint::EmptyLookup);
+    Slip::new(if is_computed {
+        error.named(Lint::ComputedName)
+    } else if has_nil {
+        error.with_severity(Severity::FailsRun)
+    } else if others.iter().any(is_lookup) {
+        error.named(Lint::EmptyLookup)
+    } else if world.slips.lacks_default.get() {
+        error
+            .named(Lint::MissingName)
+            .with_severity(Severity::FailsRun)
+    } else {
+        error
+            .named(Lint::UnknownKey)
+            .with_severity(Severity::Warning)
+    })
 }
 
 /// Whether a template reads `Data` as a whole in a way that deserves a warning.

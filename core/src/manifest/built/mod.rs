@@ -30,11 +30,11 @@ use super::suspects::differ_at;
 use super::{Inputs, slips};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
-use crate::hiera::{self, Draft, Options, Privacy, Resolved, Written};
+use crate::hiera::{self, Draft, Options, Privacy, Resolved, Trail, Written};
 use crate::names::Fuel;
-use crate::render::{Env, Shared, Slips, World};
+use crate::render::{Env, Flaws, Shared, Slips, World};
 use crate::span::{Source, Span};
-use crate::value::{Map, NameMap, NameSet, Value, merge};
+use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 
 /// What the documents of one manifest are resolved with.
 #[derive(Clone, Copy)]
@@ -50,8 +50,10 @@ pub(super) struct Context<'a> {
 /// A manifest or a shared file while it is resolved.
 pub(super) struct Unit<'a> {
     pub(super) draft: Draft,
-    /// The paths of the final values that the document has read.
-    pub(super) final_reads: Reads,
+    /// For the manifest: the built values of all documents, in the order of their evaluation.
+    pub(super) built: Vec<Built>,
+    /// For the manifest: the flaws of its shared files, with its own over them.
+    pub(super) flaws_of_files: Flaws,
     finals: NameMap<Value>,
     /// The keys whose values depend on a final value.
     pub(super) built_keys: NameSet,
@@ -61,6 +63,14 @@ pub(super) struct Unit<'a> {
     postponed: NameMap<Vec<Written<'a>>>,
     /// `None` for the manifest.
     view: Option<View<'a>>,
+}
+
+/// A template that has read other data.
+pub(super) struct Built {
+    pub(super) path: Vec<String>,
+    pub(super) template: Text,
+    /// The top-level values that the template names, as it has seen them.
+    pub(super) seen: Map,
 }
 
 /// What the values of a shared file can see.
@@ -74,6 +84,18 @@ struct View<'a> {
     confined: Map,
     /// The data of the manifest, and that of the secrets. Only their keys matter.
     outer: [Map; 2],
+}
+
+impl Built {
+    fn new(trail: &Trail<'_>, template: &str, reads: &Reads, data: &Map) -> Self {
+        let keys = reads.0.iter().filter_map(|path| path.first());
+        let entries = keys.filter_map(|key| Some((key.as_str().into(), data.get(key)?.clone())));
+        Self {
+            path: trail.path(),
+            template: template.into(),
+            seen: Map::from_entries(entries.collect_small()),
+        }
+    }
 }
 
 impl View<'_> {
@@ -102,7 +124,8 @@ impl<'a> Unit<'a> {
     pub(super) fn new(draft: Draft, slips: Rc<Slips>) -> Self {
         Self {
             draft,
-            final_reads: Reads::default(),
+            built: Vec::new(),
+            flaws_of_files: Flaws::default(),
             finals: NameMap::default(),
             built_keys: NameSet::default(),
             warnings_of_files: Vec::new(),
@@ -135,8 +158,18 @@ impl<'a> Unit<'a> {
         let (mut postponed, fuel) = (NameMap::<Vec<_>>::default(), Fuel::new());
         let has_confined_reader = later.iter().any(|file| !file.confined_reads.0.is_empty());
         let mut privacy = Privacy::new(inputs.host, None);
+        let mut built = Vec::new();
         let mut postpone = |written: Written<'a>| {
-            must_wait(written.key, &Reads::of_part(written.part)).then(|| {
+            let reads = Reads::of_part(written.part);
+            let waits = must_wait(written.key, &reads);
+            if let Some(data) = data.filter(|_| !waits && !reads.0.is_empty()) {
+                let mut note = |_, text: &str, trail: &Trail<'_>| {
+                    built.push(Built::new(trail, text, &reads, data));
+                    Ok(Value::Null)
+                };
+                _ = written.part.expand("", written.key, &mut note);
+            }
+            waits.then(|| {
                 postponed.entry(written.key.clone()).push(written);
                 let now = || try_now(written, data, inputs, &fuel, &mut privacy);
                 has_confined_reader.then(now).flatten().unwrap_or_default()
@@ -149,6 +182,7 @@ impl<'a> Unit<'a> {
         privacy.publish(inputs.host);
         Ok(Self {
             postponed,
+            built,
             ..Self::new(draft, slips.clone())
         })
     }
@@ -203,6 +237,9 @@ impl Context<'_> {
         files: &'a [SharedFile],
     ) -> Result<Vec<Unit<'a>>> {
         let mut units = self.begin_files(manifest, files)?;
+        for unit in &mut units {
+            manifest.built.append(&mut unit.built);
+        }
         let mut all: Vec<_> = [manifest].into_iter().chain(&mut units).collect();
         if all.iter().any(|unit| !unit.postponed.is_empty()) {
             evaluate::all(&mut all, self)?;
@@ -308,6 +345,12 @@ impl Context<'_> {
                 !file.is_of_target && reads.0.iter().any(|path| is_pending(reader, path))
             };
             let slips = slips::of_data(file.yaml.source(), inputs.facts, inputs.environ);
+            // A level may print a number of the earlier values.
+            for earlier in units.iter().chain([manifest]) {
+                if !file.confined_reads.0.is_empty() {
+                    slips.add_numbers(&view.confined, &earlier.draft.resolved.flaws);
+                }
+            }
             let (seen, later) = (Some(&view.confined), &files[at + 1..]);
             let mut unit = Unit::begin(&file.hiera, seen, later, inputs, &slips, &must_wait)?;
             unit.report_slips(inputs)?;
@@ -329,18 +372,6 @@ impl Context<'_> {
     }
 }
 
-/// Reads these paths in a manifest's final data, so that `render::watch` notices a suspect value
-/// from which another value was built.
-pub(super) fn repeat_reads(reads: &Reads, data: &Map) {
-    for path in &reads.0 {
-        // Measuring a map or list uses all of it.
-        match hiera::read(data, path) {
-            Some(Value::List(items)) => items.iter().for_each(|item| _ = item.extent()),
-            value => _ = value.map(|value| value.extent()),
-        }
-    }
-}
-
 /// The result that a postponed value has with `data` alone, if that is enough for it.
 fn try_now(
     written: Written<'_>,
@@ -351,7 +382,7 @@ fn try_now(
 ) -> Option<Value> {
     let world = sandbox(data, inputs, &Rc::default());
     let env = Env::timed(&world, inputs.host);
-    let mut evaluate = |_, text: &str| {
+    let mut evaluate = |_, text: &str, _: &Trail<'_>| {
         let mut value = env.data_value(text, fuel);
         if privacy.reads_secret("", text, &world) {
             value = privacy.guard(text, value);

@@ -55,6 +55,8 @@ pub struct Common {
     pub(crate) private: Secrets,
     /// The slips from reading the resource. They count only if `control` lets it run.
     pub(crate) slips: Option<Arc<Vec<render::Slip>>>,
+    /// For an `apply`: the flaws in its `data`, which count where the role reads them.
+    pub(crate) passed: Option<Arc<render::Flaws>>,
 }
 
 impl Common {
@@ -174,6 +176,7 @@ impl Common {
             allowed: reading.allowed(written),
             private: Secrets::default(),
             slips: None,
+            passed: None,
         })
     }
 }

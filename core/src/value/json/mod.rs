@@ -4,6 +4,6 @@ mod read;
 mod write;
 
 pub(in crate::value) use read::escape;
-pub(crate) use read::first_fault;
 pub use read::{DEPTH, VALUES, integral, is_valid, number, parse, parse_floats, read};
+pub(crate) use read::{first_fault, read_data};
 pub use write::{JsonStyle, quote, to_string, to_string_bounded};

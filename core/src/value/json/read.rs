@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::span::{Source, Span};
-use crate::value::{Int, Text, Value};
+use crate::value::{Int, Map, Text, Value};
 
 /// Maximum depth of lists and maps.
 pub const DEPTH: u8 = 128;
@@ -25,6 +25,13 @@ pub const VALUES: u32 = 125_000;
 /// Invalid JSON, with line and column.
 pub fn read(source: &Source) -> Result<Value> {
     document(source.text(), Reading::Data).map_err(|fault| fault.in_source(source))
+}
+
+/// As [`read`]. Also returns the position of the first object that has a key twice.
+pub(crate) fn read_data(source: &Source) -> Result<(Value, Option<Span>)> {
+    let mut reader = Reader::new(source.text(), Reading::Data);
+    let value = reader.document().map_err(|fault| fault.in_source(source))?;
+    Ok((value, reader.repeats.map(Span::point)))
 }
 
 /// Reads a JSON document that has no name.
@@ -156,19 +163,7 @@ impl Fault {
 }
 
 fn document(text: &str, reading: Reading) -> Result<Value, Fault> {
-    let mut reader = Reader {
-        text,
-        at: 0,
-        depth: 0,
-        left: VALUES,
-        reading,
-    };
-    let value = reader.value()?;
-    reader.skip_space();
-    match reader.peek() {
-        None => Ok(value),
-        Some(_) => Err(reader.unexpected("the end")),
-    }
+    Reader::new(text, reading).document()
 }
 
 /// The parsing mode.
@@ -188,9 +183,31 @@ struct Reader<'t> {
     /// How many more values and keys are allowed.
     left: u32,
     reading: Reading,
+    /// The start of the first object that has a key twice.
+    repeats: Option<usize>,
 }
 
 impl<'t> Reader<'t> {
+    fn new(text: &'t str, reading: Reading) -> Self {
+        Self {
+            text,
+            at: 0,
+            depth: 0,
+            left: VALUES,
+            reading,
+            repeats: None,
+        }
+    }
+
+    fn document(&mut self) -> Result<Value, Fault> {
+        let value = self.value()?;
+        self.skip_space();
+        match self.peek() {
+            None => Ok(value),
+            Some(_) => Err(self.unexpected("the end")),
+        }
+    }
+
     fn value(&mut self) -> Result<Value, Fault> {
         self.skip_space();
         if self.reading != Reading::Check {
@@ -249,7 +266,7 @@ impl<'t> Reader<'t> {
     }
 
     fn map(&mut self) -> Result<Value, Fault> {
-        let mut entries: Vec<(Text, Value)> = Vec::new();
+        let (mut entries, start) = (Vec::<(Text, Value)>::new(), self.at);
         if self.eat(b'}') {
             return Ok(Value::Map(entries.into_iter().collect()));
         }
@@ -261,10 +278,19 @@ impl<'t> Reader<'t> {
                 entries.push((key, value));
             }
             if self.eat(b'}') {
-                return Ok(Value::Map(entries.into_iter().collect()));
+                return Ok(self.object(entries, start));
             }
             self.expect(b',', "a comma or }")?;
         }
+    }
+
+    /// Ends the object whose first member follows `start`.
+    fn object(&mut self, entries: Vec<(Text, Value)>, start: usize) -> Value {
+        let (written, map) = (entries.len(), Map::from_entries(entries));
+        if map.len() < written {
+            self.repeats.get_or_insert(start.saturating_sub(1));
+        }
+        Value::Map(map)
     }
 
     /// Reads a key and its colon. This is not a part of [`Self::map`] because that one is recursive

@@ -1,12 +1,14 @@
 //! Warnings about properties that are valid, but have lost a value or a brace.
 
+use alloc::vec::Vec;
+
 use super::{Block, find};
 use crate::error::{Error, Lint, Severity};
 use crate::render::{mistake_in, unclosed, undelimited, value_mistake};
 use crate::resource::property::Schema;
 use crate::span::Span;
 use crate::text::bytes;
-use crate::yaml::pitfalls::{CHANGED_NUMBER, is_changed_number};
+use crate::yaml::pitfalls::changed_number;
 use crate::yaml::{Entry, Node};
 
 /// A fast test whether a text can have an expression, or what is left of one.
@@ -102,12 +104,18 @@ impl Block<'_> {
     /// As [`Block::warn_of_mistake`] for all values in free-form data. Also warns of numbers that
     /// lose digits when they are parsed.
     pub(super) fn warn_of_data(&self, key: &str, node: &Node) {
-        node.each_scalar(&mut |scalar| {
-            if is_changed_number(scalar) {
-                let site = self.reading.site(scalar.span);
-                self.reading.warn(Error::invalid(CHANGED_NUMBER).at(site));
-            } else if !scalar.is_result() && scalar.text().is_some_and(may_have_code) {
+        let (source, env) = (self.reading.source, &self.reading.env);
+        node.each_scalar_at(&mut Vec::new(), &mut |scalar, path| {
+            if let Some(mut number) = changed_number(scalar, source) {
+                let warning = number.slip("").error.with_severity(Severity::Warning);
+                self.reading.warn(warning);
+                number.path = path.iter().map(|step| (*step).into()).collect();
+                env.add_number(number);
+            } else if let Some(text) = scalar.text().filter(|text| may_have_code(text))
+                && !scalar.is_result()
+            {
                 self.warn_of_mistake(key, scalar);
+                env.pass_numbers(text);
             }
         });
     }
