@@ -11,8 +11,8 @@ for slip in '\n    room:east' '\n    - one\n      two'; do data "$slip"; warning
 for right in "'v2\"'" 'echo "a"' '{a, b}' '\n    https://example.org' '\n    - "one\n      two"' '"{{ `{% if Facts.x %}` }}"'; do
     data "$right"; silent
 done
-manifest <<<'- file: ["/srv/{ Item }}": {ensure: present, each: [a]}]'; mistake 'plain text'
-manifest <<<'- file: [/srv/a: {ensure: present, content: "$ Data.port }"}]'; mistake 'plain text'
+manifest <<<'- file: ["/srv/{ Item }}": {ensure: present, each: [a]}]'; refuses 1 'plain text'
+manifest <<<'- file: [/srv/a: {ensure: present, content: "$ Data.port }"}]'; refuses 1 'plain text'
 manifest <<<'- file: [/srv/a: {ensure: present, content: "{% if Data.x %}", template: false}]'; silent
 manifest <<<'- exec: [default: {command: /bin/true}, /bin/echo: {}]'; mistake '`defaults`'
 sed -i 's/default/"&"/' m.yaml; silent

@@ -1,20 +1,20 @@
 # A name, a file's name or half a value stands where the author has meant the value.
-# Right: each slip is a warning, and the right manifest beside it is silent.
+# Right: each slip is reported, and the right manifest beside it is silent.
 # Tier: slow
 . "$LIB/levels.sh"
 data='port: 80'
-writes 'content: Data.port'; is warning 'Data.port is treated as plain text'
-writes 'content: "port [[ Data.port ]]\n"'; is warning 'Data.port is treated as plain text'
+writes 'content: Data.port'; is stop 'is treated as plain text'
+writes 'content: "port [[ Data.port ]]\n"'; is stop 'Data.port is treated as plain text'
 writes 'content: "[[ Data.port ]]", template: false'; is silent ''
 writes 'content: Data.txt, control: {if: Data.port > 1}'; is silent ''
 writes 'content: "[[ -f a ]] && echo {{ Data.port }}"'; is silent ''
 writes "content: \"{{ jet('[[ Data.port ]]') }}\""; is silent ''; wrote 80
 
 echo '[[ Data.port ]]' >conf.jet
-writes 'content: conf.jet'; is warning 'only the name of a file'
+writes 'content: conf.jet'; is stop 'only the name of a file'
 writes 'content: conf.jet, template: false'; is silent ''
 writes 'content: example.org'; is silent ''
-writes 'source: conf.jet'; is warning 'copies it as it is'
+writes 'source: conf.jet'; is stop 'copies it as it is'
 writes 'source: conf.jet, template: false'; is silent ''
 writes "content: \"{{ jet(file('conf.jet')) }}\""; is silent ''; wrote 80
 manifest <<<'- file: [/srv/conf.jet: {ensure: present, source: conf.jet}]'; is silent ''

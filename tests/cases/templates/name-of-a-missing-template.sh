@@ -9,8 +9,8 @@ for call in "template('templates/sshd_confg')" "jet('sshd.conf')" "'sshd.conf' |
     "template('templates/' + Data.name)" "template(Data.name + '.conf')" 'template(Data.path)' "template(true ? 'templates/a' : 'b')"; do
     content "$call"; echo working >/srv/out; is error 'no such file'; wrote working
 done
-content "template('mtod')"; is mistake 'no template mtod'
-content 'template(Data.host)'; is warning 'no template'; wrote example.org
+content "template('mtod')"; is stop 'no template mtod'
+content 'template(Data.host)'; is plain 'no template'; wrote example.org
 for call in "template('../shared.conf')" 'template(Data.shared)'; do content "$call"; is silent ''; wrote 'Port 22'; done
 content 'template(Data.word)'; is silent ''; wrote hello
 content "template(Data.path) + ''"; is silent ''; wrote templates/strict.conf

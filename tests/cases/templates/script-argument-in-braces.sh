@@ -1,5 +1,5 @@
 # A small script is pasted into `content`. Its only variable in braces is its argument, ${1}.
-# Right: a check fails and a run warns, with the hint that ${HOME} gets. Both remedies keep the script as written.
+# Right: a check and a run fail, with the hint that ${HOME} gets. Both remedies keep the script as written.
 script() {
     manifest <<EOF
 - file:
@@ -16,8 +16,7 @@ hint='${1} is evaluated as a ccm expression; for a shell variable write'
 script true '${1}'
 ends 1 ccm check m.yaml
 grep -F "$hint" out.txt | grep -q '`template: false` on a file resource (m.yaml:10:33)' || fail "check: $(cat out.txt)"
-applies
-grep -qF "$hint" out.txt || fail "no warning: $(cat out.txt)"
+refuses 1 "$hint"
 
 for remedy in 'false ${1}' 'true {{ "${1}" }}'; do
     script "${remedy%% *}" "${remedy#* }"
@@ -35,5 +34,5 @@ manifest <<'EOF'
 EOF
 ends 1 ccm check m.yaml
 grep -qF "$hint" out.txt || fail "check of a template file: $(cat out.txt)"
-applies
-grep -F "$hint" out.txt | grep -qF script.templ:1:6 || fail "no warning for a template file: $(cat out.txt)"
+refuses 1 "$hint"
+grep -qF script.templ:1:6 out.txt || fail "no position for a template file: $(cat out.txt)"

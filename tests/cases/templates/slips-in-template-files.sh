@@ -26,10 +26,10 @@ go '{{ if .data.dns }}on{{ end }}'; is stop 'are strings'
 jet '[[ if Data.listing ]]listing [[ Data.listing ]][[ end ]]'; is plain t.jet:1
 jet '[[ if Data.dns != "" ]]UseDNS [[ Data.dns ]][[ end ]]'; is silent ''
 
-templ 'listen {{ Data.relay };'; is mistake t.templ:1
+templ 'listen {{ Data.relay };'; is stop t.templ:1
 templ '^{{(?:\d+,){3}\d+},\d+}$ %{%Y}t %{Data}i'; is silent ''
-jet '{% if Data.relay %}on{% endif %}'; is mistake '{%'
-go '{ .data.relay }}'; is mistake go/t:1
+jet '{% if Data.relay %}on{% endif %}'; is stop '{%'
+go '{ .data.relay }}'; is stop go/t:1
 
 rm go/t; manifest <<<'- scaffold: [/srv/go: {ensure: present, source: go, purge: true}]'
 is mistake 'is empty'
