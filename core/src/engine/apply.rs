@@ -26,7 +26,9 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     } else {
         count
     };
+    let caller_has_later = run.within.is_some() && stage.session.has_later;
     for (at, resource) in plan.resources.iter().enumerate() {
+        stage.session.has_later = caller_has_later || at + 1 < count;
         // Do not stop inside a batch: its changes were already made, so all must be reported.
         if batch.is_finished() && stop.is_requested(stage) {
             break;

@@ -41,6 +41,7 @@ pub(super) fn make(
             noop: run.mode.noop,
             noop_guards: run.mode.noop_guards,
             diff: run.mode.diff,
+            has_later: change.session.has_later,
         },
         details,
         shows_private: change.session.shows_private,

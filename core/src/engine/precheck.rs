@@ -272,7 +272,11 @@ impl Precheck<'_, '_> {
 
     /// Adds an error of a resource, if it stops the run.
     fn add_of(&mut self, resource: &Planned, error: Error) {
-        let may_be_built = || error.missing().is_some_and(|path| self.may_be_built(path));
+        let may_be_built = || {
+            let others = error.alternatives().iter().map(|other| &*other.text);
+            let mut paths = error.missing().into_iter().chain(others);
+            paths.any(|path| self.may_be_built(path))
+        };
         if error.severity() == Severity::FailsRun && !may_be_built() {
             self.add(slips::blame(resource, error));
         }

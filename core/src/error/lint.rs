@@ -47,7 +47,7 @@ macro_rules! lints {
 }
 
 lints! {
-    AbsentCommand "absent-command" Warning,
+    AbsentCommand "absent-command" FailsRun,
     BuilderFacts "builder-facts" Warning,
     ChangedKey "changed-key" FailsRun,
     ChangedNumber "changed-number" FailsRun,
@@ -83,16 +83,18 @@ lints! {
     LoneDefaults "lone-defaults" Warning,
     MissedEdit "missed-edit" Warning,
     MissingName "missing-name" Warning,
+    MissingScript "missing-script" FailsRun,
     MissingText "missing-text" FailsResource,
     NewProtocol "new-protocol" Warning,
     OldHostname "old-hostname" Warning,
     OutsideChange "outside-change" Warning,
-    PlaceholderFile "placeholder-file" Warning,
+    PlaceholderFile "placeholder-file" FailsRun,
     PrintedList "printed-list" FailsRun,
     PrintedMap "printed-map" FailsRun,
     PrintfMismatch "printf-mismatch" FailsRun,
     ProgramOutput "program-output" Warning,
     QuotedVariable "quoted-variable" FailsRun,
+    RelativeCreates "relative-creates" Warning,
     RoleResetsValue "role-resets-value" Warning,
     ShellSyntax "shell-syntax" Warning,
     SkippedFact "skipped-fact" Warning,

@@ -74,6 +74,12 @@ impl Early {
 }
 
 impl Env<'_> {
+    /// Whether a check looks at this source of a copy. The check before a run leaves a source that
+    /// is not a file of the site to its turn.
+    pub(crate) fn checks_source(&self, located: &str) -> bool {
+        self.is_for_target() || self.world.early.beside.borrow().contains(located)
+    }
+
     /// Counts text that a resource will hold.
     pub(crate) fn count_text(&self, bytes: usize) {
         let total = &self.world.early.bytes;

@@ -15,7 +15,7 @@ use super::behaviour::Behaviour;
 use super::converge::{self, Ask, StepContext, Taken};
 use super::property::Properties;
 use super::property::read::Block;
-use super::system::paths::at_new_home;
+use super::system::paths::{at_new_home, judge_wildcard};
 use super::types::apply;
 use super::{
     Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Provider, Purpose, Reading,
@@ -251,9 +251,6 @@ impl Planned {
             let written = [Some(body), defaults];
             let mut common = Common::read((name, site), written, kind, &block)?;
             let own = (kind.read)(&block, &mut common)?;
-            if kind.is_path {
-                super::system::paths::warn_of_wildcard(&common, reading);
-            }
             Ok(Self {
                 kind,
                 common: Arc::new(common),
@@ -321,9 +318,13 @@ impl Planned {
     pub fn resolve(&self, env: &Env<'_>) -> Result<Ready> {
         let env = &self.common.env(env);
         let common = self.at_home(env)?;
+        let own = self.own.resolve(&common, env, false)?;
+        if self.kind.is_path {
+            judge_wildcard(&common, env);
+        }
         Ok(Ready {
             kind: self.kind,
-            own: self.own.resolve(&common, env, false)?,
+            own,
             literal: self.own.is_literal().then(|| self.own.clone()),
             common,
             deltas: Deltas::default(),

@@ -14,7 +14,9 @@ pub(crate) fn warning(line: &str) -> Option<String> {
 
 /// As [`warning`], but only for a line that surely needs a shell.
 pub(crate) fn mistake(line: &str) -> Option<String> {
-    message(line, sure_operator)
+    // Most lines need no closer look.
+    line.contains(['&', '|', '<', '>', ';'])
+        .then(|| message(line, sure_operator))?
 }
 
 /// Like [`mistake`], for `validate` and health check commands, which have no `provider` property.
@@ -26,21 +28,22 @@ pub(crate) fn mistake_without_provider(line: &str) -> Option<String> {
 /// omits the command's arguments, which may be secret.
 fn message(line: &str, operator: fn(&str) -> Option<&'static str>) -> Option<String> {
     let unquoted = without_quoted(line);
-    let mut words = unquoted.split_whitespace();
+    // A final `;` starts no second command, and may belong to a statement of SQL.
+    let mut words = unquoted.trim_end().trim_end_matches(';').split_whitespace();
     let program = words.next()?;
     // Allow `;` with `find -exec`, where it terminates the command.
-    let is_find = unquoted.contains(" -exec");
+    let is_find = unquoted.contains("-exec") || unquoted.contains(" -ok");
     // Stop at a program that interprets operators itself, even after a wrapper such as `sudo`.
     let is_reader = |word: &str| READERS.split(' ').any(|it| it == path::name(word));
     if is_reader(program) {
         return None;
     }
     let words = words.take_while(|word| !is_reader(word));
-    let mut words = words.filter(|word| !is_find || *word != ";");
+    let mut words = words.filter(|word| !is_find || !word.ends_with(';'));
     let first = operator(program).filter(|it| *it != "~");
     let operator = first.or_else(|| words.find_map(operator))?;
     let first = commands(line).first().map_or(line, |command| command.text);
-    let program = first.split_whitespace().next()?.split('=').next()?;
+    let program = first.split_whitespace().next()?.split(['=', ';']).next()?;
     Some(format!(
         "{operator} is an argument of {program}: a command with {operator} needs {PROVIDER}"
     ))
@@ -54,26 +57,27 @@ fn operator(word: &str) -> Option<&'static str> {
     let at_start = at_start.into_iter().find(|it| word.starts_with(it));
     inside
         .or(at_start)
-        .or((word == ";").then_some(";"))
+        .or(word.ends_with(';').then_some(";"))
         .or((word == "&").then_some("&"))
         .or(word.starts_with("~/").then_some("~"))
 }
 
-/// Returns the shell operator if `word` is exactly an operator, or a redirection such as
-/// `>/dev/null`.
+/// Returns the shell operator if `word` is exactly an operator, ends with `;`, or is a redirection
+/// such as `>/dev/null`.
 fn sure_operator(word: &str) -> Option<&'static str> {
     let sign = word
         .split_once(">/")
         .map_or(word, |(start, _)| &word[..=start.len()]);
-    ["&&", "||", "|", ">", ">>", "<"]
+    ["&&", "||", "|", ">", ">>", "<", "2>", "2>>", "2>&1", "&>"]
         .into_iter()
         .find(|it| *it == sign)
+        .or(word.ends_with(';').then_some(";"))
 }
 
 const PROVIDER: &str = "`provider: shell`";
 
 /// Programs that pass their arguments to a shell, or have such operators of their own.
-const READERS: &str = "ssh autossh dbclient rsh adb watch parallel nft tcpdump expr";
+const READERS: &str = "ssh autossh dbclient rsh adb watch parallel tmux nft tcpdump expr";
 
 #[cfg(test)]
 mod tests {

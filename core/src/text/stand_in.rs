@@ -1,7 +1,8 @@
 //! Recognises files that a repository holds in place of their real content.
 
 use alloc::format;
-use alloc::string::String;
+
+use crate::error::{Error, LackKind, Lint, Severity};
 
 /// A kind of such files.
 #[derive(Clone, Copy)]
@@ -22,12 +23,19 @@ impl StandIn {
         KINDS.iter().find(is_kind).copied()
     }
 
-    /// The warning about writing the file that `subject` names.
-    pub(crate) fn message(self, subject: &str) -> String {
-        format!(
-            "{subject} {}; to copy it as it is, make it a `source` with its `checksum`",
+    /// The error about writing the file at `path`, which the message calls `noun`. Its content counts
+    /// as missing, since an earlier resource may unlock or replace it.
+    #[cold]
+    pub(crate) fn error(self, noun: &str, path: &str) -> Error {
+        let text = format!(
+            "{noun} {path} {}; to copy it as it is, make it a `source` with its `checksum`",
             self.text
-        )
+        );
+        let error = Error::invalid(text).lacking(LackKind::Path, path);
+        if self.is_mistake {
+            return error.with_severity(Severity::FailsRun);
+        }
+        error.named(Lint::PlaceholderFile)
     }
 }
 

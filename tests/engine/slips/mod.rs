@@ -5,4 +5,5 @@ mod names;
 mod read_values;
 mod site;
 mod text;
+mod types;
 mod values;

@@ -136,12 +136,24 @@ impl Site {
     /// the check before it, as in an agent, the run must still fail.
     #[track_caller]
     pub(crate) fn stops(&self, text: &str) -> Outcome {
+        self.fails_the_check(text);
+        self.stops_a_run(text)
+    }
+
+    /// As [`Site::stops`], for a slip that a build server may have.
+    #[track_caller]
+    pub(crate) fn stops_but_passes_the_check(&self, text: &str) -> Outcome {
+        self.passes_the_check();
+        self.stops_a_run(text)
+    }
+
+    #[track_caller]
+    fn stops_a_run(&self, text: &str) -> Outcome {
         let outcome = self.run(true);
         assert!(says(&outcome.refusals, text), "{}", outcome.said());
         let unchecked = self.run(false);
         let has_failed = !unchecked.refusals.is_empty() || !unchecked.failures.is_empty();
         assert!(has_failed, "unchecked: {}", unchecked.said());
-        self.fails_the_check(text);
         outcome.lacks("/first")
     }
 

@@ -95,6 +95,8 @@ pub struct Session {
     pub(super) callers: Vec<Caller>,
     /// The index of the current resource in its manifest.
     pub(super) index: usize,
+    /// Whether other resources follow the current one, in its manifest or in a caller.
+    pub(super) has_later: bool,
     pub(super) read_ahead: ReadAhead,
     pub(super) limit: Limit,
     /// Set while the results of the check before the run are still valid.

@@ -10,7 +10,7 @@ use core::time::Duration;
 use super::read::{Block, Reading};
 use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
 use crate::collect::CollectSmall;
-use crate::error::{Allowed, Error, Result};
+use crate::error::{Allowed, Error, Result, Severity};
 use crate::manifest::allowed;
 use crate::registration::Entry;
 use crate::render::{self, Env, has_expression, literal, literals, whole_expression};
@@ -410,7 +410,8 @@ fn read_probe(block: &Block<'_>) -> Result<Probe> {
     let probe = match (command, rules) {
         (Some(command), None) => {
             if let Some(text) = operators::mistake_without_provider(&command) {
-                block.reading().warn(block.fault("command", text));
+                let slip = block.fault("command", text);
+                block.reading().warn(slip.with_severity(Severity::FailsRun));
             }
             Probe::Nagios { command }
         }

@@ -5,12 +5,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::accounts::check_name;
-use crate::error::{Error, LackKind, Lint, Result};
+use crate::collect::ExtendSmall;
+use crate::error::{Error, LackKind, Lint, Result, Severity};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
-use crate::resource::property::read::Reading;
 use crate::span::Site;
+use crate::text::glob::PathPattern;
 use crate::text::{address, path};
 use crate::value::Text;
 
@@ -30,15 +31,44 @@ pub(crate) fn require_path(common: &Common) -> Result<()> {
     Ok(())
 }
 
-/// Warns of a `*` in a path that must be absent: no file has that name, so the resource is stable.
-pub(crate) fn warn_of_wildcard(common: &Common, reading: &Reading<'_>) {
-    let is_removed = &*common.ensure == "absent" && common.control.is_none();
-    if is_removed && common.name.contains('*') && is_anchored(&common.name) {
-        let text = "the * in this path is not a wildcard, so no other file is affected: list the \
-            paths with `each`, or use `exec`. If the name really has a *, add a `control`";
-        reading.warn(common.name_fault(text).named(Lint::LiteralWildcard));
+/// Notes a `*` in a path that must be absent, unless a file has that very name. If the path would
+/// match other files as a pattern, the resource fails, since those files stay.
+pub(crate) fn judge_wildcard(common: &Common, env: &Env<'_>) {
+    let (name, is_removed) = (&*common.name, &*common.ensure == "absent");
+    if !is_removed || common.control.is_some() || !name.contains('*') || !is_anchored(name) {
+        return;
     }
+    let severity = match env.files().filter(|_| !env.is_check()) {
+        Some(files) if matches!(files.stat(name), Ok(Some(_))) => return,
+        Some(files) if has_match(name, files) => Severity::FailsResource,
+        _ => Severity::Warning,
+    };
+    let text = "the * in this path is not a wildcard, so no other file is affected: list the \
+        paths with `each`, or use `exec`. If the name really has a *, add a `control`";
+    let slip = common.name_fault(text).named(Lint::LiteralWildcard);
+    env.slip(slip.with_severity(severity));
 }
+
+/// Whether a shell would expand an absolute pattern. A folder that cannot be read has no match.
+fn has_match(pattern: &str, files: &dyn Files) -> bool {
+    let mut found = Vec::from([String::from("/")]);
+    for name in pattern.split('/').skip(1) {
+        for folder in core::mem::take(&mut found).iter().take(MOST_FOLDERS) {
+            let mut names = Vec::from([String::from(name)]);
+            if name.contains('*') {
+                names = files.list(folder).unwrap_or_default();
+                names.retain(|entry| PathPattern { folder, name }.matches(entry));
+            }
+            found.extend_small(names.iter().map(|name| path::join(&[folder, name])));
+        }
+    }
+    found
+        .iter()
+        .any(|path| matches!(files.stat(path), Ok(Some(_))))
+}
+
+/// The maximum number of folders of one level that are searched for a match.
+const MOST_FOLDERS: usize = 1000;
 
 /// The error for a path that is not clean. If an expression may have left a part empty, the clean
 /// path is not suggested, since it is a parent of what was meant.

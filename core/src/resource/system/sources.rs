@@ -5,8 +5,9 @@ use alloc::format;
 
 use super::download::Digest;
 use crate::error::{Error, LackKind, Result};
-use crate::host::FileKind;
+use crate::host::{FileKind, Files};
 use crate::render::Env;
+use crate::resource::Common;
 
 /// The source file or directory that a resource copies.
 pub(crate) struct Copied<'a> {
@@ -16,13 +17,15 @@ pub(crate) struct Copied<'a> {
     pub(crate) source: &'a str,
     pub(crate) is_directory: bool,
     pub(crate) checksum: Option<&'a Digest>,
+    /// Whether the machine is in a state in which the resource may not read its source.
+    pub(crate) may_be_unused: &'a dyn Fn(&dyn Files) -> bool,
 }
 
 impl Copied<'_> {
     /// Checks that a source in the manifest's directory exists and has the expected type and
     /// checksum.
-    pub(crate) fn check(&self, env: &Env<'_>) -> Result<()> {
-        let Some(files) = env.files().filter(|_| env.is_check()) else {
+    pub(crate) fn check(&self, common: &Common, env: &Env<'_>) -> Result<()> {
+        let Some(files) = env.files().filter(|_| env.checks_source(self.source)) else {
             return Ok(());
         };
         let (property, source) = (self.property, self.source);
@@ -30,11 +33,8 @@ impl Copied<'_> {
         env.require_copied(source)
             .map_err(|error| error.about(property))?;
         let wrong = match files.stat_target(source)?.map(|found| found.kind) {
-            None => {
-                return Err(fault("does not exist")
-                    .about(property)
-                    .lacking(LackKind::Path, source));
-            }
+            None if !env.is_for_target() && (self.may_be_unused)(files) => return Ok(()),
+            None => return Err(missing(property, source, common, env)),
             Some(FileKind::Directory) if self.is_directory => return Ok(()),
             Some(_) if self.is_directory => "is not a directory",
             Some(FileKind::Regular) => match self.checksum {
@@ -49,4 +49,18 @@ impl Copied<'_> {
         };
         Err(fault(wrong).about(property))
     }
+}
+
+/// The error for a source that does not exist.
+#[cold]
+pub(crate) fn missing(
+    property: &'static str,
+    source: &str,
+    common: &Common,
+    env: &Env<'_>,
+) -> Error {
+    Error::invalid(format!("{property} {source} does not exist"))
+        .about(property)
+        .lacking(LackKind::Path, source)
+        .with_severity(common.severity_of(property, env))
 }

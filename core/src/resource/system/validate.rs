@@ -14,7 +14,7 @@ use super::command::{environment, said};
 use super::diff::LARGEST;
 use super::secret_files::SecretFile;
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Cause, Error, Kind, LackKind, Result, System};
+use crate::error::{Cause, Error, Kind, LackKind, Result, Severity, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
@@ -59,7 +59,8 @@ impl PropertyType for Validate {
             at.block().reading().warn(at.fault(text));
         }
         if let Some(text) = operators::mistake_without_provider(&line) {
-            at.block().reading().warn(at.fault(text));
+            let slip = at.fault(text).with_severity(Severity::FailsRun);
+            at.block().reading().warn(slip);
         }
         Ok(Self(Arc::new(Parsed { line, words })))
     }

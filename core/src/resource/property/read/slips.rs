@@ -19,7 +19,7 @@ pub(super) fn may_have_code(text: &str) -> bool {
 }
 
 impl Block<'_> {
-    /// Warns of a property that is written, but counts as omitted.
+    /// Notes a property that is written, but counts as omitted.
     #[cold]
     pub(super) fn warn_of_omitted(&self, entry: &Entry, schema: Option<Schema>) {
         let source = self.reading.source;
@@ -28,14 +28,18 @@ impl Block<'_> {
             return;
         }
         // Items may be commented out, and a template may print an optional value.
-        let may_be_meant =
-            matches!(schema, Some(Schema::List(_) | Schema::Map)) || source.is_printed();
-        let slip = entry.without_value(source);
-        self.reading.warn(if may_be_meant {
-            slip.into_warning()
-        } else {
-            slip
-        });
+        let may_be_meant = matches!(
+            schema,
+            Some(Schema::List(_) | Schema::Map | Schema::Block(_))
+        ) || &*entry.key == "each"
+            || source.is_printed();
+        let is_replaced =
+            find(self.own, &entry.key).is_some_and(|own| own.span != entry.value.span);
+        let mut slip = entry.without_value(source).named(Lint::EmptyValue);
+        if may_be_meant || is_replaced {
+            slip.set_severity(Severity::Warning);
+        }
+        self.reading.warn(slip);
     }
 
     /// Warns if a property is a literal `""`, unless that cancels a value of `defaults`.

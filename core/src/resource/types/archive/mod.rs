@@ -171,15 +171,19 @@ impl Resource for Archive {
         read::check(read, &common.name, block)
     }
 
-    fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
+    fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
         let copied = Copied {
             property: "url",
             source: self.url.as_str(),
             is_directory: false,
             checksum: self.checksum.as_ref(),
+            may_be_unused: &|files| {
+                let mut results = self.creates.as_deref().into_iter().chain([&*common.name]);
+                results.any(|path| matches!(files.stat_target(path), Ok(Some(_))))
+            },
         };
         match self.ensure {
-            Ensure::Present => copied.check(env),
+            Ensure::Present => copied.check(common, env),
             Ensure::Absent => Ok(()),
         }
     }

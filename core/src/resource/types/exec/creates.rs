@@ -1,10 +1,11 @@
-//! Excuses the slips of a command whose `creates` exists, and warns of a relative `creates`, which
+//! Excuses the slips of a command whose `creates` exists, and judges a relative `creates`, which
 //! is not resolved against the directory of its command.
 
 use alloc::format;
 use alloc::string::String;
 
-use super::Exec;
+use super::{Exec, State};
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::render::{Env, Field};
 use crate::resource::property::PropertyType;
@@ -33,22 +34,60 @@ pub(super) fn excuse_finished(
     }
 }
 
+/// Refuses to repeat a command whose relative `creates` exists only below its own directory.
+pub(super) fn refuse_misplaced(
+    exec: &Exec,
+    cx: &Context<'_, Exec>,
+    seen: &State,
+    host: &dyn Host,
+) -> Result<()> {
+    let Some((creates, directory)) = with_directory(exec, cx, host).filter(|_| !seen.creates)
+    else {
+        return Ok(());
+    };
+    let meant = path::join(&[&directory, creates]);
+    if !matches!(host.stat_target(&meant), Ok(Some(_))) {
+        return Ok(());
+    }
+    let error = Error::invalid(text(&host.working_directory()?, creates, ""));
+    let error = error.with_hint(&format!("{meant} exists"));
+    Err(error.about("creates").named(Lint::RelativeCreates))
+}
+
 /// The warning during a run, if `creates` is relative and the command has its own directory.
 pub(super) fn warning(exec: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) -> Option<String> {
-    let (creates, line) = (relative(exec)?, exec.command.or(&cx.common.name));
+    let (creates, _) = with_directory(exec, cx, host)?;
+    let text = text(&host.working_directory().unwrap_or_default(), creates, "");
+    cx.common.allowed.warning(Lint::RelativeCreates, &text)
+}
+
+/// Warns of a relative `creates` in `ccm check`, which does not know the working directory of the
+/// later run.
+pub(super) fn warn_for_target(exec: &Exec, common: &Common, env: &Env<'_>) {
+    let directory = exec.cwd.written().or(exec.cwd.unpacked_folder());
+    if env.is_for_target()
+        && let Some(creates) = relative(exec).filter(|_| exec.in_folder || directory.is_some())
+    {
+        let slip = Error::invalid(text("/", creates, " under an init system"));
+        env.slip(
+            slip.at(common.place("creates"))
+                .named(Lint::RelativeCreates),
+        );
+    }
+}
+
+/// A relative `creates` that is not allowed, and the directory of the command, if it has its own.
+fn with_directory<'a>(
+    exec: &'a Exec,
+    cx: &Context<'_, Exec>,
+    host: &dyn Host,
+) -> Option<(&'a str, String)> {
+    let creates = relative(exec).filter(|_| !cx.common.allowed.has(Lint::RelativeCreates))?;
+    let line = exec.command.or(&cx.common.name);
     let directory = exec
         .cwd
         .path(line, line, *cx.provider, exec.in_folder, host);
-    let start = host.working_directory().unwrap_or_default();
-    matches!(directory, Ok(Some(_))).then(|| text(&start, creates, ""))
-}
-
-/// The warning about a relative `creates` for `ccm check`, which does not know the working
-/// directory of the later run.
-pub(super) fn warning_for_target(exec: &Exec) -> Option<String> {
-    let directory = exec.cwd.written().or(exec.cwd.unpacked_folder());
-    let creates = relative(exec).filter(|_| exec.in_folder || directory.is_some())?;
-    Some(text("/", creates, " under an init system"))
+    Some((creates, directory.ok()??))
 }
 
 fn relative(exec: &Exec) -> Option<&str> {

@@ -4,25 +4,20 @@ use alloc::string::String;
 
 use super::act::{command, with_shell_hint};
 use super::{Action, Exec, Shell, State};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{Host, Output};
 use crate::render::needs_bash;
-use crate::resource::Occasion;
+use crate::resource::{Context, Occasion};
 use crate::text::path;
-use crate::text::shell::is_misunderstood;
+use crate::text::shell::{MISUNDERSTOOD, is_misunderstood};
 use crate::value::Text;
 
 /// Checks whether the `creates` path exists, then runs the guards if they are needed and allowed.
 ///
 /// # Errors
-/// When a guard cannot start, is ended by a signal or takes too long.
-pub(super) fn observe(
-    wanted: &Exec,
-    name: &str,
-    shell: &dyn Shell,
-    occasion: Occasion,
-    host: &dyn Host,
-) -> Result<State> {
+/// When a guard cannot start, is ended by a signal, takes too long, or is misread by the shell.
+pub(super) fn observe(wanted: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) -> Result<State> {
+    let (name, shell, occasion) = (&*cx.common.name, *cx.provider, cx.occasion);
     let creates = match &wanted.creates {
         Some(path) => host.stat_target(path)?.is_some(),
         None => false,
@@ -33,17 +28,32 @@ pub(super) fn observe(
     };
     let is_decided = occasion.refresh || creates || wanted.refreshonly;
     let may_run_guards = !occasion.noop || occasion.noop_guards || wanted.pure;
-    if is_decided || !may_run_guards {
+    if is_decided {
+        return Ok(state);
+    }
+    if !may_run_guards {
+        // The real run will ask at least the first guard.
+        let first = wanted.onlyif.as_ref().or(wanted.unless.as_ref());
+        first.map_or(Ok(()), |line| refuse_misread(line, cx, host))?;
         return Ok(state);
     }
     let mut ask = |guard: &Option<Text>, step: &'static str| -> Result<Option<bool>> {
         let Some(line) = guard else {
             return Ok(None);
         };
-        let output = ask(wanted, name, line, shell, host).map_err(|error| error.doing(step))?;
-        state.has_broken_guard |=
-            output.code != 0 && is_misunderstood(&String::from_utf8_lossy(&output.stderr));
-        state.has_broken_guard |= is_misread(line, shell, host);
+        let output = refuse_misread(line, cx, host)
+            .and_then(|()| ask(wanted, name, line, shell, host))
+            .map_err(|error| error.doing(step))?;
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        if output.code != 0 && is_misunderstood(&stderr) {
+            // `[ $(cat missing) = x ]` gets this complaint too, and rightly answers no.
+            if stderr.contains("unexpected operator") && !line.contains("==") {
+                state.has_doubtful_guard = true;
+            } else if !cx.common.allowed.has(Lint::ShellSyntax) {
+                let error = Error::invalid(MISUNDERSTOOD).named(Lint::ShellSyntax);
+                return Err(error.doing(step));
+            }
+        }
         Ok(Some(output.code == 0))
     };
     state.onlyif = ask(&wanted.onlyif, "running onlyif")?;
@@ -53,10 +63,15 @@ pub(super) fn observe(
     Ok(state)
 }
 
-/// Whether a line goes to a /bin/sh that may misread it without failing.
-pub(super) fn is_misread(line: &str, shell: &dyn Shell, host: &dyn Host) -> bool {
-    matches!(shell.words(line).as_deref(), Ok([program, flag, script, ..])
-        if path::name(program) == "sh" && flag == "-c" && needs_bash(script, host))
+/// Refuses a line that goes to a /bin/sh which may misread it without failing.
+pub(super) fn refuse_misread(line: &str, cx: &Context<'_, Exec>, host: &dyn Host) -> Result<()> {
+    let is_misread = matches!(cx.provider.words(line).as_deref(), Ok([program, flag, script, ..])
+        if path::name(program) == "sh" && flag == "-c" && needs_bash(script, host));
+    if !is_misread || cx.common.allowed.has(Lint::ShellSyntax) {
+        return Ok(());
+    }
+    let text = "/bin/sh is dash, which misreads &> and [[, and may hide a failure: use bash -c";
+    Err(Error::invalid(text).named(Lint::ShellSyntax))
 }
 
 fn ask(

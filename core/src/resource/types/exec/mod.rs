@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, Result};
+use crate::error::{Lint, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
@@ -29,6 +29,7 @@ mod act;
 mod creates;
 mod empty_directory;
 mod guards;
+mod lines;
 mod read;
 mod reboot;
 mod shell;
@@ -36,7 +37,7 @@ mod tries;
 mod undo;
 
 use act::{carry_out, foresee, verify};
-use guards::{decide, is_misread, observe};
+use guards::{decide, observe, refuse_misread};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
 pub use crate::resource::system::command::environment;
@@ -117,11 +118,13 @@ properties! {
     ///
     /// ## Limits
     ///
-    /// - A relative `creates` starts where ccm was called, not in `cwd`.
+    /// - A relative `creates` starts where ccm was called, not in `cwd`. If the path exists only
+    ///   below `cwd`, the resource fails.
     /// - `unchanged_if` searches the last MiB of the output, without the values of
     ///   `environment`.
     pub struct Exec<T> {
-        /// has no effect: with absent the command runs too. To skip it, use control
+        /// absent is refused unless the command is refreshonly, since it does not stop the command.
+        /// To skip it, use control
         ensure: Ensure = Ensure("present".into()),
         /// the command line; by default the name of the resource
         command: CommandLine<T>,
@@ -225,38 +228,14 @@ impl Resource for Exec {
 
     fn check(read: &mut Self::Read, common: &Common, block: &Block<'_>) -> Result<()> {
         read::check(read, common)?;
-        read::warn_of_absent(read, common, block);
+        read::refuse_absent(read, common, block);
         reboot::check(read, common, block)?;
         tries::check(read, block)
     }
 
-    /// For `ccm check`, rejects unclosed quotes and shell operators used without a shell. A real
-    /// run only warns about an operator, since the program may accept it as an argument.
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
-        if !env.is_for_target() {
-            return Ok(());
-        }
-        if let Some(text) = creates::warning_for_target(self) {
-            env.warn(text);
-        }
-        for (property, line) in self.lines(common) {
-            read::require_closed_quotes(property, line, common)?;
-            if matches!(property, "onlyif" | "unless")
-                && let Some(text) = self.cwd.missing_script(line, env)
-            {
-                // A command that runs in the folder may build the program there.
-                if !self.in_folder && self.cwd.unpacked_folder().is_none() {
-                    return Err(Error::invalid(text).about(property));
-                }
-                env.warn(text);
-            }
-        }
-        match self.shell_warnings(common, operators::mistake).next() {
-            Some((property, text)) => Err(Error::invalid(text)
-                .about(property)
-                .with_hint("if it is meant as an argument, put it in single quotes")),
-            None => Ok(()),
-        }
+        creates::warn_for_target(self, common, env);
+        lines::check(self, common, env)
     }
 
     /// Warns about shell syntax and a relative `creates`. If the main command actually runs, its
@@ -270,19 +249,15 @@ impl Resource for Exec {
             "undo" => action.is_some(),
             _ => would_run,
         };
-        let warnings = self
-            .shell_warnings(cx.common, operators::warning)
+        let lines = self.lines(cx.common).filter(|_| !has_shell(cx.common));
+        let warnings = lines
+            .filter_map(|(property, line)| Some((property, operators::warning(line)?)))
             .filter(matters);
         let warnings = warnings.map(|(_, text)| text);
-        let of_guard = (seen.has_broken_guard).then(|| ["in a guard: ", MISUNDERSTOOD].concat());
-        let line = self.command.or(&cx.common.name);
-        let of_command = (action.is_some() && is_misread(line, *cx.provider, host)).then_some(
-            "/bin/sh is dash, which misreads &> and [[, and may hide a failure: use bash -c",
-        );
-        let of_syntax = of_guard.as_deref().into_iter().chain(of_command);
+        let of_guard = (seen.has_doubtful_guard).then(|| ["in a guard: ", MISUNDERSTOOD].concat());
         warnings
             .chain(creates::warning(self, cx, host))
-            .chain(of_syntax.filter_map(|text| cx.common.allowed.warning(Lint::ShellSyntax, text)))
+            .chain(of_guard.and_then(|text| cx.common.allowed.warning(Lint::ShellSyntax, &text)))
             .collect_small()
     }
 
@@ -294,7 +269,15 @@ impl Resource for Exec {
                 ..State::default()
             });
         }
-        observe(self, &cx.common.name, *cx.provider, cx.occasion, host)
+        let seen = observe(self, cx, host)?;
+        if let Some(action) = decide(self, &seen, cx.occasion) {
+            creates::refuse_misplaced(self, cx, &seen, host)?;
+            if action != Action::AskGuard {
+                refuse_misread(self.command.or(&cx.common.name), cx, host)?;
+                reboot::refuse_unmarked(self, cx)?;
+            }
+        }
+        Ok(seen)
     }
 
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -404,18 +387,6 @@ impl Exec {
         lines.filter_map(|(property, line)| Some((property, line?)))
     }
 
-    /// Applies `judge` to each of the [`Exec::lines`] and returns the warnings. Returns none with
-    /// `provider: shell`.
-    fn shell_warnings<'a>(
-        &'a self,
-        common: &'a Common,
-        judge: fn(&str) -> Option<String>,
-    ) -> impl Iterator<Item = (&'static str, String)> + 'a {
-        let has_shell = common.provider.as_deref() == Some("shell");
-        let lines = self.lines(common).filter(move |_| !has_shell);
-        lines.filter_map(move |(property, line)| Some((property, judge(line)?)))
-    }
-
     /// The exit codes that count as success.
     fn allowed(&self) -> &[i32] {
         if self.returns.is_empty() {
@@ -438,6 +409,10 @@ impl Exec {
     }
 }
 
+fn has_shell(common: &Common) -> bool {
+    common.provider.as_deref() == Some("shell")
+}
+
 /// The facts that decide whether the command runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct State {
@@ -452,9 +427,9 @@ pub struct State {
     /// Whether the command would reboot a system that is not running.
     #[doc(hidden)]
     pub skips_reboot: bool,
-    /// Whether the shell has not understood a guard.
+    /// Whether the shell has complained of a guard whose answer may still be right.
     #[doc(hidden)]
-    pub has_broken_guard: bool,
+    pub has_doubtful_guard: bool,
 }
 
 /// What to run.

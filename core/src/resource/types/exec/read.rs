@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use core::iter;
 use core::ops::Deref;
 
-use super::Exec;
 use super::shell::Shell;
+use super::{Exec, has_shell};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::{FileKind, Host, Output};
 use crate::render::{Env, Field};
 use crate::resource::Common;
@@ -23,46 +23,24 @@ use crate::text::secret::{REDACTED, Secrets};
 use crate::text::words;
 use crate::value::{Text, Value};
 
-/// Rejects a command line with an unclosed quote. ccm does not parse full shell syntax, so with
-/// `provider: shell` a line is rejected only if a YAML comment has truncated it.
-pub(super) fn require_closed_quotes(
-    property: &'static str,
-    line: &str,
-    common: &Common,
-) -> Result<()> {
-    let Err(error) = super::words::split(line) else {
-        return Ok(());
-    };
-    let site = common.place(property);
-    let rest = site.source.text().get(site.span.end as usize..);
-    let is_cut = site.span.of(site.source.text()) == line
-        && rest.is_some_and(|it| it.trim_start_matches([' ', '\t']).starts_with('#'));
-    match (is_cut, common.provider.as_deref()) {
-        (true, _) => Err(error.about(property).with_hint(
-            "in YAML, a # after a space starts a comment: put the whole text in quotes",
-        )),
-        (false, Some("shell")) => Ok(()),
-        (false, _) => Err(error.about(property)),
-    }
-}
-
 pub(super) fn check(exec: &Exec<Field<Text>>, common: &Common) -> Result<()> {
     // Check the name's quoting only if it will be split into words. With `command`, it is just a
     // label such as `don't forget`, and the `shell` provider does not split it.
-    let is_split = !matches!(common.provider.as_deref(), Some("shell"));
-    if exec.command.is_empty() && is_split {
+    if exec.command.is_empty() && !has_shell(common) {
         words::split(&common.name).map_err(|error| error.at(common.place("name")))?;
     }
     Ok(())
 }
 
-/// Warns that `absent` does not retire a command. A refresh is meant to run after a removal too.
-pub(super) fn warn_of_absent(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>) {
+/// Refuses `absent`, which does not retire a command. A refresh is meant to run after a removal too.
+pub(super) fn refuse_absent(exec: &Exec<Field<Text>>, common: &Common, block: &Block<'_>) {
     if &*exec.ensure.0 == "absent" && !exec.refreshonly {
         let text = "`ensure: absent` does not stop a command: remove the resource, or skip it with \
                     `control`. If it should run, remove `ensure`";
-        let warning = Error::invalid(text).at(common.place("ensure"));
-        block.reading().env.slip(warning.named(Lint::AbsentCommand));
+        let env = &block.reading().env;
+        let slip = Error::invalid(text).at(common.place("ensure"));
+        let severity = common.severity_of("ensure", env);
+        env.slip(slip.named(Lint::AbsentCommand).with_severity(severity));
     }
 }
 
@@ -147,16 +125,37 @@ impl Directory<Text> {
         Ok(Some(directory))
     }
 
-    /// A warning if a command line without `cwd` starts with a `./script` that the manifest's
-    /// folder lacks.
-    pub(super) fn missing_script(&self, line: &str, env: &Env<'_>) -> Option<String> {
-        let program = program_path(line, true);
-        let is_beside = self.written.is_none()
-            && program.starts_with("./")
-            && literal_start(&program) == program;
-        (is_beside && env.files()?.stat_target(&self.folder.locate(&program)).ok()?.is_none()).then(|| {
-            format!("{program} is not beside the manifest: if the target has it, write its absolute path")
-        })
+    /// The slip of a command line without `cwd` that starts with a `./script` which the manifest's
+    /// folder lacks. Unless it runs `in_folder`, it may also find the script in `/`.
+    pub(super) fn missing_script(
+        &self,
+        line: &str,
+        in_folder: bool,
+        env: &Env<'_>,
+    ) -> Option<Error> {
+        if self.written.is_some() || !line.contains("./") {
+            return None;
+        }
+        let (program, files) = (program_path(line, true), env.files()?);
+        let is_missing = |path: &str| matches!(files.stat_target(path), Ok(None));
+        let (beside, at_root) = (self.folder.locate(&program), path::join(&["/", &program]));
+        let may_use_root = !in_folder && !self.is_unpacked && env.is_local();
+        if !program.starts_with("./")
+            || literal_start(&program) != program
+            || !is_missing(&beside)
+            || (may_use_root && !is_missing(&at_root))
+        {
+            return None;
+        }
+        let text = format!(
+            "{program} is not beside the manifest: if the target has it, write its absolute path"
+        );
+        let error = Error::invalid(text).lacking(LackKind::Path, &beside);
+        Some(
+            error
+                .or_missing(LackKind::Path, &at_root)
+                .named(Lint::MissingScript),
+        )
     }
 
     /// The value of `cwd`.

@@ -11,7 +11,7 @@ use crate::host::{Command, Host};
 use crate::need;
 use crate::render::Field;
 use crate::resource::property::read::Block;
-use crate::resource::{Common, Planned, Ready, offer};
+use crate::resource::{Common, Context, Planned, Ready, offer};
 use crate::text::{path, words};
 use crate::value::Text;
 
@@ -109,30 +109,57 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
         "" => ("name", &*common.name),
         line => ("command", line),
     };
-    if has_reboot(line) && !common.gives("reboots") && !is_from_flags(common) {
-        let text = "this command reboots in the middle of the run, even after a failure, and may \
-                    do so at each start: add `reboots: true`";
-        let warning = Error::invalid(text).at(common.place(key));
-        block.reading().warn(warning.named(Lint::UnmarkedReboot));
+    if is_unmarked(line, When::Ever, common) {
+        block.reading().warn(unmarked().at(common.place(key)));
     }
 }
 
+/// Refuses a due command that reboots at once, if later resources would race the reboot.
+pub(super) fn refuse_unmarked(exec: &Exec, cx: &Context<'_, Exec>) -> Result<()> {
+    if cx.occasion.has_later
+        && is_unmarked(exec.command.or(&cx.common.name), When::Now, cx.common)
+        && !cx.common.allowed.has(Lint::UnmarkedReboot)
+    {
+        return Err(unmarked());
+    }
+    Ok(())
+}
+
+fn is_unmarked(line: &str, when: When, common: &Common) -> bool {
+    has_reboot(line, when) && !common.gives("reboots") && !is_from_flags(common)
+}
+
+#[cold]
+fn unmarked() -> Error {
+    let text = "this command reboots in the middle of the run, even after a failure, and may do so \
+                at each start: add `reboots: true`";
+    Error::invalid(text).named(Lint::UnmarkedReboot)
+}
+
+/// Which reboots count.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum When {
+    Now,
+    /// Also those for a later time, such as `shutdown -r +5`.
+    Ever,
+}
+
 /// Whether a line has a command that reboots. What follows a pipe is more likely part of a pattern.
-fn has_reboot(line: &str) -> bool {
+fn has_reboot(line: &str, when: When) -> bool {
     // Most lines need no closer look.
     if !line.contains("reboot") && !line.contains("shutdown") {
         return false;
     }
     let mut is_piped = false;
     words::commands(line).iter().any(|command| {
-        !core::mem::replace(&mut is_piped, command.is_piped) && is_reboot(command.text)
+        !core::mem::replace(&mut is_piped, command.is_piped) && is_reboot(command.text, when)
     })
 }
 
 /// Whether a simple command is `reboot`, `systemctl reboot` or `shutdown -r`, or passes a script
 /// with one of them to a shell. Each level of quotes at least doubles the quotes or backslashes of
 /// the next, which bounds the recursion.
-fn is_reboot(command: &str) -> bool {
+fn is_reboot(command: &str, when: When) -> bool {
     const PREFIXES: [&str; 9] = [
         "",
         "bash",
@@ -146,7 +173,7 @@ fn is_reboot(command: &str) -> bool {
     ];
     let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
     let Ok(words) = words::split(command) else {
-        return has_reboot(&words::without_quotes(command));
+        return has_reboot(&words::without_quotes(command), when);
     };
     // Any program may start the shell. Without a sequence of commands, `-c` may as well be grep's.
     let is_sequence = |word: &str| {
@@ -157,7 +184,7 @@ fn is_reboot(command: &str) -> bool {
             .any(|it| !it.is_piped)
     };
     let is_wrapped = |at| words::follows_script_flag(&words, at) && is_sequence(&words[at]);
-    if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at])) {
+    if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at], when)) {
         return true;
     }
     let mut words = words
@@ -169,10 +196,14 @@ fn is_reboot(command: &str) -> bool {
     let Some(first) = words.next() else {
         return false;
     };
+    let has = |test: fn(&str) -> bool| words.clone().any(test);
     match path::name(first) {
-        _ if is_script(first) => has_reboot(first),
-        "reboot" => true,
-        "shutdown" => words.any(|word| word.starts_with("-r") || word == "--reboot"),
+        _ if is_script(first) => has_reboot(first, when),
+        "reboot" => when == When::Ever || !has(|word| word.starts_with("--when")),
+        "shutdown" => {
+            has(|word| word.starts_with("-r") || word == "--reboot")
+                && (when == When::Ever || has(|word| matches!(word, "now" | "+0" | "0")))
+        }
         _ => false,
     }
 }

@@ -91,6 +91,11 @@ pub(super) fn observe(
                  `force: true` to replace the symlink by an empty directory"
             )));
         }
+        Some((Action::Write { .. }, _)) => {
+            if let Some(Source(source)) = &wanted.source {
+                wanted.refuse_stand_in(source, common.allowed, host)?;
+            }
+        }
         _ => {}
     }
     Ok(state)

@@ -327,7 +327,7 @@ impl Resource for File {
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
         self.excuse_unwritten(common, env);
         settings::check(self)?;
-        self.check_copied(&common.name, env)?;
+        self.check_copied(common, env)?;
         slips::examine_source(self, common, env);
         Ok(())
     }
@@ -420,12 +420,6 @@ impl Resource for File {
         }
         if self.is_tree() {
             return seen.tree_warnings.clone();
-        }
-        if let Some(Source(source)) = &self.source
-            && matches!(self.decide(cx, seen), Some(Action::Write { .. }))
-            && let Some(warning) = self.stand_in_warning(source, cx.common.allowed, host)
-        {
-            return [warning].into();
         }
         if seen.is_link()
             && self.part.is_none()

@@ -53,7 +53,7 @@ impl File<Field<Text>> {
             return Err(block.fault("force", text).clashing_with(&["ensure"]));
         }
         if self.ensure == Ensure::Present && (self.content.is_some() || self.source.is_some()) {
-            super::slips::warn_of_force(block);
+            super::slips::refuse_force(common, block);
         }
         if self.validate.is_some() && self.ensure == Ensure::Directory && self.part.is_none() {
             let text = "`validate` is only for the content of a file";

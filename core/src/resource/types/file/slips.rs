@@ -4,12 +4,13 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Ensure, File};
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Severity};
 use crate::host::FileKind;
-use crate::render::{Env, conflict_marker, copied_code, text_of};
+use crate::render::{Env, conflict_marker, copied_code, has_expression, text_of};
 use crate::resource::Common;
 use crate::resource::property::read::Block;
 use crate::text::address::is_remote;
+use crate::yaml::Node;
 
 /// Reports a source with a merge conflict, or with code, which `source` copies unevaluated.
 pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) -> Option<()> {
@@ -27,11 +28,13 @@ pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) -> O
     let is_kept =
         !wanted.replace && env.is_local() && matches!(files.stat_target(&common.name), Ok(Some(_)));
     if !is_kept {
-        env.slip(
-            Error::invalid(text)
-                .at(common.place("source"))
-                .named(Lint::UnevaluatedText),
-        );
+        let slip = Error::invalid(text).at(common.place("source"));
+        let mut slip = slip.named(Lint::UnevaluatedText);
+        if !env.checks_source(path) {
+            // A file of the machine may change before the turn of its resource.
+            slip.limit_severity(Severity::FailsResource);
+        }
+        env.slip(slip);
     }
     Some(())
 }
@@ -87,9 +90,17 @@ pub(super) fn warn_of_file_name(text: &str, block: &Block<'_>) {
     }
 }
 
-/// Warns of `force: false` beside content, with which Ansible keeps an existing file.
-pub(super) fn warn_of_force(block: &Block<'_>) {
-    if block.node("force").is_some() && block.node("replace").is_none() {
+/// Refuses `force: false` beside content, with which Ansible keeps an existing file. A computed
+/// `force`, or one in `defaults`, is meant for a removal.
+pub(super) fn refuse_force(common: &Common, block: &Block<'_>) {
+    let own = common.written("force").filter(|node| !node.is_result());
+    let is_literal = |text| matches!(has_expression(text), Ok(false));
+    if own
+        .filter(|node| !node.is_null())
+        .and_then(Node::text)
+        .is_some_and(is_literal)
+        && block.node("replace").is_none()
+    {
         let text = "`force: false` does not keep an existing file: write `replace: false`";
         block
             .reading()

@@ -5,8 +5,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::block::{self, After};
+use super::look::source_size;
 use super::{Ensure, File, tree};
-use crate::error::{Allowed, Error, Lint, Result};
+use crate::error::{Allowed, Error, Result};
 use crate::host::{Content, Download, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
@@ -118,81 +119,89 @@ impl File {
         Some(block::changed(self, &common, Some(&old)).ok()? == After::Same)
     }
 
-    /// Checks the source of a file or directory that is copied to `target`; see [`Copied::check`].
-    pub(super) fn check_copied(&self, target: &str, env: &Env<'_>) -> Result<()> {
+    /// Checks the source of a file or directory that is copied; see [`Copied::check`].
+    pub(super) fn check_copied(&self, common: &Common, env: &Env<'_>) -> Result<()> {
         let is_copied = self.ensure == Ensure::Present || self.is_tree();
-        let Some(Source(source)) = self.source.as_ref().filter(|_| is_copied) else {
+        let (Some(Source(source)), Some(files)) = (&self.source, env.files()) else {
             return Ok(());
         };
+        if !is_copied || !env.checks_source(source) {
+            return Ok(());
+        }
+        let target = &*common.name;
         let copied = Copied {
             property: "source",
             source,
             is_directory: self.is_tree(),
             checksum: self.checksum.as_ref(),
+            may_be_unused: &|files| self.stays_without_source(target, files),
         };
-        let checked = copied.check(env);
-        if matches!(&checked, Err(error) if error.property() != Some("checksum")) {
+        let checked = copied.check(common, env);
+        if matches!(&checked, Err(error) if error.property() != Some("checksum"))
+            || env.world().is_for_paths()
+        {
             return checked;
         }
-        // Other runs warn when they copy the file, so that an unchanged source is not opened twice.
-        let is_judged = env.is_for_target() || env.world().slips.is_strict;
-        if !is_judged || env.world().is_for_paths() {
-            return checked;
-        }
-        let Some(files) = env.files() else {
-            return checked;
-        };
         if !self.is_tree() {
             // The checksum is that of the real content, which a locked file cannot have.
-            let is_locked = self.note_stand_in(source, target, files, env);
+            let size = source_size(source, files).ok();
+            let is_locked = self.note_stand_in(source, size, target, env);
             return if is_locked { Ok(()) } else { checked };
         }
         // Errors are reported when the source is copied.
         let _ = tree::list(self, files, &mut |below, found| {
             if found.kind == FileKind::Regular {
                 let [source, target] = [&**source, target].map(|top| path::join(&[top, below]));
-                self.note_stand_in(&source, &target, files, env);
+                self.note_stand_in(&source, Some(found.size), &target, env);
             }
         });
         Ok(())
     }
 
-    /// Notes a slip if `source` is a placeholder file, unless it is known not to be
-    /// written to `target`. Returns whether writing it would be a mistake.
-    fn note_stand_in(&self, source: &str, target: &str, files: &dyn Files, env: &Env<'_>) -> bool {
+    /// Whether `replace: false` or `checksum` leave the file at `target` as it is.
+    fn stays_without_source(&self, target: &str, files: &dyn Files) -> bool {
+        let has = |sum: &Digest| files.digest(target).is_ok_and(|old| old == sum.as_str());
+        !self.is_tree()
+            && matches!(files.stat_target(target), Ok(Some(_)))
+            && (!self.replace || self.checksum.as_ref().is_some_and(has))
+    }
+
+    /// Notes a slip if `source` is a placeholder file, unless it may not be written to `target`.
+    /// Returns whether writing it would be a mistake.
+    fn note_stand_in(&self, source: &str, size: Option<u64>, target: &str, env: &Env<'_>) -> bool {
+        let Some(files) = env.files() else {
+            return false;
+        };
+        // A source with the size of its copy is left to its turn, so that a converged run does not
+        // open it twice.
+        let has_size =
+            || matches!(files.stat_target(target), Ok(Some(old)) if Some(old.size) == size);
+        if env.is_local() && has_size() {
+            return false;
+        }
         let Some(found) = self.stand_in(source, files) else {
             return false;
         };
-        let is_kept = || {
-            if !self.replace && !self.is_tree() {
-                return matches!(files.stat_target(target), Ok(Some(_)));
-            }
-            let wanted = match &self.checksum {
-                Some(checksum) => Some(checksum.as_str().into()),
-                None => files.digest(source).ok(),
-            };
-            files.digest(target).is_ok_and(|old| Some(old) == wanted)
-        };
-        // A run gives the plain warnings when it copies the file.
-        if !env.is_local() || (found.is_mistake && !is_kept()) {
-            env.note_stand_in(&format!("the source {source}"), found);
+        if !(env.is_local() && self.stays_without_source(target, files)) {
+            env.note_stand_in("the source", source, found);
         }
         found.is_mistake
     }
 
-    /// The warning for a source that is about to be copied, if it is a placeholder file.
-    pub(super) fn stand_in_warning(
+    /// Refuses a source that is about to be copied, if it is a placeholder file.
+    pub(super) fn refuse_stand_in(
         &self,
         source: &str,
         allowed: Allowed,
         files: &dyn Files,
-    ) -> Option<String> {
-        let found = self.stand_in(source, files)?;
-        let text = found.message(&format!("the source {source}"));
-        if found.is_mistake {
-            return Some(text);
+    ) -> Result<()> {
+        match self
+            .stand_in(source, files)
+            .map(|found| found.error("the source", source))
+        {
+            Some(error) if !allowed.hides(&error) => Err(error.about("source")),
+            _ => Ok(()),
         }
-        allowed.warning(Lint::PlaceholderFile, &text)
     }
 
     /// Recognises a local source that is a placeholder file, such as an LFS pointer, unless

@@ -71,7 +71,7 @@ pub(super) fn compare(
     for step in &written {
         let path = &step.path;
         if let Operation::Copy { source, .. } = &step.operation {
-            warnings.extend(wanted.stand_in_warning(source, common.allowed, host));
+            wanted.refuse_stand_in(source, common.allowed, host)?;
             if step.found == Some(FileKind::Symlink) {
                 warnings.push(format!(
                     "a file replaces the symlink {path}: if it must be a symlink, make its source \

@@ -187,11 +187,10 @@ impl Resource for Mount {
         mkfs::check(read, block)
     }
 
-    /// For `ccm check`, rejects mounting swap. A real run fails only when it would actually mount,
-    /// which never happens with `--root`.
-    fn render(&mut self, _: &Common, env: &Env<'_>) -> Result<()> {
-        if env.is_for_target() && self.ensure == Ensure::Mounted && &*self.fstype == "swap" {
-            return Err(swap_fault());
+    fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
+        if self.ensure == Ensure::Mounted && &*self.fstype == "swap" {
+            let error = Error::invalid(NO_SWAP).about("fstype");
+            return Err(error.with_severity(common.severity_of("fstype", env)));
         }
         Ok(())
     }
@@ -271,7 +270,6 @@ impl Resource for Mount {
             };
         let live = match (self.ensure, &mounted) {
             _ if !is_running(host)? => None,
-            (Ensure::Mounted, None) if wanted.fstype == "swap" => return Err(swap_fault()),
             (Ensure::Mounted, None) => Some(Live::Mount),
             (Ensure::Mounted, Some(live)) if is_other(live)? => {
                 let text = format!("another file system is mounted at {path}: unmount it first");
@@ -511,11 +509,6 @@ fn holds_entries(point: &str, host: &dyn Host) -> Result<bool> {
 }
 
 const NO_SWAP: &str = "swap cannot be mounted: use the type `swap`";
-
-#[cold]
-fn swap_fault() -> Error {
-    Error::invalid(NO_SWAP).about("fstype")
-}
 
 /// Makes a directory, or an empty file for the bind mount of a file.
 fn make_mount_point(wanted: &Entry, path: &str, host: &mut dyn Host) -> Result<()> {

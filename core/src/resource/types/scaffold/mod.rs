@@ -160,7 +160,7 @@ impl Resource for Scaffold {
     }
 
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
-        tree::render(self, &common.name, env)
+        tree::render(self, common, env)
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {

@@ -7,12 +7,14 @@ use alloc::vec::Vec;
 
 use super::record::Record;
 use super::{Engine, Ensure, Scaffold};
-use crate::error::{Error, LackKind, Result};
+use crate::error::{Error, LackKind, Result, Severity};
 use crate::host::{FileKind, Files};
 use crate::render::{Env, FileTemplates, Language};
+use crate::resource::Common;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::paths::locate_source;
+use crate::resource::system::sources;
 use crate::text::path;
 use crate::text::stand_in::StandIn;
 use crate::value::{NameMap, Text, Value};
@@ -88,32 +90,33 @@ const MOST_LEVELS: usize = 32;
 /// # Errors
 /// A template fails, with its position in the error, or the source contains a symlink or special
 /// file.
-pub(super) fn render(scaffold: &mut Scaffold, target: &str, env: &Env<'_>) -> Result<()> {
+pub(super) fn render(scaffold: &mut Scaffold, common: &Common, env: &Env<'_>) -> Result<()> {
     let Some(files) = env.files() else {
         return Ok(());
     };
     if scaffold.ensure == Ensure::Present {
-        return render_source(scaffold, target, files, env);
+        return render_source(scaffold, common, files, env);
     }
     let rendered = if scaffold.source.is_missing() {
         Ok(())
     } else if env.is_for_target() {
         // `ccm check` renders the files only to detect conflicts. Ignore errors, since the target
         // machine may have a record and not need the templates.
-        render_source(scaffold, target, files, env).or(Ok(()))
-    } else if Record::exists(target, files)? {
+        render_source(scaffold, common, files, env).or(Ok(()))
+    } else if Record::exists(&common.name, files)? {
         Ok(())
     } else {
-        render_source(scaffold, target, files, env)
+        render_source(scaffold, common, files, env)
     };
     // Only the names of the files are used.
     env.world().slips.clear();
-    rendered
+    // Whether the templates are needed depends on the machine.
+    rendered.map_err(|error| error.with_severity(Severity::FailsResource))
 }
 
 fn render_source(
     scaffold: &mut Scaffold,
-    target: &str,
+    common: &Common,
     files: &dyn Files,
     env: &Env<'_>,
 ) -> Result<()> {
@@ -126,17 +129,15 @@ fn render_source(
                 "source {directory} is not a directory"
             )));
         }
-        None => {
-            let text = format!("source {directory} does not exist");
-            return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
-        }
+        None => return Err(sources::missing("source", &directory, common, env)),
     }
-    if scaffold.purge && files.list(&directory)?.is_empty() {
+    if scaffold.purge && scaffold.ensure == Ensure::Present && files.list(&directory)?.is_empty() {
         let text = format!(
-            "source {directory} is empty, so `purge` removes all files; to empty a directory on \
-             purpose, use `file` with `purge` and `recurse`"
+            "source {directory} is empty, so `purge` removes all files; if that can be right, add \
+             an empty .gitkeep and `skip_empty: true`"
         );
-        env.slip(Error::invalid(text));
+        let error = Error::invalid(text).lacking(LackKind::Path, &directory);
+        return Err(error.with_severity(common.severity_of("source", env)));
     }
     let (own, entry);
     let env = match &scaffold.data {
@@ -162,7 +163,7 @@ fn render_source(
         env: &env,
         files,
         source: &directory,
-        target,
+        target: &common.name,
         skip_empty: scaffold.skip_empty,
         size: 0,
         made: Templates::default(),
@@ -226,7 +227,7 @@ impl Rendering<'_> {
         let (env, slips) = (self.env, &self.env.world().slips);
         let earlier = slips.len();
         if let Some(kind) = StandIn::of(&bytes) {
-            env.note_stand_in(&format!("the source {full}"), kind);
+            env.note_stand_in("the source", full, kind);
         }
         // Copy binary files unchanged.
         let rendered = match String::from_utf8(bytes) {

@@ -9,7 +9,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, Severity};
 use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::{Behaviour, Resolve};
@@ -205,13 +205,16 @@ impl Resource for Uci {
             return Err(common.name_fault(text));
         }
         if read.ensure == Ensure::Absent {
-            // Warn here only for a literal `absent`, since an expression may evaluate to `present`.
-            // A real run warns later, and only if it removes something.
-            let is_written = block.node("ensure").and_then(Node::text) == Some("absent");
-            let excess = excess(&path, common, read.only_values && !read.values.is_empty());
-            if let Some(text) = excess.filter(|_| is_written && block.reading().env.is_for_target())
+            // An expression may evaluate to `present`, and `defaults` serve other entries too. For
+            // these, a run warns if it removes something.
+            let is_own = |key| common.written(key).is_some_and(|node| !node.is_null());
+            if block.node("ensure").and_then(Node::text) == Some("absent")
+                && (is_own("options") || is_own("values"))
+                && let Some(text) =
+                    excess(&path, common, read.only_values && !read.values.is_empty())
             {
-                block.reading().warn(block.fault("ensure", text));
+                let slip = block.fault("ensure", text);
+                block.reading().warn(slip.with_severity(Severity::FailsRun));
             }
             return Ok(());
         }

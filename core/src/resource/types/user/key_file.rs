@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::User;
 use super::key::{self, Key};
 use super::login::Login;
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Difference, Known};
@@ -90,7 +90,7 @@ impl User {
         let (old, is_link) = (file.read(host)?, file.path != path);
         let path = file.path;
         let found = host.stat(&path)?;
-        let content = self.with_keys(&old, missing)?;
+        let content = self.with_keys(&old, missing);
         let is_used = missing == Missing::Added && !self.authorized_keys.is_empty();
         let needs_repair = |path: &str| -> Result<bool> {
             Ok(is_used
@@ -123,7 +123,7 @@ impl User {
     }
 
     /// Returns the file content with the wanted keys. Lines that are kept are copied byte for byte.
-    pub(super) fn with_keys(&self, old: &[u8], missing: Missing) -> Result<Vec<u8>> {
+    pub(super) fn with_keys(&self, old: &[u8], missing: Missing) -> Vec<u8> {
         let (mut is_written, mut wanted_keys) = (NameMap::default(), NameSet::default());
         for line in self.key_lines() {
             is_written.insert(line.into(), false);
@@ -131,7 +131,7 @@ impl User {
                 wanted_keys.insert(key.encoded.into());
             }
         }
-        let (mut new, mut loses_key) = (Vec::new(), false);
+        let mut new = Vec::new();
         for bytes in lines::split(old) {
             let line = String::from_utf8_lossy(bytes);
             let key = Key::parse(&line);
@@ -143,22 +143,16 @@ impl User {
             if let Some(is_written) = is_written.get_mut(line.trim_ascii()) {
                 *is_written = true;
             } else if is_replaced || self.only_keys {
-                loses_key |= key.is_some_and(|key| key.is_intact());
                 continue;
             }
             new.extend(bytes);
-        }
-        if loses_key && let Some(text) = self.damaged_key() {
-            return Err(
-                Error::invalid(format!("{text}; no key was removed")).about("authorized_keys")
-            );
         }
         for line in self.key_lines().filter(|_| missing == Missing::Added) {
             if is_written.insert(line.into(), true) == Some(false) {
                 lines::push(&mut new, line);
             }
         }
-        Ok(new)
+        new
     }
 
     pub(super) fn key_lines(&self) -> impl Iterator<Item = &str> {

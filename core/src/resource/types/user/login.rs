@@ -195,7 +195,6 @@ impl User {
     pub(super) fn login_warnings(&self, shell: &str, host: &dyn Host) -> Vec<String> {
         // Errors are ignored: an unreadable file only means that a warning is missed.
         let mut warnings = Vec::from_iter(self.shell_warning(shell, host).unwrap_or_default());
-        warnings.extend(self.damaged_key());
         if !self.authorized_keys.is_empty() {
             let places = sshd_setting("authorizedkeysfile", host).unwrap_or_default();
             if places.is_some_and(|files| !files.contains(KEYS)) {

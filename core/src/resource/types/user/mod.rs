@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
+use crate::render::Env;
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::property::read::Block;
@@ -229,15 +230,19 @@ impl Resource for User {
                 "`password` must be a hash as in /etc/shadow: create one with `openssl passwd -6`";
             return Err(block.fault("password", text));
         }
-        // Warn here only when evaluating for another machine: a real run warns when it applies the
-        // resource.
-        if read.ensure == Ensure::Present
-            && block.reading().env.is_for_target()
-            && let Some(text) = read.damaged_key()
-        {
-            block.reading().warn(block.fault("authorized_keys", text));
-        }
         key::check(&read.authorized_keys).map_err(|text| block.fault("authorized_keys", text))
+    }
+
+    fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
+        match self
+            .damaged_key()
+            .filter(|_| self.ensure == Ensure::Present)
+        {
+            Some(text) => Err(Error::invalid(text)
+                .about("authorized_keys")
+                .with_severity(common.severity_of("authorized_keys", env))),
+            None => Ok(()),
+        }
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
@@ -290,7 +295,7 @@ impl Resource for User {
                 self.ensure == Ensure::Present,
             ));
         }
-        self.with_keys(old, Missing::Added).ok()
+        Some(self.with_keys(old, Missing::Added))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
