@@ -288,7 +288,7 @@ fn the_list_of_a_resource_does_not_cover_its_neighbours() {
     let neighbours = [
         "file: {ALLOW name: /NAME, content: x, force: false}",
         "file: {ALLOW name: /NAME, content: '={{ [`NAME`] }}'}",
-        "file: [defaults: {ALLOW force: false}, '/NAME{{ Item }}': {content: x, each: [1, 2]}]",
+        "file: [defaults: {ALLOW content: x}, '/NAME{{ Item }}': {force: false, each: [1, 2]}]",
         "apply: {ALLOW name: noisy, alias: NAME}",
     ];
     for resource in neighbours {

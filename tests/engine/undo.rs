@@ -149,7 +149,8 @@ fn files_and_accounts_come_back() {
         "file: {name: /srv/tree, ensure: present, content: new}",
         "file: {name: /opt/new/deep, ensure: directory}",
         "group: {name: staff}",
-        "user: {name: ann, groups: [staff], authorized_keys: [ssh-rsa AAAA1]}",
+        "user: {name: ann, groups: [staff], authorized_keys: \
+         [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]}",
     ];
     let mut host = used_machine();
     let run = change(&resources, &mut host);

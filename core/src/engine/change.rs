@@ -42,6 +42,7 @@ pub(super) fn make(
             noop_guards: run.mode.noop_guards,
             diff: run.mode.diff,
             has_later: change.session.has_later,
+            is_in_dry_child: change.session.is_in_dry_child(),
         },
         details,
         shows_private: change.session.shows_private,

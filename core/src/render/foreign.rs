@@ -138,18 +138,7 @@ impl Env<'_> {
         let warning = argument_warning(outer, TextKind::Other, Some(site));
         self.slip(warning);
     }
-
-    /// Adds a warning about the current resource. `ccm check` does not treat it as an error.
-    pub(crate) fn warn(&self, text: String) {
-        let mut warnings = self.world.warnings.borrow_mut();
-        if warnings.len() < MOST_WARNINGS && !warnings.contains(&text) {
-            warnings.push(text);
-        }
-    }
 }
-
-/// The maximum number of warnings about one resource.
-const MOST_WARNINGS: usize = 10;
 
 /// The characters that can follow the variable name in a shell's `${…}` expansion.
 const OPERATORS: [char; 13] = [

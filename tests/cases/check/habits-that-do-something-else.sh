@@ -1,11 +1,11 @@
 # Manifests that are valid, but do not do what their authors expect from other tools.
-# Right: a dry run warns of each. A file whose lines end with CR alone is refused.
+# Right: a dry run warns of each. An absent list with values, and a file whose lines end with CR alone, are refused.
 warns() { applies --noop m.yaml; grep -q "$1" out.txt || fail "no warning: $1"; }
 echo '- group: [staff: {ensure: absent, members: [bob]}]' | manifest
 warns 'the whole group'
 mkdir -p /etc/config; printf "config interface lan\nlist dns a\nlist dns b\n" >/etc/config/network
 echo '- uci: [network.lan.dns: {ensure: absent, values: [a]}]' | manifest
-warns 'the whole list'
+refuses 1 'the whole list' --noop m.yaml
 tar cf a.tar m.yaml
 echo "- archive: [/srv/a.tar: {ensure: present, url: $PWD/a.tar, checksum: 'sha256:$(sha256sum a.tar | cut -c-64)', extract_parent: /srv/a, owner: root}]" | manifest
 applies; sed -i s/root/nobody/ m.yaml

@@ -4,15 +4,16 @@ manifest <<'END'
 - exec:
     - build: { command: cd /srv && touch built, creates: /srv/built }
 END
-refuses 4 'provider: shell'
-refuses 4 'program cd not found' --noop m.yaml
-grep -q 'cd not found.*provider: shell' out.txt || fail "the dry run's error has no advice"
+refuses 1 'provider: shell'
+refuses 1 'provider: shell' --noop m.yaml
 
-manifest <<<'- exec: [build: { command: export A=1 && make, tries: 2 }]'
+manifest <<<'- exec: [build: { command: export A=$(date), tries: 2 }]'
 refuses 4 'provider: shell'
+refuses 4 'program export not found' --noop m.yaml
+grep -q 'export not found.*provider: shell' out.txt || fail "the dry run's error has no advice"
 
 for guard in unless onlyif; do
-    manifest <<<"- exec: [build: { command: touch /srv/built, $guard: cd /srv && test -e built }]"
+    manifest <<<"- exec: [build: { command: touch /srv/built, $guard: cd ~/built }]"
     applies --noop m.yaml
     grep -q 'provider: shell' out.txt || fail "the dry run has no advice for $guard"
     refuses 4 "running $guard"

@@ -32,4 +32,5 @@ silent; cmp wg.key /srv/copy || fail "not copied"
 # A control node of Ansible needs its vaults as they are.
 echo '$ANSIBLE_VAULT;1.1;AES256' >tree/vault
 strict_site 'file: [/srv/tree: {ensure: directory, source: tree, recurse: true}]'
-warning ansible-vault; cmp tree/vault /srv/tree/vault || fail "not copied"
+refuses 1 ansible-vault; echo '  allow_warnings: [placeholder-file]' >>m.yaml
+silent; cmp tree/vault /srv/tree/vault || fail "not copied"

@@ -1,5 +1,5 @@
 # A site is applied from a fresh clone, in which a file is still locked by git-crypt, or is a pointer of Git LFS.
-# Right: the check only warns, and a strict run is refused before any change. Another run warns, or fails if it needs text.
+# Right: the check only warns, and a run is refused before any change, with or without `strict`.
 # Tier: slow
 . "$LIB/locked.sh"
 mkdir -p tree/sub /srv/app/sub; echo a >tree/a; echo '[[ file("tree/sub/key") ]]' >key.jet
@@ -11,11 +11,7 @@ for kind in 'locked git-crypt' 'pointer Git LFS'; do
         refuses 1 "$name"; refuses 1 "$name" --noop m.yaml
         has_text /srv/app/sub/key working; [ ! -e /srv/first ] || fail "the run has begun"
         sed -i '$d' m.yaml
-        if [[ $name = git-crypt && $resource = *'{{'* || $resource = *checksum* ]]; then
-            refuses 4 "$name"; has_text /srv/app/sub/key working
-        else
-            warns "$name"; [ "$(grep -c "$name" out.txt)" = 1 ] || fail "not one warning"
-        fi
+        refuses 1 "$name"; has_text /srv/app/sub/key working; [ ! -e /srv/first ] || fail "the plain run has begun"
     done <<END
 file: [/srv/app/sub/key: {ensure: present, source: tree/sub/key}]
 file: [/srv/app/sub/key: {ensure: present, source: tree/sub/key, checksum: "$(echo new | sha256sum | cut -c-64)"}]

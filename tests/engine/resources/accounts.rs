@@ -20,11 +20,14 @@ fn passwd(host: &Memory) -> String {
         .to_string()
 }
 
+const KEY: &str =
+    "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+
 #[test]
 fn the_first_user_creates_the_account_files() {
     let mut host = Memory::new().with_file("/etc/skel/.config/a", "first");
     converge(
-        "user: {name: bob, authorized_keys: [ssh-rsa AAAA1]}",
+        &format!("user: {{name: bob, authorized_keys: [{KEY}]}}"),
         &mut host,
     );
     assert_eq!(host.text("/etc/group"), Some("bob:x:1000:\n"));
@@ -71,14 +74,14 @@ fn a_new_password_does_not_unlock_an_account() {
 #[test]
 fn a_key_with_new_options_replaces_its_old_line() {
     let file = "/home/ann/.ssh/authorized_keys";
-    let mut host = machine().with_file(file, "ssh-rsa AAAA1 ann\nssh-rsa AAAA2\n");
+    let mut host = machine().with_file(file, format!("{KEY} ann\nssh-rsa AAAA2\n"));
     converge(
-        "user: {name: ann, authorized_keys: [restrict ssh-rsa AAAA1]}",
+        &format!("user: {{name: ann, authorized_keys: [restrict {KEY}]}}"),
         &mut host,
     );
     assert_eq!(
         host.text(file),
-        Some("ssh-rsa AAAA2\nrestrict ssh-rsa AAAA1\n")
+        Some(&*format!("ssh-rsa AAAA2\nrestrict {KEY}\n"))
     );
 }
 

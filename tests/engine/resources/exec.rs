@@ -7,6 +7,8 @@ const REFRESH: Occasion = Occasion {
     noop: false,
     noop_guards: false,
     diff: false,
+    has_later: false,
+    is_in_dry_child: false,
 };
 
 fn machine() -> Memory {
@@ -157,6 +159,8 @@ fn a_dry_run_does_not_run_guards_unless_they_only_look() {
         noop_guards: true,
         refresh: false,
         diff: false,
+        has_later: false,
+        is_in_dry_child: false,
     };
     assert_eq!(
         apply_on(
@@ -265,8 +269,8 @@ fn what_only_a_shell_understands_in_a_plain_command_gives_a_warning() {
         let text = format!("exec: {{name: x, command: {command:?}}}");
         apply(&text, &mut host).unwrap().done.warnings
     };
-    let warning = "&& is an argument of /bin/make: a command with && needs `provider: shell`";
-    assert_eq!(warnings("/bin/make a && /bin/make b"), [warning]);
+    let warning = "& is an argument of /bin/make: a command with & needs `provider: shell`";
+    assert_eq!(warnings("/bin/make a &"), [warning]);
     assert!(warnings("/bin/make '&&'").is_empty());
     assert!(warnings("/bin/make 'a && b'").is_empty());
 }

@@ -15,10 +15,9 @@ fn programs(host: Memory) -> Memory {
     let builds = Reply::exits(0).doing(|host| host.place_file("/site/built/a", "new"));
     let mut host = host.with_command("/bin/build", builds);
     for program in ["/bin/job", "/bin/find", "/sbin/reboot", "/sbin/shutdown"] {
-        host = host.with_command(program, runs());
+        host = host.with_command(&format!("{program}*"), runs());
     }
-    host.with_command("/bin/dash", runs())
-        .with_command("/bin/sh", runs())
+    host.with_command("/bin/sh -c *", runs())
         .with_link("/bin/sh", "dash")
 }
 

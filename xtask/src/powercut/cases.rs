@@ -287,7 +287,8 @@ pub const CASES: &[Case] = &[
         name: "user",
         of: Some("user"),
         before: &["touch /etc/.pwd.lock; echo 'root:*:::::::' >/etc/shadow; echo 'root:*::' >/etc/gshadow; mkdir -p /etc/skel; echo a >/etc/skel/a"],
-        manifest: "user: {name: ann, groups: [daemon], home: /srv/ann, authorized_keys: [ssh-ed25519 AAAA]}",
+        manifest: "user: {name: ann, groups: [daemon], home: /srv/ann, authorized_keys: \
+            [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]}",
         ..CASE
     },
     Case {

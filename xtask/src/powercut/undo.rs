@@ -336,7 +336,8 @@ const USER: Case = Case {
         SYSTEMD,
         "touch /etc/.pwd.lock; echo 'root:*:::::::' >/etc/shadow; mkdir /etc/skel; echo a >/etc/skel/a",
     ],
-    manifest: "user: {name: ann, groups: [daemon], home: /srv/ann, authorized_keys: [ssh-ed25519 AAAA]}",
+    manifest: "user: {name: ann, groups: [daemon], home: /srv/ann, authorized_keys: \
+            [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]}",
     is_slow: true,
     ..CASE
 };

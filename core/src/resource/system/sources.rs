@@ -4,7 +4,7 @@
 use alloc::format;
 
 use super::download::Digest;
-use crate::error::{Error, LackKind, Result};
+use crate::error::{Error, LackKind, Result, Severity};
 use crate::host::{FileKind, Files};
 use crate::render::Env;
 use crate::resource::Common;
@@ -59,8 +59,14 @@ pub(crate) fn missing(
     common: &Common,
     env: &Env<'_>,
 ) -> Error {
+    // The resource of `ccm ensure` or of a request has no site, so it fails with an event.
+    let severity = if common.site.source.is_public() {
+        common.severity_of(property, env)
+    } else {
+        Severity::FailsResource
+    };
     Error::invalid(format!("{property} {source} does not exist"))
         .about(property)
         .lacking(LackKind::Path, source)
-        .with_severity(common.severity_of(property, env))
+        .with_severity(severity)
 }

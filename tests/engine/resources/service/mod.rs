@@ -13,6 +13,8 @@ const REFRESH: Occasion = Occasion {
     noop: false,
     noop_guards: false,
     diff: false,
+    has_later: false,
+    is_in_dry_child: false,
 };
 
 /// A command that succeeds, and after which another one answers so.

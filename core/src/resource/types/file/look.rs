@@ -20,9 +20,11 @@ use crate::text::sha256;
 /// # Errors
 /// The state cannot be read, or the change is one that ccm never makes: replacing a directory with
 /// a file or the reverse, writing to a FIFO or device, or setting attributes through a symlink.
+/// If the resource `may_write`, copying a placeholder file is such a change too.
 pub(super) fn observe(
     wanted: &File,
     common: &Common,
+    may_write: bool,
     known: &Known,
     host: &dyn Host,
 ) -> Result<State> {
@@ -73,7 +75,7 @@ pub(super) fn observe(
         state.modeless = host.modeless(path);
     }
     if wanted.is_tree() {
-        (state.tree, state.tree_warnings) = tree::compare(wanted, common, known, host)?;
+        (state.tree, state.tree_warnings) = tree::compare(wanted, common, may_write, known, host)?;
     } else if wanted.owns_tree() {
         state.owners = owners::survey(wanted, path, &state, managed, host)?;
         state.tree.written = state.owners.differing.count;
@@ -91,7 +93,7 @@ pub(super) fn observe(
                  `force: true` to replace the symlink by an empty directory"
             )));
         }
-        Some((Action::Write { .. }, _)) => {
+        Some((Action::Write { .. }, _)) if may_write => {
             if let Some(Source(source)) = &wanted.source {
                 wanted.refuse_stand_in(source, common.allowed, host)?;
             }

@@ -255,7 +255,7 @@ impl Behaviour for File {
 
     fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
         place::followed(self, common, host)
-            .and_then(|common| look::observe(self, &common, known, host))
+            .and_then(|common| look::observe(self, &common, false, known, host))
             .is_ok_and(|seen| seen.tree.removed == 0 && seen.owners.differing.count == 0)
     }
 
@@ -397,7 +397,7 @@ impl Resource for File {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let common = place::followed(self, cx.common, host)?;
         block::claim(self, &common, &cx.known.run.managed)?;
-        look::observe(self, &common, cx.known, host)
+        look::observe(self, &common, !cx.occasion.is_in_dry_child, cx.known, host)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {

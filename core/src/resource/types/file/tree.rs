@@ -56,6 +56,7 @@ impl Changes {
 pub(super) fn compare(
     wanted: &File,
     common: &Common,
+    may_write: bool,
     known: &Known,
     host: &dyn Host,
 ) -> Result<(Changes, Vec<String>)> {
@@ -71,7 +72,9 @@ pub(super) fn compare(
     for step in &written {
         let path = &step.path;
         if let Operation::Copy { source, .. } = &step.operation {
-            wanted.refuse_stand_in(source, common.allowed, host)?;
+            if may_write {
+                wanted.refuse_stand_in(source, common.allowed, host)?;
+            }
             if step.found == Some(FileKind::Symlink) {
                 warnings.push(format!(
                     "a file replaces the symlink {path}: if it must be a symlink, make its source \
