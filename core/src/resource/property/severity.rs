@@ -7,8 +7,8 @@ use crate::render::{Env, has_expression};
 use crate::resource::Common;
 
 impl Common {
-    /// What a wrong value of `property` fails. A value that may be built from the facts or the
-    /// environment can be right on other machines, so it fails only its resource.
+    /// What a wrong value of `property` fails. A value that may be built from the facts, the
+    /// environment or a file can be right on other machines, so it fails only its resource.
     #[cold]
     pub(crate) fn severity_of(&self, property: &str, env: &Env<'_>) -> Severity {
         let computes = |property: &str, words: &[&str]| {
@@ -31,7 +31,7 @@ impl Common {
                 .any(|text| has_any(text, &MACHINE) || text.contains("shared_data"))
         };
         let is_indirect = self.site.source.is_printed() || reads(&DATA);
-        if reads(&MACHINE) || (is_indirect && data_may_vary()) {
+        if reads(&MACHINE) || reads(&QUESTIONS) || (is_indirect && data_may_vary()) {
             Severity::FailsResource
         } else {
             Severity::FailsRun
@@ -47,3 +47,13 @@ fn has_any(text: &str, words: &[&str]) -> bool {
 const MACHINE: [&str; 4] = ["Facts", "facts.", "Environ", "environ."];
 const DATA: [&str; 4] = ["Data", "data.", "jet(", "template("];
 const ENTRY: [&str; 2] = ["Item", "Key"];
+
+/// The functions that ask the machine. Some properties call them before the check of a run.
+const QUESTIONS: [&str; 6] = [
+    "file(",
+    "readFile(",
+    "fileExists(",
+    "glob(",
+    "output(",
+    "succeeds(",
+];
