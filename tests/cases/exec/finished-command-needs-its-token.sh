@@ -19,6 +19,6 @@ rm /srv/first; site 'creates: /srv/joined, subscribe: [file#/srv/first]'; refuse
 # The run itself removes the path.
 site 'creates: /srv/first' absent; echo '  strict: true' >>m.yaml; refuses 4 Data.token
 # The path exists only because a value is missing.
-site 'creates: "/srv/{{ Environ.NAME }}", environment: ["NAME={{ Environ.NAME }}"]'; warns NAME
+site 'creates: "/srv/{{ Environ.NAME }}", environment: ["NAME={{ Environ.NAME }}"]'; refuses 4 NAME
 echo '  strict: true' >>m.yaml; refuses 1 NAME
 has_text /srv/joined abc

@@ -2,7 +2,7 @@
 # Right: the facts show the machine as it was before the run.
 need hostname ip mount
 printf '%s' '[[ Facts.host.info.hostname ]] [[ Facts.host.info.platformVersion ]] [[ lookup("facts.site", "none") ]] ' \
-    '[[ lookup("facts.network.interfaces.#.addrs") ]] [[ lookup("facts.partition.partitions.#.mountpoint") ]]' >late.jet
+    '[[ json(lookup("facts.network.interfaces.#.addrs")) ]] [[ json(lookup("facts.partition.partitions.#.mountpoint")) ]]' >late.jet
 late="- file: {name: $PWD/late, ensure: present, content: \"{{ template('late.jet') }}\"}"
 manifest now.yaml <<<"$late"
 manifest child.yaml <<<"$late"
