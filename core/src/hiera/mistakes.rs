@@ -267,6 +267,10 @@ pub(crate) fn add_evaluated(
             }
             slip.error = part.place(slip.error);
         }
+        // The code that reads a null has its own rules, and may have a default.
+        if *value == Value::Null && slip.lacks_value() && slip.near.is_none() {
+            slip.ceiling = Severity::Warning;
+        }
         if is_of_machine {
             slip.ceiling = slip.ceiling.min(Severity::FailsResource);
             slip.is_open |= matches!(lint, Some(Lint::EmptyAddress | Lint::EmptyLookup));

@@ -179,7 +179,7 @@ impl Document {
         }
     }
 
-    fn root(&self) -> Result<Part<'_>> {
+    pub(crate) fn root(&self) -> Result<Part<'_>> {
         let (root, source) = match self {
             Self::Yaml(document) => (Part::Yaml(document, document.root()), document.source()),
             Self::Json(source, value, _) => (Part::Json(source, value), source),

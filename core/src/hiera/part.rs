@@ -73,7 +73,7 @@ impl<'a> Part<'a> {
     }
 
     /// The value as it is written.
-    pub(super) fn value(self) -> Value {
+    pub(crate) fn value(self) -> Value {
         match self {
             Self::Yaml(_, node) => node.to_value(),
             Self::Json(_, value) => value.clone(),

@@ -159,11 +159,15 @@ pub(super) fn unread(
     slips: &Slips,
     inputs: &Inputs<'_>,
 ) -> Vec<Slip> {
+    let is_named = |flaw: &Flaw| {
+        let has = |word: &str| slips::is_read(slips, word, inputs.host);
+        has(&["data.", flaw.key()].concat()) && (flaw.name() == flaw.key() || has(flaw.name()))
+    };
     let is_unread = |flaw: &Flaw| {
         let is_raised = || {
             let is_same = |other: &Flaw| other.slip.is_at(&flaw.slip);
             let mut copies = all.list.iter().filter(|other| is_same(other));
-            copies.any(|it| it.is_in(data) && slips::is_read(slips, it.name(), inputs.host))
+            copies.any(|it| it.is_in(data) && is_named(it))
         };
         // A number is raised only where it does harm.
         matches!(flaw.mark, Mark::Number(_)) || !is_raised()

@@ -96,10 +96,13 @@ impl SecretFile {
     /// misinterpret.
     pub fn require_data(clear: &Source) -> Result<()> {
         Self::require_decrypted(clear)?;
-        let root = root_of(clear)?;
+        let (document, mut has_braces) = (hiera::Document::read(clear)?, false);
+        let top = document.root()?;
+        top.visit_templates(&mut |text| has_braces |= has_stray_braces(text));
+        let root = top.value();
         let section = |key| root.as_map()?.get(key);
         let has = |key| matches!(section(key), Some(Value::Map(_)));
-        let fault = if any_text(&root, has_stray_braces) {
+        let fault = if has_braces {
             "has a value with {{ }} or ${ }, which would be evaluated: to keep it as text, write \
              '{{ `VALUE` }}'"
         } else if !(has("data") || (has("overrides") && has("hierarchy"))) {
@@ -165,10 +168,7 @@ impl SecretFile {
 }
 
 fn root_of(data: &Source) -> Result<Value> {
-    Ok(match hiera::Document::read(data)? {
-        hiera::Document::Yaml(document) => document.root().to_value(),
-        hiera::Document::Json(_, root, _) => root,
-    })
+    Ok(hiera::Document::read(data)?.root()?.value())
 }
 
 impl Document {

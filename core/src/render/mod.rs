@@ -52,6 +52,7 @@ pub(crate) use slips::{Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
 pub use tree::literals;
+pub(crate) use tree::templates_in;
 pub(crate) use unevaluated::{
     conflict_marker, copied_code, text_of, unclosed, undelimited, value_mistake,
 };

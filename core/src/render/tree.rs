@@ -9,6 +9,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, RenderFault, Result};
 use crate::names::Fuel;
 use crate::value::{Map, Text, Value};
+use crate::yaml::{Entry, Node};
 
 /// Maximum nesting depth of data. YAML and JSON have lower limits.
 const DEPTH: usize = 256;
@@ -28,6 +29,20 @@ pub fn literals(value: &Value) -> Value {
                 .collect(),
         ),
         plain => plain.clone(),
+    }
+}
+
+/// The value of a node, in which literal texts are written so that evaluating keeps them. The
+/// nesting limit of documents bounds the recursion.
+pub(crate) fn templates_in(node: &Node) -> Value {
+    match (node.items(), node.entries()) {
+        _ if node.is_result() => literals(&node.to_value()),
+        (Some(items), _) => Value::list(items.iter().map(templates_in).collect_small()),
+        (_, Some(entries)) => {
+            let entry = |entry: &Entry| (entry.key.clone(), templates_in(&entry.value));
+            Value::Map(entries.iter().map(entry).collect())
+        }
+        (None, None) => node.to_value(),
     }
 }
 

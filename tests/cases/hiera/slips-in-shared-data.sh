@@ -10,7 +10,7 @@ site
 echo 'data: {nest: [c]}' >data/group.yaml; is mistake 'did you mean nets?'
 echo 'data: {size: 100}' >data/group.yaml; is error 'as given by shared_data'
 echo 'data: {relay: "{{ Data.domian }}"}' >data/group.yaml; ends 1 ccm check m.yaml
-echo "data: {relay: \"mail.{{ lookup('data.zone') }}\"}" >data/group.yaml; is warning 'data.zone does not exist'
+echo "data: {relay: \"mail.{{ lookup('data.zone') }}\"}" >data/group.yaml; is plain 'data.zone does not exist'
 echo 'data: {domain: b.org, relay: "mail.{{ Data.domain }}"}' >data/group.yaml; is warning 'does not see the domain of its own file'
 echo 'data: {zone: a, relay: "mail.{{ Data.zone }}"}' >data/group.yaml; is silent ''; wrote 'mail.a a,b 587 false 1'
 printf '\xef\xbb\xbf---\r\ndata:\r\n  # size: 2\r\n' >data/group.yaml; is silent ''

@@ -4,7 +4,7 @@
 repository
 for start in '#' '&'; do
     encrypt gate.age $'data:\n  key: '$start$'hunter2\n'
-    refuses 4 'quote a password' repo/gate.yaml; hides hunter2
+    refuses 1 'quote a password' repo/gate.yaml; hides hunter2
     encrypt gate.age $'data:\n  unused: # a comment\n  key: "'$start$'hunter2"\n'
     applies repo/gate.yaml; key_is "${start}hunter2"; hides quote
 done

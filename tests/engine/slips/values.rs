@@ -183,6 +183,28 @@ fn a_value_that_depends_on_the_machine_fails_only_its_reader() {
 }
 
 #[test]
+fn a_command_may_have_a_default_for_a_value_that_is_a_missing_fact() {
+    let site = site("- file: {name: '/{{ Data.v ?? `out` }}', ensure: absent}");
+    site.with("data: {v: '{{ Facts.rack }}'}")
+        .warns("Facts.rack");
+}
+
+#[test]
+fn a_value_that_is_read_has_no_warning_of_its_own() {
+    let file = "- file: {name: /out, content: '{{ Data.v }}', allow_warnings: [yaml-text]}";
+    site(file).with("data:\n  v: Hello,").runs();
+}
+
+#[test]
+fn an_unsafe_value_is_literal_in_the_data_of_a_resource() {
+    let each = "- file: {name: /out, each: [{a: !unsafe '{{ 1 }}'}], content: '{{ Item.a }}'}";
+    site(each).runs().has("/out", "{{ 1 }}");
+    let site = site("- apply: {name: r.yaml, data: {a: !unsafe '{{ 1 }}'}}");
+    let site = site.file("r.yaml", &role("{{ Data.a }}"));
+    site.runs().has("/out", "{{ 1 }}");
+}
+
+#[test]
 fn a_lookup_in_data_that_finds_nothing_warns_at_the_read() {
     for path in ["facts.rack", "data.rack"] {
         let data = format!("data: {{v: \"-{{{{ lookup('{path}') }}}}\"}}");

@@ -368,9 +368,7 @@ impl<'a> Builder<'_, '_, 'a> {
                 return Err(Error::invalid(mistake));
             }
             Some(mistake) => {
-                // The name may be that of an earlier value, here or on another machine.
-                let may_be_earlier = data.is_empty() || !self.earlier[node.unit].data.is_empty();
-                let is_computed = node.unit != MANIFEST && reads.has(&[]) && may_be_earlier;
+                let is_computed = matches!(gap, Some(Gap::AllData));
                 let error = part.place(Error::invalid(mistake));
                 let mut slip = slip_of_gap(error, is_computed, &env, earlier_slips);
                 if let Some(near) = near.filter(|_| !is_of_machine) {
@@ -479,10 +477,10 @@ fn slip_of_gap(error: Error, is_computed: bool, env: &Env<'_>, earlier: usize) -
         world.slips.split_off(earlier),
     );
     let is_lookup = |slip: &Slip| slip.error.lint() == Some(Lint::EmptyLookup);
-    Slip::new(if is_computed {
-        error.named(Lint::ComputedName)
-    } else if has_nil {
+    Slip::new(if has_nil {
         error.with_severity(Severity::FailsRun)
+    } else if is_computed {
+        error.named(Lint::ComputedName)
     } else if others.iter().any(is_lookup) {
         error.named(Lint::EmptyLookup)
     } else if world.slips.lacks_default.get() {

@@ -197,11 +197,7 @@ fn read_registrations(block: &Block<'_>) -> Result<Vec<Value>> {
                     .map_err(|error| error.at(entry.site(property.name)))?;
             }
         }
-        Ok(if node.is_result() {
-            literals(&written)
-        } else {
-            written
-        })
+        Ok(render::templates_in(node))
     };
     block
         .list("register_when_stable")?

@@ -7,6 +7,7 @@ use super::{Block, Reading};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::render::has_expression;
+use crate::render::templates_in;
 use crate::resource::property::{Schema, no_word};
 use crate::resource::{Control, Property, Type};
 use crate::text::address::has_scheme;
@@ -156,7 +157,7 @@ impl Block<'_> {
             .reading
             .env
             .passing_on(true)
-            .expand_items(&[node.to_value()]);
+            .expand_items(&[templates_in(node)]);
         let values = values.map_err(|error| self.failed("each", node, error))?;
         Ok(values.into_iter().next().unwrap_or_default())
     }

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::{Block, find, resolving};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
+use crate::render::templates_in;
 use crate::render::{literals, whole_expression, with_line_break};
 use crate::value::{Int, Map, Value};
 use crate::yaml::{Node, Style};
@@ -91,7 +92,7 @@ impl Block<'_> {
     pub(super) fn templates(&self, key: &str, node: &Node) -> Result<Map> {
         let result = self.evaluate(key, node)?;
         match (
-            result.as_ref().map_or_else(|| node.to_value(), literals),
+            result.as_ref().map_or_else(|| templates_in(node), literals),
             result,
         ) {
             (Value::Map(map), _) => Ok(map),

@@ -1,10 +1,11 @@
 //! Rules for the properties of a `file`.
 
+use alloc::borrow::Cow;
 use alloc::format;
 
 use super::{Ensure, File, Into, Part, keep, settings, words};
 use crate::error::Result;
-use crate::render::{Field, has_expression};
+use crate::render::{Field, Template, has_expression, literal};
 use crate::resource::Common;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{Mode, PropertyType, Purpose, RawText, Schema, ready};
@@ -21,6 +22,11 @@ impl File<Field<Text>> {
             && let Some(RawText(Field::Ready(text))) = &self.content
         {
             super::slips::warn_of_file_name(text, block);
+            // `--render` must keep a value with the tag `!unsafe` from being evaluated.
+            if let Cow::Owned(text) = literal(text) {
+                let (text, site) = (text.into(), None);
+                self.content = Some(RawText(Field::Deferred(Template { text, site })));
+            }
         }
         if self.ensure == Ensure::Absent {
             block.excuse("content");
