@@ -27,6 +27,8 @@ struct Site {
     secrets: Map,
     hiera: Map,
     facts: Map,
+    /// The names for `allow_warnings`.
+    allowed: &'static str,
 }
 
 struct Role {
@@ -68,15 +70,28 @@ impl Site {
         self
     }
 
+    fn allowing(mut self, names: &'static str) -> Self {
+        self.allowed = names;
+        self
+    }
+
     /// The manifest and its role.
     fn manifests(&self, key: &str) -> [Loaded; 2] {
         let file = format!("file: [/out: {{content: '{{{{ toJSON(Data.{key}) }}}}'}}]");
         let paths: Vec<_> = self.files.iter().map(|(path, _)| *path).collect();
-        let top = |resource: &str| manifest("m.yaml", &self.top, &paths.join(","), resource);
+        let top = |resource: &str| {
+            manifest(
+                "m.yaml",
+                &self.top,
+                &paths.join(","),
+                self.allowed,
+                resource,
+            )
+        };
         match &self.role {
             Some(role) => [
                 top(&format!("apply: [role: {{data: {{{}}}}}]", role.given)),
-                manifest("role", role.top, role.shared_data, &file),
+                manifest("role", role.top, role.shared_data, "", &file),
             ],
             None => [top(&file), top(&file)],
         }
@@ -136,6 +151,13 @@ impl Site {
         assert!(said.contains(warning), "{said}");
     }
 
+    /// Demands that the slip `name` fails the reader, which gets a value once that name is allowed.
+    #[track_caller]
+    fn needs(self, name: &'static str, key: &str, expected: &str) {
+        self.fails(key, &format!("[{name}]"));
+        self.allowing(name).warnings_with(key, expected);
+    }
+
     #[track_caller]
     fn fails(&self, key: &str, error: &str) -> String {
         let (host, said) = self.run(key);
@@ -164,8 +186,10 @@ impl Observer for Messages {
     }
 }
 
-fn manifest(name: &str, top: &str, files: &str, resource: &str) -> Loaded {
-    let text = format!("{top}\nccm: {{shared_data: [{files}], resources: [{resource}]}}");
+fn manifest(name: &str, top: &str, files: &str, allowed: &str, resource: &str) -> Loaded {
+    let text = format!(
+        "{top}\nccm: {{shared_data: [{files}], allow_warnings: [{allowed}], resources: [{resource}]}}"
+    );
     Loaded {
         directory: "/site".into(),
         ..Loaded::new(Source::new(name, text))
@@ -229,7 +253,7 @@ fn each_rule_of_the_reference_holds_for_its_example() {
         if number != format!("| {}", count + 1) {
             continue;
         }
-        let mut site = Site::default();
+        let mut site = Site::default().allowing("earlier-value");
         for source in Vec::from_iter(example.split('`')).chunks_exact(2) {
             let text = format!("data: {}", source[1]);
             match source[0].trim_matches([',', ' ']) {
@@ -328,7 +352,7 @@ fn a_default_of_a_role_follows_the_source_that_wins() {
     let secret = || given().secrets(r#"{"login": "secret"}"#);
     site("data: {login: own}")
         .role(HOME, "", "")
-        .gives("home", "/home/pi");
+        .needs("kept-from-role", "home", "/home/pi");
     shared("").role(HOME, "", "").gives("home", "/home/all");
     shared("data: {login: own}")
         .role(HOME, "", "")
@@ -421,7 +445,7 @@ fn a_level_of_a_manifest_sees_no_data() {
 hierarchy: {order: ['${ Data.stage ?? `none` }']}
 overrides: {live: {size: large}}",
     )
-    .warns("size", "small", "a level sees facts, but no data");
+    .needs("data-in-level", "size", "small");
 }
 
 #[test]
@@ -438,7 +462,9 @@ overrides: {canary-4471: {seen: secret}}";
                 .secrets(TOKEN)
                 .shared("all", all)
                 .shared(path, reader);
-            site.warns("seen", "none", "copy is built from other data");
+            site.fails("seen", "copy is built from other data");
+            let site = site.allowing("unseen-value");
+            site.warnings_with("seen", "none");
             site.role("", "", path).warnings_with("seen", "none");
         }
     }
@@ -464,8 +490,8 @@ overrides: {live: {size: large}, canary-4471: {size: secret}}";
     )
     .gives("size", "large");
     let secret = "data: {app: {stage: '${ Data.token }'}}";
-    with("", secret).warns("size", "small", "app is built from other data");
-    with(secret, beside).warnings_with("size", "small");
+    with("", secret).needs("unseen-value", "size", "small");
+    with(secret, beside).needs("unseen-value", "size", "small");
 }
 
 #[test]
@@ -485,7 +511,7 @@ fn a_file_of_the_target_sees_no_final_value() {
     site("data: {own: 1}")
         .secrets(TOKEN)
         .shared("/etc/local", file)
-        .warnings_with("seen", "[0,0,0]");
+        .needs("earlier-value", "seen", "[0,0,0]");
 }
 
 #[test]

@@ -8,7 +8,9 @@ use super::machine::{Case, machine};
 struct Warnings(Vec<String>);
 
 impl Observer for Warnings {
-    fn event(&mut self, _: &Event, _: Option<&str>) {}
+    fn event(&mut self, event: &Event, _: Option<&str>) {
+        self.0.extend(event.errors.iter().cloned());
+    }
 
     fn note(&mut self, note: &Note<'_>) {
         if let Note::Fault(error) = note {
@@ -17,7 +19,7 @@ impl Observer for Warnings {
     }
 }
 
-/// The warnings about unknown keys. `top` are sections of the child, which has one resource. The
+/// The warnings and errors about unknown keys. `top` are sections of the child, which has one resource. The
 /// file `t/x.jet` beside it has the text `template`.
 fn warnings(data: &str, top: &str, resource: &str, template: &str) -> Vec<String> {
     let parent = format!(

@@ -32,6 +32,7 @@ const FILES: [(&str, &str); 14] = [
 ];
 
 /// The value of `key` in the innermost of three manifests that list these files, and the notes.
+/// If its reader fails, the value is empty and the notes have the error.
 fn value([site, outer, inner]: [&str; 3], key: &str) -> (String, String) {
     let manifest =
         |files, resource: &str| format!("ccm: {{shared_data: [{files}], resources: [{resource}]}}");
@@ -45,7 +46,10 @@ fn value([site, outer, inner]: [&str; 3], key: &str) -> (String, String) {
     for (name, text) in FILES {
         host = host.with_file(&format!("/{name}"), text);
     }
-    let (tally, mut told) = case.run(Mode::default(), &mut host).unwrap();
+    let (tally, mut told) = match case.run(Mode::default(), &mut host) {
+        Ok(outcome) => outcome,
+        Err(error) => return (String::new(), error.to_string()),
+    };
     assert_eq!(tally.failed, 0, "{:?}", told.notes);
     let written = String::from_utf8(host.read("/out", 100).unwrap()).unwrap();
     // The plan of a role also holds the warnings that are never given.
@@ -96,7 +100,7 @@ fn a_role_that_also_runs_alone_keeps_the_order_of_its_caller() {
 
 #[test]
 fn only_a_file_of_the_caller_is_said_to_reset_a_value() {
-    for (site, role, key, warns) in [
+    for (site, role, key, fails) in [
         ("/all, /dmz", "/all, /own", "admins", true),
         ("/all, /dmz", "/all, /own", "allow", true),
         ("/all, /dmz", "/all, /more", "admins", true),
@@ -107,7 +111,8 @@ fn only_a_file_of_the_caller_is_said_to_reset_a_value() {
         ("/all, /more", "/all, /lab, /more", "admins", false),
         ("/all, /mail", "/lab, /mail", "relay", false),
     ] {
-        let (_, notes) = value([site, "", role], key);
-        assert_eq!(notes.contains("the caller"), warns, "{role} {key} {notes}");
+        let (written, notes) = value([site, "", role], key);
+        assert_eq!(notes.contains("the caller"), fails, "{role} {key} {notes}");
+        assert_eq!(written.is_empty(), fails, "{role} {key} {notes}");
     }
 }

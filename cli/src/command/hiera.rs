@@ -5,7 +5,7 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
 use ccm_core::hiera::{Document, Origins};
 use ccm_core::host::Files;
-use ccm_core::manifest::{Inputs, SecretFile, SharedFiles};
+use ccm_core::manifest::{Inputs, SecretFile, SharedFiles, allowed_by};
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::text::address::{NO_DIRECTORY, is_remote};
@@ -165,10 +165,13 @@ impl Parse {
         }
         let (overrides, origins) = self.overrides(&host, console)?;
         resolved.overlay(overrides);
-        resolved.warn_of_skipped_rules();
+        let mut broken = resolved.check_skipped_rules().into_iter();
         problem::warn_unless_allowed(console, &resolved.warnings, document.source());
         describe_levels(console, &resolved.levels);
         resolved.enforce()?;
+        if let Some(rule) = broken.find(|slip| !allowed_by(document.source()).hides(slip)) {
+            return Err(rule);
+        }
         if self.explain {
             let of = |source| Origins::of_document(source, &env, &console.private.secrets());
             let mut external = Origins::default();

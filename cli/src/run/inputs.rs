@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::Loaded;
-use ccm_core::manifest::{SecretFile, misspelt_keys};
+use ccm_core::manifest::{SecretFile, report_misspelt_keys};
 use ccm_core::span::Source;
 use ccm_core::value::{ChangedNumber, LazyMap, Map, Text, Value, json, merge};
 use ccm_core::yaml::{self, Limits};
@@ -245,7 +245,7 @@ impl LazyMap for WithSecrets {
     }
 }
 
-/// Adds warnings about the keys in `sources` that look like misspelt keys of the manifest.
+/// Adds slips about the keys in `sources` that look like misspelt keys of the manifest.
 pub(crate) fn with_misspelt_keys(
     overlay: Option<hiera::Resolved>,
     sources: &[Source],
@@ -253,12 +253,13 @@ pub(crate) fn with_misspelt_keys(
     host: &Linux,
 ) -> Option<hiera::Resolved> {
     let mut overlay = overlay?;
-    overlay.warnings.extend(misspelt_keys(
+    report_misspelt_keys(
+        &mut overlay,
         sources,
         &loaded.source,
         &loaded.directory,
         host,
-    ));
+    );
     Some(overlay)
 }
 

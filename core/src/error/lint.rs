@@ -57,7 +57,7 @@ lints! {
     CommandTries "command-tries" Warning,
     ComputedName "computed-name" FailsRun,
     DataInLevel "data-in-level" Warning,
-    DoubtfulMap "doubtful-map" Warning,
+    DoubtfulMap "doubtful-map" FailsRun,
     EarlierValue "earlier-value" Warning,
     EmptyAddress "empty-address" FailsResource,
     EmptyLookup "empty-lookup" Warning,

@@ -71,7 +71,7 @@ mod show;
 pub mod types;
 pub mod val;
 
-pub(crate) use reads::{Certainty, Read, reads};
+pub(crate) use reads::{Certainty, Read, is_compared_with_scalar, reads};
 pub use val::Val;
 
 use ast::Ast;

@@ -29,15 +29,36 @@ pub(crate) enum Certainty {
     Unlikely,
 }
 
-/// The reads of a `variable` such as `Data`, also through `lookup`. The search ends at an invalid
-/// token.
-pub(crate) fn reads(code: &str, variable: &str) -> Vec<Read> {
-    let (mut cursor, mut tokens, mut found) = (Cursor::new(code), Vec::new(), Vec::new());
+/// Whether code compares a `variable` with single values, as in `value in ["a", "b"]`.
+pub(crate) fn is_compared_with_scalar(code: &str, variable: &str) -> bool {
+    tokens(code).windows(3).any(|three| {
+        let [left, operator, right] = [0, 1, 2].map(|at| three[at].span.of(code));
+        let is_scalar = |text| !["[", "]", "{", "}", "nil"].contains(&text);
+        match operator {
+            "in" | "not" => left == variable,
+            "==" | "!=" => {
+                (left == variable && is_scalar(right)) || (right == variable && is_scalar(left))
+            }
+            _ => false,
+        }
+    })
+}
+
+/// The tokens before the first invalid one.
+fn tokens(code: &str) -> Vec<Token> {
+    let (mut cursor, mut tokens) = (Cursor::new(code), Vec::new());
     while let Ok(token) = lexer::token(&mut cursor)
         && token.tok != Tok::End
     {
         tokens.push(token);
     }
+    tokens
+}
+
+/// The reads of a `variable` such as `Data`, also through `lookup`. The search ends at an invalid
+/// token.
+pub(crate) fn reads(code: &str, variable: &str) -> Vec<Read> {
+    let (tokens, mut found) = (tokens(code), Vec::new());
     for (at, token) in tokens.iter().enumerate() {
         let (before, after) = (&tokens[..at], &tokens[at + 1..]);
         if token.tok != Tok::Name || !is_variable(before, after) {

@@ -25,7 +25,7 @@ pub struct Check {
 }
 
 impl Check {
-    /// Compiles a rule for a scalar. In the rule, `value` is text. If that does not compile and the
+    /// Compiles a rule for a value. In the rule, a scalar `value` is text. If that does not compile and the
     /// scalar is a number or boolean, `value` has its own type instead. So both `value == "5"` and
     /// `value > 1024` work.
     ///
@@ -41,6 +41,9 @@ impl Check {
             let program = within(&value, fuel, |scope| Program::compile_bool(&source, scope))?;
             Ok(Self { program, value })
         };
+        if matches!(value, Value::List(_) | Value::Map(_)) {
+            return over(value.clone());
+        }
         let native = matches!(value, Value::Bool(_) | Value::Int(_) | Value::Float(_));
         match over(Value::Text(show::text(value))) {
             Err(_) if native => over(value.clone()),
@@ -59,7 +62,7 @@ impl Check {
     }
 }
 
-/// Compiles `rule`, and returns whether the scalar `value` satisfies it. `fuel` is shared by all
+/// Compiles `rule`, and returns whether `value` satisfies it. `fuel` is shared by all
 /// rules.
 ///
 /// # Errors

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::part::Part;
 use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
-use crate::render::{Known, World};
+use crate::render::World;
 use crate::span::Site;
 use crate::value::{Map, NameMap, merge};
 
@@ -71,27 +71,6 @@ impl<'a> Hierarchy<'a> {
     }
 }
 
-impl Hierarchy<'_> {
-    /// Explains why no override matches a level, if that looks like a mistake: the name of an
-    /// override differs only in case, or no override starts with the level's literal prefix.
-    pub(super) fn near_miss(&self, level: &Level<'_>, name: &str) -> Option<String> {
-        if self.overrides.is_empty() {
-            return None;
-        }
-        let names = || self.overrides.iter().map(|(name, _)| &**name);
-        if let Some(other) = names().find(|other| other.eq_ignore_ascii_case(name)) {
-            return Some(format!(
-                "its value is {name}, so the override {other} is not used: names are \
-                 case-sensitive"
-            ));
-        }
-        let fixed = level.text.split(['{', '$']).next().unwrap_or("");
-        let is_fixed = fixed.is_empty() || fixed.len() == level.text.len();
-        let begins = names().any(|other| other.starts_with(fixed));
-        (!is_fixed && !begins).then(|| format!("no override begins with {fixed}"))
-    }
-}
-
 impl Level<'_> {
     /// Whether the level can evaluate to `name` on some machine.
     pub(super) fn can_be(&self, name: &str) -> bool {
@@ -102,7 +81,7 @@ impl Level<'_> {
     }
 
     /// The path of the first fact that this level reads, with dots in place of literal brackets.
-    fn fact(&self) -> Option<String> {
+    pub(super) fn fact(&self) -> Option<String> {
         let is_of_name = |letter: char| letter.is_alphanumeric() || "_-".contains(letter);
         let start = ["facts.", "Facts.", "Facts["]
             .iter()
@@ -148,25 +127,6 @@ impl Level<'_> {
         match &self.site {
             Some(site) => warning.at(site.clone()),
             None => warning,
-        }
-    }
-
-    /// If this level refers to a fact that does not exist on this machine, returns the fact's path
-    /// and a warning message.
-    pub(super) fn unknown_path(&self, world: &World) -> Option<(String, String)> {
-        let path = self.fact()?;
-        match world.known_path(&path) {
-            Known::Fine => None,
-            Known::Missing(nearest) => {
-                let near =
-                    nearest.map_or_else(String::new, |near| format!("did you mean {near}? "));
-                let name = path.get("facts.".len()..)?;
-                let reason = format!(
-                    "fact {path} does not exist; {near}\"ccm facts\" lists the facts; if only some \
-                     machines have it, write lookup('facts.{name}', '')"
-                );
-                Some((path, reason))
-            }
         }
     }
 

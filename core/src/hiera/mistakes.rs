@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::part::Trail;
-use super::{Level, Part, Resolved};
+use super::{Part, Resolved};
 use crate::error::{Error, Lint, Severity};
 use crate::expr;
 use crate::render::{
@@ -139,7 +139,9 @@ impl Search<'_> {
             slip.limit_severity(match flaw.mark {
                 Mark::Blank => continue,
                 Mark::Number(_) => Severity::Warning,
-                Mark::Value(_) | Mark::Path | Mark::Suspect(_) => Severity::FailsCheck,
+                Mark::Value(_) | Mark::Path | Mark::Missed(_) | Mark::Rule | Mark::Suspect(_) => {
+                    Severity::FailsCheck
+                }
             });
             self.warn(slip);
         }
@@ -166,60 +168,6 @@ impl Resolved {
                     not_in_earlier_files(&expression, source)
                         .with_severity(Severity::FailsResource),
                 );
-            }
-        }
-    }
-
-    /// Warns of a level that reads `Data` where it has none.
-    pub(super) fn warn_of_data_in_level(&mut self, level: &Level<'_>, env: &Env<'_>) {
-        if !env.world().has_data() && use_of_data(level.text).is_some() {
-            let text = "a level sees facts, but no data: choose in the value, as in \
-                        Data.sizes[Data.stage]";
-            let warning = level.blame(Error::invalid(text));
-            self.warnings.push(warning.named(Lint::DataInLevel));
-        }
-    }
-
-    /// Warns that a level reads `facts.NAME` with a default, and so misses the override that
-    /// `facts.host.info.NAME` would select.
-    pub(super) fn warn_of_misplaced_fact(&mut self, level: &Level<'_>, name: &str, env: &Env<'_>) {
-        let warning = level.suggest(&format!("facts.{name}"), &format!("facts.host.info.{name}"));
-        match env.world().slips.manifest {
-            Some(_) => env.slip(warning.named(Lint::LevelFact)),
-            None => self.warnings.push(warning.named(Lint::LevelFact)),
-        }
-    }
-
-    /// Warns once if a level was skipped by its default, and its fact looks misspelt. `earlier` is
-    /// the number of slips before the level.
-    pub(super) fn warn_of_optional_fact(
-        &mut self,
-        level: &Level<'_>,
-        env: &Env<'_>,
-        earlier: usize,
-    ) {
-        let slips = &env.world().slips;
-        if let Some(warning) = level.misspelt_fact(env.world()) {
-            if slips.len() == earlier {
-                env.slip(warning.named(Lint::LevelFact));
-            }
-            slips.amend(earlier, &|slip| {
-                if slip.error.severity() == Severity::Silent {
-                    slip.error = slip.error.copy().named(Lint::LevelFact);
-                }
-            });
-        }
-        // `ccm hiera parse` has no manifest that would report the slips, so report them here.
-        if slips.manifest.is_none() {
-            for slip in slips.split_off(earlier) {
-                if slip.error.severity() != Severity::Silent {
-                    let lint = slip.error.lint().unwrap_or(Lint::LevelFact);
-                    let warning = match slip.error.place() {
-                        Some(_) => slip.error,
-                        None => level.blame(slip.error),
-                    };
-                    self.warnings.push(warning.named(lint));
-                }
             }
         }
     }

@@ -34,6 +34,7 @@ mod checks;
 mod draft;
 mod hierarchy;
 mod layout;
+mod levels;
 mod mistakes;
 mod origins;
 mod part;
@@ -58,7 +59,7 @@ pub use origins::Origins;
 pub use rules::{Failure, Reason, Rule};
 
 use draft::Postpone;
-use hierarchy::{Hierarchy, Level, Merge};
+use hierarchy::{Hierarchy, Merge};
 
 pub(crate) use draft::{Draft, Written};
 pub(crate) use mistakes::{add_evaluated, use_of_data};
@@ -247,7 +248,7 @@ impl Document {
             draft.search(data_key, ignored).report_unused();
         }
         let base_key = base.map(|_| data_key);
-        self.merge_levels(&mut draft, env, &hierarchy, base_key, postpone)?;
+        let names = self.merge_levels(&mut draft, env, &hierarchy, base_key, postpone)?;
         for (name, section) in root
             .get("overrides")
             .and_then(Part::members)
@@ -265,14 +266,7 @@ impl Document {
         }
         let resolved = &mut draft.resolved;
         resolved.note_nils(env, self.source());
-        // An earlier warning about a level already explains why its override is not used.
-        if resolved
-            .warnings
-            .iter()
-            .all(|warning| warning.missing().is_some())
-        {
-            resolved.warn_of_names(root, &hierarchy);
-        }
+        resolved.warn_of_names(root, &hierarchy, &names);
         if data_key == DATA {
             resolved.warn_of_layout(root);
         }
@@ -303,6 +297,7 @@ impl Document {
         Ok(draft)
     }
 
+    /// Merges the overrides that apply, and returns the names that the levels have given.
     fn merge_levels<'a>(
         &self,
         draft: &mut Draft,
@@ -310,18 +305,17 @@ impl Document {
         hierarchy: &Hierarchy<'a>,
         data_key: Option<&str>,
         postpone: &mut Postpone<'a, '_>,
-    ) -> Result<()> {
+    ) -> Result<Vec<String>> {
+        let mut names = Vec::new();
         for level in &hierarchy.order {
             let (resolved, fuel) = (&mut draft.resolved, &draft.fuel);
             resolved.warn_of_data_in_level(level, env);
             if level.text.contains("%{") {
-                resolved.warn(
-                    format!(
-                        "level {} is skipped: %{{…}} is not supported, write {{{{ lookup('facts.name') }}}}",
-                        level.text
-                    ),
-                    level.site.clone(),
+                let text = format!(
+                    "level {} is skipped: %{{…}} is not supported, write {{{{ lookup('facts.name') }}}}",
+                    level.text
                 );
+                resolved.warn_of_level(level, Error::invalid(text), false);
                 continue;
             }
             resolved.note_nils(env, self.source());
@@ -331,21 +325,14 @@ impl Document {
             let filled = env.level(level.text, fuel);
             let filled = filled.map_err(|fault| level.blame(fault))?;
             let (name, counts) = (filled.text, filled.matched);
-            if !counts
-                && lacks_default.get()
-                && let Some((fact, reason)) = level.unknown_path(env.world())
-            {
-                resolved.warn_of_level(level, Some(reason));
-                let warning = resolved.warnings.pop();
-                resolved
-                    .warnings
-                    .extend(warning.map(|it| it.with_missing(&fact)));
+            if !counts && lacks_default.get() && resolved.warn_of_missing_fact(level, env.world()) {
                 // Discard the other warnings about the missing fact, which was just reported.
                 env.world().clear_nils();
                 env.world().slips.truncate(slips);
             } else if !counts && !lacks_default.get() {
                 resolved.warn_of_optional_fact(level, env, slips);
             }
+            levels::excuse_missing_names(env, slips);
             if !lacks_default.get()
                 && let Some((fact, meant)) = env.level_with_host_info(level.text, fuel)
                 && meant != name
@@ -362,9 +349,9 @@ impl Document {
             }
             self.note_missed_override(draft, env, level.text, &name, hierarchy);
             let resolved = &mut draft.resolved;
+            names.push(name.clone());
             let Some(over) = hierarchy.overrides.get(name.as_str()) else {
-                let reason = filled.collection.map(hierarchy::not_one_name);
-                resolved.warn_of_level(level, reason.or_else(|| hierarchy.near_miss(level, &name)));
+                resolved.warn_of_unmatched(level, &name, filled.collection, hierarchy);
                 continue;
             };
             let over = draft.add_section(&name, *over, env, postpone)?;
@@ -393,7 +380,7 @@ impl Document {
                 break;
             }
         }
-        Ok(())
+        Ok(names)
     }
 
     /// Adds the flaws for an override that a `level` misses, because YAML has changed a number in
@@ -526,16 +513,7 @@ impl Resolved {
                 "no {data_key}, hierarchy or overrides: this document is ignored; put \
                  \"{data_key}:\" above {first}"
             );
-            self.warn(text, root.site());
-        }
-    }
-
-    fn warn_of_level(&mut self, level: &Level<'_>, reason: Option<String>) {
-        if let Some(reason) = reason {
-            self.warn(
-                format!("level {}: {reason}", level.text),
-                level.site.clone(),
-            );
+            self.warn_of_ignored(text, root.site(), true);
         }
     }
 }
@@ -584,7 +562,7 @@ mod tests {
         let warnings = resolve(text, "{}").unwrap().warnings;
         assert_eq!(
             warnings[0].to_string(),
-            "level env:%{env} is skipped: %{…} is not supported, write {{ lookup('facts.name') }} (h.yaml:1:21)"
+            "level env:%{env} is skipped: %{…} is not supported, write {{ lookup('facts.name') }} (h.yaml:1:21) [level-fact]"
         );
     }
 
@@ -621,7 +599,7 @@ mod tests {
         let warnings = |text: &str| resolve(text, "{}").unwrap().warnings;
         assert_eq!(
             warnings("servers: [a]\nport: 1\n")[0].to_string(),
-            "no data, hierarchy or overrides: this document is ignored; put \"data:\" above servers (h.yaml:1:1)"
+            "no data, hierarchy or overrides: this document is ignored; put \"data:\" above servers (h.yaml:1:1) [unknown-key]"
         );
         assert_eq!(warnings("{\"servers\": []}").len(), 1);
         for fine in ["{}", "data: {}\nx-a: 1\n", "ccm: {resources: []}\n"] {

@@ -10,9 +10,12 @@ use alloc::vec::Vec;
 
 use super::{DATA, Resolved, checks};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Result, Severity};
+use crate::expr::is_compared_with_scalar;
 use crate::names::Fuel;
+use crate::render::{Mark, Slip};
 use crate::span::Site;
+use crate::text::nearest::nearest;
 use crate::value::{Map, Text, Value, refused_lookup};
 use crate::yaml::{Annotation, Document};
 
@@ -30,6 +33,8 @@ pub struct Rule {
     pub validation: String,
     /// The source position of the comment, or of the last one if there are several.
     pub site: Site,
+    /// The `@validate` expressions before the last one, with their positions.
+    earlier: Vec<(String, Site)>,
 }
 
 /// A key whose data breaks its rules.
@@ -105,26 +110,84 @@ pub(super) fn failures(rules: &[Rule], data: &Map) -> Vec<Failure> {
 }
 
 impl Resolved {
-    /// Adds a plain warning for each `@validate` that is skipped, because its value is a list or a
-    /// map. A rule that asks for the type is there to refuse other values.
+    /// Checks the rules that the specification skips: those of a list or a map, and all but the last
+    /// `@validate` of a key. The resources that read a value which breaks one fail. Returns the slips of
+    /// the broken rules.
     #[doc(hidden)]
-    pub fn warn_of_skipped_rules(&mut self) {
-        for rule in &self.rules {
-            if !rule.validation.is_empty()
-                && !rule.validation.contains("type(")
-                && let Some(value @ (Value::List(_) | Value::Map(_))) = rule.find(&self.data)
-            {
-                let text = format!(
-                    "the @validate of {} is skipped, since its value is a {}: put rules on single \
-                     values, or let a command `false` fail under a `control`",
-                    rule.key,
-                    value.kind()
-                );
-                let warning = Error::invalid(text).at(rule.site.clone());
-                self.warnings.push(warning.named(Lint::SkippedRule));
+    pub fn check_skipped_rules(&mut self) -> Vec<Error> {
+        let (fuel, data, mut broken) = (Fuel::new(), self.data.clone(), Vec::new());
+        for rule in self.rules.clone() {
+            let Some(value) = rule.find(&data).filter(|value| is_checked(value)) else {
+                continue;
+            };
+            let last = (rule.validation.clone(), rule.site.clone());
+            let last = (is_collection(value) && !last.0.is_empty()).then_some(last);
+            for (validation, site) in rule.earlier.iter().cloned().chain(last) {
+                let (key, slip) = (&rule.key, |text| {
+                    (Error::invalid(text).at(site.clone())).named(Lint::SkippedRule)
+                });
+                let text = match holds_for_all(&validation, value, &fuel) {
+                    Ok(true) => continue,
+                    Ok(false) => format!("key {key:?} failed validation {validation:?}"),
+                    Err(_) if is_collection(value) => {
+                        self.warnings.push(slip(format!(
+                            "the @validate of {key} is skipped, since it cannot test this {}: put \
+                             rules on its single values",
+                            value.kind()
+                        )));
+                        continue;
+                    }
+                    Err(why) => format!("key {key:?} validation {validation:?} failed: {why}"),
+                };
+                broken.push(self.refuse_key(&rule.path, Mark::Value(value.clone()), slip(text)));
             }
         }
+        broken
     }
+
+    /// Makes a slip about a rule fail the resources that read its key. Returns the slip as one that
+    /// fails `ccm check`.
+    fn refuse_key(&mut self, path: &[Text], mark: Mark, slip: Error) -> Error {
+        let path = path.iter().map(|key| String::from(&**key)).collect_small();
+        let fatal = slip.copy().with_severity(Severity::FailsRun);
+        self.flaws.add(path, mark, Slip::new(fatal));
+        slip.with_severity(Severity::FailsCheck)
+    }
+}
+
+/// Whether a value satisfies a rule. A rule that cannot take a list tests each of its items.
+fn holds_for_all(rule: &str, value: &Value, fuel: &Fuel) -> Result<bool> {
+    if !is_collection(value) {
+        return checks::holds(rule, value, fuel);
+    }
+    // `value in ["a", "b"]` works for a list too, but never gives the answer that was meant.
+    let whole = if ["value", "Value"]
+        .iter()
+        .any(|name| is_compared_with_scalar(rule, name))
+    {
+        Err(Error::invalid("the rule is for single values"))
+    } else {
+        checks::holds(rule, value, fuel)
+    };
+    let (Err(_), Value::List(items)) = (&whole, value) else {
+        return whole;
+    };
+    // The nesting limit of data bounds the recursion.
+    for item in items.iter().filter(|item| is_checked(item)) {
+        if !holds_for_all(rule, item, fuel)? {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// Whether `@validate` applies to a value. A refused lookup fails where it is read.
+fn is_checked(value: &Value) -> bool {
+    *value != Value::Null && refused_lookup::check(value).is_ok()
+}
+
+fn is_collection(value: &Value) -> bool {
+    matches!(value, Value::List(_) | Value::Map(_))
 }
 
 /// Copies `map` without null values, and without empty strings at the sorted `required` paths.
@@ -157,13 +220,10 @@ impl Rule {
         if self.required && empty {
             reasons.push(Reason::Required);
         }
-        let checked = match value {
-            None | Some(Value::Null | Value::List(_) | Value::Map(_)) => None,
-            // Such a value fails where it is read.
-            Some(text) if refused_lookup::check(text).is_err() => None,
-            Some(scalar) => Some(scalar).filter(|_| !self.validation.is_empty()),
+        let is_tested = |value: &&Value| {
+            !self.validation.is_empty() && !is_collection(value) && is_checked(value)
         };
-        if let Some(scalar) = checked {
+        if let Some(scalar) = value.filter(is_tested) {
             match checks::holds(&self.validation, scalar, fuel) {
                 Ok(true) => {}
                 Ok(false) => reasons.push(Reason::False(self.validation.clone())),
@@ -184,7 +244,10 @@ impl Rule {
     fn merge(&mut self, later: Self) {
         self.required |= later.required;
         if !later.validation.is_empty() {
-            self.validation = later.validation;
+            let earlier = core::mem::replace(&mut self.validation, later.validation);
+            if !earlier.is_empty() && earlier != self.validation {
+                self.earlier.push((earlier, self.site.clone()));
+            }
         }
         self.site = later.site;
     }
@@ -209,18 +272,22 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
         let text = comment.text(document.source().text()).trim();
         let key = shown(&path);
         let Some(annotation) = Parsed::read(text) else {
-            let text = if document.source().is_private() {
+            let shown = if document.source().is_private() {
                 "@…"
             } else {
                 text
             };
-            resolved.warn(
-                format!(
-                    "unknown annotation {text} on key {key}, expected @require or @validate; start \
-                     any other comment with ##"
-                ),
-                Some(site),
-            );
+            let slip = Error::invalid(format!(
+                "unknown annotation {shown} on key {key}, expected @require or @validate; start \
+                 any other comment with ##"
+            ));
+            let slip = slip.at(site).named(Lint::UnknownKey);
+            if is_near_rule(text) {
+                let slip = resolved.refuse_key(&path, Mark::Rule, slip);
+                resolved.warnings.push(slip);
+            } else {
+                resolved.warnings.push(slip);
+            }
             continue;
         };
         // Skip keys containing `[`, which a rule's path cannot express (test vector
@@ -238,25 +305,24 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
             required,
             validation: validation.to_owned(),
             site,
+            earlier: Vec::new(),
         });
     }
     rules.sort_by(|a, b| a.key.cmp(&b.key).then_with(|| a.path.cmp(&b.path)));
     for rule in rules {
         match resolved.rules.last_mut() {
-            Some(last) if last.path == rule.path => {
-                let is_lost = !last.validation.is_empty()
-                    && !rule.validation.is_empty()
-                    && last.validation != rule.validation;
-                let site = rule.site.clone();
-                last.merge(rule);
-                if is_lost {
-                    let text = "this @validate replaces the one before it: join both with && in one comment";
-                    resolved.warn(text.into(), Some(site));
-                }
-            }
+            Some(last) if last.path == rule.path => last.merge(rule),
             _ => resolved.rules.push(rule),
         }
     }
+}
+
+/// Whether an unknown annotation starts with `@require` or `@validate`, or a word close to them.
+fn is_near_rule(annotation: &str) -> bool {
+    let mut words = annotation.split(|letter: char| !letter.is_alphabetic());
+    let word = words.find(|word| !word.is_empty()).unwrap_or("");
+    let known = ["require", "required", "validate"];
+    known.contains(&word) || nearest(word, known).is_some()
 }
 
 /// Warns of the first rule that belongs to no key of `data`. `bound` is in source order.

@@ -111,6 +111,17 @@ impl Document {
         self.fail_on_error || (inherited && own.is_none_or(Node::is_null))
     }
 
+    /// Whether the manifest may have an `apply`.
+    pub(super) fn may_have_roles(&self) -> bool {
+        match &self.resources {
+            Resources::Inline(items) => {
+                self.yaml.source().modules().is_some()
+                    || items.list.iter().any(|item| &*item.kind == "apply")
+            }
+            Resources::Jet { .. } => true,
+        }
+    }
+
     /// Whether the manifest has `strict: true`.
     #[must_use]
     #[doc(hidden)]

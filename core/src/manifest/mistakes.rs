@@ -2,13 +2,14 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
-use super::document::{CCM, Items, NOT_NAMES, TOP};
-use crate::error::{Error, Lint};
+use super::document::{CCM, Item, Items, NOT_NAMES, TOP};
+use crate::error::{Error, Lint, Severity};
 use crate::hints::{self, NAMES, PROPERTIES};
 use crate::parts::HAS_HINTS;
 use crate::render::whole_expression;
-use crate::span::Source;
+use crate::span::{Source, Span};
 use crate::text::nearest::{hint, is_one_edit};
 use crate::yaml::pitfalls::{odd_space, odd_space_hint};
 use crate::yaml::{Entry, Node};
@@ -322,41 +323,82 @@ pub(super) fn remedy(key: &str, names: &[&'static str]) -> String {
     }
 }
 
-/// Warns of a resource with a name such as `default`, in a list of several that has no `defaults`.
-pub(super) fn misspelt_defaults(items: &Items) -> Option<Error> {
-    let (_, item) = items.list.iter().enumerate().find(|(at, item)| {
-        let is_sibling = |at| {
-            items
-                .list
-                .get::<usize>(at)
-                .is_some_and(|other| other.number == item.number)
-        };
-        matches!(item.name.as_deref().map(str::len), Some(7..=9))
-            && item.defaults.is_none()
-            && is_one_edit(item.span.of(items.source.text()), "defaults")
-            && (is_sibling(at + 1) || is_sibling(at.wrapping_sub(1)))
-    })?;
-    let text =
-        "this is the name of a resource: write `defaults` for shared properties, or quote the name";
-    Some(Error::invalid(text).at(items.source.at(item.span)))
+/// The slips of the resources with a name such as `default`, in a list of several that has no
+/// `defaults`. Each slip fails all resources of its list.
+pub(super) fn misspelt_defaults(items: &Items) -> impl Iterator<Item = Error> {
+    let lists = items.list.chunk_by(|one, next| one.number == next.number);
+    lists.filter_map(|list| {
+        let [first, .., last] = list else { return None };
+        let item = list.iter().find(|item| {
+            matches!(item.name.as_deref().map(str::len), Some(7..=9))
+                && item.defaults.is_none()
+                && is_one_edit(item.span.of(items.source.text()), "defaults")
+        })?;
+        let text = "this is the name of a resource: write `defaults` for shared properties, or \
+                    quote the name";
+        let slip = Error::invalid(text).at(items.source.at(item.span));
+        let slip = slip.at(items.source.at(around(first, last)));
+        Some(
+            slip.named(Lint::LoneDefaults)
+                .with_severity(Severity::FailsRun),
+        )
+    })
 }
 
-/// Warns of a list that has only `defaults`, which may be meant for the following lists. The warning
-/// is plain, since the resources of the list may be commented out.
-pub(super) fn lone_defaults(root: &Node, source: &Source) -> Option<Error> {
-    let lists = root.get("ccm")?.get("resources")?.items()?;
-    let defaults =
-        lists
-            .iter()
-            .find_map(|list| match list.entries()?.first()?.value.items()? {
-                [only] => only.entry("defaults"),
-                _ => None,
-            })?;
-    let text = "`defaults` count only for their own list, which has no resources: move the \
-                resources into this list";
-    Some(
-        Error::invalid(text)
-            .at(source.at(defaults.span))
-            .named(Lint::LoneDefaults),
-    )
+/// The slips of the lists that have only `defaults`. Such defaults are meant for the later resources
+/// of their type, which fail. Without any, the resources of the list may be commented out.
+pub(super) fn lone_defaults(root: &Node, items: &Items) -> Vec<Error> {
+    let lists = root
+        .get("ccm")
+        .and_then(|ccm| ccm.get("resources")?.items());
+    let (mut slips, source) = (Vec::new(), &items.source);
+    for (number, list) in (1..).zip(lists.unwrap_or_default()) {
+        let Some([list]) = list.entries() else {
+            continue;
+        };
+        let Some([only]) = list.value.items() else {
+            continue;
+        };
+        let Some(defaults) = only.entry("defaults") else {
+            continue;
+        };
+        let text = "`defaults` count only for their own list, which has no resources: move the \
+                    resources into this list";
+        let slip = Error::invalid(text).at(source.at(defaults.span));
+        let slip = slip.named(Lint::LoneDefaults);
+        let properties = defaults.value.entries().unwrap_or_default();
+        let misses_them = |item: &Item| {
+            item.number > number
+                && item.kind == list.key
+                && item.defaults.is_none()
+                && (properties.iter()).any(|entry| item.body.get(&entry.key).is_none())
+        };
+        let known = slips.len();
+        for run in (items.list).chunk_by(|one, next| misses_them(one) == misses_them(next)) {
+            if let (Some(first), Some(last)) = (run.first(), run.last())
+                && misses_them(first)
+            {
+                let slip = slip.copy().at(source.at(around(first, last)));
+                slips.push(slip.with_severity(Severity::FailsRun));
+            }
+        }
+        if slips.len() == known {
+            slips.push(slip);
+        }
+        if slips.len() >= MOST_SLIPS {
+            break;
+        }
+    }
+    slips
 }
+
+/// The text from one resource to another. A slip with this outer position belongs to all of them.
+fn around(first: &Item, last: &Item) -> Span {
+    Span {
+        start: first.span.start,
+        end: last.span.end,
+    }
+}
+
+/// No further lists are searched after this many slips.
+const MOST_SLIPS: usize = 100;

@@ -16,6 +16,7 @@ mod document;
 mod flaws;
 mod given;
 mod handover;
+mod kept;
 mod list_slips;
 mod mistakes;
 mod needs;
@@ -57,7 +58,7 @@ pub(crate) use unknown_keys::Given;
 #[doc(hidden)]
 pub use unsent::Unsent;
 #[doc(hidden)]
-pub use unused_keys::misspelt_keys;
+pub use unused_keys::report_misspelt_keys;
 
 use self::built::{Context, Unit};
 use self::overlay::Sources;
@@ -172,22 +173,36 @@ impl Manifest {
             }
             None => resolved.warnings.extend(own.warnings_of_files),
         }
-        let shared = shared?;
+        let mut shared = shared?;
         let mut written = own.flaws_of_files;
         written.merge(&Map::new(), &Map::new(), &resolved.flaws);
         let mut flaws =
             flaws::of_sources(&written, &resolved.data, shared.as_deref(), inputs, call);
         context.merge_sources(&mut resolved, shared.as_deref(), document.yaml.source());
         let keys = shared.as_ref().map(|shared| shared.keys.clone());
-        let unused = unused_keys::in_manifest(&document, &files, &keys.unwrap_or_default(), inputs);
+        let keys = keys.unwrap_or_default();
+        // The remaining flaws are about the merged data.
+        resolved.flaws = Flaws::default();
+        let misspelt = unused_keys::in_manifest(&document, &files, &keys, inputs, &mut resolved);
+        if let Some(shared) = shared.as_mut().filter(|_| !misspelt.is_empty()) {
+            Rc::make_mut(shared).suspects.extend(misspelt);
+        }
         let mut warnings = core::mem::take(&mut document.warnings);
-        warnings.extend(unused);
-        warnings.extend(mistakes::lone_defaults(
-            document.yaml.root(),
-            document.yaml.source(),
-        ));
         enforce(&resolved)?;
-        resolved.warn_of_skipped_rules();
+        if !is_open {
+            warnings.extend(resolved.check_skipped_rules());
+        }
+        resolved.add_missed_by_data(&data, inputs.facts, &[inputs.given, inputs.external()]);
+        let kept = kept::Search {
+            document: &document,
+            files: &files,
+            shared: &keys,
+            inputs,
+            call,
+            slips: &slips,
+        };
+        kept.run(&mut resolved);
+        flaws.extend(&resolved.flaws.list);
         // In a check, unset keys may get their values on the target. Remove them, so that they
         // count as unknown.
         if let Some(target) = target.as_ref().filter(|_| is_open) {
@@ -244,6 +259,7 @@ impl Manifest {
         };
         world.is_printed = items.source.is_printed();
         warnings.extend(mistakes::misspelt_defaults(&items));
+        warnings.extend(mistakes::lone_defaults(document.yaml.root(), &items));
         handover::add_modules(document.yaml.source(), &mut items);
         Ok(Self {
             world,

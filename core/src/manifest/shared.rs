@@ -13,9 +13,10 @@ use alloc::vec::Vec;
 use super::built::{self, Context, Unit};
 use super::overlay::{Sources, with_external};
 use super::reads::Reads;
+use super::unused_keys::visit_leaves;
 use super::{Inputs, SecretFile, relisted, suspects};
 use crate::collect::{CollectSmall, ExtendSmall};
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result, Severity};
 use crate::hiera::{self, Options, Origins, Part, Resolved};
 use crate::host::Files;
 use crate::render::{Env, Layer, Shared, Slips, Target};
@@ -59,6 +60,10 @@ pub(super) struct Step<'a> {
     pub(super) finals: Map,
     /// The values that the file has given.
     pub(super) data: Map,
+    /// The slip, if the file has missed a built value of the earlier files.
+    pub(super) unseen: Option<Rc<Error>>,
+    /// The paths of the values that miss a change of their own file, each with its slip.
+    pub(super) stale: Vec<(Vec<String>, Rc<Error>)>,
 }
 
 impl Step<'_> {
@@ -309,8 +314,11 @@ impl SharedFiles {
         let (mut steps, warnings) = (Vec::new(), &mut manifest.warnings_of_files);
         for (file, unit) in self.0.iter().zip(units) {
             let reads = Reads::of_data(file.yaml.root(), host);
-            warnings.extend(unit.missed_value(&merged));
-            let step = Step {
+            let unseen = unit.missed_value(&merged);
+            warnings.extend(unseen.as_ref().map(Error::copy));
+            let mut step = Step {
+                unseen: unseen.map(Rc::new),
+                stale: Vec::new(),
                 file,
                 earlier_keys: keys.clone(),
                 seen: if reads.0.is_empty() {
@@ -332,7 +340,8 @@ impl SharedFiles {
             data = merge::only_maps(data, resolved.data);
             Value::Map(data.clone()).check_extent()?;
             merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
-            warn_of_stale_reads(&step, &merged, host, warnings);
+            step.stale = stale_reads(&step, &merged, host);
+            warnings.extend_small(step.stale.iter().map(|(_, slip)| slip.copy()));
             steps.push(step);
         }
         // The manifest's own values win over those of its files.
@@ -371,31 +380,36 @@ fn paths_of_secrets(slips: &Slips) -> Vec<String> {
     }
 }
 
-/// Warns of the values in a file's `data` that read the earlier value of another key, although the
-/// file changes that key.
-fn warn_of_stale_reads(step: &Step<'_>, after: &Map, files: &dyn Files, to: &mut Vec<Error>) {
-    let file = &step.file.yaml;
+/// The values in a file's `data` that read the earlier value of another key, although the file
+/// changes that key.
+fn stale_reads(step: &Step<'_>, after: &Map, files: &dyn Files) -> Vec<(Vec<String>, Rc<Error>)> {
+    let (file, mut found) = (&step.file.yaml, Vec::new());
     let is_earlier = |key: &str| step.file.is_of_target || step.earlier_keys.get(key).is_some();
-    let warning = |entry: &Entry| {
-        let path = Reads::of_data(&entry.value, files)
-            .0
-            .into_iter()
-            .find(|path| {
-                path.first()
-                    .is_some_and(|key| **key != *entry.key && is_earlier(key))
-                    && !step.has_final(path)
-                    && suspects::find(&step.seen, path) != suspects::find(after, path)
-            })?;
-        let text = format!(
-            "{} does not see the {} of its own file: move it to a later file",
-            entry.key,
-            path.join(".")
-        );
-        Some(Error::invalid(text).at(entry.site(file)).into_warning())
+    let mut visit = |own: &[String], entry: &Entry| {
+        let is_stale = |path: &Vec<String>| {
+            path.first()
+                .is_some_and(|key| *key != own[0] && is_earlier(key))
+                && !step.has_final(path)
+                && suspects::find(&step.seen, path) != suspects::find(after, path)
+        };
+        let mut reads = Reads::of_data(&entry.value, files).0.into_iter();
+        if let Some(path) = reads.find(is_stale).filter(|_| found.len() < MOST_WARNINGS) {
+            let text = format!(
+                "{} does not see the {} of its own file: move it to a later file",
+                own.join("."),
+                path.join(".")
+            );
+            let slip = Error::invalid(text)
+                .at(entry.site(file))
+                .named(Lint::EarlierValue);
+            found.push((own.to_vec(), Rc::new(slip.with_severity(Severity::Warning))));
+        }
     };
     let data = file.root().get("data").filter(|_| !step.reads.0.is_empty());
-    let entries = data.and_then(Node::entries).unwrap_or_default();
-    to.extend_small(entries.iter().filter_map(warning).take(MOST_WARNINGS));
+    for entry in data.and_then(Node::entries).unwrap_or_default() {
+        visit_leaves(entry, &mut Vec::new(), &mut visit);
+    }
+    found
 }
 
 /// The `shared_data` of a manifest as it is written.

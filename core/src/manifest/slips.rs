@@ -4,7 +4,6 @@
 //! nothing reads. The site is searched only when that question comes up.
 
 use alloc::rc::Rc;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Call, Document, Inputs, allowed, paths};
@@ -138,6 +137,7 @@ pub(super) fn resolve_in(
     let document = hiera::Document::read(source)?;
     let draft = document.draft(env, &hiera::Options::default(), Some(host), None)?;
     let mut resolved = draft.resolved;
+    resolved.add_missed_by_data(&document, env.world().facts(), &[]);
     warn(
         env.world().slips.take(),
         env.world(),
@@ -150,17 +150,16 @@ pub(super) fn resolve_in(
 
 /// Whether the code of the site has this name. The nesting limit of `apply` bounds the recursion.
 pub(super) fn is_read(slips: &Slips, name: &str, files: &dyn Files) -> bool {
-    let in_own = |(source, directory): &(Source, String)| {
-        slips
-            .words
-            .get_or_init(|| paths::words(source, directory, files))
-            .contains(name)
-    };
-    slips
-        .caller
-        .as_ref()
-        .is_some_and(|caller| is_read(caller, name, files))
-        || slips.manifest.as_ref().is_some_and(in_own)
+    let caller = slips.caller.as_ref();
+    caller.is_some_and(|caller| is_read(caller, name, files)) || is_in_own_code(slips, name, files)
+}
+
+/// Whether the code of one manifest, of its templates or of its roles has this name.
+pub(super) fn is_in_own_code(slips: &Slips, name: &str, files: &dyn Files) -> bool {
+    slips.manifest.as_ref().is_some_and(|(source, directory)| {
+        let words = || paths::words(source, directory, files);
+        slips.words.get_or_init(words).contains(name)
+    })
 }
 
 /// Whether a text has `.name`.

@@ -9,12 +9,13 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::reads::Reads;
-use super::shared::{self, Step, picked};
+use super::reads::{Reads, first_argument};
+use super::shared::{self, SharedFile, Step, picked};
 use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Severity};
+use crate::hiera::Part;
 use crate::render::{Env, Flaws, Layer, Mark, Shared, Slip, Suspect};
 use crate::span::Source;
 use crate::text::path;
@@ -103,9 +104,23 @@ impl<'a> Search<'a> {
     ) -> Vec<Rc<Suspect>> {
         let mut found = Vec::new();
         let reset = self.add_reset(&mut found);
-        let lost = merge::only_maps(reset, self.add_lost(&mut found));
-        self.add_built(&lost, &mut found);
+        let replaced = self.add_lost(&mut found);
+        self.add_built(&reset, &replaced, &mut found);
+        for step in self.steps {
+            self.add_unseen(step, &mut found);
+            found.extend(step.stale.iter().map(|(path, error)| Suspect {
+                used: find(&step.data, path).cloned(),
+                path: path.clone(),
+                meant: None,
+                error: error.copy().with_severity(Severity::FailsRun),
+            }));
+        }
         self.add_unlisted(secrets, &mut found, warnings);
+        for suspect in &mut found {
+            suspect
+                .error
+                .limit_severity(ceiling(self.steps.iter().map(|step| step.file)));
+        }
         let mut all = NameMap::default();
         let inherited = self.inherited.suspects.iter().cloned();
         for suspect in inherited.chain(found.into_iter().map(Rc::new)) {
@@ -118,12 +133,13 @@ impl<'a> Search<'a> {
     }
 
     /// Adds the values that would differ if their file could see the final data, and the
-    /// callers' values that are `lost`.
-    fn add_built(&self, lost: &Map, suspects: &mut Vec<Suspect>) {
+    /// callers' values that are `reset` or `replaced`.
+    fn add_built(&self, reset: &Map, replaced: &Map, suspects: &mut Vec<Suspect>) {
         if self.steps.iter().all(|step| step.reads.0.is_empty()) {
             return;
         }
         let (none, external) = (Map::new(), self.external());
+        let lost = merge::only_maps(reset.clone(), replaced.clone());
         let own = merge::only_maps(self.own.clone(), lost.clone());
         let own = merge::only_maps(own, self.inputs.given.unwrap_or(&none).clone());
         let meant = self.rebuild(&own, &external, true);
@@ -160,27 +176,69 @@ impl<'a> Search<'a> {
                     causes.insert(entry.key.clone(), cause.clone());
                     let is_certain = used != find(&certain.data, &path);
                     let has_cause = |data| find(data, &cause).is_some();
-                    let (lint, reason) = match (is_certain, has_cause(secrets), has_cause(lost)) {
-                        (true, true, _) => (None, BY_SECRET),
-                        (true, false, _) => (None, BY_MANIFEST),
-                        (false, _, true) => (Some(Lint::RoleResetsValue), BY_ROLE),
-                        (false, _, false) => (Some(Lint::EarlierValue), BY_LATER_SOURCE),
+                    let slip = |reason: &str| {
+                        let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
+                        let cause = cause.as_deref().unwrap_or("a key");
+                        let text = format!("{} is built from {cause}, {reason}", path.join("."));
+                        Error::invalid(text).at(entry.site(&step.file.yaml))
                     };
-                    let cause = Some(cause.join(".")).filter(|name| !name.is_empty());
-                    let meant = find(&meant.data, &path).cloned();
-                    let error = Error::invalid(format!(
-                        "{} is built from {}, {reason}",
-                        path.join("."),
-                        cause.as_deref().unwrap_or("a key")
-                    ));
-                    suspects.push(
-                        self.suspect(
-                            path,
-                            meant,
-                            lint.into_iter()
-                                .fold(error.at(entry.site(&step.file.yaml)), Error::named),
+                    let (error, is_error) = match (is_certain, has_cause(secrets)) {
+                        (true, true) => (slip(BY_SECRET), true),
+                        (true, false) => (slip(BY_MANIFEST), true),
+                        (false, _) if has_cause(&lost) => {
+                            (slip(BY_ROLE).named(Lint::RoleResetsValue), has_cause(reset))
+                        }
+                        (false, _) => (
+                            slip(BY_LATER_SOURCE).named(Lint::EarlierValue),
+                            !has_default(&entry.value, &step.file.yaml, &path)
+                                && !self.grows(&cause, &path, step, &external),
                         ),
-                    );
+                    };
+                    let meant = find(&meant.data, &path).cloned();
+                    suspects.push(self.suspect(
+                        path,
+                        meant,
+                        error.with_severity(severity(is_error)),
+                    ));
+                }
+            }
+        }
+    }
+
+    /// Whether the value at `path` that `reader` sees is extended afterwards, and never replaced. A
+    /// later file may also extend it through the value that the reader has `built` from it.
+    fn grows(&self, path: &[String], built: &[String], reader: &Step<'_>, external: &Map) -> bool {
+        let later = self.steps.iter();
+        let mut later = later.skip_while(|step| !core::ptr::eq(step.file, reader.file));
+        !external_replaces(external, path)
+            && later.all(|step| {
+                find(&step.data, path).is_none() || step.extends(path) || step.reads.covers(built)
+            })
+            && (self.inputs.given).is_none_or(|given| !external_replaces(given, path))
+    }
+
+    /// Adds the values of a file that would differ if its levels, or the whole file of a target,
+    /// could see the built values of the earlier files.
+    fn add_unseen(&self, step: &Step<'_>, suspects: &mut Vec<Suspect>) {
+        let Some(error) = &step.unseen else { return };
+        let seen = merge::shallow(step.seen.clone(), step.finals.clone());
+        let Some(meant) = self.resolve(step.file.yaml.source(), seen) else {
+            return;
+        };
+        let (external, error) = (
+            self.external(),
+            error.copy().with_severity(Severity::FailsRun),
+        );
+        for (key, _) in meant.iter() {
+            for path in differences(&step.data, &meant, key) {
+                let is_replaced = find(&step.data, &path)
+                    .is_some_and(|own| Some(own) != find(&self.shared.data, &path));
+                if !is_replaced
+                    && find(self.own, &path).is_none()
+                    && !external_replaces(&external, &path)
+                {
+                    let meant = find(&meant, &path).cloned();
+                    suspects.push(self.suspect(path, meant, error.copy()));
                 }
             }
         }
@@ -255,10 +313,11 @@ impl<'a> Search<'a> {
                         let error = error.at(entry.site(&step.file.yaml));
                         insert(&mut lost, &path, meant.clone());
                         let meant = Some(meant.clone());
+                        let error = error.named(Lint::RoleResetsValue);
                         suspects.push(self.suspect(
                             path,
                             meant,
-                            error.named(Lint::RoleResetsValue),
+                            error.with_severity(Severity::FailsRun),
                         ));
                     }
                 }
@@ -310,11 +369,12 @@ impl<'a> Search<'a> {
                         ));
                         let error = error.at(entry.site(file));
                         insert(&mut lost, &path, meant.cloned().unwrap_or_default());
-                        suspects.push(self.suspect(
-                            path,
-                            meant.cloned(),
-                            error.named(Lint::RoleResetsValue),
-                        ));
+                        // The role's own data and files win, as the manual says.
+                        let is_reset = step.is_some_and(|step| step.file.layer.is_some());
+                        let error = error
+                            .named(Lint::RoleResetsValue)
+                            .with_severity(severity(is_reset));
+                        suspects.push(self.suspect(path, meant.cloned(), error));
                     }
                 }
             }
@@ -361,7 +421,7 @@ impl<'a> Search<'a> {
                          the manifest",
                         file.written
                     ));
-                    let error = error.at(file.site);
+                    let error = error.at(file.site).with_severity(Severity::FailsRun);
                     let Some(data) = paths.iter().find_map(|path| self.read(path)) else {
                         warnings.push(error.named(Lint::UnloadedFile));
                         continue;
@@ -406,6 +466,38 @@ impl<'a> Search<'a> {
             error,
         }
     }
+}
+
+/// The most that a slip in the values of some files may fail. A file with an absolute path belongs
+/// to the machine.
+pub(super) fn ceiling<'f>(mut files: impl Iterator<Item = &'f SharedFile>) -> Severity {
+    if files.any(|file| file.is_of_target) {
+        Severity::FailsResource
+    } else {
+        Severity::FailsRun
+    }
+}
+
+fn severity(is_error: bool) -> Severity {
+    if is_error {
+        Severity::FailsRun
+    } else {
+        Severity::Warning
+    }
+}
+
+/// Whether the value at `path` reads its keys with a default, and so expects that they are missing.
+/// `top` is the value of the first key of the path.
+fn has_default(top: &Node, file: &yaml::Document, path: &[String]) -> bool {
+    let inner = path.iter().skip(1).try_fold(top, |map, key| map.get(key));
+    let mut has_default = false;
+    Part::Yaml(file, inner.unwrap_or(top)).visit_templates(&mut |text| {
+        let has_second_argument = |call: &str| {
+            first_argument(call).is_some_and(|(_, rest)| rest.trim_start().starts_with(','))
+        };
+        has_default |= text.contains("??") || text.split("lookup").skip(1).any(has_second_argument);
+    });
+    has_default
 }
 
 /// Whether a file sees another value at `path` when it is resolved `again`. A final value stays.

@@ -8,11 +8,11 @@ use alloc::vec::Vec;
 use super::Document;
 use super::reads::Reads;
 use crate::collect::CollectSmall;
-use crate::error::Error;
+use crate::error::{Error, Lint, Severity};
 use crate::host::Files;
 use crate::span::Site;
 use crate::text::folder::Folder;
-use crate::text::nearest::nearest;
+use crate::text::nearest::{is_misspelt_key, is_one_edit, nearest};
 use crate::value::{Map, Text};
 use crate::yaml::Node;
 
@@ -28,7 +28,7 @@ pub(crate) struct Given<'a> {
 }
 
 impl Given<'_> {
-    /// A warning for each unknown key.
+    /// A slip for each unknown key. It fails the `apply` if the child reads a similar key.
     ///
     /// A map from an expression or from `defaults` is often meant for several manifests. A key of
     /// such a map is reported only if it looks like a misspelling of a key that is not given.
@@ -90,8 +90,18 @@ impl Comparison<'_> {
                 let near = nearest(key, missing.take(MOST_KEYS).map(|name| &**name));
                 if entry.is_some() || near.is_some() {
                     let site = &self.given.site;
+                    let is_similar = |near| match entry {
+                        Some(_) => is_one_edit(key, near),
+                        None => is_misspelt_key(key, near),
+                    };
+                    let severity = match near {
+                        Some(near) if is_similar(near) && read.contains(near) => Severity::FailsRun,
+                        Some(near) if is_similar(near) || entry.is_some() => Severity::FailsCheck,
+                        _ => Severity::Warning,
+                    };
                     self.warn(
                         near,
+                        severity,
                         entry.map_or_else(|| site.clone(), |it| site.source.at(it.span)),
                     );
                 }
@@ -106,11 +116,12 @@ impl Comparison<'_> {
         }
     }
 
-    fn warn(&mut self, near: Option<&str>, site: Site) {
+    fn warn(&mut self, near: Option<&str>, severity: Severity, site: Site) {
         let (child, key) = (self.given.child, self.path.join("."));
         let hint = near.map_or_else(String::new, |it| format!(", did you mean {it}?"));
         let text = format!("{child} neither declares nor reads the key {key} of data{hint}");
-        self.warnings.push(Error::invalid(text).at(site));
+        let slip = Error::invalid(text).at(site).named(Lint::UnknownKey);
+        self.warnings.push(slip.with_severity(severity));
     }
 }
 

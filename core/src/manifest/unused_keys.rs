@@ -1,80 +1,107 @@
 //! Finds keys of overrides, of shared and of external data that no manifest declares or reads.
 //!
 //! All levels are examined, also those of other machines. External data often serves other
-//! manifests too, so its keys count only if they look misspelt.
+//! manifests too, so its keys count only if they look misspelt. A misspelt key that applies to this
+//! machine fails the resources that read the key which was meant.
 
 use alloc::format;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::paths::{folder_of, literal_start};
 use super::reads::Reads;
+use super::shared::SharedFile;
+use super::suspects;
 use super::{Document, Inputs, Resources, SecretFile, SharedFiles, Unknown};
-use crate::error::{Error, Lint};
+use crate::collect::CollectSmall;
+use crate::error::{Error, Lint, Severity};
+use crate::hiera::{Resolved, UsedLevel};
 use crate::host::{FileKind, Files};
+use crate::render::Suspect;
 use crate::span::Source;
 use crate::text::folder::Folder;
-use crate::text::nearest::is_one_edit;
+use crate::text::nearest::{is_misspelt_key, is_one_edit};
 use crate::text::path;
-use crate::value::{Map, NameSet, Value};
+use crate::value::{Map, NameSet, Text, Value};
 use crate::yaml::{self, Entry, Limits, Node};
 
-/// Warns of the keys in a manifest and in its `files` that have no effect. `shared` has the keys that
-/// reach the manifest's roles.
+/// Reports the keys in a manifest and in its `files` that have no effect. Returns the suspects for
+/// the misspelt keys of the files, which concern the roles too. `shared` has the keys that reach them.
 pub(super) fn in_manifest(
     document: &Document,
     files: &SharedFiles,
     shared: &Map,
     inputs: &Inputs<'_>,
-) -> Vec<Error> {
-    let mut warnings = Vec::new();
-    if !files.0.is_empty()
-        || (document.is_strict() && layers(document.yaml.root()).next().is_some())
-    {
-        let (mut known, mut children) = (KnownKeys::default(), Vec::new());
-        let folder = Folder::new(inputs.directory, inputs.unpacked);
-        known.add_children(document, &folder, inputs.host, &mut children);
-        if !files.0.is_empty() || !children.is_empty() || document.yaml.source().modules().is_some()
-        {
-            known.add_roles(children, inputs.host);
-            let reads = Reads::of(document, &folder, inputs.host);
-            let mut of_values = files.reads();
-            of_values.add_values(&document.yaml);
-            warnings = known.kept_from_roles(&document.yaml, &reads, &of_values, shared, inputs);
-            known.add_reads(&of_values);
-            known.add_reads(&reads);
-            known.in_shared(document, files, inputs, &mut warnings);
+    resolved: &mut Resolved,
+) -> Vec<Rc<Suspect>> {
+    let folder = Folder::new(inputs.directory, inputs.unpacked);
+    let mut found = in_overrides(document, files, shared, &folder, inputs.host);
+    if found.is_empty() && files.0.is_empty() {
+        return Vec::new();
+    }
+    let (mut known, mut children) = (KnownKeys::default(), Vec::new());
+    known.add_children(document, &folder, inputs.host, &mut children);
+    known.add_roles(children, inputs.host);
+    // `kept` has the rule for a key that a role reads.
+    found.retain(|key| !known.reads.has_below(&key.path));
+    if !files.0.is_empty() {
+        let mut reads = Reads::of(document, &folder, inputs.host);
+        reads.add_values(&document.yaml);
+        known.add_reads(&reads);
+        known.add_reads(&files.reads());
+        let misspelt = known.in_shared(document, files, inputs);
+        found.retain(|key| key.is_misspelt() || misspelt.iter().all(|other| !other.is_at(key)));
+        found.extend(misspelt);
+    }
+    let mut suspects = Vec::new();
+    for (at, key) in found.iter().enumerate() {
+        if found[..at].iter().any(|earlier| earlier.is_at(key)) {
+            continue;
+        }
+        let is_external = |path: &[String]| {
+            (inputs.external()).is_some_and(|data| suspects::find(data, path).is_some())
+        };
+        let Some((path, mut error)) = key.report(resolved).filter(|(path, _)| !is_external(path))
+        else {
+            continue;
+        };
+        let is_own = |file: &&SharedFile| file.yaml.source().name() == key.file.source().name();
+        if key.file.source().name() != document.yaml.source().name() {
+            error.limit_severity(suspects::ceiling(files.0.iter().filter(is_own)));
+            let (used, meant) = (None, Some(key.value.clone()));
+            suspects.push(Rc::new(Suspect {
+                path,
+                used,
+                meant,
+                error,
+            }));
+        } else if (inputs.given).is_none_or(|given| suspects::find(given, &path).is_none()) {
+            resolved.add_missed(path, key.value.clone(), error);
         }
     }
-    // An override would otherwise get a second, less exact warning.
-    if warnings.is_empty() {
-        return in_overrides(document, files, shared, inputs);
-    }
-    warnings
+    suspects
 }
 
-/// Warns of the keys in a manifest's overrides that it neither declares in `data` nor reads.
+/// The keys in a manifest's overrides that it neither declares in `data` nor reads.
 fn in_overrides(
     document: &Document,
     files: &SharedFiles,
     shared: &Map,
-    inputs: &Inputs<'_>,
-) -> Vec<Error> {
+    folder: &Folder,
+    host: &dyn Files,
+) -> Vec<UnusedKey> {
     let (root, source) = (document.yaml.root(), document.yaml.source());
-    let (mut known, mut warnings) = (KnownKeys::default(), Vec::new());
+    let (mut known, mut found) = (KnownKeys::default(), Vec::new());
     let data = root.get("data").filter(|_| !levels(root).is_empty());
     let defaults = data.map(Node::to_value).unwrap_or_default();
     if levels(root)
         .iter()
         .all(|level| is_within(&level.value, &defaults))
     {
-        return warnings;
+        return found;
     }
-    known.add(
-        document,
-        &Folder::new(inputs.directory, inputs.unpacked),
-        inputs.host,
-    );
+    known.add(document, folder, host);
     known.add_reads(&files.reads());
     let reads_all = known.reads.has(&[]);
     for level in levels(root) {
@@ -83,65 +110,121 @@ fn in_overrides(
                 .get(above.first().map_or(&entry.key, |key| key))
                 .is_some();
             if !is_shared && (near.is_some() || !reads_all) {
-                let near = near.filter(|_| !source.is_private());
-                warnings.push(warning(entry, near, source, reads_all, IN_MANIFEST));
+                found.push(UnusedKey {
+                    file: document.yaml.clone(),
+                    level: Some(level.key.clone()),
+                    path: [above, &[String::from(&*entry.key)]].concat(),
+                    value: entry.value.to_value(),
+                    meant: near.filter(|_| !reads_all).map(String::from),
+                    slip: slip(
+                        entry,
+                        near.filter(|_| !source.is_private()),
+                        source,
+                        IN_MANIFEST,
+                    ),
+                });
             }
         });
     }
-    warnings
+    found
 }
 
-/// Warns of the keys in files of data that look like misspelt keys of a manifest or of its roles.
+/// Reports the keys in the sources of `external` that look like misspelt keys of a manifest or of
+/// its roles.
 #[doc(hidden)]
-#[must_use]
-pub fn misspelt_keys(
-    data: &[Source],
+pub fn report_misspelt_keys(
+    external: &mut Resolved,
+    sources: &[Source],
     manifest: &Source,
     directory: &str,
     files: &dyn Files,
-) -> Vec<Error> {
+) {
     let (mut known, mut children) = (KnownKeys::default(), Vec::new());
     known.add_source(manifest, directory, files, &mut children);
     known.add_roles(children, files);
-    let search = |known: &mut KnownKeys| {
-        let mut warnings = Vec::new();
-        for source in data {
-            if let Ok(document) = yaml::read(source, &Limits::default()) {
-                known.misspelt(&document, IN_MANIFEST, &|_, _, _| false, &mut warnings);
-            }
-        }
-        warnings
-    };
-    if search(&mut known).is_empty() {
-        return Vec::new();
+    let parse = |source| yaml::read(source, &Limits::default()).ok();
+    let documents: Vec<_> = sources.iter().filter_map(parse).collect_small();
+    let is_meant = |_: &Entry, _: &[String], _: &str| false;
+    let mut all = documents.iter();
+    if all.all(|file| known.misspelt(file, IN_MANIFEST, &is_meant).is_empty()) {
+        return;
     }
     // A shared file may read such a key. The files are only loaded now, since that takes long.
     let read = |file: &SecretFile| files.read(&file.path(directory, false)?, LARGEST);
-    let document = yaml::read(manifest, &Limits::default());
-    let shared = document.and_then(|document| SharedFiles::load(&document, &read));
+    let shared = parse(manifest).and_then(|document| SharedFiles::load(&document, &read).ok());
     known.add_reads(&shared.unwrap_or_default().reads());
     known.unknown = 0;
-    search(&mut known)
+    for (at, file) in documents.iter().enumerate() {
+        let later = documents[at + 1..].iter();
+        let later = later.filter_map(|later| later.root().get("data"));
+        for key in known.misspelt(file, IN_MANIFEST, &is_meant) {
+            if let Some((path, error)) = key.report(external)
+                && later.clone().all(|data| node_at(data, &path).is_none())
+            {
+                external.add_missed(path, key.value, error);
+            }
+        }
+    }
 }
 
-fn warning(
-    entry: &Entry,
-    near: Option<&str>,
-    source: &Source,
-    may_be_read: bool,
-    home: &str,
-) -> Error {
+/// A key that nothing declares or reads.
+struct UnusedKey {
+    file: yaml::Document,
+    /// The name of its override. `None` in `data`.
+    level: Option<Text>,
+    path: Vec<String>,
+    value: Value,
+    /// The name that this key is a misspelling of.
+    meant: Option<String>,
+    slip: Error,
+}
+
+impl UnusedKey {
+    fn is_misspelt(&self) -> bool {
+        self.meant.is_some()
+    }
+
+    fn is_at(&self, other: &Self) -> bool {
+        (&self.level, &self.path) == (&other.level, &other.path)
+            && self.file.source().name() == other.file.source().name()
+    }
+
+    /// Warns of this key. If it was meant to set a value on this machine, returns the path of that
+    /// value, and the error for its readers.
+    fn report(&self, resolved: &mut Resolved) -> Option<(Vec<String>, Error)> {
+        let (Some(meant), [above @ .., _]) = (&self.meant, &self.path[..]) else {
+            resolved.warnings.push(self.slip.copy());
+            return None;
+        };
+        let path = [above, core::slice::from_ref(meant)].concat();
+        let slip = |severity| self.slip.copy().with_severity(severity);
+        resolved.warnings.push(slip(Severity::FailsCheck));
+        (self.would_set(&path, &resolved.levels)).then(|| (path, slip(Severity::FailsRun)))
+    }
+
+    /// Whether this key would give the file its value at `path`, if it were spelt like that.
+    fn would_set(&self, path: &[String], used: &[UsedLevel]) -> bool {
+        let is_own = |level: &UsedLevel| {
+            Some(&*level.name) == self.level.as_deref()
+                && level.keys.iter().any(|key| **key == self.path[0])
+        };
+        let own = used.iter().position(is_own);
+        let has_path = |level: &UsedLevel| {
+            let values = (self.file.root().get("overrides")).and_then(|all| all.get(&level.name));
+            values.is_some_and(|values| node_at(values, path).is_some())
+        };
+        (self.level.is_none() || own.is_some())
+            && !used[own.map_or(0, |at| at + 1)..].iter().any(has_path)
+    }
+}
+
+fn slip(entry: &Entry, near: Option<&str>, source: &Source, home: &str) -> Error {
     let hint = near.map_or_else(String::new, |near| format!(" (did you mean {near}?)"));
     let text = format!(
         "nothing declares or reads {}{hint}: to keep it, declare it in {home}",
         entry.shown_key(source)
     );
-    let slip = Error::invalid(text).at(source.at(entry.span));
-    if may_be_read {
-        slip.into_warning()
-    } else {
-        slip
-    }
+    (Error::invalid(text).at(source.at(entry.span))).named(Lint::UnusedKey)
 }
 
 /// Receives an unknown key, the path of its map, and a similar known key that the map lacks.
@@ -179,62 +262,20 @@ impl KnownKeys {
         }
     }
 
-    /// Warns of the keys of a manifest that only its roles read, and that do not reach them. `own`
-    /// is what the manifest's resources read. A key that is among the reads `of_values` may be meant
-    /// for those alone.
-    fn kept_from_roles(
-        &self,
-        manifest: &yaml::Document,
-        own: &Reads,
-        of_values: &Reads,
-        shared: &Map,
-        inputs: &Inputs<'_>,
-    ) -> Vec<Error> {
-        let mut warnings = Vec::new();
-        for layer in layers(manifest.root()) {
-            for entry in examined(layer, 0) {
-                let path = [String::from(&*entry.key)];
-                let may_reach =
-                    shared.get(&entry.key).is_some() || own.has(&[]) || own.has_below(&path);
-                let is_used = self.reads.has_below(&path)
-                    || (self.reads.has(&[]) && self.all.has_below(&path));
-                if is_used
-                    && !may_reach
-                    && !has_other_use(entry, manifest, inputs)
-                    && !manifest.has_anchor(layer)
-                {
-                    let text = format!(
-                        "{} does not reach the role that reads it: move it to the `data` of that \
-                         `apply`, or list a machine's manifest last in its own `shared_data`",
-                        entry.shown_key(manifest.source())
-                    );
-                    let slip = Error::invalid(text).at(entry.site(manifest));
-                    let may_be_meant = of_values.has_below(&path);
-                    warnings.push(if may_be_meant {
-                        slip.named(Lint::KeptFromRole)
-                    } else {
-                        slip
-                    });
-                }
-            }
-        }
-        warnings
-    }
-
-    /// Warns of misspelt keys in the files of `shared_data`, and in the manifest that overrides them.
+    /// The misspelt keys in the files of `shared_data`, and in the manifest that overrides them.
     /// A key that two of them have is not misspelt, nor is a key whose neighbour a later file sets.
     fn in_shared(
         &mut self,
         manifest: &Document,
         files: &SharedFiles,
         inputs: &Inputs<'_>,
-        warnings: &mut Vec<Error>,
-    ) {
+    ) -> Vec<UnusedKey> {
+        let mut found = Vec::new();
         for file in files.documents() {
             self.add_reads(&Reads::of_data(file.root(), inputs.host));
         }
         let all = || files.documents().chain([&manifest.yaml]).enumerate();
-        for (at, document) in all().filter(|_| !files.0.is_empty()) {
+        for (at, document) in all() {
             let is_meant = |entry: &Entry, above: &[String], near: &str| {
                 let has = |file: &yaml::Document, key| {
                     layers(file.root()).any(|layer| find(layer, above, key).is_some())
@@ -248,23 +289,24 @@ impl KnownKeys {
             } else {
                 "a file of shared_data"
             };
-            self.misspelt(document, home, &is_meant, warnings);
+            found.extend(self.misspelt(document, home, &is_meant));
         }
+        found
     }
 
-    /// Warns of the unknown keys of a file that are similar to a known key.
+    /// The unknown keys of a file that are one edit away from a known key.
     fn misspelt(
         &mut self,
         file: &yaml::Document,
         home: &str,
         is_meant: &IsMeant<'_>,
-        warnings: &mut Vec<Error>,
-    ) {
+    ) -> Vec<UnusedKey> {
         let (root, mut own, is_incomplete) = (file.root(), Reads::default(), self.is_incomplete);
+        let mut found = Vec::new();
         for layer in layers(root) {
             declare(layer, &mut Vec::new(), &mut own);
         }
-        for layer in layers(root) {
+        for (level, layer) in named_layers(root) {
             self.find_unknown(layer, &mut Vec::new(), &mut |entry, above, near| {
                 let Some(name) = near else { return };
                 let has_near = own.keys_in(above).contains(&name);
@@ -272,16 +314,20 @@ impl KnownKeys {
                     .get("data")
                     .and_then(|data| find(data, above, &entry.key));
                 if (!has_near || default.is_none()) && !is_meant(entry, above, name) {
-                    warnings.push(warning(
-                        entry,
-                        near,
-                        file.source(),
-                        has_near || is_incomplete,
-                        home,
-                    ));
+                    // A role that was not found may read the key.
+                    let is_misspelt = !is_incomplete && is_misspelt_key(&entry.key, name);
+                    found.push(UnusedKey {
+                        file: file.clone(),
+                        level: level.cloned(),
+                        path: [above, &[String::from(&*entry.key)]].concat(),
+                        value: entry.value.to_value(),
+                        meant: is_misspelt.then(|| name.into()),
+                        slip: slip(entry, near, file.source(), home),
+                    });
                 }
             });
         }
+        found
     }
 
     /// Adds some local manifests and all that they can apply, whatever their conditions are.
@@ -405,8 +451,24 @@ fn declare(map: &Node, path: &mut Vec<String>, paths: &mut Reads) {
     }
 }
 
+/// Visits the entries at or below `entry` whose values are not maps. `path` leads to its map.
+pub(super) fn visit_leaves(
+    entry: &Entry,
+    path: &mut Vec<String>,
+    visit: &mut dyn FnMut(&[String], &Entry),
+) {
+    path.push(String::from(&*entry.key));
+    if entry.value.entries().is_none() {
+        visit(path, entry);
+    }
+    for inner in examined(&entry.value, path.len()) {
+        visit_leaves(inner, path, visit);
+    }
+    path.pop();
+}
+
 /// The entries of a map at this depth that are within the limits.
-fn examined(map: &Node, depth: usize) -> impl Iterator<Item = &Entry> {
+pub(super) fn examined(map: &Node, depth: usize) -> impl Iterator<Item = &Entry> {
     let entries = map.entries().unwrap_or_default().iter();
     entries.filter(move |entry| depth < DEEPEST && entry.key.len() <= LONGEST_KEY)
 }
@@ -422,7 +484,7 @@ fn is_within(map: &Node, defaults: &Value) -> bool {
 }
 
 /// Whether a key holds an anchor, or only stands for a value of the external data.
-fn has_other_use(entry: &Entry, document: &yaml::Document, inputs: &Inputs<'_>) -> bool {
+pub(super) fn has_other_use(entry: &Entry, document: &yaml::Document, inputs: &Inputs<'_>) -> bool {
     entry.value.is_null()
         || entry.value.text() == Some("")
         || document.holds_anchor(&entry.value)
@@ -433,18 +495,23 @@ fn has_other_use(entry: &Entry, document: &yaml::Document, inputs: &Inputs<'_>) 
 
 /// The value of `key` in the map at the path `above`.
 fn find<'a>(layer: &'a Node, above: &[String], key: &str) -> Option<&'a Node> {
-    above
-        .iter()
-        .try_fold(layer, |map, key| map.get(key))?
-        .get(key)
+    node_at(layer, above)?.get(key)
+}
+
+fn node_at<'a>(layer: &'a Node, path: &[String]) -> Option<&'a Node> {
+    path.iter().try_fold(layer, |map, key| map.get(key))
 }
 
 /// The maps of a document's overrides, and its `data`.
 pub(super) fn layers(root: &Node) -> impl Iterator<Item = &Node> {
-    levels(root)
-        .iter()
-        .map(|level| &level.value)
-        .chain(root.get("data"))
+    named_layers(root).map(|(_, layer)| layer)
+}
+
+/// The [`layers`], with the name of each override.
+pub(super) fn named_layers(root: &Node) -> impl Iterator<Item = (Option<&Text>, &Node)> {
+    let overrides = levels(root).iter();
+    let overrides = overrides.map(|level| (Some(&level.key), &level.value));
+    overrides.chain(root.get("data").map(|data| (None, data)))
 }
 
 fn levels(root: &Node) -> &[Entry] {

@@ -30,6 +30,10 @@ pub(crate) enum Mark {
     Value(Value),
     /// The path has any value or none, as after a mistake in its key.
     Path,
+    /// The path lacks this value, which a misspelt key or a missed override was meant to give it.
+    Missed(Value),
+    /// The path has any value from any source, as after a mistake in its rule.
+    Rule,
     /// The path has this value or none, which `manifest::suspects` has found to be doubtful.
     Suspect(Option<Value>),
     /// A key has no value. This becomes a flaw if the key replaces a map.
@@ -79,9 +83,9 @@ impl Flaw {
         for (depth, key) in self.path.iter().enumerate() {
             let is_last = depth + 1 == self.path.len();
             match (map.get(key), &self.mark) {
-                (None, _) => break,
+                (None, _) | (_, Mark::Rule) => break,
                 (Some(Value::Map(inner)), _) => map = inner,
-                (Some(_), Mark::Path) => return true,
+                (Some(_), Mark::Path | Mark::Missed(_)) => return true,
                 (Some(_), Mark::Blank) => return is_last,
                 (value, mark) => return is_last && mark.matches(value),
             }
@@ -96,7 +100,8 @@ impl Mark {
         match self {
             Self::Value(own) | Self::Number(ChangedNumber { value: own, .. }) => value == Some(own),
             Self::Suspect(own) => value == own.as_ref(),
-            Self::Path => true,
+            Self::Missed(meant) => value != Some(meant),
+            Self::Path | Self::Rule => true,
             Self::Blank => false,
         }
     }
@@ -170,10 +175,11 @@ impl Flaws {
     /// The slips of the flaws that pass `test`, as warnings, and one for each place.
     pub(crate) fn warnings(&self, test: &dyn Fn(&Flaw) -> bool) -> Vec<Slip> {
         let mut slips = Vec::<Slip>::new();
+        // A missed value and a wrong rule have had a warning when they were found.
         for flaw in self
             .list
             .iter()
-            .filter(|flaw| !matches!(flaw.mark, Mark::Blank))
+            .filter(|flaw| !matches!(flaw.mark, Mark::Blank | Mark::Missed(_) | Mark::Rule))
         {
             let is_known = slips.last().is_some_and(|last| last.is_at(&flaw.slip));
             if slips.len() < MOST_WARNINGS && !is_known && test(flaw) {

@@ -15,7 +15,7 @@ use super::ciphertext::Ciphertext;
 use super::numbers::Readable;
 use super::origin::Origins;
 use super::unevaluated::{text_mistake, unclosed};
-use super::{Env, Watch, jet_comments, quoted_code};
+use super::{Env, Suspect, Watch, jet_comments, quoted_code};
 use crate::collect::ExtendSmall;
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::names::{Notice, Usage};
@@ -115,6 +115,8 @@ pub(crate) struct Slips {
     pub(crate) caller: Option<Rc<Self>>,
     /// The manifest's data, for the advice to its roles.
     pub(crate) data: OnceCell<Map>,
+    /// The values that do not reach the manifest's roles: see `manifest::kept`.
+    pub(crate) kept: OnceCell<Vec<Rc<Suspect>>>,
     /// Whether the manifest or a caller has `strict: true`: see [`Error::breaks_strict`].
     pub(crate) is_strict: bool,
     /// The slips that the manifest, its callers or their `apply` resources allow.

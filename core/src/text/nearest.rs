@@ -72,6 +72,26 @@ pub(crate) fn has_same_letters(name: &str, other: &str) -> bool {
     edit_between(name, other).is_some_and(|edit| edit != Edit::OtherLetter)
 }
 
+/// As [`is_one_edit`], for a key that may serve other manifests. Such a key is another word if only
+/// the first letter or the final `s` of a word differs, as with `wan` and `https_port`.
+pub(crate) fn is_misspelt_key(name: &str, other: &str) -> bool {
+    let Some(edit) = edit_between(name, other) else {
+        return false;
+    };
+    let mut words = name.split(['_', '-']).zip(other.split(['_', '-']));
+    let is_variant = |word: &str, of: &str| {
+        word.strip_suffix(['s', 'S']) == Some(of)
+            || word
+                .get(1..)
+                .is_some_and(|rest| rest == of || Some(rest) == of.get(1..))
+    };
+    let is_other_word = |(one, two)| is_variant(one, two) || is_variant(two, one);
+    edit != Edit::OtherLetter
+        || !words
+            .find(|(one, two)| !one.eq_ignore_ascii_case(two))
+            .is_some_and(is_other_word)
+}
+
 /// How two similar names differ.
 #[derive(PartialEq, Eq)]
 enum Edit {

@@ -38,7 +38,7 @@ fn a_key_of_an_earlier_file_has_the_value_so_far() {
         )
         .shared("group", "data: {login: ann}");
     files.gives("home", "/home/ann/app");
-    files.warns("owner", "pi", "owner is built from login");
+    files.needs("earlier-value", "owner", "pi");
 }
 
 #[test]
@@ -96,7 +96,8 @@ overrides: {canary-4471: {a: secret}}";
     let declared = || site("").shared("all", "data: {token: null}");
     for (path, text) in [("levels", level), ("/etc/local", value)] {
         let site = declared().secrets(TOKEN).shared(path, text);
-        site.warnings_with("a", "none");
+        let said = site.fails("a", "a is built from token, which a secret sets");
+        assert!(!said.contains("canary"), "{said}");
     }
     declared()
         .shared("group", "data: {token: '${ Data.token ?? 1 }'}")

@@ -1,6 +1,7 @@
 //! Each kind of slip has a wrong site, and the nearest right one. `site` has what they demand.
 
 mod checks;
+mod keys;
 mod names;
 mod read_values;
 mod site;

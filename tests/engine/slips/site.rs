@@ -181,6 +181,11 @@ impl Site {
         outcome
     }
 
+    /// Runs without the check before the run, as an agent does.
+    pub(crate) fn run_unchecked(&self) -> Outcome {
+        self.run(false)
+    }
+
     #[track_caller]
     pub(crate) fn fails_the_check(&self, text: &str) {
         let mistakes = self.mistakes();
