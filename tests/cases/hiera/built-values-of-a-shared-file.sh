@@ -41,13 +41,13 @@ role all.yaml; site all.yaml 'domain: nas.example'; applies; has_text /srv/out m
 
 # With a further file, the role loses the machine's value.
 sed -i s/null/example.org/ all.yaml; role 'all.yaml, group.yaml'
-applies; grep -q "domain replaces the caller's own value" out.txt || fail "no warning for the lost value"
+refuses 1 "domain replaces the caller's own value"
 
 # Each value that reads the earlier value of a changed key is named.
 echo 'data: {domain: group.example, www: "www.{{ Data.domain }}", relay: "mx.{{ Data.domain }}"}' >group.yaml
 role; site 'all.yaml, group.yaml'
-refuses 1 'www does not see the domain'
-grep -q 'relay does not see the domain' out.txt || fail "only the first value is named"
+refuses 1 'relay does not see the domain'
+grep -q 'www does not see the domain' out.txt || fail "only the value that is read is named"
 
 # A first file may ask for a key that other machines have in an earlier file.
 echo "data: {relay: \"{{ 'host' in Data ? Data.host : 'none' }}\"}" >all.yaml

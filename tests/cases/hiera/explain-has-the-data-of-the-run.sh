@@ -35,6 +35,7 @@ overrides:
   role:web: {ports: [443]}
   site:berlin: {web: {language: de}}
 ccm:
+  allow_warnings: [earlier-value]
   shared_data: [all.yaml, group.yaml]
   resources:
     - file: [/srv/data.json: {ensure: present, content: "{{ toJSON(Data) }}"}]

@@ -1,5 +1,5 @@
 # The word `overrides` is indented like the data above it, so every machine gets the defaults.
-# Right: the run warns, and `ccm check` fails.
+# Right: the run stops, and `ccm check` fails.
 . "$LIB/slips.sh"
 manifest <<<'- file: [/srv/listen: {ensure: present, content: "{{ Data.listen }}"}]'
 cat >>m.yaml <<'END'
@@ -10,5 +10,5 @@ data:
   overrides:
     stage:prod: {listen: 127.0.0.1}
 END
-mistake overrides --fact stage=prod m.yaml
+stop overrides --fact stage=prod m.yaml
 echo 'overrides: {}' >>m.yaml; silent --fact stage=prod m.yaml

@@ -15,11 +15,11 @@ slip() {
     ends 0 ccm hiera parse --facts facts.json m.yaml
     [ "$(grep -cF "did you mean $3?" out.txt)" = 1 ] || fail "parse of $2: $(cat out.txt)"
 }
-slip mistake Facts.stie.name Facts.site
-slip mistake "Facts['site']['nmae']" Facts.site.name
-slip mistake 'Facts.disks[0].modle' Facts.disks.0.model
-slip mistake Facts.os.family Facts.host.info.platformFamily
-slip warning "Facts.stie.name ?? ''" Facts.site
+slip check Facts.stie.name Facts.site
+slip check "Facts['site']['nmae']" Facts.site.name
+slip check 'Facts.disks[0].modle' Facts.disks.0.model
+slip check Facts.os.family Facts.host.info.platformFamily
+slip plain "Facts.stie.name ?? ''" Facts.site
 slip plain "lookup('facts.site.contri', '')" facts.site.country
 slip plain "lookup('facts.host.hostname', '')" facts.host.info.hostname
 slip plain "lookup('facts.disks.0.modle', '')" facts.disks.0.model

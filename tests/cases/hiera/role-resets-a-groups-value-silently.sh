@@ -1,5 +1,5 @@
 # A role lists all.yaml and its own defaults. The machine's group has taken `guest` out of the administrators.
-# Right: a plain warning says that the role gets the `admins` of all.yaml again. The order itself is promised.
+# Right: the run stops, since the role would get the `admins` of all.yaml again. A manifest can allow that order.
 mkdir data ssh
 cat >data/all.yaml <<<'data: {admins: [ops, guest]}'
 cat >data/dmz.yaml <<<'data: {admins: [ops]}'
@@ -10,4 +10,5 @@ ccm:
   resources: [file: [/srv/ssh: {ensure: present, content: "{{ Data.ssh_port }} {{ join(Data.admins, ',') }}"}]]
 END
 cat >m.yaml <<<'ccm: {strict: true, shared_data: [data/all.yaml, data/dmz.yaml], resources: [apply: [ssh: {}]]}'
-applies; grep -q 'level=WARN.*admins' out.txt || fail "no warning, and the role has written $(cat /srv/ssh)"
+refuses 1 "admins loses the caller's value"; [ ! -e /srv/ssh ] || fail "the role has written $(cat /srv/ssh)"
+sed -i 's/strict: true/&, allow_warnings: [role-resets-value]/' m.yaml; applies; has_text /srv/ssh '22 ops,guest'

@@ -19,8 +19,8 @@ site all.yaml 'banner: hello'; is silent ''; wrote '2222 ops'
 site os.yaml; is silent ''; wrote '2222 ops'
 
 site os.yaml 'ssh_port: 22'; is plain "ssh_port replaces the caller's own value"; wrote '22 ops'
-site '../data/all.yaml, os.yaml'; applies; wrote '22 ops,guest'
-grep -q "ssh_port replaces the caller's own value" out.txt && grep -q "admins loses the caller's value" out.txt || fail "a warning is missing"
+site '../data/all.yaml, os.yaml'; is stop "ssh_port replaces the caller's own value"
+grep -q "admins loses the caller's value" out.txt || fail "an error is missing"
 site os.yaml 'ssh_port: 22' 'data: {ssh_port: "{{ Data.ssh_port }}"}'; is silent ''; wrote '2222 ops'
 site os.yaml 'ssh_port: 22' 'data: {ssh_port: 22}'; is silent ''; wrote '22 ops'
 site os.yaml 'admins: [root]'; is silent ''; wrote '2222 root'
@@ -28,4 +28,4 @@ site os.yaml 'admins: [root]'; is silent ''; wrote '2222 root'
 # The resource reads only a value that is built from the machine's port.
 echo 'data: {admins: ["root:{{ Data.ssh_port }}"]}' >ssh/os.yaml
 site '../data/all.yaml, os.yaml'; sed -i 's/{{ Data.ssh_port }} //' ssh/manifest.yaml
-is plain 'admins is built from ssh_port, whose value from the caller is replaced'
+is stop 'admins is built from ssh_port, whose value from the caller is replaced'

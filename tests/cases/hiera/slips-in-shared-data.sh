@@ -1,17 +1,17 @@
 # A file of shared data is missing or damaged, or a key does not arrive where its author expects it.
-# Right: bad files end the run before any change, and keys without effect are mistakes.
+# Right: bad files end the run before any change, and keys without effect stop it too.
 . "$LIB/levels.sh"; . "$LIB/shared-data.sh"
-site 'size: 2'; is mistake 'size does not reach the role'
+site 'size: 2'; is stop 'size does not reach the role'
 site 'size: 2' 'data: {size: "{{ Data.size }}"}'; is silent ''
 site 'note: unused'; is silent ''
-site 'domian: nas.org'; is mistake 'did you mean domain?'
-site 'smtp: {prot: 1}'; is mistake 'did you mean port?'
+site 'domian: nas.org'; is stop 'did you mean domain?'
+site 'smtp: {prot: 1}'; is stop 'did you mean port?'
 site
-echo 'data: {nest: [c]}' >data/group.yaml; is mistake 'did you mean nets?'
+echo 'data: {nest: [c]}' >data/group.yaml; is stop 'did you mean nets?'
 echo 'data: {size: 100}' >data/group.yaml; is error 'as given by shared_data'
 echo 'data: {relay: "{{ Data.domian }}"}' >data/group.yaml; ends 1 ccm check m.yaml
 echo "data: {relay: \"mail.{{ lookup('data.zone') }}\"}" >data/group.yaml; is plain 'data.zone does not exist'
-echo 'data: {domain: b.org, relay: "mail.{{ Data.domain }}"}' >data/group.yaml; is warning 'does not see the domain of its own file'
+echo 'data: {domain: b.org, relay: "mail.{{ Data.domain }}"}' >data/group.yaml; is stop 'does not see the domain of its own file'
 echo 'data: {zone: a, relay: "mail.{{ Data.zone }}"}' >data/group.yaml; is silent ''; wrote 'mail.a a,b 587 false 1'
 printf '\xef\xbb\xbf---\r\ndata:\r\n  # size: 2\r\n' >data/group.yaml; is silent ''
 

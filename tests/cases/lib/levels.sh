@@ -1,9 +1,9 @@
-# is LEVEL TEXT [ARGUMENTS]: m.yaml has a slip of this level (silent, plain, warning, mistake, error or stop), whose message has the text.
+# is LEVEL TEXT [ARGUMENTS]: m.yaml has a slip of this level (silent, plain, check, warning, mistake, error or stop), whose message has the text.
 # This holds for a run, for `ccm check`, and for a run with `strict`, which must leave /srv alone if it refuses.
 is() {
     local level=$1 text=$2 about before got warnings
     about="$(tr -s ' \n' ' ' <m.yaml | cut -c17-130)"; shift 2
-    local -A codes=([silent]='0 0 0' [plain]='0 0 0' [warning]='1 0 0' [mistake]='1 1 0' [error]='1 1 4' [stop]='1 1 1')
+    local -A codes=([silent]='0 0 0' [plain]='0 0 0' [check]='0 1 0' [warning]='1 0 0' [mistake]='1 1 0' [error]='1 1 4' [stop]='1 1 1')
     sed 's/^ccm:$/ccm:\n  strict: true/' m.yaml >strict.yaml
     before=$(ls -lR --full-time /srv)
     ccm apply "$@" strict.yaml >strict.txt 2>&1; got=$?
@@ -14,7 +14,7 @@ is() {
     warnings=$(grep -ciE 'warn' out.txt)
     case $level in
         silent) [ "$warnings" = 0 ] && ! grep -qi warn check.txt || fail "$about: $(grep -hi warn out.txt check.txt)"; return ;;
-        plain | warning | mistake) [ "$warnings" = 1 ] || fail "$about: $warnings warnings" ;;
+        plain | check | warning | mistake) [ "$warnings" = 1 ] || fail "$about: $warnings warnings" ;;
     esac
     for output in strict.txt check.txt out.txt; do
         grep -qF -- "$text" $output || fail "$about: no '$text' in $output: $(head -n2 $output)"

@@ -9,6 +9,8 @@ warns() {
 }
 # mistake TEXT: the run warns, and the check fails.
 mistake() { local text=$1; warns "$@"; shift; ends 1 ccm check "${@:-m.yaml}"; has "$text"; }
+# stop TEXT: the run stops before its first change, and the check fails.
+stop() { local text=$1; shift; refuses 1 "$text" "${@:-m.yaml}"; ends 1 ccm check "${@:-m.yaml}"; has "$text"; }
 # warning TEXT: the run warns, and the check only warns. `warns` accepts any level.
 warning() { local text=$1; warns "$@"; shift; ends 0 ccm check "${@:-m.yaml}"; has "$text"; }
 # silent: the run and the check succeed without a warning.
