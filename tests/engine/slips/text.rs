@@ -204,6 +204,38 @@ fn a_source_is_neither_a_template_nor_in_conflict() {
 }
 
 #[test]
+fn a_copied_folder_may_have_templates_but_no_conflict() {
+    let folder = |more: &str, text| {
+        file(&format!(
+            "ensure: directory, recurse: true, source: d{more}"
+        ))
+        .file("d/e/f", text)
+    };
+    folder("", CONFLICT).stops("d/e/f:2").lacks("/a/e/f");
+    folder(", template: false", CONFLICT)
+        .runs()
+        .has("/a/e/f", CONFLICT);
+    folder("", "{{ Data.port }}").runs();
+}
+
+#[test]
+fn a_value_of_data_counts_where_it_is_read() {
+    for (value, name) in [
+        ("echo ${1}", "evaluated-text"),
+        (CONFLICT, "unevaluated-text"),
+    ] {
+        let reading = |key: &str| {
+            site(&format!(
+                "- file: {{name: /a, content: '{{{{ Data.{key} }}}}'}}"
+            ))
+            .with(&format!("data: {{right: x, wrong: {value:?}}}"))
+        };
+        reading("wrong").stops(name);
+        reading("right").warns(name).has("/a", "x");
+    }
+}
+
+#[test]
 fn a_comment_of_jet_neither_appears_nor_hides_code() {
     jet("{# a #}\necho ${*} ${f%.*} [[ 1 ]]").stops("for the shell");
     jet("{* a *}\n#!/bin/sh\n[[ 1 ]]").stops("[jet-comment]");

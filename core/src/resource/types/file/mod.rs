@@ -186,7 +186,7 @@ properties! {
         after: Option<Regex>,
         /// put a new block before the first line that matches
         before: Option<Regex>,
-        /// the content and the values are templates
+        /// the content and the values are templates, and a source must not look like one
         template: bool = true,
         /// checks the new file before it replaces the old one; not in a dry run
         validate: Option<Validate>,

@@ -3,51 +3,73 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{Ensure, File};
+use super::source::Source;
+use super::{Ensure, File, tree};
 use crate::error::{Error, Lint, Severity};
-use crate::host::FileKind;
+use crate::host::{FileKind, Stat};
 use crate::render::{Env, conflict_marker, copied_code, has_expression, text_of};
 use crate::resource::Common;
 use crate::resource::property::read::Block;
 use crate::text::address::is_remote;
+use crate::text::path;
 use crate::yaml::Node;
 
 /// Reports a source with a merge conflict, or with code, which `source` copies unevaluated.
-pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) -> Option<()> {
-    let source = wanted.source.as_ref().filter(|_| wanted.template)?;
-    let (path, files) = (&*source.0, env.files()?);
-    if wanted.ensure != Ensure::Present || is_remote(path) || env.world().is_for_paths() {
-        return None;
+pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) {
+    let (Some(Source(source)), Some(files)) = (&wanted.source, env.files()) else {
+        return;
+    };
+    let is_copied = wanted.ensure == Ensure::Present || wanted.is_tree();
+    if !is_copied || !wanted.template || is_remote(source) || env.world().is_for_paths() {
+        return;
     }
-    let found = files.stat_target(path).ok()??;
-    if found.kind != FileKind::Regular || !(1..=SEARCHED).contains(&found.size) {
-        return None;
-    }
-    let bytes = files.read(path, SEARCHED).ok()?;
-    let text = source_mistake(&text_of(&bytes)?, path, &common.name, env)?;
-    let is_kept =
-        !wanted.replace && env.is_local() && matches!(files.stat_target(&common.name), Ok(Some(_)));
-    if !is_kept {
-        let slip = Error::invalid(text).at(common.place("source"));
-        let mut slip = slip.named(Lint::UnevaluatedText);
-        if !env.checks_source(path) {
-            // A file of the machine may change before the turn of its resource.
-            slip.limit_severity(Severity::FailsResource);
+    let old_size = |target: &str| {
+        let old = env.is_local().then(|| files.stat_target(target));
+        Some(old?.ok()??.size)
+    };
+    let examine = |path: &str, found: &Stat| {
+        if found.kind == FileKind::Regular
+            && (1..=SEARCHED).contains(&found.size)
+            && let Ok(bytes) = files.read(path, SEARCHED)
+            && let Some(text) = text_of(&bytes)
+            && let Some(text) = conflict(&text, path).or_else(|| {
+                (!wanted.is_tree()).then(|| unevaluated(&text, path, &common.name, env))?
+            })
+        {
+            let slip = Error::invalid(text).at(common.place("source"));
+            let mut slip = slip.named(Lint::UnevaluatedText);
+            if !env.checks_source(source) {
+                // A file of the machine may change before the turn of its resource.
+                slip.limit_severity(Severity::FailsResource);
+            }
+            env.slip(slip);
         }
-        env.slip(slip);
+    };
+    if wanted.is_tree() {
+        // Errors are reported when the source is copied.
+        let _ = tree::list(wanted, files, &mut |below, found| {
+            // A conflict changes the size, so a converged folder is not read twice.
+            if old_size(&path::join(&[&common.name, below])) != Some(found.size) {
+                examine(&path::join(&[source, below]), found);
+            }
+        });
+    } else if (wanted.replace || old_size(&common.name).is_none())
+        && let Ok(Some(found)) = files.stat_target(source)
+    {
+        examine(source, &found);
     }
-    Some(())
+}
+
+fn conflict(text: &str, path: &str) -> Option<String> {
+    let line = text[..conflict_marker(text)?].lines().count() + 1;
+    Some(format!(
+        "{path}:{line} has <<<<<<<, which marks a merge conflict: resolve it, or else add \
+         `template: false`"
+    ))
 }
 
 /// Manifests may have code, and so may templates that stay templates at `target`.
-fn source_mistake(text: &str, path: &str, target: &str, env: &Env<'_>) -> Option<String> {
-    if let Some(at) = conflict_marker(text) {
-        let line = text[..at].lines().count() + 1;
-        return Some(format!(
-            "{path}:{line} has <<<<<<<, which marks a merge conflict: resolve it, or else add \
-             `template: false`"
-        ));
-    }
+fn unevaluated(text: &str, path: &str, target: &str, env: &Env<'_>) -> Option<String> {
     match path.rsplit('.').next()? {
         "yaml" | "yml" => return None,
         ending @ ("jet" | "templ") if target.ends_with(ending) => return None,
