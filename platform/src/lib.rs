@@ -81,7 +81,7 @@ pub use files::journal;
 pub use net::nats::{fleet, registry};
 #[cfg(feature = "tls")]
 pub use net::tls;
-pub use os::clock::{now, random_number};
+pub use os::clock::{now, random_number, time_since_boot};
 pub use os::signals::{Progress, Signals};
 pub use os::stream;
 #[doc(hidden)]

@@ -43,7 +43,7 @@ const OF_RESOURCES: &[(&str, &str)] = &[
     ("lone-defaults", "file: [defaults: {mode: '0644'}]"),
     (
         "missed-edit",
-        "file: {name: /d/a, ensure: present}, line: {name: /d/a, line: x}, \
+        "file: {name: /d/a, content: '', replace: false}, line: {name: /d/a, line: x}, \
          exec: {@name: /bin/reload, refreshonly: true, subscribe: ['file#/d/*']}",
     ),
     (
@@ -52,10 +52,6 @@ const OF_RESOURCES: &[(&str, &str)] = &[
     ),
     ("placeholder-file", "file: {@name: /a, source: vault}"),
     ("role-resets-value", "apply: {@name: again}"),
-    (
-        "sshd-first-value",
-        "line: {@name: /etc/ssh/sshd_config, line: PermitRootLogin no}",
-    ),
     (
         "unclosed-expression",
         "file: {@name: /a, content: '${ Key =', each: [1]}",

@@ -148,7 +148,7 @@ fn manifest(resources: &[&str]) -> String {
     )
 }
 
-fn mistakes(text: &str, child: &str) -> Vec<String> {
+fn conflicts(text: &str, child: &str) -> Vec<String> {
     let loaded = |name: &str, text: &str| Loaded {
         source: Source::new(name, text),
         directory: "/".into(),
@@ -170,7 +170,11 @@ fn mistakes(text: &str, child: &str) -> Vec<String> {
     });
     check.add_machine(&loaded("m.yaml", text), Ok(run), false, (&system(), &load));
     let mistakes = check.findings().filter(|it| it.is_mistake);
-    mistakes.map(|it| it.error.to_string()).collect()
+    assert_eq!(mistakes.count(), 0, "{text}");
+    let warnings = check.warnings().map(ToString::to_string);
+    warnings
+        .filter(|text| text.contains("[resource-conflict]"))
+        .collect()
 }
 
 #[test]
@@ -185,7 +189,7 @@ fn the_second_run_changes_something_only_if_both_resources_were_reported() {
         let (a, b) = (&pair[..at], &pair[at + 3..]);
         for order in [[a, b], [b, a]] {
             let (text, mut host) = (manifest(&order), system());
-            let found = mistakes(&text, "");
+            let found = conflicts(&text, "");
             let names_both = |it: &String| it.contains("m.yaml:3:") && it.contains("m.yaml:4:");
             let case = Case::new(&[("m.yaml", &text)]);
             let (first, _) = case.run(Mode::default(), &mut host).unwrap();
@@ -247,7 +251,7 @@ fn what_only_a_running_system_has_is_compared_too() {
             0,
         ),
     ] {
-        assert_eq!(mistakes(&manifest(&pair), "").len(), count, "{pair:?}");
+        assert_eq!(conflicts(&manifest(&pair), "").len(), count, "{pair:?}");
     }
 }
 
@@ -259,7 +263,7 @@ fn a_child_counts_unless_it_is_a_dry_run() {
         ("apply c.yaml present, noop: true", 0),
     ] {
         assert_eq!(
-            mistakes(&manifest(&["hostname a present", apply]), &child).len(),
+            conflicts(&manifest(&["hostname a present", apply]), &child).len(),
             count
         );
     }
@@ -272,7 +276,7 @@ fn a_child_does_not_count_if_its_control_looks_at_the_machine() {
     let (one, other) = ("file /a present, content: x", "file /a present, content: y");
     for (resources, count) in [(&[apply, one][..], 0), (&[apply, one, other], 1)] {
         let text = manifest(resources);
-        assert_eq!(mistakes(&text, &child).len(), count, "{text}");
+        assert_eq!(conflicts(&text, &child).len(), count, "{text}");
         let case = Case::new(&[("m.yaml", &text), ("c.yaml", &child)]);
         let (tally, told) = case.run(Mode::default(), &mut system()).unwrap();
         assert_eq!(tally.changed, resources.len() as u64);
@@ -291,7 +295,7 @@ fn content_that_only_the_target_can_read_may_have_the_part() {
     ] {
         let whole = format!("file /a present, {content}");
         for order in [[&*whole, line], [line, &*whole]] {
-            assert_eq!(mistakes(&manifest(&order), ""), [""; 0], "{order:?}");
+            assert_eq!(conflicts(&manifest(&order), ""), [""; 0], "{order:?}");
         }
     }
 }
@@ -303,7 +307,7 @@ fn a_file_is_recognised_behind_a_link_of_the_manifest() {
         "file /a present, content: x",
         "line /l present, line: y",
     ];
-    assert_eq!(mistakes(&manifest(&resources), "").len(), 1);
+    assert_eq!(conflicts(&manifest(&resources), "").len(), 1);
 }
 
 #[test]
@@ -311,7 +315,7 @@ fn a_link_must_come_before_the_lines_that_go_through_it() {
     let link = "link: {name: /l, target: /etc/x, force: true}";
     let line = "line: {name: /l, line: a, create: true}";
     let found = |resources: [&str; 2]| {
-        mistakes(
+        conflicts(
             &format!("ccm: {{resources: [{}]}}", resources.join(", ")),
             "",
         )
@@ -336,7 +340,7 @@ fn a_line_is_found_among_thousands() {
     let lines =
         lines.map(|(at, key)| format!("line /a present, line: k{key}={at}, pattern: ^k{key}="));
     let lines: Vec<String> = lines.collect();
-    let found = mistakes(
+    let found = conflicts(
         &manifest(&lines.iter().map(|it| &**it).collect::<Vec<_>>()),
         "",
     );

@@ -180,14 +180,17 @@ fn a_star_follows_any_earlier_change() {
 }
 
 #[test]
-fn a_star_ignores_later_resources_also_in_the_next_run() {
+fn a_star_follows_later_resources_in_the_next_run() {
     let mut host = machine();
     let site = manifest(
         TWO,
         &["file: {name: /etc/x, ensure: absent}", RELOAD, SITES],
     );
-    for _ in 0..2 {
-        assert_eq!(run(&site, &mut host).lines[1], "exec#reload stable");
+    for wanted in ["stable", "refreshed", "stable"] {
+        assert_eq!(
+            run(&site, &mut host).lines[1],
+            format!("exec#reload {wanted}")
+        );
     }
 }
 

@@ -77,7 +77,7 @@ fn changes_that_the_wildcard_does_not_mean_are_silent() {
 }
 
 #[test]
-fn a_missed_link_is_found_among_many_that_share_one_end_of_the_pattern() {
+fn a_link_is_followed_among_many_that_share_one_end_of_the_pattern() {
     let links = |name: &str| {
         format!("link: {{each: '{{{{ 1..50 }}}}', name: '{name}', target: /x, parents: true}}")
     };
@@ -91,7 +91,10 @@ fn a_missed_link_is_found_among_many_that_share_one_end_of_the_pattern() {
         let case = Case::new(&[("m.yaml", &site)]);
         let mut host = machine().with_directory("/d");
         let (_, told) = case.run(Mode::default(), &mut host).unwrap();
-        let notes = told.notes.concat();
-        assert!(notes.contains("add link#/d/z.conf to"), "{notes}");
+        assert!(
+            told.lines.concat().contains("refreshed"),
+            "{:?}",
+            told.lines
+        );
     }
 }

@@ -185,13 +185,17 @@ fn a_part_that_changes_after_its_subscriber_is_followed_by_the_next_run() {
 }
 
 #[test]
-fn a_star_does_not_follow_a_name_that_only_comes_later() {
+fn a_star_follows_a_name_that_only_comes_later_in_the_next_run() {
     let star = RELOAD.replace("/etc/a", "/etc/*");
     let (later, mut host) = (CHANGES.replace("/etc/a", "/etc/b"), host());
     let resources = [STAYS, &star, &later, &later.replace("port", "new")];
     assert_eq!(
         words(&resources, &mut host),
         "stable stable changed changed"
+    );
+    assert_eq!(
+        words(&resources, &mut host),
+        "stable refreshed stable stable"
     );
     assert_eq!(words(&resources, &mut host), "stable stable stable stable");
 }

@@ -14,7 +14,7 @@ impl Worker<'_> {
         let Some(reason) = &report.awaits_reboot else {
             return;
         };
-        let may_reboot = report.failures.is_empty() && self.setup.may_reboot();
+        let may_reboot = report.grave_failure().is_none() && self.setup.may_reboot();
         let text = if may_reboot {
             "Rebooting"
         } else {

@@ -39,6 +39,8 @@ pub(super) struct Report {
     pub(super) counts: Counts,
     /// The resources that failed, each with its reason.
     pub(super) failures: Vec<Value>,
+    /// How many of the first `failures` are changes that were applied, but have no effect.
+    pub(super) ineffective: usize,
     /// The resources that health checks must not register until the next run.
     pub(super) unready: Vec<Value>,
     /// Whether the manifest has health checks; `None` if it was not read.
@@ -71,6 +73,11 @@ impl Report {
         }
     }
 
+    /// The first failure for which a run is undone or repeated, or its reboot is held back.
+    pub(super) fn grave_failure(&self) -> Option<&Value> {
+        self.failures.get(self.ineffective)
+    }
+
     pub(super) fn encode(self) -> Result<String> {
         let fetched = FETCHED.iter().find(|(it, _)| Some(*it) == self.fetched);
         let restart = RESTARTS.iter().find(|(it, _)| *it == self.restart);
@@ -92,6 +99,7 @@ impl Report {
             }
         }
         map.insert("failures", Value::list(self.failures));
+        map.insert("ineffective", self.ineffective as u64);
         map.insert("unready", Value::list(self.unready));
         map.insert("has_undone", self.has_undone);
         map.insert("has_renamed", self.has_renamed);
@@ -125,6 +133,13 @@ impl Report {
             restart: restart.map(|(restart, _)| *restart).unwrap_or_default(),
             counts: Counts::read(&map),
             failures: list("failures").to_vec(),
+            ineffective: match map.get("ineffective") {
+                Some(Value::Int(count)) => count
+                    .as_u64()
+                    .and_then(|count| count.try_into().ok())
+                    .unwrap_or(0),
+                _ => 0,
+            },
             unready: list("unready").to_vec(),
             has_checks: flag("checks"),
             critical: flag("critical").unwrap_or(false),
@@ -230,6 +245,7 @@ mod tests {
             refused: Some("b".into()),
             counts,
             failures: vec!["c".into()],
+            ineffective: 1,
             unready: vec!["d".into()],
             has_checks: Some(false),
             critical: true,

@@ -360,6 +360,11 @@ impl Worker<'_> {
             applied: Some(fleet::revision(&loaded)),
             awaits_reboot,
             has_undone: setup.undone.is_some(),
+            ineffective: if summary.is_applied() {
+                failures.len()
+            } else {
+                0
+            },
             failures: failures.map(Value::from).collect_small(),
             unready: recorder.unready,
             has_checks: Some(has_checks),

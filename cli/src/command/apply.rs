@@ -151,7 +151,7 @@ impl Apply {
         let guard = Guard::new(self.key, self.allow_rollback)?.on_node(self.node);
         guard.warn_of_policy(console);
         request.run(guard, console, |setup, loader| {
-            loader.load(setup.host(), console, "", &self.manifest)
+            loader.load_site(setup.host(), console, &self.manifest)
         })
     }
 }

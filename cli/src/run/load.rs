@@ -2,9 +2,10 @@
 
 use std::cell::RefCell;
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use ccm_core::engine::Loaded;
+use ccm_core::host::{Clock, Processes};
 use ccm_core::manifest::Handover;
 use ccm_core::span::Source;
 use ccm_core::text::address::{END_OF_REPOSITORY, END_OF_TOP, SENT, has_scheme, is_remote};
@@ -13,12 +14,19 @@ use ccm_core::{Error, Result};
 use ccm_platform::cache::Kept;
 use ccm_platform::remote::received;
 use ccm_platform::unpack::Unpacked;
-use ccm_platform::{Linux, bundle, root, source};
+use ccm_platform::{Linux, bundle, root, source, time_since_boot};
 
 use super::environment::absolute;
 use super::guard::Guard;
 use super::parts;
 use crate::console::logger::{Console, Level, shown};
+
+/// For this time after a boot, `ccm apply` waits for the server of its site.
+const FRESH_BOOT: Duration = Duration::from_secs(300);
+/// How long it waits.
+const PATIENCE: Duration = Duration::from_secs(45);
+/// The time between two attempts.
+const PAUSE: Duration = Duration::from_secs(1);
 
 /// Loads manifests, and keeps their unpacked files until the run ends.
 #[derive(Default)]
@@ -81,6 +89,33 @@ impl Loader {
             return self.skip_generated(host, console, loaded);
         }
         Ok(loaded)
+    }
+
+    /// Loads the site that `ccm apply` names. Soon after a boot, waits for its server, since the
+    /// network may still be coming up, and a first boot's command never runs again.
+    pub(crate) fn load_site(&self, host: &Linux, console: &Console, name: &str) -> Result<Loaded> {
+        let (began, mut has_told) = (Instant::now(), false);
+        let may_wait = is_remote(name) && time_since_boot() < FRESH_BOOT;
+        loop {
+            let error = match self.load(host, console, "", name) {
+                Err(error) if may_wait && error.is_temporary() => error,
+                result => return result,
+            };
+            if began.elapsed() + PAUSE >= PATIENCE {
+                return Err(error);
+            }
+            if !std::mem::replace(&mut has_told, true) {
+                let text = format!(
+                    "the machine has just booted, so ccm waits up to {} for the server: {error}",
+                    shown(PATIENCE)
+                );
+                console.diagnose(Level::Warn, &text, &[]);
+            }
+            host.sleep(PAUSE);
+            if host.stop_requested().is_some() {
+                return Err(error);
+            }
+        }
     }
 
     /// Loads the manifest of an `apply`, and refuses it if this build lacks a part that it needs.

@@ -1,10 +1,10 @@
-//! Warns if a run has read a misleading input: a value of `.env` with a reference that is not
-//! expanded, the host name from before the run renamed the machine, or in an image a fact that
-//! describes the build machine.
+//! Notices the reads of misleading inputs: a value of `.env` with a reference that is not expanded,
+//! in an image a fact that describes the build machine, and the host name from before the run
+//! renamed the machine.
 //!
 //! Data files, hierarchies and all roles share these two maps, so the maps themselves note the
-//! reads. Only a read by name counts. The flags are never reset: they add up over all evaluations,
-//! and the warnings come after the last resource.
+//! reads. Only a read by name counts. The first two are slips of the evaluation that reads them.
+//! The reads of the host name add up, and its warning comes after the last resource.
 
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
@@ -12,38 +12,60 @@ use std::sync::{Arc, OnceLock};
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Session;
-use ccm_core::error::Lint;
+use ccm_core::error::{Error, Lint, Severity};
 use ccm_core::host::Processes;
-use ccm_core::value::{ChangedNumber, LazyMap, Map, NameMap, NameSet, Shape, Value};
-use ccm_platform::Linux;
+use ccm_core::value::{ChangedNumber, LazyMap, Map, Misleading, NameMap, NameSet, Shape, Value};
+use ccm_platform::{Linux, root};
 
 /// Shows a plain warning, unless the top manifest allows it.
 type Warn<'a> = dyn Fn(Lint, &str) + 'a;
 
-/// Returns the same variables, prepared for [`warn_of_references`].
+/// Returns the same variables. Reading one that has a reference is a slip.
 pub(super) fn track_environ(environ: Map, with_references: &NameSet) -> Map {
     if with_references.is_empty() {
         return environ;
     }
-    let names = with_references.iter().map(|name| &**name);
-    Tracked::over(environ.shaped(Shape::Texts), &[], names.collect_small())
+    let names: Vec<&str> = with_references.iter().map(|name| &**name).collect_small();
+    let paths = names.iter().map(|name| (*name).into()).collect_small();
+    let misleading = Misleading::new(paths, Box::new(|name| Some(reference(name))));
+    Tracked::over(
+        environ.shaped(Shape::Texts),
+        &[],
+        names,
+        Some(misleading.into()),
+    )
 }
 
-/// Returns the same facts, prepared for [`warn_of_old_name`] and [`warn_of_builder`]. The user has
-/// `supplied` some of them.
+/// Returns the same facts, prepared for [`warn_of_old_name`]. Reading one that describes the builder
+/// of an image is a slip, unless the user has `supplied` it.
 pub(super) fn track_facts(facts: Map, supplied: &Map, host: &Linux) -> Value {
-    let mut tracked = Tracked::over(facts.clone(), INFO, NAMES.into());
+    let mut tracked = Tracked::over(facts.clone(), INFO, NAMES.into(), None);
     if host.is_offline() {
-        for path in OF_THE_BUILDER {
+        let keys_at = |path: &[&str]| -> Vec<&str> {
             let all = below(&facts, path).into_iter().flat_map(Map::iter);
             let keys = all.map(|(key, _)| &**key).filter(|key| {
                 (path != INFO || *key == "kernelVersion")
                     && below(supplied, path).is_none_or(|own| own.get(key).is_none())
             });
-            tracked = Tracked::over(tracked, path, keys.collect_small());
+            keys.collect_small()
+        };
+        let paths = (OF_THE_BUILDER.iter())
+            .flat_map(|path| keys_at(path).into_iter().map(|key| joined(path, key)));
+        let severity = severity();
+        let slip = move |path: &str| Some(of_builder(path).with_severity(severity));
+        let misleading = Arc::new(Misleading::new(paths.collect_small(), Box::new(slip)));
+        for path in OF_THE_BUILDER {
+            tracked = Tracked::over(tracked, path, keys_at(path), Some(misleading.clone()));
         }
     } else if facts.get(OFFLINE).is_none() {
-        tracked = Tracked::over(tracked, &[], vec![OFFLINE]);
+        // Most runs never read the fact, so the machine is asked only then.
+        let severity = OnceLock::new();
+        let slip = move |_: &str| {
+            let in_chroot = || Linux::new().is_in_chroot().then(self::severity);
+            (*severity.get_or_init(in_chroot)).map(|severity| unset().with_severity(severity))
+        };
+        let misleading = Misleading::new(vec![OFFLINE.into()], Box::new(slip));
+        tracked = Tracked::over(tracked, &[], vec![OFFLINE], Some(misleading.into()));
     }
     tracked.into()
 }
@@ -52,37 +74,39 @@ fn below<'a>(map: &'a Map, path: &[&str]) -> Option<&'a Map> {
     path.iter().try_fold(map, |map, key| map.get(key)?.as_map())
 }
 
-/// Warns if the manifest of an image has taken the build machine for its target.
-pub(super) fn warn_of_builder(facts: &Value, host: &Linux, warn: &Warn<'_>) {
-    let mut read = facts.as_map().map(Map::keys_read).unwrap_or_default();
-    read.retain(|path| !NAMES.iter().any(|name| path.ends_with(name)));
-    match read[..] {
-        [] => {}
-        [OFFLINE] if !host.is_in_chroot() => {}
-        [OFFLINE] => warn(
-            Lint::ChrootOffline,
-            "the fact offline is not set in a chroot, so commands for a running system reach the \
-             machine around it: for an image, use `ccm apply --not-booted`",
-        ),
-        _ => {
-            let text = format!(
-                "these facts describe the running machine, and not the system that is being \
-                 prepared: {}. If that system is for another machine, set them with --fact or --facts",
-                read.join(", ")
-            );
-            warn(Lint::BuilderFacts, &text);
-        }
+fn joined(path: &[&str], key: &str) -> String {
+    [path, &[key]].concat().join(".")
+}
+
+/// In a repair, the facts of the running machine are the right ones.
+fn severity() -> Severity {
+    if root::is_image() {
+        Severity::FailsResource
+    } else {
+        Severity::Warning
     }
 }
 
-pub(super) fn warn_of_references(environ: &Map, warn: &Warn<'_>) {
-    for name in environ.keys_read() {
-        let text = format!(
-            ".env: {name} refers to another variable, which ccm does not expand: write the whole \
-             value, or put it in single quotes if the $ is meant"
-        );
-        warn(Lint::EnvReference, &text);
-    }
+fn of_builder(path: &str) -> Error {
+    let text = format!(
+        "the fact {path} describes the running machine, and not the system that is being prepared: \
+         if that system is for another machine, set it with --fact or --facts"
+    );
+    Error::invalid(text).named(Lint::BuilderFacts)
+}
+
+fn unset() -> Error {
+    let text = "the fact offline is not set in a chroot, so commands for a running system reach the \
+                machine around it: for an image, use `ccm apply --not-booted`";
+    Error::invalid(text).named(Lint::ChrootOffline)
+}
+
+fn reference(name: &str) -> Error {
+    let text = format!(
+        ".env: {name} refers to another variable, which ccm does not expand: write the whole \
+         value, or put it in single quotes if the $ is meant"
+    );
+    Error::invalid(text).named(Lint::EnvReference)
 }
 
 pub(super) fn warn_of_old_name(facts: &Value, session: &Session, warn: &Warn<'_>) {
@@ -112,6 +136,7 @@ struct Tracked {
     /// The path from this map to the map with the keys.
     path: &'static [&'static str],
     keys: Arc<NameMap<Key>>,
+    misleading: Option<Arc<Misleading>>,
     /// The next map on the path.
     inner: OnceLock<Value>,
     all: OnceLock<Map>,
@@ -125,20 +150,31 @@ struct Key {
 
 impl Tracked {
     /// Tracks `keys` at `path`, besides what `map` tracks already.
-    fn over(map: Map, path: &'static [&'static str], keys: Vec<&str>) -> Map {
+    fn over(
+        map: Map,
+        path: &'static [&'static str],
+        keys: Vec<&str>,
+        misleading: Option<Arc<Misleading>>,
+    ) -> Map {
         let keys = keys.into_iter().map(|key| {
-            let path = [path, &[key]].concat().join(".");
+            let path = joined(path, key);
             let is_read = AtomicBool::default();
             (key.into(), Key { path, is_read })
         });
-        Self::map(map, path, Arc::new(keys.collect()))
+        Self::map(map, path, Arc::new(keys.collect()), misleading)
     }
 
-    fn map(map: Map, path: &'static [&'static str], keys: Arc<NameMap<Key>>) -> Map {
+    fn map(
+        map: Map,
+        path: &'static [&'static str],
+        keys: Arc<NameMap<Key>>,
+        misleading: Option<Arc<Misleading>>,
+    ) -> Map {
         Map::lazy(Arc::new(Self {
             map,
             path,
             keys,
+            misleading,
             inner: OnceLock::new(),
             all: OnceLock::new(),
         }))
@@ -151,12 +187,23 @@ impl LazyMap for Tracked {
             && let Some(tracked) = self.keys.get(key)
         {
             tracked.is_read.store(true, Relaxed);
+            if let Some(misleading) = &self.misleading {
+                misleading.note(&tracked.path);
+            }
         }
         let value = self.map.get(key)?;
         if let ([next, rest @ ..], Value::Map(inner)) = (self.path, value)
             && *next == key
         {
-            let track = || Self::map(inner.clone(), rest, self.keys.clone()).into();
+            let track = || {
+                Self::map(
+                    inner.clone(),
+                    rest,
+                    self.keys.clone(),
+                    self.misleading.clone(),
+                )
+                .into()
+            };
             return Some(self.inner.get_or_init(track));
         }
         Some(value)
@@ -180,6 +227,10 @@ impl LazyMap for Tracked {
         read.map(|key| &*key.path)
             .chain(self.map.keys_read())
             .collect_small()
+    }
+
+    fn misleading(&self) -> Option<Arc<Misleading>> {
+        self.misleading.clone()
     }
 
     fn outline(&self) -> &Map {

@@ -513,9 +513,7 @@ impl<'a> Setup<'a> {
                 self.console.diagnose(Level::Warn, &text, &[]);
             }
         };
-        misleading::warn_of_references(&run.environ, warn);
         misleading::warn_of_old_name(&run.facts, &session, warn);
-        misleading::warn_of_builder(&run.facts, &self.host, warn);
         self.find_unread(&session);
         let reboot = session.take_reboot();
         let summary = session.finish(&self.host);

@@ -47,8 +47,7 @@ impl Setup<'_> {
         lock: Option<RunLock>,
     ) {
         let lock = lock.filter(|_| self.trial.is_none());
-        let reboot =
-            reboot.filter(|_| summary.exit_code(false, None) == 0 && self.undone.is_none());
+        let reboot = reboot.filter(|_| summary.is_applied() && self.undone.is_none());
         self.reboot = reboot.map(|reboot| Due { reboot, lock });
     }
 

@@ -8,7 +8,9 @@ use super::batch::Batch;
 use super::session::warn_of_missed_edits;
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
-use super::{announce, commands, control, ending, pending, reboot, references, select, step, undo};
+use super::{
+    announce, commands, control, ending, pending, reboot, references, select, sshd, step, undo,
+};
 use crate::resource::Planned;
 
 /// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
@@ -86,8 +88,10 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     } else {
         select::warn_of_refreshes(run, stage);
         let will_be_undone = !is_complete && stage.session.stops_at_failure();
+        stage.session.end_late_changes(will_be_undone);
         if !will_be_undone && !stage.session.is_rehearsal {
             stage.session.warn_of_late_changes(stage.observer);
+            sshd::end(is_complete, &mut tally, run, stage);
             ending::review(is_complete, plan.allowed(), stage);
         }
         if run.mode.changes() {
@@ -138,8 +142,8 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     stage.warn_if_unsaved(saved);
     let known = &stage.session.known;
     stage.session.predicted.add(event, known, &*stage.host);
-    stage.session.note_late_change(resource, event);
-    stage.session.note_edit(resource, event, &*stage.host);
+    let edits = stage.session.note_edits(event);
+    stage.session.note_late_change(resource, event, &edits);
     if !event.outcome.skipped || !event.unmet.is_empty() {
         stage.session.watch_wildcards(resource, event.noop);
     }

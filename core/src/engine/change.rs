@@ -1,15 +1,18 @@
 //! Changes one resource, and updates the journal and the pending refreshes accordingly.
 
+use alloc::vec::Vec;
+
 use super::reboot::{Ending, Turn};
-use super::session::Refresh;
-use super::{Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, undo};
+use super::session::{Refresh, find_later_subscribers};
+use super::{
+    Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, sshd, undo,
+};
 use crate::error::{Lint, Result};
 use crate::host::Host;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::system::volatile;
-use crate::resource::{
-    Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents, sshd,
-};
+use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents};
+use crate::value::Text;
 
 /// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
 pub(super) fn make(
@@ -34,6 +37,7 @@ pub(super) fn make(
         is_recorded: false,
         tunnel: mesh::tunnel(resource, &*stage.host),
         changes_contents: false,
+        edits: Vec::new(),
     };
     let step = StepContext {
         occasion: Occasion {
@@ -89,44 +93,16 @@ pub(super) fn make(
     if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
         deltas.explain(causes);
     }
-    if crate::parts::WRITES_FILES && sshd::is_concerned(resource, &known, &*stage.host) {
-        warn_of_sshd(resource, &taken, event, run, stage)?;
+    if crate::parts::WRITES_FILES {
+        sshd::note(resource, &taken, event, run, stage)?;
     }
     Ok(taken)
-}
-
-/// Warns of the settings in the files of `resource` that sshd ignores.
-fn warn_of_sshd(
-    resource: &Ready,
-    taken: &Taken,
-    event: &Event,
-    run: &Run,
-    stage: &mut Stage<'_>,
-) -> Result<()> {
-    let is_pending = run.mode.noop && taken.would.is_some();
-    let (known, host) = (&stage.session.known, &*stage.host);
-    let settings = sshd::overridden(resource, is_pending, known, host);
-    let unread = sshd::unread_drop_in(resource, known, host);
-    if settings.is_empty() && unread.is_none() {
-        return Ok(());
-    }
-    // A later role may remove the line that sshd prefers, or add the `Include`.
-    announce::read_later(run, stage)?;
-    let (known, host, title) = (&stage.session.known, &*stage.host, &event.title());
-    let unread = unread.and_then(|path| sshd::unread_warning(&path, known, host));
-    let allowed = resource.common.allowed;
-    let overridden = settings
-        .iter()
-        .filter_map(|setting| setting.warning(allowed, known, host));
-    for text in overridden.chain(unread) {
-        stage.observer.note(&Note::Warning { title, text: &text });
-    }
-    Ok(())
 }
 
 /// Prepares for a change: inspects the resource's files for the journal, and returns whether its
 /// subscriptions require a refresh.
 fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh> {
+    find_later_subscribers(resource, run, stage)?;
     let refresh = stage.session.refresh(resource, run.mode.noop)?;
     if stage.session.recorder.policy.is_some() {
         let names = undo::record::Names::of(resource, stage.session);
@@ -160,6 +136,8 @@ struct Change<'a> {
     tunnel: Option<Tunnel>,
     /// See [`contents::differ`].
     changes_contents: bool,
+    /// See [`Session::edit_names`].
+    edits: Vec<Text>,
 }
 
 impl Change<'_> {
@@ -179,10 +157,12 @@ impl Listener for Change<'_> {
 
     fn differs(&mut self, deltas: &Deltas) {
         let name = contents::name(self.resource.kind, &self.resource.common);
-        if let Some(name) = name.filter(|_| contents::differ(deltas)) {
-            self.changes_contents = true;
-            let removes = deltas.0.iter().any(|delta| delta.action == "remove");
-            undo::record::add_name(&name, removes, self.session);
+        let name = name.filter(|_| contents::differ(deltas));
+        self.changes_contents = name.is_some();
+        self.edits = self.session.edit_names(self.resource, deltas);
+        let removes = deltas.0.iter().any(|delta| delta.action == "remove");
+        for name in name.iter().chain(&self.edits) {
+            undo::record::add_name(name, removes, self.session);
         }
     }
 
@@ -206,9 +186,13 @@ impl Listener for Change<'_> {
         if let Some(tunnel) = &mut self.tunnel {
             tunnel.save(host);
         }
-        let saved =
-            self.session
-                .before_change(self.resource, self.changes_contents, self.plan, host);
+        let saved = self.session.before_change(
+            self.resource,
+            self.changes_contents,
+            &self.edits,
+            self.plan,
+            host,
+        );
         pending::warn(saved, self.observer);
     }
 

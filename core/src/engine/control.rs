@@ -1,7 +1,7 @@
 //! Evaluates `control`, which says whether a resource is managed on this machine.
 
 use crate::error::{Error, Result};
-use crate::render::{Env, Evaluated, slip_in_condition};
+use crate::render::{Env, Evaluated, Slip, slip_in_condition};
 use crate::resource::property::common::{Common, Condition, Control};
 use crate::resource::{Planned, Ready};
 
@@ -30,6 +30,9 @@ fn allows(control: &Control, env: &Env<'_>) -> Result<bool> {
         && !holds(control.unless.as_ref(), "control.unless", false)?;
     // A condition writes nothing, and may ask whether a file is still locked.
     env.world().slips.excuse_stand_ins(0, &|| true);
+    if !is_managed {
+        env.world().slips.amend(0, &Slip::excuse_input);
+    }
     Ok(is_managed)
 }
 

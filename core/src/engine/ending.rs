@@ -27,6 +27,7 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         .session
         .known
         .end_resource(resource, event.outcome.skipped);
+    stage.session.sshd.report(event, run);
     if event.noop && event.outcome.changed {
         stage.session.known.skip_change();
     }
@@ -106,7 +107,7 @@ fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
     let Unfinished {
         follow_up,
         resource,
-        mut event,
+        event,
         within,
     } = unfinished;
     let result = follow_up.carry_out(&stage.session.known, &mut *stage.host);
@@ -116,12 +117,36 @@ fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
     if event.outcome.failed {
         return stage.observer.note(&Note::Fault(&error));
     }
-    event.fail(error, &resource.common);
+    fail(
+        event,
+        [error].into(),
+        &resource,
+        within.as_deref(),
+        tally,
+        stage,
+    );
+}
+
+/// Reports a resource that has succeeded at its turn again, as failed.
+pub(super) fn fail(
+    mut event: Event,
+    errors: Vec<Error>,
+    resource: &Ready,
+    within: Option<&str>,
+    tally: &mut Tally,
+    stage: &mut Stage<'_>,
+) {
+    let has_changed = event.outcome.changed;
+    for error in errors {
+        event.fail(error, &resource.common);
+    }
     event.hide_secrets(&stage.private());
     (event.reached, event.status) = ("".into(), None);
-    tally.changed = tally.changed.saturating_sub(1);
+    tally.changed = tally.changed.saturating_sub(has_changed.into());
     tally.failed += 1;
-    let saved = stage.session.record_late_failure(&event, &mut *stage.host);
+    let saved = stage
+        .session
+        .record_late_failure(&event, has_changed, &mut *stage.host);
     stage.warn_if_unsaved(saved);
-    stage.show(&event, within.as_deref());
+    stage.show(&event, within);
 }

@@ -66,6 +66,7 @@ mod secrets;
 mod select;
 pub mod session;
 mod slips;
+mod sshd;
 mod step;
 pub mod summary;
 mod together;

@@ -30,6 +30,8 @@ pub struct Summary {
     pub changed: u64,
     /// Resources that failed.
     pub failed: u64,
+    /// Those of the failed resources that were applied, but have no effect.
+    pub ineffective: u64,
     /// Resources that did not run because of their `control` or an unmet requirement.
     pub skipped: u64,
     /// Resources that were in the wanted state.
@@ -116,6 +118,13 @@ impl Summary {
                 failed + if detailed && self.changed > 0 { 2 } else { 0 }
             }
         }
+    }
+
+    /// Whether each resource was applied or skipped on purpose, with or without an effect. There
+    /// is then no reason to undo the run, to repeat it, or to hold back a reboot.
+    #[must_use]
+    pub fn is_applied(&self) -> bool {
+        self.failed == self.ineffective && self.unmet == 0 && self.unsaved == 0
     }
 
     /// The report that `ccm apply` prints.

@@ -78,7 +78,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
                 // any error then.
                 let _ = recorder.before_change(resource, undo, false, &session.private, host);
             }
-            let written = session.before_change(resource, false, plan, host);
+            let written = session.before_change(resource, false, &[], plan, host);
             saved = core::mem::replace(&mut saved, Ok(())).and(written);
         }
     };

@@ -60,6 +60,8 @@ struct Inner {
     needs: &'static [&'static str],
     /// Whether a resource lacks an `ensure` that it must have.
     lacks_ensure: bool,
+    /// See [`Error::temporary_if`].
+    is_temporary: bool,
     /// The message without its advice to give a default.
     brief: Option<String>,
     /// Whether a file could not be decrypted for lack of a key or a program.
@@ -171,6 +173,7 @@ impl Error {
             clashes: &[],
             needs: &[],
             lacks_ensure: false,
+            is_temporary: false,
             brief: None,
             is_locked: false,
             is_bad_content: false,
@@ -390,6 +393,19 @@ impl Error {
     #[must_use]
     pub fn copy(&self) -> Self {
         Self(self.0.clone())
+    }
+
+    /// Notes whether a server was not reached or not ready, so that a later attempt may succeed.
+    #[must_use]
+    pub fn temporary_if(mut self, is_temporary: bool) -> Self {
+        self.0.is_temporary = is_temporary;
+        self
+    }
+
+    /// See [`Error::temporary_if`].
+    #[must_use]
+    pub fn is_temporary(&self) -> bool {
+        self.0.is_temporary
     }
 
     /// The kind of this error.

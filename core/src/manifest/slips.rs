@@ -25,6 +25,7 @@ pub(super) fn begin(
 ) -> Result<Rc<Slips>> {
     let caller = call.map(|call| call.caller.slips.clone());
     let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
+    slips.watch_inputs(inputs.facts, inputs.environ);
     slips.is_strict = document.is_strict();
     slips.origins.given = call.and_then(|call| call.written).cloned();
     slips.origins.external = inputs.external().cloned().unwrap_or_default();
@@ -85,12 +86,13 @@ pub(crate) fn judge(
 /// # Errors
 /// The first fatal slip.
 pub(crate) fn warn(
-    slips: Vec<Slip>,
+    mut slips: Vec<Slip>,
     world: &World,
     site: &Site,
     files: &dyn Files,
     warnings: &mut Vec<Error>,
 ) -> Result<()> {
+    slips.iter_mut().for_each(Slip::excuse_input);
     for slip in judge(slips, world.slips.allowed, world, site, files) {
         if slip.error.is_fatal() {
             return Err(slip.error);
@@ -124,6 +126,7 @@ pub(super) fn world_of_data(source: &Source, facts: &Value, environ: &Map) -> Wo
 /// Prepares to collect the slips of a file of data.
 pub(super) fn of_data(source: &Source, facts: &Value, environ: &Map) -> Rc<Slips> {
     let mut slips = Slips::of(source, "", None);
+    slips.watch_inputs(facts, environ);
     slips.ciphertext = Ciphertext::find(facts, environ).into();
     slips.into()
 }

@@ -7,6 +7,7 @@
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 use core::panic::RefUnwindSafe;
@@ -23,7 +24,7 @@ use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
-use crate::value::{Map, NameSet, Text, Value};
+use crate::value::{Map, Misleading, NameSet, Text, Value};
 
 /// Something that the author may not have meant.
 #[derive(Debug)]
@@ -64,6 +65,17 @@ impl Slip {
             error: self.error.copy(),
             near: self.near.clone(),
             ..*self
+        }
+    }
+
+    /// Lets the read of a misleading fact or variable only warn, since no resource acts on it.
+    pub(crate) fn excuse_input(&mut self) {
+        let lint = self.error.lint();
+        if matches!(
+            lint,
+            Some(Lint::BuilderFacts | Lint::ChrootOffline | Lint::EnvReference)
+        ) {
+            self.ceiling = Severity::Warning;
         }
     }
 
@@ -131,6 +143,8 @@ pub(crate) struct Slips {
     pub(super) numbers: RefCell<Vec<Readable>>,
     /// The flaws in the manifest's data, if it has any.
     pub(super) watch: OnceCell<Watch>,
+    /// The misleading values among the facts and the variables.
+    misleading: Vec<Arc<Misleading>>,
     /// Whether the reads of these values are ignored for now.
     ignores_suspects: Cell<bool>,
 }
@@ -155,6 +169,15 @@ impl Slips {
             manifest: Some((source.clone(), directory.into())),
             caller,
             ..Self::default()
+        }
+    }
+
+    /// Makes slips of all further reads of misleading facts and variables.
+    pub(crate) fn watch_inputs(&mut self, facts: &Value, environ: &Map) {
+        let maps = facts.as_map().into_iter().chain([environ]);
+        for values in maps.filter_map(Map::misleading) {
+            values.take(&drop);
+            self.misleading.push(values);
         }
     }
 
@@ -243,6 +266,14 @@ impl Slips {
     }
 
     fn add_suspects(&self) {
+        for values in &self.misleading {
+            values.take(&|error| {
+                self.add(Slip {
+                    ceiling: Severity::FailsResource,
+                    ..Slip::new(error)
+                });
+            });
+        }
         if let Some(watch) = self.watch.get() {
             watch.take(&|slip| {
                 if !self.ignores_suspects.get() {
@@ -279,6 +310,7 @@ impl Slips {
 
     /// Changes all slips but the first `count`.
     pub(crate) fn amend(&self, count: usize, change: &dyn Fn(&mut Slip)) {
+        self.add_suspects();
         self.current
             .borrow_mut()
             .list

@@ -79,6 +79,11 @@ pub trait LazyMap: Send + Sync + RefUnwindSafe {
         Vec::new()
     }
 
+    /// The values in or below the map whose reads are slips.
+    fn misleading(&self) -> Option<Arc<super::Misleading>> {
+        None
+    }
+
     /// The name of a source of entries that could not be read.
     fn unread_source(&self) -> Option<&str> {
         None
@@ -148,6 +153,16 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => &[],
             Content::Lazy(source) => source.changed_numbers(),
+        }
+    }
+
+    /// See [`LazyMap::misleading`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn misleading(&self) -> Option<Arc<super::Misleading>> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.misleading(),
         }
     }
 

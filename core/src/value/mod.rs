@@ -13,6 +13,8 @@ pub(crate) use lazy::ITEM;
 #[doc(hidden)]
 pub use lazy::{ChangedNumber, LazyMap};
 pub use list::List;
+#[doc(hidden)]
+pub use misleading::Misleading;
 pub use name_map::NameMap;
 #[doc(hidden)]
 pub use name_set::NameSet;
@@ -28,6 +30,7 @@ mod lazy;
 mod list;
 pub mod lookup;
 pub mod merge;
+mod misleading;
 mod name_map;
 mod name_set;
 mod private;

@@ -141,6 +141,11 @@ pub(crate) fn processor() -> Option<&'static str> {
     packages::kernel_arch(&Roots::from_environment())
 }
 
+/// As [`processor`], if ccm itself was built for another one.
+pub(crate) fn foreign_processor() -> Option<&'static str> {
+    processor().filter(|processor| !processor.starts_with(std::env::consts::ARCH))
+}
+
 /// Returns a message about the missing facts if /proc is not mounted. The remaining facts come from
 /// system calls and /etc.
 #[must_use]

@@ -130,6 +130,17 @@ pub fn now() -> Timestamp {
     super::wide::now()
 }
 
+/// The time since the boot of this machine, or of its container if `/proc` tells that.
+#[must_use]
+pub fn time_since_boot() -> Duration {
+    let text = crate::root::outside(|| Ok(std::fs::read_to_string("/proc/uptime").ok()));
+    let seconds = text
+        .ok()
+        .flatten()
+        .and_then(|text| text.split('.').next()?.parse().ok());
+    seconds.map_or_else(uptime, Duration::from_secs)
+}
+
 /// The time since the boot.
 #[allow(
     clippy::disallowed_methods,

@@ -162,8 +162,7 @@ fn is_noexec(path: &std::path::Path) -> bool {
 /// Returns a hint for a foreign-architecture program that is "not found" under `--root`. Without
 /// the `binfmt_misc` flag `F`, the kernel looks for the emulator inside the chroot.
 fn emulator() -> String {
-    let processor = root::is_entered().then(facts::processor).flatten();
-    let foreign = processor.filter(|it| !it.starts_with(std::env::consts::ARCH));
+    let foreign = root::is_entered().then(facts::foreign_processor).flatten();
     foreign.map_or_else(String::new, |processor| {
         format!(
             "the emulator for {processor} is registered without the binfmt_misc flag F (install \

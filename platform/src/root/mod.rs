@@ -108,6 +108,17 @@ pub(crate) fn is_assumed_not_booted() -> bool {
     is_offline() && !is_entered()
 }
 
+/// Whether there is evidence that this system is an image for another machine. Without any, a
+/// rescue system may be repairing the disk of its own machine.
+#[must_use]
+#[doc(hidden)]
+pub fn is_image() -> bool {
+    let is_new = |id: String| matches!(id.trim(), "" | "uninitialized");
+    is_assumed_not_booted()
+        || std::fs::read_to_string("/etc/machine-id").is_ok_and(is_new)
+        || crate::facts::foreign_processor().is_some()
+}
+
 /// The host name that a system which is not running will have.
 pub(crate) fn name_at_boot() -> String {
     let name = ccm_core::resource::hostname::at_boot(&Linux::new());

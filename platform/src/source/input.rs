@@ -179,7 +179,8 @@ impl<'a> Input<'a> {
                 let inner = error.get_ref();
                 match inner.and_then(|inner| inner.downcast_ref::<ccm_core::Error>()) {
                     Some(inner) if is_missing(inner) => inner.kind().clone().into(),
-                    Some(_) => ccm_core::Error::invalid(error.to_string()),
+                    Some(inner) => ccm_core::Error::invalid(error.to_string())
+                        .temporary_if(inner.is_temporary()),
                     None => io_fault("read", &*self.name, error),
                 }
             }

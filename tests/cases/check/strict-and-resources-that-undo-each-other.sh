@@ -1,9 +1,9 @@
 # Two resources of a strict manifest undo each other, by mistake or for a temporary file.
-# Right: the run and the dry run are refused alike, and the advice for a temporary file works.
+# Right: the run and the dry run warn alike, and the advice for a temporary file works.
 . "$LIB/slips.sh"
 echo 'ccm: {resources: [file: [/srv/a: {ensure: present, content: "a\n"}], line: [b: {path: /srv/a, line: b}]]}' >role.yaml
 sed 's/{resources/{strict: true, resources/' role.yaml >m.yaml
-refuses 1 'changes it twice'; refuses 1 'changes it twice' --noop m.yaml
+warns 'changes it twice'; warns 'changes it twice' --noop m.yaml
 echo 'ccm: {strict: true, resources: [apply: [role.yaml: {noop: true}]]}' >m.yaml
 applies; applies --noop m.yaml
 
@@ -13,7 +13,7 @@ manifest <<'END'
 - file: [/srv/policy: {ensure: absent}]
 END
 echo '  strict: true' >>m.yaml
-ends 1 ccm check m.yaml
+ends 0 ccm check m.yaml
 advice="control: {if: \"fileExists('/srv/policy')\"}"
 tr -s ' \n' ' ' <out.txt | grep -qF -- "$advice" || fail "no advice in: $(cat out.txt)"
 sed -i "s|absent}|absent, $advice}|" m.yaml

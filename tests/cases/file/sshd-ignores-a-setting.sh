@@ -1,8 +1,10 @@
 # Passwords are switched off in a drop-in or block, but sshd reads the drop-in of cloud-init first.
-# Right: each run warns and names the line that wins, whichever type has written the setting.
+# Right: a dry run warns, and each run fails. They name the line that wins, whichever type has written the setting.
 # Tier: slow
 . "$LIB/sshd-files.sh"
-loses() { site "$@"; warnings 1 "from $cloud:1:"; uses "$yes"; }
+# fails PLACE: two runs fail, and name that place.
+fails() { refuses 4 "from $1:"; refuses 4 "from $1:"; uses "$yes"; }
+loses() { site "$@"; warns "from $cloud:1:" --noop m.yaml; fails $cloud:1; }
 own=$main.d/99-hardening.conf
 mkdir -p tree/ssh/sshd_config.d; echo "$no" >"tree${own#/etc}"
 
@@ -21,8 +23,8 @@ loses "$(writes $own "$no")" "file: [$cloud: {ensure: present, mode: '0600'}]"
 loses "$(writes $own "$no")" "$(writes $cloud '# seed' 'replace: false')"
 loses "$(writes $own "$no")" "file: [$cloud: {ensure: absent, control: {if: 'false'}}]"
 
-site "link: [$own: {ensure: present, target: $PWD/tree${own#/etc}}]"; warns "from $cloud:1:"; uses "$yes"
-site "$(writes $main "$yes\n$no")"; warnings 1 "from $main:1:"; uses "$yes"
+site "link: [$own: {ensure: present, target: $PWD/tree${own#/etc}}]"; fails $cloud:1
+site "$(writes $main "$yes\n$no")"; warns "from $main:1:" --noop m.yaml; fails $main:1
 
 # sshd does not read the drop-in at all.
 site "$(writes $main.d/00-own "$no")"; warnings 1 'sshd does not read'; uses "$yes"

@@ -1,5 +1,5 @@
 # A `line` sets a keyword of sshd that an earlier line or an included file has set too.
-# Right: each run names the earlier line exactly if `sshd -T` shows that it wins, and no exit code changes.
+# Right: each run names the earlier line exactly if `sshd -T` shows that it wins. A real run then fails.
 # Tier: slow
 . "$LIB/slips.sh"
 need sshd ssh-keygen
@@ -14,7 +14,10 @@ uses() { sshd -T -C user=git,host=a,addr=127.0.0.1 | grep -qx "$1" || fail "sshd
 loses() { names "$1" --noop; names "$1"; uses "$2"; names "$1"; }
 # wins SETTING: these runs are silent, and sshd uses that setting.
 wins() { for flag in --noop --diff --diff; do applies $flag m.yaml; lacks level=WARN; done; uses "$1"; }
-names() { applies "${@:2}" m.yaml; [ "$(grep level=WARN out.txt | grep -cF "from $1:")" = 1 ] || fail "not one warning with '$1': $(head -n 3 out.txt)"; }
+names() {
+    if [ $# = 2 ]; then applies --noop m.yaml; else ends 4 ccm apply m.yaml; fi
+    grep -qF "from $1:" out.txt || fail "'$1' is not named: $(head -n 3 out.txt)"
+}
 no='PasswordAuthentication no' yes='PasswordAuthentication yes'
 
 site "$(set_line "$no")"

@@ -7,7 +7,8 @@ echo 'data: {codes: {0042: a}}' >more.yaml
 manifest role.yaml <<<'- file: [/srv/list: {content: a, control: {unless: Data.maintenance}}]'; echo 'data: {port: 1}' >>role.yaml
 site() {
     manifest <<END
-- file: [/srv/out: {content: "{{ Environ.URL }} {{ Facts.host.info.hostname }} {{ lookup('facts.memory.virtual.total', 0) }}"}]
+- file: [/srv/out: {content: "{{ Facts.host.info.hostname }} {{ lookup('facts.memory.virtual.total', 0) }}"}]
+- file: [/srv/skipped: {content: x, control: {if: Environ.URL == "none"}}]
 - hostname: [box$RANDOM: {}]
 - apply: [role.yaml: {allow_warnings: [$2]}]
 END

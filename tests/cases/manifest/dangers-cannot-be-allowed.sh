@@ -1,5 +1,5 @@
 # A manifest allows every name. It removes the last key of an account, sets a password that stays locked, sets a way to log in that sshd ignores, and is packed with a clear secret.
-# Right: each warning of a lock-out or a leak still appears, without a name.
+# Right: each warning or error of a lock-out or a leak still appears, without a name.
 . "$LIB/slips.sh"
 need ssh-keygen
 mkdir site
@@ -15,7 +15,7 @@ install -D /dev/stdin /etc/ssh/sshd_config.d/10-old.conf <<<$'PubkeyAuthenticati
 for own in 'file: [/etc/ssh/sshd_config.d/90.conf: {content: "@"}]' 'line: [/etc/ssh/sshd_config: {line: "@"}]'; do
     site <<<"- ${own/@/MaxAuthTries 3}"; applies site; unwarned
     for keyword in PubkeyAuthentication PermitRootLogin; do
-        site <<<"- ${own/@/$keyword yes}"; applies site; warned 'sshd ignores'; unnamed
+        site <<<"- ${own/@/$keyword yes}"; ends 4 ccm apply site; grep -q 'sshd ignores' out.txt || fail 'sshd is not named'; lacks sshd-first-value
     done
 done
 quietly ccm bundle keygen -s sign.key -p sign.pub

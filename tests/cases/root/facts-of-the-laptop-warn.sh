@@ -10,5 +10,5 @@ grep -q -- --fact out.txt || fail "no warning, and the card has: $(cat card/etc/
 manifest <<<'- file: [/etc/b: {content: "{{ Facts.network.default_ipv4 }} {{ lookup(`facts.memory.virtual.total`) }} {{ len(Facts.cpu.info) }}"}]'
 echo 'network: {default_ipv4: 192.0.2.7}' >board.yaml
 applies --root card --facts board.yaml m.yaml
-has_text <(grep -o 'prepared: .*\. If' out.txt) 'prepared: memory.virtual, cpu.info. If'
+has_text <(grep -o 'the fact [a-z._]* describes' out.txt | cut -d' ' -f3 | sort | xargs) 'cpu.info memory.virtual'
 allows '[builder-facts]'; applies --root card m.yaml; unwarned

@@ -5,6 +5,7 @@ printf '%s\n' 'groups: [web]' 'cpu: {info: [{modelName: Cortex-A8}]}' 'network: 
 manifest <<'END'
 - file:
     - /etc/a:
+        allow_warnings: [builder-facts]
         content: "{{ len(Facts.cpu.info) == 1 }} {{ join(Facts.groups, ' ') }} {{ Facts.network.default_ipv4 }} {{ Facts.network.interfaces[0].name }}"
 END
 applies --root card --facts board.yaml m.yaml; has_text card/etc/a 'true base web 192.0.2.7 lo'

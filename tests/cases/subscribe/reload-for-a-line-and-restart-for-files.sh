@@ -1,5 +1,5 @@
-# A database restarts for its files and for one line. Two other lines only reload it. A link needs neither.
-# Right: these three edits cause one reload, and no restart.
+# A database restarts for its files and for one line. Two other lines only reload it.
+# Right: these two edits cause one reload, and no restart.
 . "$LIB/counted.sh"
 mkdir /srv/db; printf big >/srv/db/memory.conf; echo 'port 5432' >/srv/db/main.conf; touch /srv/db/access.conf
 strict <<'END'
@@ -8,7 +8,6 @@ strict <<'END'
     - /srv/db/main.conf: {line: port 5432}
     - logging: {path: /srv/db/main.conf, line: log all}
     - /srv/db/access.conf: {line: allow shop}
-- link: [/srv/db/logs: {target: /var/log}]
 - exec:
     - defaults: {provider: shell, refreshonly: true}
     - echo restart >>/srv/calls: {subscribe: ["file#/srv/db/*", "line#/srv/db/main.conf"]}

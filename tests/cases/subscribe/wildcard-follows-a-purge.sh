@@ -42,9 +42,9 @@ for expected in new ''; do
     served "$expected"
 done
 
-# Of a scaffold, only the purge counts.
+# The purge and the files of a scaffold count too.
 scaffold='scaffold: [/srv/sites: {ensure: present, source: base, purge: true}]'
 site "$scaffold" "$(entries 'blog, staging')" "$reload"; applies; served 'blog new staging'
 site "$scaffold" "$(entries blog)" "$reload"; applies; served 'blog new'; stable
-echo newer >base/default.conf; applies; served ''
+echo newer >base/default.conf; applies; served 'blog newer'
 printf -- '- %s\n' "$scaffold" "$reload" | manifest; warns 'matches no earlier resource'

@@ -3,6 +3,7 @@
 mod checks;
 mod keys;
 mod names;
+mod order;
 mod read_values;
 mod site;
 mod text;

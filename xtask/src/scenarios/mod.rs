@@ -174,6 +174,7 @@ fn all(flags: Flags, known: &BTreeSet<String>) -> Result<Tally> {
     if !left_out::can_run("all scenarios", &[isolation::NEED]) {
         return Ok(tally);
     }
+    std::process::Command::new(shell::root().join("tests/support/after-boot")).status()?;
     let (lines, scenarios): (Vec<String>, Vec<Scenario>) = scenarios.into_iter().unzip();
     // Nothing can be installed during the isolation.
     for scenario in &scenarios {

@@ -179,6 +179,7 @@ impl Service<'_> {
     }
 
     fn applied(&mut self, manifest: usize, reason: Reason, began: Instant, report: Report) {
+        let has_grave_failure = report.grave_failure().is_some();
         let applied = &mut self.manifests[manifest];
         applied.view.tried = applied.trying.take();
         let is_requested = std::mem::take(&mut applied.is_awaited);
@@ -241,9 +242,10 @@ impl Service<'_> {
         pairs.extend(self.config.noop.then(|| ("noop", "true".to_owned())));
         pairs.push(("duration", shown(time)));
         self.console.diagnose(level, text, &pairs);
-        if view.error.is_some() || !view.failures.is_empty() {
+        if view.error.is_some() || has_grave_failure {
             self.agent.run_failed(manifest, self.began.elapsed());
-        } else if view.undone.is_none()
+        } else if view.failures.is_empty()
+            && view.undone.is_none()
             && view.refusal().is_none()
             && !view.awaits_server
             && view.awaits_reboot.is_none()

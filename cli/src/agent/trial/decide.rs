@@ -112,7 +112,7 @@ impl Trial<'_> {
     /// failure refuses the revision even if nothing was changed.
     pub(super) fn decide(&self, report: Report, undoes_failures: bool) -> Result<Report> {
         let setup = &self.worker.setup;
-        let failure = report.failures.first().and_then(Value::as_text);
+        let failure = report.grave_failure().and_then(Value::as_text);
         let mut run = FirstRun::default();
         (run.waiting, run.undone) = (setup.trial, setup.undone);
         run.failure = failure.filter(|_| undoes_failures);

@@ -257,7 +257,7 @@ impl Setup<'_> {
         panic::panic_for_tests("run");
         let mut ended = EndedRun::default();
         ended.has_changed = record.as_ref().is_some_and(|it| !it.is_empty());
-        ended.has_failed = summary.exit_code(false, stop) != 0;
+        ended.has_failed = !summary.is_applied() || stop.is_some();
         ended.is_stopped = stop.is_some();
         ended.was_overdue = writer.as_ref().is_some_and(|it| it.was_overdue());
         ended.has_watcher = time.is_some() && Watcher::runs();

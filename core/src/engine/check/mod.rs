@@ -21,7 +21,7 @@ use super::child::{self, Load};
 use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
 use super::{Loaded, Run, Session, each, health, limit, register, slips};
-use crate::error::{Allowed, Error, Result, Severity};
+use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, allowed, message};
 use crate::render::{Env, Evaluated, Known, Permission, Target, World, has_expression};
@@ -600,7 +600,8 @@ impl<'a> Walk<'a> {
             }
         };
         if let Some(conflict) = found.first() {
-            let error = Error::invalid(self.conflicts.message(conflict));
+            let error =
+                Error::invalid(self.conflicts.message(conflict)).named(Lint::ResourceConflict);
             self.blame(resource, error.into());
         }
     }

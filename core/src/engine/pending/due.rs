@@ -41,6 +41,13 @@ impl Due {
         }
     }
 
+    /// As [`Due::closed`], for a change in an unknown manifest.
+    pub(super) fn anywhere() -> Self {
+        let mut due = Self::closed();
+        due.origins.insert(ANYWHERE.into());
+        due
+    }
+
     /// Whether the record was written by ccm 0.3.0 or earlier, which did not store the child
     /// manifest that a name belongs to.
     pub(super) fn is_old(&self) -> bool {

@@ -18,10 +18,11 @@
 //! have since been removed from the manifest, such as an entry of `each`.
 //!
 //! Several resources can have one name. If one of them changes after a subscriber has run,
-//! the refresh is due in the next run.
+//! the refresh is due in the next run. So it is after a change that `late` is told of.
 
 mod due;
 mod follow;
+mod late;
 mod numbered;
 mod redaction;
 mod route;
@@ -48,7 +49,7 @@ use super::{Event, Note, Observer, Plan, Run, wildcard};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Files, Host};
-use crate::resource::{Common, Identity, Planned, Ready, Reference, Type, contents};
+use crate::resource::{Common, Identity, Planned, Ready, Reference, Type, contents, edits};
 use crate::roster::aliases_of;
 use crate::text::secret::{Secrets, hide_user_info};
 use crate::value::{NameMap, NameSet, Text};
@@ -74,6 +75,8 @@ pub(super) struct Pending {
     index: Index,
     /// The subscribers that a record of `left` names as owed, and that were not refreshed since.
     owed: BTreeSet<Text>,
+    /// The subscribers that ran before a change that they would have followed, by its name.
+    late: NameMap<BTreeSet<Text>>,
     /// The changes that other top-level manifests have left pending. They apply to subscribers
     /// anywhere in this run.
     others: NameMap<Changes>,
@@ -344,7 +347,7 @@ impl Pending {
             self.wildcards += 1;
             return;
         }
-        for to in &resource.common.subscribe {
+        for to in &*edits::subscriptions(&resource.common, resource.reboots()) {
             self.by_name.or_default(&name(to)).push(at);
         }
     }
@@ -402,7 +405,7 @@ impl Pending {
         for subscriber in self.subscribers.iter().filter(|it| it.served_as.is_some()) {
             for (name, Followed { scope, .. }) in subscriber.followed.iter() {
                 let change = self.change(&scoped(&scope.route, name));
-                if change.is_some_and(|change| !subscriber.has_handled(change)) {
+                if change.is_some_and(|change| !subscriber.has_handled(name, change)) {
                     late.insert(subscriber.name.clone(), name.clone());
                 }
             }
@@ -411,7 +414,7 @@ impl Pending {
     }
 
     /// Remembers that a resource is about to change. Saves that to disk if the resource has
-    /// subscribers. `number(name, depth)` returns the position of `name` in the history of the
+    /// subscribers. `edits` are its further names. `number(name, depth)` returns the position of `name` in the history of the
     /// manifest at `depth`.
     ///
     /// # Errors
@@ -420,6 +423,7 @@ impl Pending {
         &mut self,
         resource: &Ready,
         changes_contents: bool,
+        edits: &[Text],
         plan: &Plan,
         number: &dyn Fn(&str, usize) -> Option<usize>,
         files: &mut dyn Files,
@@ -429,6 +433,7 @@ impl Pending {
         }
         let mut own = names(resource.kind, &resource.common);
         own.retain(|name| changes_contents || !contents::is_name(name));
+        own.extend_from_slice(edits);
         self.latest.clear();
         let mut changing = self.change_twins(resource, changes_contents);
         for origin in (0..self.open.len()).rev() {

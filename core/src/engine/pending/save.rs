@@ -130,11 +130,13 @@ impl Pending {
     ) -> Result<()> {
         if self.changed.iter().all(|(_, change)| change.is_none())
             && self.store.written().is_empty()
+            && self.late.is_empty()
         {
             return Ok(());
         }
         self.save_others(files)?;
         let names = self.left.keys().chain(self.keys_by_name.keys());
+        let names = names.chain(self.late.keys());
         let records = self.records(&names.cloned().collect_small(), may_exist);
         self.store.write(&self.manifest, &records, files)
     }
@@ -150,7 +152,8 @@ impl Pending {
     fn records(&self, names: &BTreeSet<Text>, may_exist: &dyn Fn(&str) -> bool) -> Changes {
         let mut rest = Changes::default();
         for name in names {
-            let Some(mut due) = self.merged(name) else {
+            let late = self.late.get(name);
+            let Some(mut due) = self.merged(name).or_else(|| late.map(|_| Due::anywhere())) else {
                 continue;
             };
             // Keep the change after a child manifest failed, since the resource may be in the part
@@ -165,6 +168,7 @@ impl Pending {
                 (false, true) => due = self.rest(name, due),
                 (false, false) => due.only = Some(BTreeSet::new()),
             }
+            due.owed.extend(late.into_iter().flatten().cloned());
             if due.is_open() {
                 rest.insert(name.clone(), due);
             }
@@ -206,7 +210,7 @@ impl Pending {
             // the resource moved into this scope.
             let is_concerned =
                 followed.is_none_or(|it| self.index.has(&it.scope, name)) || change.is_some();
-            let is_handled = change.is_some_and(|change| subscriber.has_handled(change));
+            let is_handled = change.is_some_and(|change| subscriber.has_handled(name, change));
             if is_concerned && !is_handled && subscriber.is_in(&due, scope) {
                 // A subscriber that the run has not reached may mean another resource of this name.
                 let in_own_manifest = scoped(&subscriber.application.route, name);

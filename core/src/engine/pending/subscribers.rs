@@ -15,7 +15,7 @@ use super::due::{Due, scoped};
 use super::redaction::Redacted;
 use super::route::Application;
 use crate::collect::CollectSmall;
-use crate::resource::Planned;
+use crate::resource::{Planned, edits};
 use crate::text::secret::Secrets;
 use crate::value::{NameMap, NameSet, Text};
 
@@ -139,11 +139,12 @@ impl Subscriber {
         route.into_iter().chain(name).cloned()
     }
 
-    /// Whether this subscriber has run, and it or an equal subscriber has handled `change`.
-    pub(super) fn has_handled(&self, change: &Change) -> bool {
+    /// Whether this subscriber has run, and it or an equal subscriber has handled the `change` to
+    /// `name`. An edit after the subscriber is left to [`super::late`].
+    pub(super) fn has_handled(&self, name: &str, change: &Change) -> bool {
         self.served_as
             .as_ref()
-            .is_some_and(|effect| change.effects.contains(effect))
+            .is_some_and(|effect| change.effects.contains(effect) || edits::is_name(name))
     }
 
     /// Whether this subscriber still needs a refresh according to `due`.

@@ -147,7 +147,7 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
         if !common.subscribe.is_empty() {
             let subscriber = Subscriber {
                 resource: resource.clone(),
-                is_triggered: stage.session.is_triggered(common),
+                is_triggered: stage.session.is_triggered(resource),
                 is_dry: run.mode.noop,
             };
             stage.session.selection.subscribers.push(subscriber);

@@ -14,10 +14,10 @@ use crate::engine::pending::Resolved;
 use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
-use crate::resource::{Identity, Planned, Ready, Reference, contents};
+use crate::resource::{Identity, Planned, Ready, Reference, contents, edits};
 use crate::roster::aliases_of;
 use crate::text::secret::hide_credentials;
-use crate::value::NameSet;
+use crate::value::{NameSet, Text};
 
 /// Whether a resource must be refreshed because of its subscriptions.
 #[derive(PartialEq, Eq)]
@@ -102,8 +102,11 @@ impl Session {
             let due = due.iter().filter(|name| !history.notable.contains(name));
             let names = wildcard::matching(&history.notable, pattern).chain(due);
             let names = names.filter(|name| pattern.ends_with("/*") || !contents::is_name(name));
+            // An edit is in the history only in the run that makes it.
+            let is_edit = edits::is_name(pattern);
+            let names = names.filter(|name| edits::is_name(name) == is_edit);
             let found = names.filter_map(|name| Reference::parse(name.clone()));
-            named.extend_small(found.filter(|found| history.get(found).is_some()));
+            named.extend_small(found.filter(|found| is_edit || history.get(found).is_some()));
         }
         named.into()
     }
@@ -111,7 +114,7 @@ impl Session {
     /// Resolves the subscriptions of a resource before it runs, and records them in `pending`.
     pub(in crate::engine) fn begin_step(&mut self, resource: &Planned, index: usize) {
         self.index = index;
-        for written in &resource.common.subscribe {
+        for written in &*edits::subscriptions(&resource.common, resource.reboots()) {
             let depth = self.depth_of(written.as_str());
             let count = self.history_at(depth).len();
             let mut named = self.named(core::slice::from_ref(written));
@@ -214,22 +217,23 @@ impl Session {
         subscriber: &Ready,
         is_dry: bool,
     ) -> Vec<(Reference, &History, Option<EventId>)> {
-        let written = &subscriber.common.subscribe;
-        if written.is_empty() {
+        if subscriber.common.subscribe.is_empty() {
             return Vec::new();
         }
         let saved = self.keeps_events() || self.is_rehearsal;
         let saved = saved.then(|| Identity::of_saved_subscriber(subscriber));
         let identities = [Some(Identity::of(subscriber).subscriber), saved];
         let mut followed = Vec::new();
-        for to in written {
+        for to in &*edits::subscriptions(&subscriber.common, subscriber.reboots()) {
+            let written = Reference::parse(edits::as_written(to.as_str()));
+            let written = written.as_ref().unwrap_or(to);
             let turn = |(identity, is_dry)| {
-                self.history_of(to).last_step(&Subscription {
+                self.history_of(written).last_step(&Subscription {
                     kind: subscriber.kind.name,
                     name: &subscriber.common.name,
                     identity,
                     is_dry,
-                    to: to.as_str(),
+                    to: written.as_str(),
                 })
             };
             // Find the subscriber's latest event for this subscription. A dry run also considers
@@ -241,7 +245,12 @@ impl Session {
             let named = self.named(core::slice::from_ref(to));
             // The matches of a wildcard count only where the wildcard is resolved.
             let history = self.history_of(to);
-            followed.extend(named.iter().map(|it| (it.clone(), history, latest)));
+            let counts = |name: &&Reference| {
+                !edits::is_name(name.as_str())
+                    || (history.get(name).is_some() && !self.has_own_subscribers(name.as_str()))
+            };
+            let named = named.iter().filter(counts);
+            followed.extend(named.map(|name| (name.clone(), history, latest)));
         }
         followed
     }
@@ -267,7 +276,7 @@ impl Session {
             if let Some(change) = past.and_then(|past| past.change_since(*turn))
                 && events.insert(format!("{change}").into())
             {
-                causes.push(hide_credentials(reference.as_str()).into_owned());
+                causes.push(hide_credentials(edits::as_written(reference.as_str())).into_owned());
             }
         }
         Ok(if changed {
@@ -289,6 +298,7 @@ impl Session {
         &mut self,
         resource: &Ready,
         changes_contents: bool,
+        edits: &[Text],
         plan: &Plan,
         host: &mut dyn Host,
     ) -> Result<()> {
@@ -300,8 +310,9 @@ impl Session {
                     .index,
             )
         };
-        self.pending
-            .before_change(resource, changes_contents, plan, &number, host)
+        let pending = &mut self.pending;
+        pending.before_change(resource, changes_contents, edits, plan, &number, host)?;
+        self.save_late_change(resource, edits, host)
     }
 
     /// Saves the pending refreshes at the end of a run.
@@ -313,7 +324,8 @@ impl Session {
         is_complete: bool,
         files: &mut dyn Files,
     ) -> Result<()> {
-        let may_exist = |name: &str| !is_complete || self.history.named(name).is_some();
+        let may_exist =
+            |name: &str| !is_complete || edits::is_name(name) || self.history.named(name).is_some();
         self.pending.save(&may_exist, files)
     }
 

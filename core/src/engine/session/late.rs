@@ -1,8 +1,9 @@
 //! Finds the changes that a wildcard in `subscribe` matches, but that come after its subscriber.
 //!
-//! A wildcard means only earlier resources, so no run does that refresh. The warning comes at the
-//! end of the run, since a later subscriber may still handle the change. `pending` deals with a
-//! late change to a name that the subscriber has already seen.
+//! A wildcard means only earlier resources, and so does a subscription to the edits of a path. The
+//! next run does such a refresh, unless it is a reboot. That is decided at the end of the run, since
+//! a later subscriber may still handle the change. `pending` deals with a late change to a name
+//! that the subscriber has already seen.
 
 use alloc::format;
 use alloc::string::String;
@@ -13,16 +14,19 @@ use super::Session;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Observer, wildcard};
-use crate::error::Lint;
-use crate::resource::{Planned, Reference, contents};
+use crate::error::{Lint, Result};
+use crate::host::Files;
+use crate::resource::{Common, Planned, Ready, Reference, Type, contents, edits};
 use crate::roster::aliases_of;
-use crate::value::{NameMap, NameSet};
+use crate::value::{NameMap, NameSet, Text};
 
 /// The wildcards of a run so far, and the changes that they have missed. Names are qualified by
 /// their manifest, with [`Session::journal_name`].
 #[derive(Debug, Default)]
 pub(super) struct LateChanges {
     subscribers: Vec<Planned>,
+    /// For each subscriber, whether its refresh was saved ahead of a change.
+    saved: Vec<bool>,
     /// The wildcards, by the text before their first `*`.
     wildcards: NameMap<Vec<Wildcard>>,
     /// The lengths of the keys of `wildcards`, each once.
@@ -47,6 +51,7 @@ struct Wildcard {
 struct Change {
     event: EventId,
     resource: Planned,
+    is_dry: bool,
     /// Indices into `subscribers`.
     missed_by: Vec<usize>,
 }
@@ -56,8 +61,9 @@ impl Session {
     /// came before", and is left out.
     pub(in crate::engine) fn watch_wildcards(&mut self, resource: &Planned, is_dry: bool) {
         let (subscriber, mut has_any) = (self.late.subscribers.len(), false);
-        for pattern in &resource.common.subscribe {
-            if pattern.name() == "*" || !self.is_wildcard(pattern) {
+        for pattern in &*edits::subscriptions(&resource.common, resource.reboots()) {
+            let is_edit = edits::is_name(pattern.as_str());
+            if pattern.name() == "*" || !(is_edit || self.is_wildcard(pattern)) {
                 continue;
             }
             let depth = self.depth_of(pattern.as_str());
@@ -74,17 +80,62 @@ impl Session {
         }
         if has_any {
             self.late.subscribers.push(resource.clone());
+            self.late.saved.push(false);
         }
     }
 
-    /// Compares a resource with the earlier wildcards, after its event was recorded.
-    pub(in crate::engine) fn note_late_change(&mut self, resource: &Planned, event: &Event) {
+    /// Saves the refreshes that a coming change may leave, in case the run does not reach its end.
+    ///
+    /// # Errors
+    /// When the pending refreshes cannot be written.
+    pub(super) fn save_late_change(
+        &mut self,
+        resource: &Ready,
+        edits: &[Text],
+        files: &mut dyn Files,
+    ) -> Result<()> {
+        if self.late.subscribers.is_empty() {
+            return Ok(());
+        }
+        let (common, mut missed_by) = (&resource.common, Vec::new());
+        let names = all_names(resource.kind, common, edits);
+        for depth in 0..=self.depth() {
+            for name in &names {
+                let past = self.history_at(depth).named(name);
+                let index = past.map_or(usize::MAX, |past| past.index);
+                for wildcard in self.late.candidates(&self.journal_name(name, depth)) {
+                    if !wildcard.is_dry && wildcard.misses(name, index) {
+                        add_once(&mut missed_by, wildcard.subscriber);
+                    }
+                }
+            }
+        }
+        let mut has_any = false;
+        for at in missed_by {
+            let subscriber = &self.late.subscribers[at];
+            if !self.late.saved[at] && is_caught_up(subscriber) && !depends_on(common, subscriber) {
+                self.pending.add_late(subscriber, &resource.id());
+                (self.late.saved[at], has_any) = (true, true);
+            }
+        }
+        if has_any {
+            self.pending.save_late(files)?;
+        }
+        Ok(())
+    }
+
+    /// Compares a resource with the earlier wildcards, after its event was recorded. `edits` are
+    /// its further names.
+    pub(in crate::engine) fn note_late_change(
+        &mut self,
+        resource: &Planned,
+        event: &Event,
+        edits: &[Text],
+    ) {
         if !event.outcome.changed || self.late.subscribers.is_empty() {
             return;
         }
-        let mut names: Vec<String> = names(resource).collect_small();
-        let contents = contents::name(resource.kind, &resource.common);
-        names.extend_small(contents.as_deref().map(String::from));
+        let names = all_names(resource.kind, &resource.common, edits);
         let (mut missed_by, mut keys) = (Vec::new(), Vec::new());
         for depth in 0..=self.depth() {
             for name in &names {
@@ -101,7 +152,7 @@ impl Session {
             }
         }
         let late = &mut self.late;
-        let is_unordered = |at: &usize| !depends_on(resource, &late.subscribers[*at]);
+        let is_unordered = |at: &usize| !depends_on(&resource.common, &late.subscribers[*at]);
         missed_by.retain(is_unordered);
         // An `apply` gets its id before its children, and stands for their changes too.
         let newest_first = late.changes.iter().rev();
@@ -114,6 +165,7 @@ impl Session {
             late.changes.push(Change {
                 event: event.id,
                 resource: resource.clone(),
+                is_dry: event.noop,
                 missed_by,
             });
         }
@@ -132,6 +184,26 @@ impl Session {
             let ranges = self.late.by_name.get_mut(&key).map(core::mem::take);
             for at in ranges.unwrap_or_default().into_iter().flatten() {
                 self.late.changes[at].missed_by.clear();
+            }
+        }
+    }
+
+    /// Leaves a pending refresh for each subscriber that has missed a change, unless the changes
+    /// `are_undone`.
+    pub(in crate::engine) fn end_late_changes(&mut self, are_undone: bool) {
+        self.pending.clear_late();
+        let late = &self.late;
+        let mut is_left: Vec<bool> = late.subscribers.iter().map(|_| false).collect_small();
+        for change in late
+            .changes
+            .iter()
+            .filter(|change| !change.is_dry && !are_undone)
+        {
+            for at in &change.missed_by {
+                let subscriber = &late.subscribers[*at];
+                if is_caught_up(subscriber) && !core::mem::replace(&mut is_left[*at], true) {
+                    self.pending.add_late(subscriber, &change.resource.id());
+                }
             }
         }
     }
@@ -166,10 +238,14 @@ impl Session {
                 list += &format!(" and {} more", resources.len() - LISTED);
             }
             let title = &title_of(subscriber);
+            let remedy = if subscriber.reboots() {
+                ": move the subscriber down, and reboot once yourself"
+            } else {
+                ": the next run does the refresh. Move the subscriber down"
+            };
             let text = &format!(
-                "{title} is not refreshed for {list}, since a wildcard follows only earlier \
-                 resources: move the subscriber down, and refresh it once yourself. If the order \
-                 is meant, `require` the subscriber"
+                "{title} is not refreshed for {list}, since a subscriber follows only earlier \
+                 resources{remedy}. If the order is meant, `require` the subscriber"
             );
             if let Some(text) = &subscriber.common.allowed.warning(Lint::LateChange, text)
                 && given.insert(text.as_str().into())
@@ -194,7 +270,8 @@ impl Wildcard {
     /// that name had come earlier.
     fn misses(&self, name: &str, index: usize) -> bool {
         let pattern = self.pattern.as_str();
-        index >= self.count
+        (index >= self.count || edits::is_name(name))
+            && edits::is_name(name) == edits::is_name(pattern)
             && (pattern.ends_with("/*") || !contents::is_name(name))
             && wildcard::matches(pattern, name)
     }
@@ -207,17 +284,35 @@ fn add_once(numbers: &mut Vec<usize>, number: usize) {
 }
 
 /// The `type#name` and each `type#alias` of a resource.
-fn names(resource: &Planned) -> impl Iterator<Item = String> {
-    let common = &resource.common;
+fn names<'a>(kind: &'a Type, common: &'a Common) -> impl Iterator<Item = String> + 'a {
     let all = aliases_of(common.alias.as_deref()).chain([&*common.name]);
-    all.map(|name| [resource.kind.name, "#", name].concat())
+    all.map(|name| [kind.name, "#", name].concat())
 }
 
-/// Whether `resource` requires `other` or subscribes to it, and so must come after it.
-fn depends_on(resource: &Planned, other: &Planned) -> bool {
-    let common = &resource.common;
+/// As [`names`], with the further names of a change.
+fn all_names(kind: &Type, common: &Common, edits: &[Text]) -> Vec<String> {
+    let mut all: Vec<String> = names(kind, common).collect_small();
+    let contents = contents::name(kind, common);
+    all.extend_small(
+        contents
+            .iter()
+            .chain(edits)
+            .map(|name| String::from(&**name)),
+    );
+    all
+}
+
+/// Whether the next run does a refresh that this subscriber has missed.
+fn is_caught_up(subscriber: &Planned) -> bool {
+    !subscriber.reboots() && !subscriber.common.allowed.has(Lint::LateChange)
+}
+
+/// Whether a resource requires `other` or subscribes to it, and so must come after it.
+fn depends_on(common: &Common, other: &Planned) -> bool {
     let mut references = common.require.iter().chain(&common.subscribe);
-    references.any(|to| names(other).any(|name| wildcard::matches(to.as_str(), &name)))
+    references.any(|to| {
+        names(other.kind, &other.common).any(|name| wildcard::matches(to.as_str(), &name))
+    })
 }
 
 /// The maximum number of wildcards with the same start that a change is compared with.

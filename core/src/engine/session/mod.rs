@@ -42,7 +42,7 @@ use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{NameSet, Value};
 
-pub(super) use edits::warn_of_missed_edits;
+pub(super) use edits::{find_later_subscribers, warn_of_missed_edits};
 pub(super) use follow::Refresh;
 pub(super) use scope::Names;
 
@@ -77,6 +77,7 @@ pub struct Session {
     pub(super) reboot_options: Option<reboot::Options>,
     late: late::LateChanges,
     edits: edits::Edits,
+    exceptions: edits::Exceptions,
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
@@ -85,6 +86,7 @@ pub struct Session {
     pub(super) shows_private: bool,
     /// The resources that have deferred an action to the end of the run.
     pub(super) unfinished: Vec<Unfinished>,
+    pub(super) sshd: super::sshd::Writers,
     /// The values of private data.
     pub(super) private: Secrets,
     /// Whether the user was told that health checks and registrations are left out.
@@ -284,14 +286,21 @@ impl Session {
         self.write(event, files)
     }
 
-    /// Turns an event that was recorded as a change into a failure.
+    /// Notes that the next late failure is that of a change without effect.
+    pub(super) fn count_ineffective(&mut self) {
+        self.own.ineffective += 1;
+    }
+
+    /// Turns an event that was recorded as a success into a failure.
     pub(super) fn record_late_failure(
         &mut self,
         event: &Event,
+        has_changed: bool,
         files: &mut dyn Files,
     ) -> Result<()> {
         for summary in [&mut self.own, &mut self.summary] {
-            summary.changed = summary.changed.saturating_sub(1);
+            summary.changed = summary.changed.saturating_sub(has_changed.into());
+            summary.stable = summary.stable.saturating_sub((!has_changed).into());
             summary.failed += 1;
             summary.errors += 1;
         }
@@ -325,6 +334,7 @@ impl Session {
         if let Some(differ) = contents::differ_in_event(event) {
             self.remember_contents(record, differ, is_dry);
         }
+        self.note_saved_edits(record, event, is_dry);
         let properties = event.get("properties").map(Stored::new);
         if let (Some(properties), None) = (properties, event.flag("health_check_only")) {
             let followed = properties.list("subscribe").iter();
@@ -371,7 +381,11 @@ impl Session {
         self.pending = self.pending.unread_copy();
         self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned) = Default::default();
-        (self.late, self.edits) = Default::default();
+        (self.late, self.sshd) = Default::default();
+        // The saved events of a session belong to the same script as this run.
+        if self.own.total > 0 {
+            (self.edits, self.exceptions) = Default::default();
+        }
         self.known
             .set_reversible_only(self.recorder.is_reversible_only());
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.

@@ -8,7 +8,7 @@ use alloc::borrow::Cow;
 use super::{Names, Session};
 use crate::collect::ExtendSmall;
 use crate::engine::{Event, wildcard};
-use crate::resource::{Common, Identity, Reference, Type, contents};
+use crate::resource::{Common, Identity, Planned, Reference, Type, contents, edits};
 use crate::roster::aliases_of;
 use crate::text::secret::hide_user_info;
 use crate::value::Text;
@@ -91,11 +91,15 @@ impl Session {
     }
 
     /// Whether a resource that `subscriber` subscribes to has changed in this run, or would have.
-    pub(in crate::engine) fn is_triggered(&self, subscriber: &Common) -> bool {
-        subscriber.subscribe.iter().any(|written| {
+    pub(in crate::engine) fn is_triggered(&self, subscriber: &Planned) -> bool {
+        let all = edits::subscriptions(&subscriber.common, subscriber.reboots());
+        all.iter().any(|written| {
             let history = self.history_of(written);
             let named = self.named(core::slice::from_ref(written));
-            let mut pasts = named.iter().filter_map(|name| history.get(name));
+            let named = named
+                .iter()
+                .filter(|name| !self.has_own_subscribers(name.as_str()));
+            let mut pasts = named.filter_map(|name| history.get(name));
             pasts.any(|past| past.change_since(None).is_some())
         })
     }

@@ -14,7 +14,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::boot;
 use crate::resource::undo::{Step, Undo, texts};
-use crate::resource::{Common, Known, Ready, access, rollback};
+use crate::resource::{Common, Known, Ready, access, edits, rollback};
 use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::Map;
 
@@ -53,7 +53,12 @@ impl Names {
     pub(in crate::engine) fn of(resource: &Ready, session: &Session) -> Self {
         Self {
             own: session.journal_names(resource.kind.name, &resource.common),
-            follows: follows(&resource.common, &session::Names::default(), session),
+            follows: follows(
+                &resource.common,
+                resource.reboots(),
+                &session::Names::default(),
+                session,
+            ),
         }
     }
 }
@@ -268,7 +273,10 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
         {
             let mut entry = Map::new();
             entry.insert("subscriber", resource.id());
-            entry.insert("follows", texts(&follows(common, &earlier, stage.session)));
+            entry.insert(
+                "follows",
+                texts(&follows(common, false, &earlier, stage.session)),
+            );
             entry.insert("place", place(index, stage.session));
             entry.insert("step", step.to_value());
             // A queued entry is written with the next change, and an unselected role makes none.
@@ -311,10 +319,14 @@ fn place(index: usize, session: &Session) -> String {
 
 /// A resource's subscriptions, in the form that the journal stores. `earlier` names the preceding
 /// resources that have not run yet.
-fn follows(common: &Common, earlier: &session::Names, session: &Session) -> Vec<String> {
+fn follows(
+    common: &Common,
+    reboots: bool,
+    earlier: &session::Names,
+    session: &Session,
+) -> Vec<String> {
     let spell = |to: &str| session.journal_name(to, session.depth_after(earlier, to));
-    common
-        .subscribe
+    edits::subscriptions(common, reboots)
         .iter()
         .map(|to| spell(to.as_str()))
         .collect_small()

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use super::Ready;
 use super::system::managed::with_parents;
 use crate::collect::{CollectSmall, ExtendSmall};
+use crate::error::Lint;
 use crate::host::Files;
 use crate::text::path;
 use crate::value::NameMap;
@@ -138,7 +139,17 @@ impl Conflicts {
             .filter(|_| !resource.kind.behaviour.has_home);
         let mut found = self.record(wants, own, files);
         found.extend(in_tree);
-        found.retain(|conflict| conflict.earlier != own);
+        // Either of the two resources can allow their conflict.
+        let allows = |at: usize| {
+            self.resources[at]
+                .0
+                .common
+                .allowed
+                .has(Lint::ResourceConflict)
+        };
+        found.retain(|conflict| {
+            conflict.earlier != own && !allows(own) && !allows(conflict.earlier)
+        });
         found
     }
 

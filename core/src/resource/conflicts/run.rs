@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::Conflicts;
 use super::private_files::PrivateFiles;
+use crate::error::Lint;
 use crate::host::Files;
 use crate::render::{Env, World};
 use crate::resource::{Planned, Ready};
@@ -144,9 +145,12 @@ impl RunConflicts {
             |earlier: usize| has_changed || (is_dry && group.changed.get(earlier) == Some(&true));
         let conflict = found.iter().find(|it| is_real(it.earlier))?;
         let place = alloc::format!("{}", resource.common.site);
-        self.warned
-            .insert(place.as_str().into())
-            .then(|| alloc::format!("{} ({place})", group.conflicts.message(conflict)))
+        let text = alloc::format!("{} ({place})", group.conflicts.message(conflict));
+        let warning = resource
+            .common
+            .allowed
+            .warning(Lint::ResourceConflict, &text);
+        warning.filter(|_| self.warned.insert(place.as_str().into()))
     }
 }
 

@@ -1,9 +1,9 @@
 //! Finds the settings that sshd ignores, because it takes the first value of most keywords.
 //!
-//! `search` finds the earlier lines, and `others` says what the rest of the run does to them. `line`
-//! calls both itself, since it knows its position. This module serves all other types.
+//! `search` finds the earlier lines, and `others` says what the rest of the run does to them. A
+//! real run looks after its last resource, since any resource or command may add or remove a line.
 //!
-//! Errors are ignored: an unreadable file only means that a warning is missed.
+//! Errors are ignored: an unreadable file only means that a finding is missed.
 
 use alloc::format;
 use alloc::string::String;
@@ -13,7 +13,7 @@ use super::types::file::File;
 use super::types::line::Line;
 use super::{Known, Ready, Wants};
 use crate::collect::CollectSmall;
-use crate::error::Allowed;
+use crate::error::Error;
 use crate::host::{FileKind, Host};
 use crate::text::ssh_config::{self, Reader};
 use crate::text::{lines, path};
@@ -23,15 +23,63 @@ mod search;
 
 pub(super) use search::{Entry, before, rivals};
 
+/// A resource that writes settings of sshd.
+#[derive(Debug)]
+pub(crate) struct Settings {
+    pub(crate) resource: Ready,
+    /// Whether an earlier `line` has begun a `Match` block in the file of this one.
+    follows_match: bool,
+}
+
+impl Settings {
+    /// Call this at the turn of the resource. `None` if it does not concern sshd.
+    pub(crate) fn of(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
+        let follows_match = match resource.own::<Line>() {
+            Some(line) => {
+                let path = line.file_of_sshd(&resource.common)?;
+                known.with_match.borrow().contains(path)
+            }
+            None if files_of(resource, known, host).is_empty() => return None,
+            None => false,
+        };
+        Some(Self {
+            resource: resource.clone(),
+            follows_match,
+        })
+    }
+
+    /// The settings that have earlier lines with another value. In a dry run, `is_pending` says
+    /// whether a change was left out.
+    pub(crate) fn overridden(
+        &self,
+        is_pending: Option<bool>,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Vec<Overridden> {
+        let resource = &self.resource;
+        let Some(line) = resource.own::<Line>() else {
+            return overridden(resource, is_pending == Some(true), known, host);
+        };
+        // A dry run has not added the `Match` line that begins this line's block.
+        if is_pending.is_some() && self.follows_match {
+            return Vec::new();
+        }
+        let rivals = line.preferred_lines(&resource.common, self.follows_match, known, host);
+        let found = (!rivals.is_empty()).then_some(Overridden { own: None, rivals });
+        found.into_iter().collect_small()
+    }
+}
+
 /// A setting of a resource, with the earlier lines that have another value.
 pub(crate) struct Overridden {
-    own: Entry,
+    /// `None` for a `line`.
+    own: Option<Entry>,
     rivals: Vec<Entry>,
 }
 
 /// Examines the files of a resource that has run. `is_pending` says that a dry run has left out its
 /// change.
-pub(crate) fn overridden(
+fn overridden(
     resource: &Ready,
     is_pending: bool,
     known: &Known,
@@ -58,16 +106,18 @@ pub(crate) fn overridden(
 }
 
 impl Overridden {
-    /// The warning, unless the run removes the earlier lines, or the site has meant the exception.
-    pub(crate) fn warning(
-        &self,
-        allowed: Allowed,
-        known: &Known,
-        host: &dyn Host,
-    ) -> Option<String> {
+    /// The slip, unless the run removes the earlier lines, or the site has meant the exception.
+    pub(crate) fn slip(&self, known: &Known, host: &dyn Host) -> Option<Error> {
         let mut rivals = self.rivals.iter();
         let winner = rivals.find(|rival| !rival.is_removed(known, host))?;
-        let is_elsewhere = winner.path != self.own.path;
+        let Some(own) = &self.own else {
+            return Some(winner.slip(format!(
+                "sshd ignores this line, because it takes the first value, from {}: remove that \
+                 line, or replace it with `pattern`",
+                winner.place()
+            )));
+        };
+        let is_elsewhere = winner.path != own.path;
         if is_elsewhere && winner.is_decided_by_site(known, host) {
             return None;
         }
@@ -75,7 +125,7 @@ impl Overridden {
         if !is_elsewhere && winner.path.contains(DROP_INS) && !winner.path.ends_with(".conf") {
             return None;
         }
-        let line = lines::text(&self.own.line);
+        let line = lines::text(&own.line);
         let keyword = line.trim_start().split([' ', '\t', '=']).next()?;
         let remedy = if is_elsewhere && winner.path.contains(DROP_INS) {
             "into a drop-in whose name sorts before that file"
@@ -85,10 +135,10 @@ impl Overridden {
         let text = format!(
             "sshd ignores {keyword} at {}, because it takes the first value, from {}: remove that \
              line, or put the setting {remedy}",
-            self.own.place(),
+            own.place(),
             winner.place()
         );
-        winner.warning(text, allowed)
+        Some(winner.slip(text))
     }
 }
 
@@ -117,11 +167,6 @@ pub(crate) fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -
             .into_iter()
             .find(|path| is_unread(path)),
     }
-}
-
-/// Whether [`overridden`] or [`unread_drop_in`] may find anything for a resource.
-pub(crate) fn is_concerned(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
-    resource.own::<Line>().is_some() || !files_of(resource, known, host).is_empty()
 }
 
 /// The warning for an [`unread_drop_in`], unless a resource of the run may add its `Include`.
@@ -187,7 +232,10 @@ fn examine(
             if &*entry.path != path || !is_own(&entry.line) || found.len() == MOST_SETTINGS {
                 continue;
             }
-            let (own, rivals) = (entry.clone(), rivals(&entry.setting, &entries[..index]));
+            let (own, rivals) = (
+                Some(entry.clone()),
+                rivals(&entry.setting, &entries[..index]),
+            );
             if !rivals.is_empty() {
                 found.push(Overridden { own, rivals });
             }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Allowed, Lint};
+use crate::error::{Error, Lint};
 use crate::host::Host;
 use crate::resource::system::text_file;
 use crate::text::ssh_config::{self, Setting};
@@ -74,15 +74,15 @@ pub(crate) fn rivals(wanted: &Setting, earlier: &[Entry]) -> Vec<Entry> {
 }
 
 impl Entry {
-    /// The warning that this line overrides a later one, unless it is allowed. A line that limits
-    /// the ways to log in can lock the operator out, so its warning has no name.
-    pub(crate) fn warning(&self, text: String, allowed: Allowed) -> Option<String> {
+    /// The slip that this line overrides a later one. A line that limits the ways to log in can
+    /// lock the operator out, so its slip has no name.
+    pub(super) fn slip(&self, text: String) -> Error {
         let Setting { keyword, values } = &self.setting;
         let is_of_login = OF_LOGIN.split(' ').any(|part| keyword.contains(part));
         if is_of_login && !values.iter().any(|value| value.eq_ignore_ascii_case("yes")) {
-            return Some(text);
+            return Error::invalid(text);
         }
-        allowed.warning(Lint::SshdFirstValue, &text)
+        Error::invalid(text).named(Lint::SshdFirstValue)
     }
 
     /// The `PATH:LINE` of the line.

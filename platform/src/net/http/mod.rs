@@ -192,7 +192,7 @@ impl Transfer<'_> {
                 None => {
                     return Err(match self.missing {
                         Some(status) => missing(self.url, status),
-                        None => Error::invalid(failure.text),
+                        None => Error::invalid(failure.text).temporary_if(failure.is_temporary),
                     });
                 }
             }

@@ -204,7 +204,16 @@ impl Nats {
         let nats = Arc::clone(self);
         Download::start(move |mut out| {
             let result = nats.transfer(&item, known.as_deref(), &mut out);
-            result.map_err(|error| error.doing(format!("reading {item}")))
+            // A missing bucket can look like a silent server, but then the login has succeeded.
+            let is_unreached = nats.is_silent.load(Ordering::Relaxed)
+                && nats
+                    .with_client(|client| Ok(client.server().is_none()))
+                    .unwrap_or(false);
+            result.map_err(|error| {
+                error
+                    .doing(format!("reading {item}"))
+                    .temporary_if(is_unreached)
+            })
         })
     }
 

@@ -156,11 +156,6 @@ impl Behaviour for Line {
         }
     }
 
-    // A later role may remove the line that sshd prefers.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        !self.preferred_lines(common, known, host).is_empty()
-    }
-
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
         let is_new = |path: &str| matches!(change.host.stat_target(path), Ok(None));
         to.freedom = if self.creates(change.common).is_some_and(is_new) {
@@ -307,24 +302,10 @@ impl Resource for Line {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
-        let overridden = || {
-            // A dry run has not added the `Match` line that begins this line's block.
-            if cx.occasion.noop && cx.known.with_match.borrow().contains(self.path(cx)) {
-                return None;
-            }
-            let mut all = self.preferred_lines(cx.common, cx.known, host).into_iter();
-            let winner = all.find(|line| !line.is_removed(cx.known, host))?;
-            let text = format!(
-                "sshd ignores this line, because it takes the first value, from {}: remove that \
-                 line, or replace it with `pattern`",
-                winner.place()
-            );
-            winner.warning(text, cx.common.allowed)
-        };
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
             (self.ensure, self.lines(cx, host), self.edit_in(cx))
         else {
-            return Vec::from_iter(overridden());
+            return Vec::new();
         };
         let place = |at: usize| format!("{}:{}", self.path(cx), at + 1);
         let rival = (self.choice == Choice::Active).then(|| edit.rival(&lines));
@@ -349,7 +330,6 @@ impl Resource for Line {
                 .into()
         });
         rival
-            .or_else(overridden)
             .into_iter()
             .chain(condition)
             .chain(general)
@@ -428,13 +408,21 @@ impl Line {
     }
 
     /// The lines with another value that sshd reads before this one, in that order.
-    fn preferred_lines(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<sshd::Entry> {
-        let path = self.path.as_deref().unwrap_or(&common.name);
-        let edit = (self.reader(path) == Some(Reader::Server)).then(|| self.edit(path));
-        let Some(Ok(mut edit)) = edit else {
+    /// `follows_match` says that an earlier resource has a `Match` line for the file.
+    pub(crate) fn preferred_lines(
+        &self,
+        common: &Common,
+        follows_match: bool,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Vec<sshd::Entry> {
+        let Some((path, Ok(mut edit))) = self
+            .file_of_sshd(common)
+            .map(|path| (path, self.edit(path)))
+        else {
             return Vec::new();
         };
-        edit.follows_match = known.with_match.borrow().contains(path);
+        edit.follows_match = follows_match;
         let search = || {
             let line = edit.line.filter(|_| edit.is_present && !edit.backrefs)?;
             let wanted = Setting::of(line.as_bytes()).filter(Setting::first_wins)?;
@@ -443,6 +431,12 @@ impl Line {
             Some(sshd::rivals(&wanted, &earlier))
         };
         search().unwrap_or_default()
+    }
+
+    /// The path of the file, if sshd reads it.
+    pub(crate) fn file_of_sshd<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
+        let path = self.path.as_deref().unwrap_or(&common.name);
+        (self.reader(path) == Some(Reader::Server)).then_some(path)
     }
 
     fn reader(&self, path: &str) -> Option<Reader> {

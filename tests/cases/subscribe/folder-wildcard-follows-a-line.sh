@@ -1,5 +1,5 @@
 # As in docs/reboots.md, a command subscribes to file#/boot/firmware/*. Later, the user adds a `line` for config.txt.
-# Right: a plain warning names the subscription to add, in the dry run too. The command does not run, and the next run is silent.
+# Right: the command runs once, as the dry run predicts.
 . "$LIB/counted.sh"
 mkdir -p /boot/firmware; echo 'root=/dev/sda2 quiet' >/boot/firmware/cmdline.txt; echo '[all]' >/boot/firmware/config.txt
 strict <<'END'
@@ -10,7 +10,5 @@ strict <<'END'
 - exec:
     - echo x >>/srv/refreshed: {provider: shell, refreshonly: true, subscribe: ["file#/boot/firmware/*"]}
 END
-warns() { grep level=WARN out.txt | grep -i subscri | grep -qF line#/boot/firmware/config.txt; }
-applies --noop m.yaml; warns || fail "the dry run is silent"
-applies; warns || fail "the run is silent"
-stable; ! warns && [ ! -e /srv/refreshed ] || fail "a needless warning, or a refresh"
+applies --noop --format report m.yaml; grep -q 'would.*exec#echo' out.txt || fail "the dry run predicts no refresh"
+applies; stable; has_text /srv/refreshed x
