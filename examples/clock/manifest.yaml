@@ -19,7 +19,6 @@ overrides:
   family:alpine: { config: /etc/chrony/chrony.conf }
 
 ccm:
-  strict: true
   resources:
     - package: [chrony]
 

@@ -1,7 +1,6 @@
 # What the examples for initramfs-tools, dracut and mkinitcpio apply before the system starts. They use `--root`, so paths
 # are those of that system. A signed bundle, early.ccm, may take the place of this file.
 ccm:
-  strict: true
   resources:
     - file:
         - /etc/motd:

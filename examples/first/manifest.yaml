@@ -1,6 +1,5 @@
 data: { greeting: Hello }
 ccm:
-  strict: true
   resources:
     - file:
         - /tmp/ccm-first/app.conf:

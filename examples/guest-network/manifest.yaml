@@ -22,7 +22,6 @@ data:
     tv: { mac: "02:00:00:00:00:11", host: 11 }
 
 ccm:
-  strict: true
   resources:
     - uci:
         - "network.@device[name=br-guest]":

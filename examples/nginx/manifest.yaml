@@ -11,7 +11,6 @@ data:
       proxy: http://127.0.0.1:3000
 
 ccm:
-  strict: true
   resources:
     - package: [nginx]
 

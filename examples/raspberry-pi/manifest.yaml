@@ -20,7 +20,6 @@ data:
   read_only: false
 
 ccm:
-  strict: true
   resources:
     # Only these keys change. Comments, other overlays and other boards stay.
     - file:

@@ -19,7 +19,6 @@ data:
       arm64: "4444444444444444444444444444444444444444444444444444444444444444"
 
 ccm:
-  strict: true
   resources:
     - user:
         - hello: { system: true }

@@ -1,6 +1,5 @@
 # The router, with OpenWrt.
 ccm:
-  strict: true
   shared_data: [data/all.yaml, data/gateways.yaml]
   secrets: [secrets/common.age]
   fail_on_error: true

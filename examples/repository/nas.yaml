@@ -4,7 +4,6 @@ data:
   ssh_tries: 6
 
 ccm:
-  strict: true
   shared_data: [data/all.yaml]
   secrets: [secrets/common.age]
   fail_on_error: true

@@ -4,7 +4,6 @@
 #
 # The password of the relay belongs into a file that only root can read: see docs/sites.md.
 ccm:
-  strict: true
   resources:
     - apply:
         - ssh: {}

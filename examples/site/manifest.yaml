@@ -109,5 +109,4 @@ overrides:
       dnsmasq: { text: "dhcp-range=10.8.1.1,10.8.1.250" }
 
 ccm:
-  strict: true
   resources_jet_file: resources.jet

@@ -1,7 +1,6 @@
 # Lets a device apply a signed site.ccm from a USB stick, without a login. See docs/stick.md.
 # Put your site.pub into this folder. The top of ccm-stick lists its settings.
 ccm:
-  strict: true
   fail_on_error: true
   resources:
     - exec:

@@ -2,7 +2,6 @@
 # Fill that folder with fetch.sh, and apply this role before any package.
 # apt checks no signature here, so carry the site as a signed bundle.
 ccm:
-  strict: true
   fail_on_error: true
   resources:
     - file:

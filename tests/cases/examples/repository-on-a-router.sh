@@ -1,4 +1,4 @@
-# Applies examples/repository to its router, with `strict` and stand-ins for procd.
+# Applies examples/repository to its router, with stand-ins for procd.
 # Right: no slip is reported, both services are reloaded once, and a second run changes nothing.
 . "$LIB/openwrt.sh"
 need age age-keygen
