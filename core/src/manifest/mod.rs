@@ -301,6 +301,7 @@ fn printed(
     let text = String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{path} is not UTF-8 text")))?;
     let template = Source::new(path.as_str(), text);
+    env.note_list(template.text());
     let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
     let (printed, slips) = env.world().slips.of_part(render)?;
     list_slips::assign(slips, &template, &printed, env, inputs.host);

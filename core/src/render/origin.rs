@@ -6,9 +6,9 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::cell::OnceCell;
+use core::cell::{Cell, OnceCell};
 
-use super::{Env, Slip, Slips, variable_of};
+use super::{Env, Slip, Slips, expressions, variable_of};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Severity};
 use crate::names::{ITEM, KEY};
@@ -24,6 +24,8 @@ pub(crate) struct Origins {
     pub(crate) given: Option<Node>,
     /// The data of `secrets` and `--hiera`, which a check of the site may not have.
     pub(crate) external: Map,
+    /// Whether the manifest has a `resources_jet_file` that reads the machine.
+    pub(crate) has_list_of_machine: Cell<bool>,
     /// While the data is resolved, and afterwards.
     found: [OnceCell<DataOrigins>; 2],
 }
@@ -79,6 +81,19 @@ impl Env<'_> {
             Some(_) => true,
             None => code_at(site).iter().any(|code| self.is_of_machine(code)),
         }
+    }
+
+    /// Whether an expression in `text` reads the machine.
+    pub(crate) fn is_built_from_machine(&self, text: &str) -> bool {
+        let mut found = expressions(text).unwrap_or_default().into_iter();
+        found.any(|found| self.is_of_machine(&text[found.inner]))
+    }
+
+    /// Notes whether the jet template of the manifest's resources reads the machine.
+    pub(crate) fn note_list(&self, template: &str) {
+        let mut actions = template.split("[[").skip(1);
+        let reads = |rest: &str| self.is_of_machine(rest.split("]]").next().unwrap_or(rest));
+        (self.world.slips.origins.has_list_of_machine).set(actions.any(reads));
     }
 
     fn is_of_machine(&self, code: &str) -> bool {

@@ -191,6 +191,18 @@ fn a_source_of_the_machine_fails_only_its_resource() {
 }
 
 #[test]
+fn a_source_of_a_printed_list_fails_only_its_resource_if_the_list_reads_the_machine() {
+    let listing = |name: &str| {
+        let role = "data: {unit: gate}\nccm: {resources_jet_file: list.jet}";
+        let list = format!("- file:\n    name: /a\n    source: [[ {name} ]].conf\n");
+        let site = site("- apply: {name: role.yaml}").facts(r#"{"unit": "gate"}"#);
+        site.file("role.yaml", role).file("list.jet", &list)
+    };
+    listing("Data.unit").stops("does not exist");
+    listing("Facts.unit").fails("does not exist");
+}
+
+#[test]
 fn an_unused_source_may_be_missing() {
     site("- file: {name: /a, source: b, ensure: absent}").runs();
     let seed = site("- file: {name: /a, source: b, replace: false}");

@@ -83,6 +83,23 @@ impl Common {
         nodes.find(|node| !node.is_null())
     }
 
+    /// What a wrong value of `property` fails. A value that depends on the machine can be right on
+    /// other machines, so it fails only its resource.
+    #[cold]
+    pub(crate) fn severity_of(&self, property: &str, env: &Env<'_>) -> Severity {
+        let mut is_of_machine = env.world().slips.origins.has_list_of_machine.get();
+        let mut search = |text: &str| is_of_machine |= env.is_built_from_machine(text);
+        match self.node(property) {
+            Some(node) => node.each_scalar(&mut |scalar| search(scalar.text().unwrap_or(""))),
+            None => search(self.site.span.of(self.site.source.text())),
+        }
+        if is_of_machine {
+            Severity::FailsResource
+        } else {
+            Severity::FailsRun
+        }
+    }
+
     /// A property as its author typed it. `None` also if a template has printed the resource.
     pub(crate) fn typed(&self, property: &str) -> Option<&Node> {
         self.node(property)

@@ -23,7 +23,6 @@ pub(super) mod foreign;
 mod mode;
 pub mod read;
 pub mod regex;
-mod severity;
 pub mod tables;
 mod types;
 
