@@ -61,6 +61,7 @@ fn of_data(case: &Json, wanted: &Json) -> Result<(), String> {
         required: case["required"] == true,
         validation: case["expr"].as_str().expect("expr").into(),
         site,
+        earlier: Vec::new(),
     };
     let data = [("key".into(), value.clone())].into_iter().collect();
     let resolved = Resolved {

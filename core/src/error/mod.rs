@@ -315,12 +315,6 @@ impl Error {
         &self.0.alternatives
     }
 
-    /// Lowers a slip to a warning.
-    #[must_use]
-    pub(crate) fn into_warning(self) -> Self {
-        self.with_severity(Severity::Warning)
-    }
-
     /// Makes this error a slip of the kind `lint`, with the usual severity of that kind.
     #[must_use]
     #[doc(hidden)]

@@ -34,7 +34,7 @@ pub struct Rule {
     /// The source position of the comment, or of the last one if there are several.
     pub site: Site,
     /// The `@validate` expressions before the last one, with their positions.
-    earlier: Vec<(String, Site)>,
+    pub earlier: Vec<(String, Site)>,
 }
 
 /// A key whose data breaks its rules.

@@ -11,7 +11,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::names::{ITEM, Usage};
 use crate::span::{Site, Source, Span};
-use crate::text::nearest::{has_same_letters, hint, is_one_edit, nearest};
+use crate::text::nearest::{has_same_letters, hint, is_misspelt_key, is_one_edit, nearest};
 use crate::value::{Map, NameSet, Shape, Value};
 
 impl Env<'_> {
@@ -236,7 +236,7 @@ impl Env<'_> {
         // A fact, or a key of another file, may serve other manifests.
         let is_fact = is(self.world.facts());
         let is_own = || !is_fact && (self.origins().own.contains(key) || self.is_in_each(key));
-        !(is_fact && BUILT_IN.contains(&key)) && (!is_other_word(name, key) || is_own())
+        !(is_fact && BUILT_IN.contains(&key)) && (is_misspelt_key(name, key) || is_own())
     }
 
     /// Whether any entry that is written in the current `each` has this key.
@@ -420,18 +420,6 @@ impl Env<'_> {
             self.world.slips.add(slip);
         }
     }
-}
-
-/// Whether two similar names differ in the first letter or the final `s` of a word, as `wan` and
-/// `lan`, or `http_port` and `https_port` do.
-fn is_other_word(name: &str, other: &str) -> bool {
-    let mut words = name.split(['_', '-']).zip(other.split(['_', '-']));
-    let differs = |one: &str, other: &str| {
-        let rest = one.get(1..);
-        one.strip_suffix('s') == Some(other) || rest == Some(other) || rest == other.get(1..)
-    };
-    let found = words.find(|(one, other)| one != other);
-    found.is_some_and(|(one, other)| differs(one, other) || differs(other, one))
 }
 
 /// The code before the member `name` at `site`: `Data.web` for `Data.web.port`.

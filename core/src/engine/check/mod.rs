@@ -533,8 +533,8 @@ impl<'a> Walk<'a> {
         let ready = self.step(resource, ready);
         for text in env.world().take_warnings() {
             let text = format!("in {}: {text} ({})", resource.id(), common.site);
-            self.check
-                .add(Error::invalid(text).into_warning(), true, false);
+            let warning = Error::invalid(text).with_severity(Severity::Warning);
+            self.check.add(warning, true, false);
         }
         let is_certain = self.is_certain && is_sure;
         if is_certain && !run.mode.health_only {
