@@ -386,12 +386,13 @@ fn each_name_is_tested_and_recorded() {
 fn each_name_is_documented() {
     let names: Vec<_> = Lint::names().collect();
     let page = read("docs/reference/slips.md");
-    let (_, section) = page.split_once("\n## Plain warnings").unwrap();
-    let rows = section.split("\n## ").next().unwrap().lines();
-    let mut documented: Vec<_> = rows
+    let mut documented: Vec<_> = page
+        .lines()
         .filter_map(|row| row.strip_prefix("| `")?.split('`').next())
         .collect();
     documented.sort_unstable();
+    // A name has a row for each of its slips.
+    documented.dedup();
     assert_eq!(documented, names);
 }
 
