@@ -15,9 +15,14 @@ shows 'My service did not restart' 0 ccm apply <<'END'
 - exec: [/bin/true: {refreshonly: true, subscribe: ["file#/srv/*"]}]
 - file: [/srv/b.conf: {ensure: present}]
 END
+shows 'ccm refuses what I mean' 1 ccm apply <<'END'
+- file:
+    - /srv/greeting:
+        content: Hello,
+END
 shows 'Permission denied' 4 setpriv --reuid 65534 env HOME=/tmp ccm apply <<<'- file: [/etc/motd: {ensure: present, content: Hello}]'
 shows '`${VAR}` fails in a script' 4 ccm apply <<<'- file: [/srv/script: {ensure: present, content: "cd ${HOME}"}]'
-shows 'A pipe or redirection does nothing' 0 ccm apply <<<'- exec: ["echo a > /srv/a": {}]'
+shows 'A pipe or redirection is refused' 1 ccm apply <<<'- exec: ["echo a > /srv/a": {}]'
 shows 'A value is missing' 4 ccm apply <<<'- file: [/srv/port: {ensure: present, content: "{{ Data.port }}"}]'
 shows 'A directory does not exist' 4 ccm apply <<<'- file: [/srv/app/a.conf: {ensure: present}]'
 shows 'Every run changes something' 0 ccm apply <<'END'
