@@ -14,7 +14,7 @@ pub(crate) const FAULT: u8 = 101;
 pub(crate) const CODES: &[(u8, &str)] = &[
     (
         FAILURE,
-        "nothing could be run: wrong flags, manifest, data or connection, or `--select` matches nothing; or the output could not be written",
+        "nothing could be run: wrong flags or connection, an error in the manifest, its data or its files, or `--select` matches nothing; or the output could not be written",
     ),
     (
         REBOOT,

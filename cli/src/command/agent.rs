@@ -17,7 +17,7 @@ pub(crate) struct Agent {
     /// the configuration (default: /etc/choria/ccm/agent.yaml)
     #[argh(option, arg_name = "FILE")]
     config: Option<String>,
-    /// check the configuration and end
+    /// check the configuration, and during a trial also the cached manifests, and end
     #[argh(switch)]
     check: bool,
     /// the NATS context (NATS_CONTEXT, nats_context in the configuration, or CCM)

@@ -144,6 +144,7 @@ const REFERENCES: &str = "
 ## require and subscribe
 
 `exec` and `service` also have `subscribe`. A resource that `control` skips still meets a `require`. \
+A subscription to a path also follows [the edits of that path](roles.md#edits-of-a-path). \
 [Names](roles.md#names) says which resources a name or wildcard means.
 ";
 

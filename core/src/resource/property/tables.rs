@@ -67,7 +67,7 @@ pub static COMMON: &[Property] = &[
     row(
         "allow_warnings",
         Schema::List(&Schema::Text),
-        "the names of plain warnings that are not shown for this resource, and for the role of an apply",
+        "the names of slips that are meant, and so neither fail nor warn, for this resource and for the role of an apply",
     ),
 ];
 

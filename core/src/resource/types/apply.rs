@@ -40,7 +40,8 @@ properties! {
         /// SHA-256 that the child manifest must have; of a folder, only manifest.yaml is compared
         checksum: Option<Text>,
         /// data merged over that of the child manifest: values are replaced, maps are merged. A key
-        /// that the child neither declares nor can read gives a warning
+        /// that the child neither declares nor can read gives a warning, or an error if it looks
+        /// misspelt
         data: Option<Map>,
         /// what a list in data does to a list of the child with the same key. By default the
         /// child's own list is joined, with a warning, and a shared list is replaced

@@ -65,8 +65,12 @@ properties! {
     /// ## Shell and environment
     ///
     /// The command runs without a shell. Pipes, redirections, `*` and `$NAME` need
-    /// `provider: shell`. A command is a template, so write a literal `${HOME}` as
+    /// `provider: shell`. Without it, an operator such as `&&` or `>` is an error, so quote one that
+    /// is an argument. A command is a template, so write a literal `${HOME}` as
     /// `{{ "${HOME}" }}`.
+    ///
+    /// The shell is /bin/sh. If it would misread the syntax of bash, such as `[[` or `&>`, the
+    /// resource fails before the command runs. Use `bash -c` there.
     ///
     /// It does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a standard
     /// `PATH` with /usr/local last, and the locale `C`.
@@ -95,7 +99,7 @@ properties! {
     /// Give that property to update-initramfs and grub-install, which warn of a broken boot and
     /// still succeed.
     ///
-    /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a plain
+    /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a
     /// warning, as [for packages](package.md#warnings-of-packages).
     ///
     /// ## Retries

@@ -96,13 +96,16 @@ properties! {
     /// `content: "{{ template('motd.templ') }}"`. For `into`, `validate` and downloads, see
     /// docs/reference/editing.md.
     ///
+    /// A source with a merge conflict, or with code such as `{{ Data.port }}`, is an error. To copy
+    /// it anyway, add `template: false`. In a copied directory, only merge conflicts count.
+    ///
     /// If the path is a symlink to a file that differs, a new file replaces the symlink, and
     /// that run warns. With `follow: true`, the symlink stays. A copy with `recurse` replaces a
     /// symlink even if the content is equal, and warns too. `ccm status file` describes what a
     /// symlink leads to, and names that path as `symlink`.
     ///
-    /// A run warns before it writes a file that git-crypt has locked, or a pointer of Git LFS, and
-    /// `strict` refuses. To copy such a file on purpose, give its `checksum`.
+    /// ccm refuses to write a file that git-crypt has locked, or a pointer of Git LFS. To copy such
+    /// a file on purpose, give its `checksum`.
     ///
     /// ## Owner and mode
     ///
@@ -130,6 +133,7 @@ properties! {
     ///
     /// ## Limits
     ///
+    /// - A `*` in a name is a plain character. To remove all matches, use `each` with `glob()`.
     /// - `force` removes nothing if the directory is or contains a mount point.
     /// - `purge` and copies with `recurse` refuse names that are not UTF-8.
     /// - The backups hold the latest 16 MiB, and no directories. A run never removes its own

@@ -116,7 +116,7 @@ properties! {
     /// ## Warnings of packages
     ///
     /// A package may warn that the machine will not boot, and still succeed. So each line of the
-    /// manager's output with the word `warning:` or `error:`, in any letter case, becomes a plain
+    /// manager's output with the word `warning:` or `error:`, in any letter case, becomes a
     /// warning. ccm shows up to 20 for a resource, without the secrets that it knows, such as
     /// answers of type `password`. The first package of a transaction gets the lines of all.
     ///

@@ -66,6 +66,9 @@ properties! {
     /// - New files have the mode 0644. Change it with `post: [{"*.sh": "chmod 755 {}"}]`.
     /// - `post` does not look for its program beside the manifest: use an absolute path.
     /// - A file that is no longer rendered stays, unless `purge` is set.
+    /// - With `purge`, an empty source is an error. If that can be right, add an empty `.gitkeep`
+    ///   and `skip_empty: true`.
+    /// - A template that is not UTF-8 is an error. Such a file without code is copied.
     /// - A directory is never replaced by a file, or the reverse.
     pub struct Scaffold {
         /// the wanted state

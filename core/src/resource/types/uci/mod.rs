@@ -91,6 +91,9 @@ properties! {
     /// - `@forwarding[src=guest,dest=lan]` must have both values. Quote a value such as
     ///   `'a,b=c'`.
     ///
+    /// `absent` removes a whole section or list, so it is an error beside `options` or `values`. To
+    /// remove one option, set it to null. To remove some values, add `only_values: false`.
+    ///
     /// ## Order
     ///
     /// New sections, such as firewall rules, get the order of the manifest. Existing sections
