@@ -89,7 +89,7 @@ pub(crate) const ROWS: &[Row] = &[
     },
     Row {
         kinds: &["exec"],
-        advice: "the opposite command: with `absent`, this one still runs",
+        advice: "the opposite command, since `absent` is an error",
         retire: |exec, _| {
             let guard = format!("fileExists('/var/ticks/{}')", exec.name());
             let opposite = json!({"name": exec.text("undo"), "control": {"if": guard}});
