@@ -65,8 +65,8 @@ properties! {
     /// ## Shell and environment
     ///
     /// The command runs without a shell. Pipes, redirections, `*` and `$NAME` need
-    /// `provider: shell`. Without it, an operator such as `&&` or `>` is an error, so quote one that
-    /// is an argument. A command is a template, so write a literal `${HOME}` as
+    /// `provider: shell`. Without it, an operator such as `&&` or `>` is an error, so quote one
+    /// that is an argument. A command is a template, so write a literal `${HOME}` as
     /// `{{ "${HOME}" }}`.
     ///
     /// The shell is /bin/sh. If it would misread the syntax of bash, such as `[[` or `&>`, the
