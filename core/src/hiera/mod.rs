@@ -669,7 +669,7 @@ mod tests {
         let resolved = resolve("data: {a: \"{{ Facts.x }\"}\n", "{}").unwrap();
         assert_eq!(
             resolved.warnings[0].to_string(),
-            "{{ Facts.x } is treated as plain text: an expression must be between {{ and }}; to keep it, write {{ `TEXT` }} (h.yaml:1:11)"
+            "{{ Facts.x } is treated as plain text: an expression must be between {{ and }}; to keep it, write {{ `TEXT` }} (h.yaml:1:11) [unevaluated-text]"
         );
     }
 

@@ -37,7 +37,7 @@ impl ChangedNumber {
         let is_in_name = stem.ends_with(char::is_alphanumeric) || before.ends_with('/');
         let error = Error::invalid(Self::MESSAGE).at(self.site.clone());
         let mut slip = Slip::new(error.named(Lint::ChangedNumber));
-        if is_notation || (is_ratio && !is_in_name) {
+        if is_notation || (is_ratio && !is_in_name) || self.is_field_of_cron(before) {
             slip.error.set_severity(Severity::Warning);
         }
         if self.is_fact {
@@ -46,11 +46,19 @@ impl ChangedNumber {
         slip
     }
 
+    /// Whether this is an hour or a minute that starts a word. There, `05` and `5` are the same.
+    fn is_field_of_cron(&self, before: &str) -> bool {
+        let is_time = |key: &String| key.contains("hour") || key.contains("minute");
+        self.typed.len() == 2
+            && self.path.last().is_some_and(is_time)
+            && !before.ends_with(|letter: char| !letter.is_whitespace() && letter != '=')
+    }
+
     /// Whether `code` may stand for this number, which lies in `variable`.
     fn is_meant_by(&self, code: &str, variable: Option<&str>, around: &str) -> bool {
-        let has = |text: &str, key: &str| match key.contains('-') {
-            true => text.contains(key),
-            false => words(text).any(|word| word == key),
+        let has = |text: &str, key: &str| match words(key).count() {
+            1 => words(text).any(|word| word == key),
+            _ => text.contains(key),
         };
         let is_root = |word: &&str| {
             ["data", "facts"]

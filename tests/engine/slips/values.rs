@@ -284,6 +284,21 @@ fn a_number_that_has_lost_digits_stops_where_it_is_printed() {
 }
 
 #[test]
+fn an_hour_or_a_minute_of_cron_may_lose_its_zero() {
+    let data = "data: {cron_hour: 00, minute: 05, rack: 07, 'a::mode': 0644}";
+    let with = |code| printing(code).with(data);
+    let schedule = with("{{ Data.minute }} {{ Data.cron_hour }} * * *");
+    schedule.warns(DIGITS).has("/out", "5 0 * * *");
+    for wrong in [
+        "3:{{ Data.minute }}",
+        "{{ Data.rack }}",
+        "{{ Data['a::mode'] }}",
+    ] {
+        with(wrong).stops(DIGITS);
+    }
+}
+
+#[test]
 fn a_number_in_a_property_stops_where_it_is_printed() {
     site("- file: {name: '/php{{ Item }}', each: [8.10], content: x}").stops(DIGITS);
     site("- file: {name: '/{{ Item.n }}', each: [{n: a, w: 0.50}], content: x}").warns(DIGITS);
