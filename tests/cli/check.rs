@@ -212,7 +212,7 @@ fn a_mistake_is_reported_once_with_the_machines_that_have_it() {
 }
 
 #[test]
-fn a_fact_of_the_hierarchy_is_a_mistake_if_no_machine_has_it() {
+fn a_level_whose_fact_is_missing_gives_a_warning() {
     let folder = Folder::new();
     let hierarchy =
         "hierarchy: {order: [\"r:{{ lookup('facts.rack') }}\"]}\noverrides: {'r:1': {}}\n";
@@ -220,7 +220,7 @@ fn a_fact_of_the_hierarchy_is_a_mistake_if_no_machine_has_it() {
     folder.file("a.yaml", "rack: 1");
     folder.file("b.yaml", "{}");
     assert_found(
-        &check(&folder, &["--facts", "b.yaml"])["mistakes"],
+        &check(&folder, &["--facts", "b.yaml"])["warnings"],
         &["facts.rack"],
     );
     assert_eq!(
@@ -231,6 +231,18 @@ fn a_fact_of_the_hierarchy_is_a_mistake_if_no_machine_has_it() {
         &check(&folder, &[])["not_checked"],
         &["facts.rack", "users"],
     );
+}
+
+#[test]
+fn deny_warnings_fails_for_a_warning_unless_it_is_allowed() {
+    let resources = ["cron: {name: a, command: a, schedule: '@daily'}"; 2];
+    let text = manifest(&resources).replacen("@daily", "@hourly", 1);
+    let folder = Folder::new();
+    folder.file("m.yaml", &text);
+    assert_eq!(check(&folder, &[])["ok"], true);
+    assert_eq!(check(&folder, &["--deny-warnings"])["ok"], false);
+    folder.file("m.yaml", text + "  allow_warnings: [resource-conflict]\n");
+    assert_eq!(check(&folder, &["--deny-warnings"])["ok"], true);
 }
 
 #[test]
@@ -382,7 +394,7 @@ fn no_and_off_in_data_are_a_mistake_only_in_a_condition() {
 }
 
 #[test]
-fn resources_that_undo_each_other_in_a_file_are_a_mistake() {
+fn resources_that_undo_each_other_in_a_file_give_a_warning() {
     let ini = |values| format!("into: ini, values: {values}");
     let json = |values| format!("into: json, values: {values}");
     let block = |content| format!("into: block, content: {content}");
@@ -411,7 +423,8 @@ fn resources_that_undo_each_other_in_a_file_are_a_mistake() {
     ];
     for (first, second, found) in cases {
         let file = |rest| format!("file: {{name: /x, ensure: present, {rest}}}");
-        assert_found(&mistakes("{}", &[], &[&file(first), &file(second)]), found);
+        let result = check(&site(&[&file(first), &file(second)]), &[]);
+        assert_found(&result["warnings"], found);
     }
 }
 

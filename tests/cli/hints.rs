@@ -56,7 +56,8 @@ fn each_parameter_of_a_shell_gets_one_hint_in_each_kind_of_text() {
 #[test]
 fn the_hint_in_data_does_not_offer_a_property_of_files() {
     for text in ["${distro_codename}", "${1}"] {
-        let found = mistake(&site(&format!("data: {{a: 'x {text}'}}"), &[TRUE]));
+        let reader = "file: {name: /a, content: '{{ Data.a }}'}";
+        let found = mistake(&site(&format!("data: {{a: 'x {text}'}}"), &[reader]));
         assert!(found.contains(&format!("write {{{{ \"{text}\" }}}}")));
         assert!(!found.contains("template: false"), "{found}");
     }
@@ -138,7 +139,7 @@ fn mounted_swap_is_a_mistake() {
 }
 
 #[test]
-fn a_command_or_guard_that_needs_a_shell_is_a_mistake_and_a_warning() {
+fn a_command_or_guard_that_needs_a_shell_stops_the_run() {
     for properties in [
         "name: /bin/true && /bin/true",
         "name: a, command: '/bin/echo {{ 1 }} >/dev/null'",
@@ -146,7 +147,9 @@ fn a_command_or_guard_that_needs_a_shell_is_a_mistake_and_a_warning() {
     ] {
         let folder = site("", &[&format!("exec: {{{properties}}}")]);
         assert!(mistake(&folder).contains("needs `provider: shell`"));
-        assert!(warnings(&folder, &[]).contains("needs `provider: shell`"));
+        let ended = ccm(&folder, &["apply", "m.yaml", "--noop"]);
+        assert_eq!(ended.code, 1);
+        assert!(ended.stderr.contains("needs `provider: shell`"));
         let folder = site("", &[&format!("exec: {{{properties}, provider: shell}}")]);
         assert_eq!(mistakes(&folder, &[]), [""; 0]);
         assert_eq!(warnings(&folder, &[]), "");

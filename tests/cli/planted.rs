@@ -29,7 +29,7 @@ fn ensure(folder: &Folder, content: &str) -> (Ended, String) {
 #[ignore = "needs root"]
 fn env_of_another_user_is_ignored_with_a_warning() {
     let folder = planted(".env", "A=planted\n");
-    let (ended, written) = ensure(&folder, "[{{ Environ.A }}]");
+    let (ended, written) = ensure(&folder, "[{{ Environ.A ?? '' }}]");
     assert_eq!(
         (ended.code, written.as_str()),
         (0, "[]"),
@@ -44,7 +44,7 @@ fn env_of_another_user_is_ignored_with_a_warning() {
         ended.stderr
     );
     chown(folder.path(".env"), Some(0), None).unwrap();
-    assert_eq!(ensure(&folder, "[{{ Environ.A }}]").1, "[planted]");
+    assert_eq!(ensure(&folder, "[{{ Environ.A ?? '' }}]").1, "[planted]");
 }
 
 #[test]
@@ -73,9 +73,9 @@ fn a_symlink_of_another_user_is_not_followed_though_its_target_is_roots() {
     let folder = Folder::new();
     folder.file("data", "A=planted\n");
     symlink("data", folder.path(".env")).unwrap();
-    assert_eq!(ensure(&folder, "[{{ Environ.A }}]").1, "[planted]");
+    assert_eq!(ensure(&folder, "[{{ Environ.A ?? '' }}]").1, "[planted]");
     std::os::unix::fs::lchown(folder.path(".env"), Some(STRANGER), None).unwrap();
-    assert_eq!(ensure(&folder, "[{{ Environ.A }}]").1, "[]");
+    assert_eq!(ensure(&folder, "[{{ Environ.A ?? '' }}]").1, "[]");
 }
 
 #[test]

@@ -84,7 +84,7 @@ pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
         let mut seen = BTreeSet::new();
         resources.retain(|file| file.kind != "file" || file.has("into") || seen.insert(file.id()));
     };
-    let mut site = site.rewritten(|_, resource| {
+    let mut site = without_edits(site).rewritten(|_, resource| {
         drop_repeated(&mut resource.children);
         true
     });
@@ -244,6 +244,24 @@ pub(crate) fn without_disputes(site: &Site) -> Site {
         site = site.without(at);
     }
     site
+}
+
+/// The part of a site in which no resource edits a path that a subscription names, unless the
+/// subscription names that resource too. `tests/engine` has the rules for such edits.
+pub(crate) fn without_edits(site: &Site) -> Site {
+    let all = site.all();
+    let references: Vec<&str> = (all.iter().flat_map(|it| it.references("subscribe"))).collect();
+    site.rewritten(|_, resource| {
+        let is_edited = |to: &&str| {
+            let path = to.split_once('#').map_or("", |(_, path)| path);
+            let has_path = |own: &String| {
+                own == path || (resource.kind == "scaffold" && path.starts_with(own))
+            };
+            !resource.is(to) && places(resource).iter().any(has_path)
+        };
+        let is_editor = ["file", "line", "link", "scaffold"].contains(&resource.kind);
+        !(is_editor && references.iter().any(is_edited))
+    })
 }
 
 /// Whether two resources are about the same path, or one is about a directory above the other.

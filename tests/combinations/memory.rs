@@ -105,7 +105,7 @@ impl Observer for Ran {
     }
 }
 
-/// The index of the first resource in which `ccm check` finds a mistake.
+/// The index of the first resource in which `ccm check` finds a mistake or a conflict.
 pub(crate) fn objection(site: &Site) -> Option<usize> {
     let manifests = site.manifests();
     let load = |_: &str, name: &str| load(&manifests, name);
@@ -113,7 +113,10 @@ pub(crate) fn objection(site: &Site) -> Option<usize> {
     let run = Run::new(&loaded.identity, Value::Map(Map::new()));
     let mut check = Check::default();
     check.add_machine(&loaded, Ok(run), false, (&with_sources(), &load));
-    let mistake = &check.findings().find(|it| it.is_mistake)?.error;
+    let mistakes = check.findings().filter(|it| it.is_mistake);
+    let is_conflict = |it: &&Error| it.to_string().ends_with("[resource-conflict]");
+    let conflicts = check.warnings().filter(is_conflict);
+    let mistake = mistakes.map(|it| &it.error).chain(conflicts).next()?;
     let place = mistake
         .sites()
         .first()

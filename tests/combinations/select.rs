@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::Verdict;
 use super::generate::Dice;
-use super::laws::{without_disputes, without_failures};
+use super::laws::{without_disputes, without_edits, without_failures};
 use super::machine::{Machine, Mode, Ran, State, same};
 use super::memory::{InMemory, objection};
 use super::site::{Resource, Site};
@@ -133,6 +133,7 @@ pub(crate) fn catches_up(machine: &mut InMemory, site: &Site) -> Verdict {
 /// Two revisions of a site with roles, which differ in values. The machine has had both.
 fn revisions(machine: &mut InMemory, site: &Site) -> (Site, Site) {
     // In a role, a reference that means several resources means only those of that role.
+    let site = without_edits(site);
     let all = site.all();
     let is_shared = |to: &&str| all.iter().filter(|named| named.is(to)).count() > 1;
     let has_roles = site.seed.is_multiple_of(2);

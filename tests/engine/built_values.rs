@@ -402,7 +402,7 @@ fn a_missing_key_the_own_key_and_all_data_read_as_nothing() {
         "80",
         "its own top-level key",
     );
-    site("data: {a: '${ Data[lower(`B`)] ?? 80 }', b: 1}").warns("a", "80", "as a whole");
+    site("data: {a: '${ Data[lower(`B`)] ?? 80 }', b: 1}").needs("computed-name", "a", "80");
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! Roles that list files of `shared_data` which their callers have loaded.
 
 use ccm_core::engine::Mode;
-use ccm_core::host::Files;
 
 use crate::machine::{Case, machine};
 
@@ -50,8 +49,8 @@ fn value([site, outer, inner]: [&str; 3], key: &str) -> (String, String) {
         Ok(outcome) => outcome,
         Err(error) => return (String::new(), error.to_string()),
     };
-    assert_eq!(tally.failed, 0, "{:?}", told.notes);
-    let written = String::from_utf8(host.read("/out", 100).unwrap()).unwrap();
+    let written = host.text("/out").unwrap_or("").to_owned();
+    assert_eq!(tally.failed > 0, written.is_empty(), "{:?}", told.notes);
     // The plan of a role also holds the warnings that are never given.
     told.notes.retain(|note| !note.starts_with("Planned"));
     (written, told.notes.concat())

@@ -203,7 +203,8 @@ fn read_each(
         warnings.add(slips);
         all.push(resource);
     }
-    warnings.add(same_names(all.get(first..).unwrap_or_default()));
+    let (slips, resources) = (&reading.env.world().slips, &all[first..]);
+    warnings.add(slips.without_suspects(|| same_names(resources)));
     warnings.list.into_iter().for_each(|it| reading.warn(it));
     Ok(())
 }

@@ -102,11 +102,13 @@ impl Slip {
         (self.error.severity(), is_unnamed, self.near.is_some())
     }
 
+    /// Whether only one of two slips is reported. A name that is printed as `<nil>` may also be
+    /// misspelt.
+    fn competes_with(&self, other: &Self) -> bool {
+        self.spoils_result() == other.spoils_result() && self.is_at(other)
+    }
+
     pub(crate) fn is_at(&self, other: &Self) -> bool {
-        // A name that is printed as `<nil>` may also be misspelt.
-        if self.spoils_result() != other.spoils_result() {
-            return false;
-        }
         match (self.error.sites().first(), other.error.sites().first()) {
             (Some(a), Some(b)) => a.span == b.span && a.source.text() == b.source.text(),
             _ => self.error.kind() == other.error.kind(),
@@ -196,7 +198,7 @@ impl Slips {
     pub(crate) fn add(&self, slip: Slip) {
         let list = &mut self.current.borrow_mut().list;
         let is_full = list.len() >= MOST;
-        let rival = match list.iter().position(|known| known.is_at(&slip)) {
+        let rival = match list.iter().position(|known| known.competes_with(&slip)) {
             None if is_full => list.last_mut(),
             at => at.map(|at| &mut list[at]),
         };
@@ -209,7 +211,7 @@ impl Slips {
 
     /// Whether the current evaluation has this slip already.
     pub(super) fn has(&self, slip: &Slip) -> bool {
-        let is_same = |known: &Slip| known.is_at(slip) && known.rank() >= slip.rank();
+        let is_same = |known: &Slip| known.competes_with(slip) && known.rank() >= slip.rank();
         self.current.borrow().list.iter().any(is_same)
     }
 

@@ -10,7 +10,7 @@ fn a_computed_path_of_data_does_not_silently_give_its_default() {
         "lookup(true ? `data.b` : `data.c`, 0)",
         "`data.` + `b` | lookup(0)",
     ] {
-        site(&format!("data: {{a: '${{ {read} }}', b: 1}}")).warns("a", "0", "as a whole");
+        site(&format!("data: {{a: '${{ {read} }}', b: 1}}")).needs("computed-name", "a", "0");
     }
     site("data: {a: '${ Data.path | lookup(`none`) }', path: facts.rack}").gives("a", "none");
 }

@@ -285,7 +285,7 @@ fn printf_does_not_write_its_error() {
 fn printf_of_a_missing_fact_fails_only_its_resource() {
     let site = go(r#"{{ printf "%s" .facts.rack }}"#);
     site.fails("a missing value").lacks("/out/a");
-    site.passes_the_check();
+    site.fails_the_check("a missing value");
 }
 
 #[test]

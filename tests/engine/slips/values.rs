@@ -76,12 +76,12 @@ fn a_slip_in_a_resource_is_that_of_the_resource() {
 }
 
 #[test]
-fn a_slip_in_a_message_or_an_unused_anchor_only_warns() {
+fn a_slip_in_a_message_or_an_unused_anchor_fails_nothing() {
     let site = printing("x");
     site.clone().setting("post_message: Hello,").warns(COMMA);
     site.clone().with("x-text: &text Hello,").warns(COMMA);
     let site = site.setting("post_message: '{{ Data.v }}'");
-    site.with("data:\n  v: Hello,").warns(COMMA);
+    site.with("data:\n  v: Hello,").runs();
 }
 
 #[test]
