@@ -28,7 +28,7 @@ writes "content: \"{{ Environ.NO_SUCH ?? 'a' }}\""; is silent ''; wrote a
 writes 'content: "password={{ Environ.DB_PASSWROD }}"'; DB_PASSWORD=s3cret refuses 4 DB_PASSWROD
 
 data="stage: \"{{ lookup('facts.staeg') }}\""
-writes 'content: "{{ Data.stage }}"'; is error facts.staeg --fact stage=test
+writes 'content: "{{ Data.stage }}"'; refuses 4 facts.staeg m.yaml --fact stage=test
 
 # Another role reads the similar name, and `control` skips what would read a missing name.
 manifest a.yaml <<<'- file: [/srv/a: {ensure: present, content: "{{ Data.vlan ?? 1 }}"}]'

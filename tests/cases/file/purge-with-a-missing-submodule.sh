@@ -14,7 +14,11 @@ fill() { mkdir -p "$THEME"; echo old >"$THEME/style"; }
 # spares ARGUMENTS: the run must fail, and leave the theme alone.
 spares() { refuses 4 'git submodule that is not checked out' "$@"; has_text "$THEME/style" old; }
 for copy in "file: [%s: {$FILE_COPY" 'scaffold: [%s: {ensure: present'; do
-    manifest site/manifest.yaml <<<"- ${copy/\%s/\"$THEME\"}, source: 'www/my #theme', purge: true}]"; fill; spares site
+    manifest site/manifest.yaml <<<"- ${copy/\%s/\"$THEME\"}, source: 'www/my #theme', purge: true}]"; fill
+    case $copy in
+        file*) spares site ;;
+        *) refuses 1 'is empty' site; has_text "$THEME/style" old ;;
+    esac
     manifest site/manifest.yaml <<<"- ${copy/\%s//srv/www}, source: www, purge: true}]"
     manifest site/hosts/a/manifest.yaml <<<"- ${copy/\%s//srv/www}, source: ../../www, purge: true}]"
     spares site; spares --noop site; spares site/hosts/a

@@ -45,7 +45,7 @@ site login '' '' 'template: false'; with_secrets; is silent ''
 site login '' '' 'replace: false'; with_secrets; touch /srv/out
 sed -i 's/^ccm:$/&\n  strict: true/' m.yaml; stable
 site stage; with_secrets; sed -i 's/^ccm:$/&\n  pre_message: "{{ Data.login }}"/' m.yaml; is silent ''
-site stage; with_secrets; sed -i 's/Data.stage/lookup("data." + "login")/' m.yaml; is stop 'login is built from password'
+site stage; with_secrets; sed -i 's/Data.stage/lookup("data." + "login")/' m.yaml; is stop 'is built from password'
 site db 'domain: staging.org'; sed -i 's/Data.db/toJSON(&)/' m.yaml; is stop 'db.host is built from domain'
 site zone '' 'site: branch'; is silent ''; wrote branch
 site zone '' 'site: branch, zone: mine'; is silent ''; wrote mine

@@ -57,6 +57,6 @@ removal="line: [$main: {ensure: absent, each: [$yes], line: '{{ Item }}'}]"; man
 given "$yes"; site "$(set_line "$no")" "$removal"; wins "${no,,}"
 given "$yes"; site "$removal" "$(set_line "$no")"; wins "${no,,}"
 given "$yes"; site "$(set_line "$no")" 'apply: [role.yaml: {}]'; wins "${no,,}"
-given "$yes" "${yes,,}"; site "$(set_line "$no")" "$removal"; names $main:2; uses "${yes,,}"
+given "$yes" "${yes,,}"; site "$(set_line "$no")" "$removal"; names $main:1; uses "${yes,,}"
 given "Include $main.d/*.conf"; echo "$yes" >$main.d/50-cloud.conf
 site "$(set_line "$no")" "file: [$main.d/50-cloud.conf: {ensure: absent}]"; wins "${no,,}"

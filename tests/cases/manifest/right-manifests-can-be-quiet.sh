@@ -1,20 +1,23 @@
 # A new user writes forty right strict manifests that lie close to the checks. Those verdicts are model-labelled.
-# Right: each is quiet in the check and in two runs, or becomes so with the name that its warning shows. `-v` prints both counts.
+# Right: each is quiet in the check and in two runs, or becomes so with the name that its message shows. `-v` prints both counts.
 # Tier: slow
 quiet=0 allowed=0
-# warnings [FLAGS]: checks m.yaml and applies it twice. The warnings are in warnings.txt.
+# warnings [FLAGS]: checks m.yaml and applies it twice. The warnings and errors are in warnings.txt.
 warnings() {
     rm -rf /srv/*; mkdir -p /srv/{web,card/etc,card/srv}
-    ends 0 ccm check m.yaml; cp out.txt all.txt
-    for _ in 1 2; do applies m.yaml "$@"; cat out.txt >>all.txt; done
-    grep level=WARN all.txt >warnings.txt
+    ccm check m.yaml >all.txt 2>&1
+    for _ in 1 2; do
+        ccm apply m.yaml "$@" >>all.txt 2>&1
+        case $? in 0) ;; 1 | 4) echo 'error: the run fails' >>all.txt ;; *) fail "ccm has crashed" ;; esac
+    done
+    grep -E 'level=WARN|error:|ERROR' all.txt >warnings.txt
 }
 # right TOP [FLAGS] <<END: the manifest with these resources and sections is quiet, or one line makes it so.
 right() {
     manifest; printf '  strict: true\n%s\n' "$1" >>m.yaml
     echo "$((quiet + allowed + 1)): $(sed -n 3p m.yaml)" >&2
     warnings "${@:2}" || { quiet=$((quiet + 1)); return; }
-    names=$(grep -oP '\[\K[a-z-]+(?=\]")' warnings.txt | sort -u | paste -sd,)
+    names=$(grep -oP '\[\K[a-z-]+(?=\]("|$| ))' warnings.txt | sort -u | paste -sd,)
     sed -i "s/^ccm:$/&\n  allow_warnings: [$names]/" m.yaml; echo "   allows $names" >&2
     warnings "${@:2}" && fail "not quiet: $(head -1 warnings.txt)"
     allowed=$((allowed + 1))

@@ -19,15 +19,15 @@ writes 'source: conf.jet, template: false'; is silent ''
 writes "content: \"{{ jet(file('conf.jet')) }}\""; is silent ''; wrote 80
 manifest <<<'- file: [/srv/conf.jet: {ensure: present, source: conf.jet}]'; is silent ''
 
-data='ip: 10.0.7,5'; writes 'content: "{{ Data.ip }}"'; is warning 'key without a value'
+data='ip: 10.0.7,5'; writes 'content: "{{ Data.ip }}"'; is stop 'key without a value'
 data='on: true, set: {a, b}'; writes 'content: a, control: {if: Data.on}'; is silent ''
-writes 'content: a'; printf 'x-servers:\n  - 10.0.0.1,\n' >>m.yaml; is warning 'comma at the end'
+writes 'content: a'; printf 'x-servers:\n  - 10.0.0.1,\n' >>m.yaml; is plain 'comma at the end'
 writes 'content: a'; printf 'x-texts:\n  - Dear all,\n  - anna,,,\n' >>m.yaml; is silent ''
 
 data=; writes 'mode: "0600", content: "{{ Data.key }}"'; install -m 600 /dev/null s.yaml
 secret() { printf 'data:\n  key: %b\n' "$1" >s.yaml; is "$2" 'YAML drops a part' --hiera s.yaml; }
-secret 'correct #horse' warning
-secret '&correct horse' warning
+secret 'correct #horse' stop
+secret '&correct horse' stop
 secret 'correct # for the guests' silent
 secret '"correct" #guests' silent
 secret '&first correct\n  again: *first' silent
