@@ -15,6 +15,6 @@ END
 echo '  strict: true' >>m.yaml
 ends 0 ccm check m.yaml
 advice="control: {if: \"fileExists('/srv/policy')\"}"
-tr -s ' \n' ' ' <out.txt | grep -qF -- "$advice" || fail "no advice in: $(cat out.txt)"
+tr -d '\\' <out.txt | grep -qF -- "$advice" || fail "no advice in: $(cat out.txt)"
 sed -i "s|absent}|absent, $advice}|" m.yaml
 silent; [ -e /srv/seen ] && [ ! -e /srv/policy ] || fail "the temporary file has not come and gone"

@@ -1,5 +1,5 @@
 # `control` skips a command whose token only the first run gets, and a role for other hardware.
-# Right: `strict` judges neither while it is skipped. If the run changes the condition, each is judged at its turn.
+# Right: `strict` judges neither while it is skipped. If the run changes the condition, each resource is judged at its turn.
 . "$LIB/slips.sh"
 site() { manifest; printf '%s\n' '  strict: true' "$@" >>m.yaml; }
 site <<'END'
@@ -19,7 +19,7 @@ site <<'END'
 END
 stable; lacks level=WARN
 DISK=present refuses 4 raid_level
-[ ! -e /srv/raid ] || fail "the role has begun"
+[ -e /srv/raid ] && [ ! -e /srv/raid.conf ] || fail "not only the resource that reads the fact has failed"
 DISK=present applies --fact raid_level=1 m.yaml; has_text /srv/raid.conf 1
 
 # The names of a role that is skipped for now still count, and so do misspelt names.
@@ -28,7 +28,7 @@ DISK=present applies --fact raid_level=1 m.yaml
 rm /srv/md0; sed -i 's|file#/srv/raid|file#/srv/riad|' m.yaml
 DISK=present refuses 1 riad --fact raid_level=1 m.yaml
 
-# Only the check refuses a shell operator without a shell.
+# A shell operator without a shell fails such a resource.
 mkdir /srv/data
 site <<'END'
 - file: [/srv/ready: {ensure: present}]
@@ -37,7 +37,7 @@ END
 refuses 4 'provider: shell'
 [ -d /srv/data ] || fail "the command has run"
 
-# So does a warning that only the check finds, also in a role.
+# So does a template that is copied, also in a role.
 echo 'port={{ Data.port }}' >port.templ
 manifest port.yaml <<<'- file: [/srv/port: {ensure: present, source: port.templ}]'
 for resource in 'file: [/srv/port: {ensure: present, source: port.templ,' 'apply: [port.yaml: {'; do

@@ -23,8 +23,11 @@ sed -i 's/Data.keep/"& ?? true"/' role.yaml
 applies; applies late.yaml; stable site.yaml
 
 manifest <<<'- exec: [touch /case/built: {}]'$'\n''- file: [/srv/built: {ensure: present, source: built}]'; strict m.yaml
-refuses 1 'absolute path'
-sed -i 's|source: built|source: /case/built|' m.yaml; applies
+applies; [ -e /srv/built ] || fail "the built source is not copied"
+rm built /srv/built; sed -i 's|/case/built|/case/other|' m.yaml; refuses 4 built
+sed -i /exec:/d m.yaml; refuses 1 'source built does not exist'
+manifest <<<'- exec: [touch /case/built: {}]'$'\n''- file: [/srv/built: {ensure: present, source: /case/built}]'; strict m.yaml
+applies
 
 # A value for the first run is not needed later.
 echo 'token={{ Environ.TOKEN }}{{ Data.token }}' >join.templ; echo joined >/srv/join

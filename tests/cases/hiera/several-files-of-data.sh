@@ -2,7 +2,7 @@
 # Right: later sources win, lists are joined, and only the private values are hidden.
 echo 'data: {word: first, list: [a], shown: tulip-garden}' >public.yaml
 (umask 077; echo 'data: {word: second, list: [b], key: velvet-otter}' >private.yaml)
-manifest <<<'- file: [/srv/out: {ensure: present, content: "{{ Data.word }} {{ Data.list }} {{ Data.shown }} {{ Data.key }}"}]'
+manifest <<<'- file: [/srv/out: {ensure: present, content: "{{ Data.word }} {{ string(Data.list) }} {{ Data.shown }} {{ Data.key }}"}]'
 has() { [ "$(cat /srv/out)" = "$1" ] || fail "not '$1': $(cat /srv/out)"; }
 
 applies --diff --hiera public.yaml --hiera private.yaml m.yaml; has 'second [a b] tulip-garden velvet-otter'
@@ -11,7 +11,7 @@ CCM_HIERA_DATA=missing.yaml applies --diff --hiera - --hiera public.yaml m.yaml 
 grep -q tulip-garden out.txt && ! grep -q velvet-otter out.txt || fail "the diff with a pipe: $(cat out.txt)"
 ends 0 ccm check --hiera public.yaml --hiera private.yaml m.yaml
 ends 1 ccm check --hiera public.yaml m.yaml
-ends 0 ccm ensure file /srv/out --content '{{ Data.list }}' --hiera public.yaml --hiera private.yaml; has '[a b]'
+ends 0 ccm ensure file /srv/out --content '{{ string(Data.list) }}' --hiera public.yaml --hiera private.yaml; has '[a b]'
 
 refuses 1 'only once' --hiera - --hiera - m.yaml
 refuses 1 'only once' --hiera - -

@@ -10,7 +10,8 @@ manifest <<'END'
 END
 stops creates
 sed -i 's/creates:/& ""/' m.yaml; stops creates
-sed -i 's/""/null/' m.yaml; silent
+sed -i 's/""/null/' m.yaml; silent; has_text /srv/db ''
+echo orders >/srv/db
 manifest <<<'- exec: [/bin/true: {control: {if: }}]'; stops 'if has no value'
 manifest <<<'- exec: [/bin/true: {control: {unless: ""}}]'; stops 'unless has no value'
 manifest <<<'- exec: [/bin/true: {environment: }]'; warning 'environment has no value'
