@@ -37,7 +37,7 @@ DATA = {
     "mixed": [None, False, True, 0, 1, "", "a", [], [0], {}, {"a": 1}],
 }
 # A test machine may have no default route.
-NETWORK = {"addresses": [{"interface": "eth0", "default": True, "ipv4": True}]}
+NETWORK = {"default_ipv4": "192.0.2.1", "addresses": [{"interface": "eth0", "default": True, "ipv4": True}]}
 
 EXPRESSIONS = r"""
 name; zones.lan; zones['wan']; users[1].name; ports.0; ports[-1]; name[1:-1]; ports[1:] | first
@@ -219,10 +219,10 @@ class Translator(unittest.TestCase):
                 self.assertEqual(self.translate(source)[1].notes.get(note), {1})
 
     def test_ccm_names_missing_values_null_and_no(self):
-        sources = ["{{ gone }}", "{{ 1 if lost }}", "{{ 1 if refusal }}", "{{ null }}", "{{ null ~ 'a' }}"]
-        _, log = self.apply(sources, code=4)
-        for number in range(len(sources)):
-            self.assertIn(f"{number}.jet:", log)
+        codes = {"{{ gone }}": 1, "{{ 1 if refusal }}": 1, "{{ null }}": 4, "{{ null ~ 'a' }}": 4, "{{ 1 if lost }}": 0}
+        for source, code in codes.items():
+            with self.subTest(source):
+                self.assertIn("0.jet:", self.apply([source], code)[1])
 
     def test_ccm_refuses_a_type_that_would_give_another_result(self):
         sources = ["{{ zones | urlencode }}", "{{ name | sort | join }}", "{{ zones | max }}", "{{ name | first }}"]
@@ -251,9 +251,7 @@ class Translator(unittest.TestCase):
 
     def test_ccm_has_every_fact(self):
         _, log = self.apply(["".join("{{ " + name + " }}" for name in j2jet.FACTS)])
-        # The machine of the test may have no default route.
-        others = [line for line in log.splitlines() if "has no default route" not in line]
-        self.assertNotIn("0.jet", "\n".join(others))
+        self.assertNotIn("0.jet", log)
 
     def test_statements_keep_their_own_lines(self):
         jet, _ = self.translate("a\n{% for user in item %}\n  {{ user.name }};\n{% endfor %}\n")

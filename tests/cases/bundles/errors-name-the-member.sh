@@ -1,5 +1,5 @@
 # A tarball lacks a source, and has a broken template.
-# Right: the errors name the members, and not a temporary folder that is gone.
+# Right: the errors name the members, and not a temporary folder that is gone. The source stops a run; the template only fails its resource.
 mkdir site; echo '[[ x( ]]' >site/broken.jet
 manifest site/manifest.yaml <<'END'
 - file:
@@ -7,8 +7,11 @@ manifest site/manifest.yaml <<'END'
     - /srv/b: {ensure: present, content: "{{ jet('broken.jet') }}"}
 END
 tar czf site.tgz site
-for command in '1 ccm check' '4 ccm apply'; do
-    ends $command site.tgz
-    grep -q 'source site/missing does' out.txt && grep -qF '(site/broken.jet:1:7)' out.txt || fail "$(cat out.txt)"
+names() {
+    for text; do grep -qF "$text" out.txt || fail "no '$text' in: $(cat out.txt)"; done
     exits 1 grep ccm-unpacked out.txt || fail "a temporary path is shown"
-done
+}
+ends 1 ccm check site.tgz; names 'source site/missing does' '(site/broken.jet:1:7)'
+ends 1 ccm apply site.tgz; names 'source site/missing does'
+touch site/missing; tar czf site.tgz site
+ends 4 ccm apply site.tgz; names '(site/broken.jet:1:7)'

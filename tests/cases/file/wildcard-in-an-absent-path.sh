@@ -10,7 +10,7 @@ mv m.yaml role.yaml && manifest <<<'- apply: [role.yaml: {}]'
 is plain 'not a wildcard'
 touch /srv/key_ed25519
 refuses 4 'not a wildcard'
-ends 1 ccm ensure file '/srv/key_*' absent
+ends 4 ccm ensure file '/srv/key_*' absent
 grep -q 'not a wildcard' out.txt || fail "ccm ensure says nothing: $(cat out.txt)"
 [ -e /srv/key_ed25519 ] || fail "the name was expanded"
 for resource in 'file: [/srv/key_*: {ensure: absent, control: {if: "true"}}]' 'file: [/srv/key_*: {ensure: present}]' \

@@ -34,5 +34,6 @@ manifest <<'END'
     - /srv/cmdline.txt: {ensure: present, into: words, values: {a-b: 1}}
     - /srv/cmdline.txt: {ensure: present, into: words, values: {a_b: null}}
 END
-ends 1 ccm check m.yaml
+ends 0 ccm check m.yaml
 grep -q 'sets a_b to a different value' out.txt || fail "check says: $(head -1 out.txt)"
+ends 1 ccm check --deny-warnings m.yaml

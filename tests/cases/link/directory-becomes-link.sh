@@ -11,7 +11,9 @@ for target in spool/old /srv/alias /srv/spool/out /srv/spool/../other; do
   link "$target, remove_directory: true" | manifest; refused 'would be removed with it'
 done
 { echo '- file: [/srv/spool/old/file: {ensure: present}]'; link '/run/spool, remove_directory: true'; } | manifest
-refused 'move the link earlier'; ends 1 ccm check m.yaml
+refused 'move the link earlier'; ends 0 ccm check m.yaml
+grep -qF '[resource-conflict]' out.txt || fail "the check says: $(cat out.txt)"
+ends 1 ccm check --deny-warnings m.yaml
 for first in 'file: [/srv/spool: {ensure: absent, force: true}]' 'exec: [clear: {command: rm -r /srv/spool}]'; do
   { echo "- $first"; link /run/spool; } | manifest; applies m.yaml --noop
   grep -q 'created the link, once' out.txt || fail "the dry run says: $(grep link# out.txt)"

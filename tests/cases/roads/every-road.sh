@@ -1,6 +1,6 @@
 # One repository reaches a machine on every road, as nas.yaml and as a folder. It names files in each form of forms.txt.
 # Right: content, owners and modes are the same, and commands start where they do with --host.
-# Where ccm cannot know which file to send, the error names the file, and nothing changes.
+# Where ccm cannot know which file to send, the error names the file, and nothing changes, since no earlier command may build it.
 # Tier: slow
 . "$LIB/roads.sh"
 . "$LIB/mesh.sh"
@@ -18,7 +18,7 @@ manifest repo/roles/tree/manifest.yaml <<'END'
 - exec: [./setup.sh: {}, pwd >/opt/role: {provider: shell}]
 END
 add nas <<'END'
-- apply: [../../roles/tree: {}, ../../forms/all.yaml: {}]
+- apply: [../../forms/all.yaml: {}, ../../roles/tree: {}]
 - exec: [pwd >/opt/top: {provider: shell}]
 END
 sed 's,\.\./\.\./,,g' repo/hosts/nas/manifest.yaml >repo/nas.yaml

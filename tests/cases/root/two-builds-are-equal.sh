@@ -11,7 +11,7 @@ mkdir -p site/{roles/board,overlay/sub,templates,app/bin} /etc/choria/ccm/keys /
 quietly dpkg-deb -Znone -b vault site/vault.deb
 echo tool >site/app/bin/tool && tar czf site/app.tar.gz -C site app
 echo '#!/bin/sh' | install /dev/stdin site/overlay/script
-echo copied >site/overlay/sub/file && echo 'for {{ Data.name }}' >site/templates/motd
+echo copied >site/overlay/sub/file && echo 'for [[ Data.name ]]' >site/templates/motd
 printf '[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n' >site/pump.service
 printf 'config interface lan\n' >/etc/config/network
 install -D /dev/null /usr/share/zoneinfo/Test/Board && printf TZif >/usr/share/zoneinfo/Test/Board

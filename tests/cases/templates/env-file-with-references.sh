@@ -1,5 +1,5 @@
 # Values of .env are built from earlier ones, as Compose and the shell allow. ccm expands nothing.
-# Right: a run that reads such a value warns and names it. Other dollars arrive as typed, without a warning.
+# Right: a resource that reads such a value fails and names it, unless that is allowed. Other dollars arrive as typed, without a warning.
 . "$LIB/slips.sh"
 cat >.env <<'END'
 export NAME=a
@@ -16,11 +16,13 @@ AGAIN=b
 END
 prints() { manifest <<<"- file: [/srv/out: {ensure: present, content: \"{{ $1 }}\"}]"; echo '  strict: true' >>m.yaml; }
 
-prints Environ.URL; warns 'URL refers'; lacks BARE; has_text /srv/out 'https://${NAME}'
-prints "lookup('env.BARE')"; warns 'BARE refers'
-prints Data.x; echo 'data: {x: "{{ Environ.DEFAULT }}"}' >>m.yaml; warns 'DEFAULT refers'
+prints Environ.URL; refuses 4 'URL refers'; lacks BARE
+[ ! -e /srv/out ] || fail "the reference is written"
+echo '  allow_warnings: [env-reference]' >>m.yaml; applies; lacks level=WARN; has_text /srv/out 'https://${NAME}'
+prints "lookup('env.BARE')"; refuses 4 'BARE refers'
+prints Data.x; echo 'data: {x: "{{ Environ.DEFAULT }}"}' >>m.yaml; refuses 4 'DEFAULT refers'
 echo '[[ Environ.URL ]]' >url.jet; prints "jet('url.jet')"
-manifest top.yaml <<<'- apply: [m.yaml: {}]'; warns 'URL refers' --noop top.yaml
+manifest top.yaml <<<'- apply: [m.yaml: {}]'; refuses 4 'URL refers' --noop top.yaml
 
 prints "Environ.HASH + Environ.FORM + Environ.ESCAPED + Environ.NOTE + lookup('env.AGAIN')"
 applies; lacks level=WARN; has_text /srv/out '$6$salt$abc${NAME}${NAME}nb'

@@ -55,6 +55,6 @@ data='roles: "{{ Facts.roles }}"'; prints "{{ join(Data.roles, ',') }}"; is sile
 data=; prints '{{ Data.keys }} {{ Data.key }}'
 (umask 077; echo "data: {keys: [hunter2], key: \"a {{ ['hunter3'] }}\"}" >private.yaml)
 for command in check apply 'apply --format report'; do
-    ends "$([ "$command" = check ] && echo 1 || echo 4)" ccm $command --hiera private.yaml m.yaml
+    ends 1 ccm $command --hiera private.yaml m.yaml
     grep -q join out.txt && exits 1 grep hunter out.txt || fail "$command: $(cat out.txt)"
 done

@@ -32,4 +32,4 @@ jet '{% if Data.relay %}on{% endif %}'; is stop '{%'
 go '{ .data.relay }}'; is stop go/t:1
 
 rm go/t; manifest <<<'- scaffold: [/srv/go: {ensure: present, source: go, purge: true}]'
-is mistake 'is empty'
+is stop 'is empty'

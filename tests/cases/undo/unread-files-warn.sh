@@ -2,10 +2,11 @@
 # Tier: slow
 need systemctl
 mkdir -p /etc/ssh/sshd_config.d role
-echo '#!/bin/sh' | install /dev/stdin /usr/bin/mock
+printf '#!/bin/sh\necho port 22\n' | install /dev/stdin /usr/bin/mock
+cp /usr/bin/mock /opt/own-script
 sshd='- file: {name: /etc/ssh/sshd_config.d/a.conf, alias: config, ensure: present, content: new}'
 other='- file: {name: /srv/other, alias: config, ensure: present, content: new}'
-follows() { echo "- exec: {name: $1, refreshonly: true, subscribe: ['$2']}"; }
+follows() { echo "- exec: {name: $1, provider: shell, refreshonly: true, subscribe: ['$2']}"; }
 runs() { echo "- exec: {name: $1, undo: 'true'}"; }
 warnings() {
     printf '%s\n' "${@:2}" | manifest
@@ -21,7 +22,7 @@ warnings 1 "$sshd" "$(follows 'mock sshd -t' file#config)"
 for check in '/usr/sbin/sshd -f /etc/a -t' 'sshd -qt && echo ok' 'sshd -f a -T | grep -q port'; do
     warnings 1 "$sshd" "$(follows "mock $check" file#config)"
 done
-warnings 0 "$sshd" "$(follows 'mock sshd -f a -t && systemctl reload ssh' file#config)"
+warnings 0 "$sshd" "$(follows 'mock sshd -f a -t && mock systemctl reload ssh' file#config)"
 exits 1 grep 'cannot tell' run.txt || fail "a reload is doubted"
 warnings 0 "$sshd" "$(follows 'mock sshd -f a -t && /opt/own-script' file#config)"
 grep -q 'a.conf changes, and ccm cannot tell' run.txt || fail "an unknown command is trusted silently"
