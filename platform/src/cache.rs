@@ -171,7 +171,7 @@ impl Cache {
         let [now, next] = self.places(source);
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
         let lock = lock(&directory);
-        if about(&next).is_some_and(|new| about(&now).is_none() || works(&new)) {
+        if about(&next).is_some_and(|new| works(&new)) {
             self.before_write()?;
             // If this is interrupted, the next version is still found.
             if now.exists() {

@@ -281,7 +281,8 @@ impl Worker<'_> {
             }
             refused = self.mistake_in(new);
             refused.is_none()
-        })?;
+        });
+        let kept = kept.map_err(|error| refused.clone().map_or(error, Error::invalid))?;
         let report = self.run(Version::new(Some(kept), config))?;
         Ok(Report { refused, ..report })
     }

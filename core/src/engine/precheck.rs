@@ -178,13 +178,13 @@ impl Precheck<'_, '_> {
         let questions = (world.early.questions(), world.commands.calls());
         let read = is_readable.then(|| self.read_role(apply, ready, parent, run));
         let (plan, run, is_clean) = match read {
-            Some(Ok(role)) => role,
+            Some(Ok(role)) if !self.writes_data_of(&role.0) => role,
             Some(Err(error)) => {
                 self.add_of(apply, error);
                 self.follows_command = true;
                 return None;
             }
-            None => {
+            Some(Ok(_)) | None => {
                 self.follows_command = true;
                 return None;
             }
@@ -224,6 +224,13 @@ impl Precheck<'_, '_> {
         let (mut plan, run) = child.plan(&mut Resolved::enforce, self.stage)?;
         plan.fail_on_error = fail_on_error;
         Ok((plan, run, is_clean))
+    }
+
+    /// Whether an earlier resource writes a file of a role's `shared_data`.
+    fn writes_data_of(&self, role: &Plan) -> bool {
+        let layers = role.world.shared.iter().flat_map(|shared| &shared.layers);
+        let mut files = layers.filter_map(|layer| layer.path.as_deref());
+        files.any(|file| self.paths.iter().any(|earlier| *earlier.name == *file))
     }
 
     /// Whether a child manifest is a plain file of the site. A pipe can be read only once, and an

@@ -14,6 +14,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Allowed, Error, Result, Severity};
 use crate::host::Host;
 use crate::manifest::slips;
+use crate::names::Usage;
 use crate::render::{Env, Evaluated, Slip, World};
 use crate::resource::{Common, Planned, Ready};
 
@@ -92,7 +93,14 @@ pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
     raise(&resource.common, env);
     let slips = &env.world().slips;
     if slips.len() > 0 && ready.as_ref().is_ok_and(is_destructive) {
-        slips.amend(0, &refuse_missing_value);
+        // What a template prints does not decide which files a `scaffold` removes.
+        let is_content =
+            |slip: &Slip| resource.kind.name == "scaffold" && slip.usage == Some(Usage::Printed);
+        slips.amend(0, &|slip| {
+            if !is_content(slip) {
+                refuse_missing_value(slip);
+            }
+        });
     }
     ready
 }

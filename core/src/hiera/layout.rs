@@ -14,7 +14,7 @@ impl Resolved {
     pub(super) fn warn_of_layout(&mut self, root: Part<'_>) {
         // A manifest has its own test, and a document without any section has its own warning.
         if root.get("ccm").is_none() && SECTIONS.iter().any(|key| root.get(key).is_some()) {
-            let lacks_data = root.get(DATA).is_none();
+            let lacks_data = root.get(DATA).is_none_or(Part::is_null);
             self.warn_of_unknown(root, &SECTIONS, "at the top level", lacks_data);
         }
         if let Some(section) = root.get("hierarchy") {
@@ -83,7 +83,10 @@ impl Resolved {
                     map.shown_key(key),
                     known.join(", ")
                 );
-                self.warn_of_ignored(text, map.key_site(key), lacks_data || !near.is_empty());
+                // A section has the wrong indentation.
+                let is_misplaced = SECTIONS.contains(&&**key);
+                let was_meant = lacks_data || is_misplaced || !near.is_empty();
+                self.warn_of_ignored(text, map.key_site(key), was_meant);
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Slips in the levels of a hierarchy, and in the names of its overrides.
 //!
-//! A level that finds no override is skipped, as the specification says, so it never fails a run.
+//! A level whose fact is missing is skipped, as the specification says, so it never fails a run.
 //! An override that was meant for this machine and is missed fails the resources that read its keys.
 
 use alloc::format;
@@ -62,12 +62,20 @@ impl Resolved {
     ) {
         let names = || hierarchy.overrides.iter().map(|(name, _)| &**name);
         let fixed = level.text.split(['{', '$']).next().unwrap_or("");
+        // YAML keeps a final quote that was never opened.
+        let meant = name.trim_end_matches(['"', '\'']);
         let (reason, looks_misspelt) = if let Some(kind) = collection {
             (hierarchy::not_one_name(kind), true)
-        } else if let Some(other) = names().find(|other| other.eq_ignore_ascii_case(name)) {
-            let text = format!(
-                "its value is {name}, so the override {other} is not used: names are case-sensitive"
-            );
+        } else if let Some(other) = names().find(|other| other.eq_ignore_ascii_case(meant)) {
+            let cause = match other == meant {
+                true => "a quote is not opened",
+                false => "names are case-sensitive",
+            };
+            let text = format!("its value is {name}, so the override {other} is not used: {cause}");
+            if let Some(values) = hierarchy.overrides.get(other) {
+                let slip = level.blame(Error::invalid(text.clone()));
+                self.add_missed_override(*values, &slip.named(Lint::LevelFact), &|_| false);
+            }
             (text, true)
         } else if names().next().is_some()
             && fixed.len() < level.text.len()
@@ -99,8 +107,19 @@ impl Resolved {
             .warnings
             .iter()
             .any(|warning| warning.lint() == Some(Lint::LevelFact) && warning.missing().is_none());
-        for level in levels().filter(|_| !is_explained) {
-            if let Some(mistake) = value_mistake(level.text, root.source().is_private()) {
+        for level in levels().take(MOST) {
+            let Some(mistake) = value_mistake(level.text, root.source().is_private()) else {
+                continue;
+            };
+            // No machine gets the overrides of this level.
+            let slip = level.blame(Error::invalid(mistake.clone()));
+            let slip = slip.named(Lint::UnevaluatedText);
+            for (name, values) in hierarchy.overrides.iter().take(MOST) {
+                if label(name) == label(level.text) {
+                    self.add_missed_override(*values, &slip, &|_| false);
+                }
+            }
+            if !is_explained {
                 return self.warn_of_level(level, Error::invalid(mistake), true);
             }
         }

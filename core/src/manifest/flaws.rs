@@ -130,7 +130,8 @@ pub(crate) fn passed_flaws(
             passed.add(path.clone(), Mark::Number(number), slip);
         }
         // The other slips of the template need their manifest to be judged.
-        let is_of_value = |slip: &&Slip| slip.error.is_fatal() && slip.near.is_none();
+        let is_of_value =
+            |slip: &&Slip| (slip.error.is_fatal() || slip.lacks_value()) && slip.near.is_none();
         for slip in others.iter().filter(is_of_value) {
             let mut slip = slip.copy();
             if slip.error.place().is_none() && !source.is_private() {

@@ -150,6 +150,8 @@ impl<'a> Search<'a> {
         let certain = self.rebuild(self.own, secrets, false);
         // For each key that is built, the key at the start of its chain.
         let mut causes = NameMap::<Vec<String>>::default();
+        // The keys that are built from a list which only grows afterwards.
+        let mut copies = NameSet::default();
         for (step, again) in self.steps.iter().zip(&meant.steps) {
             let changed = |node: &Node| {
                 let reads = Reads::of_data(node, self.inputs.host).0;
@@ -167,6 +169,7 @@ impl<'a> Search<'a> {
                 };
                 done.insert(entry.key.clone());
                 let first = cause.first().and_then(|key| causes.get(key));
+                let is_of_copy = cause.first().is_some_and(|key| copies.contains(key));
                 let cause = first.cloned().unwrap_or(cause);
                 for path in differences(&step.data, &again.data, &entry.key) {
                     let used = find(&self.shared.data, &path);
@@ -188,11 +191,15 @@ impl<'a> Search<'a> {
                         (false, _) if has_cause(&lost) => {
                             (slip(BY_ROLE).named(Lint::RoleResetsValue), has_cause(reset))
                         }
-                        (false, _) => (
-                            slip(BY_LATER_SOURCE).named(Lint::EarlierValue),
-                            !has_default(&entry.value, &step.file.yaml, &path)
-                                && !self.grows(&cause, &path, step, &external),
-                        ),
+                        (false, _) => {
+                            let grows = is_of_copy || self.grows(&cause, &path, step, &external);
+                            if grows {
+                                copies.add(&entry.key);
+                            }
+                            let is_meant =
+                                grows || has_default(&entry.value, &step.file.yaml, &path);
+                            (slip(BY_LATER_SOURCE).named(Lint::EarlierValue), !is_meant)
+                        }
                     };
                     let meant = find(&meant.data, &path).cloned();
                     suspects.push(self.suspect(

@@ -211,7 +211,12 @@ impl UnusedKey {
         let own = used.iter().position(is_own);
         let has_path = |level: &UsedLevel| {
             let values = (self.file.root().get("overrides")).and_then(|all| all.get(&level.name));
-            values.is_some_and(|values| node_at(values, path).is_some())
+            // Maps are merged, so only one with all the keys replaces this value.
+            let has_keys = |node: &Node| {
+                let mut keys = self.value.as_map().into_iter().flat_map(Map::iter);
+                keys.all(|(key, _)| node.get(key).is_some())
+            };
+            (values.and_then(|values| node_at(values, path))).is_some_and(has_keys)
         };
         (self.level.is_none() || own.is_some())
             && !used[own.map_or(0, |at| at + 1)..].iter().any(has_path)

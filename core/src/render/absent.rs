@@ -110,7 +110,9 @@ impl Env<'_> {
         if matches!(usage, Usage::Read | Usage::Passed) {
             self.world.slips.lacks_default.set(true);
         }
-        let is_allowed = usage == Usage::Deliberate || (usage == Usage::Optional && is_null);
+        let is_json = || site.line().contains(&format!("toJSON({parent}.{name})"));
+        let is_allowed =
+            usage == Usage::Deliberate || (is_null && (usage == Usage::Optional || is_json()));
         // Data that reads data has a warning of its own.
         if is_allowed
             || matches!(map.shape(), Shape::Absent)
@@ -192,6 +194,12 @@ impl Env<'_> {
             slip.ceiling = Severity::FailsCheck;
         } else if may_stop && !self.world.slips.has(&slip) && self.is_map_of_machine(parent, site) {
             slip.ceiling = Severity::FailsResource;
+        } else if usage == Usage::Read
+            && similar.is_none()
+            && matches!(root, ITEM | "item" | "#" | "")
+            && self.is_optional_field(map, name, site)
+        {
+            slip.ceiling = Severity::Warning;
         }
         slip.near = near.map(
             |key| match variable_of(parent.trim_start_matches(['$', '.'])) {
@@ -309,6 +317,21 @@ impl Env<'_> {
         // jet's `isset` and `try` catch errors.
         self.slip(error.copy().with_severity(Severity::FailsResource));
         Err(error)
+    }
+
+    /// Whether another entry beside `map` has the field `name`, which the code at `site` reads.
+    fn is_optional_field(&self, map: &Map, name: &str, site: &Site) -> bool {
+        let (slips, entry) = (&self.world.slips, Value::Map(map.clone()));
+        // Each entry of a long list asks the same.
+        let key = format!("{name} {}", site.line());
+        if let Some(known) = slips.optional_fields.borrow().get(&key) {
+            return *known;
+        }
+        let has_peer = |top: &Value| has_peer_with(name, &entry, top) == Some(true);
+        let is_in_data = || members(self.world.data()).into_iter().any(has_peer);
+        let is_optional = self.is_in_each(name) || slips.without_suspects(is_in_data);
+        (slips.optional_fields.borrow_mut()).insert(key.into(), is_optional);
+        is_optional
     }
 
     /// Whether no entry beside `map` has the field `name`, which would show that the field is

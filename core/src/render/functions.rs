@@ -196,6 +196,8 @@ impl Env<'_> {
         let full = self.locate(path);
         self.examine_quoted_name(path);
         self.require_readable(&full)?;
+        // An earlier resource may also create a file of the site.
+        self.world.early.require_machine()?;
         let exists = files.stat_target(&full)?.is_some();
         if !exists && (path.contains('*') || path.starts_with('$')) {
             let text = "fileExists() takes * and $ literally: write len(glob(PATTERN)) > 0, ~ for \

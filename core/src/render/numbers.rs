@@ -78,7 +78,20 @@ impl ChangedNumber {
         match variable {
             _ if !is_item && has(code, name) => true,
             None => code.trim() == names::ITEM,
-            Some(_) => is_item && !code.contains('.') && has(around, name),
+            Some(_) if code.contains('.') => false,
+            Some(_) if is_item => has(around, name),
+            // As in `range k, v := Data.env`.
+            Some(_) => {
+                let above = keys.next_back().map_or(name, String::as_str);
+                let actions = around.split("]]").flat_map(|part| part.split("}}"));
+                let mut assignments = actions.filter_map(|action| action.rsplit_once(":="));
+                assignments.any(|(target, value)| {
+                    words(target.trim_end()).last() == Some(code.trim().trim_start_matches('$'))
+                        && [name, above]
+                            .iter()
+                            .any(|key| value.trim_end().ends_with(key))
+                })
+            }
         }
     }
 }

@@ -24,7 +24,7 @@ use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
-use crate::value::{Map, Misleading, NameSet, Text, Value};
+use crate::value::{Map, Misleading, NameMap, NameSet, Text, Value};
 
 /// Something that the author may not have meant.
 #[derive(Debug)]
@@ -143,6 +143,8 @@ pub(crate) struct Slips {
     pub(crate) of_list: RefCell<Vec<(Slip, Vec<u32>)>>,
     /// The numbers of the data and the properties that are not printed as they are written.
     pub(super) numbers: RefCell<Vec<Readable>>,
+    /// For a field that a line of code has missed in an entry, whether other entries have it.
+    pub(super) optional_fields: RefCell<NameMap<bool>>,
     /// The flaws in the manifest's data, if it has any.
     pub(super) watch: OnceCell<Watch>,
     /// The misleading values among the facts and the variables.
@@ -364,7 +366,7 @@ impl Env<'_> {
     /// Notes text in a template file that was meant to be evaluated.
     pub(super) fn examine_file(&self, file: &Source, delimiters: (&str, &str)) {
         if !file.name().is_empty()
-            && let Some(mistake) = text_mistake(file, delimiters)
+            && let Some(mistake) = text_mistake(file, delimiters, self)
         {
             self.slip(mistake);
         }
@@ -373,7 +375,7 @@ impl Env<'_> {
     /// As [`Env::examine_file`], for a file with expressions.
     #[inline(never)]
     pub(super) fn examine_expressions(&self, file: &Source) {
-        if let Some(mistake) = text_mistake(file, ("{{", "}}")) {
+        if let Some(mistake) = text_mistake(file, ("{{", "}}"), self) {
             self.slip(mistake);
         } else if let Some((span, warning)) = unclosed(file.text(), file.is_private()) {
             self.slip(warning.at(file.at(span)));
@@ -459,7 +461,8 @@ impl Env<'_> {
         // As in `if Data.dns`, followed by `UseDNS [[ Data.dns ]]`.
         let all = site.source.text();
         let after = nearby(all, site.span.end as usize);
-        let body = find_word(after, " end").map_or(after, |end| &after[..end]);
+        let body = find_word(after, " end").map(|end| &after[..end]);
+        let body = (body.filter(|body| find_word(body, " if").is_none())).unwrap_or(after);
         let is_also_printed = find_word(body, site.span.of(all).trim()).is_some();
         let severity = if is_also_printed {
             Severity::Warning
@@ -521,7 +524,14 @@ impl Env<'_> {
         }
         // Code such as `x == true || x == 'true'` allows for both types.
         let line = nearby(site.line(), 0);
-        if line.matches("= ").count() > 1 && line.matches(text).count() > 1 {
+        let is_quoted = line.split(['"', '\'', '`']).any(|part| part == text);
+        let bare = ["= ", &*crate::value::show::text(other)].concat();
+        // As in `if x == true`, with an `else` that prints any other value.
+        let is_printed = line.split("==").next().is_some_and(|before| {
+            let operand = before.split_whitespace().next_back().unwrap_or("");
+            line.contains(&format!("else ]][[ {operand} ]]"))
+        });
+        if (is_quoted && find_word(line, &bare).is_some()) || is_printed {
             return;
         }
         let text = format!(

@@ -18,9 +18,13 @@ use crate::span::{Source, Span};
 use crate::text::bytes;
 
 /// The slip for the first piece of a template file that was probably not meant as text.
-pub(crate) fn text_mistake(source: &Source, delimiters: (&str, &str)) -> Option<Error> {
+pub(crate) fn text_mistake(
+    source: &Source,
+    delimiters: (&str, &str),
+    env: &Env<'_>,
+) -> Option<Error> {
     let text = source.text();
-    let range = first_mistake(text, delimiters)?;
+    let range = first_mistake(text, delimiters).or_else(|| foreign_code(text, delimiters, env))?;
     let message = message(text.get(range.clone())?, source.is_private(), delimiters);
     let site = source.at(Span::new(range.start, range.end));
     Some(
@@ -95,6 +99,27 @@ pub(crate) fn copied_code<'t>(
         })
 }
 
+/// Finds code in the delimiters of another language, such as `[[ Data.port ]]` in a Go template.
+fn foreign_code(text: &str, delimiters: (&str, &str), env: &Env<'_>) -> Option<Range<usize>> {
+    let other = if delimiters == BRACES { JET } else { BRACES };
+    if !text.contains(other.0) {
+        return None;
+    }
+    let mut from = 0;
+    for code in code_ranges(text, delimiters)?
+        .into_iter()
+        .chain([text.len()..text.len()])
+    {
+        let plain = text.get(from..code.start)?;
+        if let Some(found) = copied_code(plain, other, env) {
+            let start = from + plain.find(found)?;
+            return Some(start..start + found.len());
+        }
+        from = code.end;
+    }
+    None
+}
+
 /// Finds an expression that is never closed, in a text without a mistake. Returns its position and
 /// its slip.
 pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
@@ -123,6 +148,12 @@ pub(super) fn jinja_comment(text: &str) -> Option<usize> {
 
 /// The text of the slip for a property that names an existing value without braces, or in the brackets of jet.
 pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
+    let statement = || text.get(foreign_code(text, BRACES, env)?);
+    let found = bare_path(text, env).or_else(statement)?;
+    Some(message(found, false, BRACES))
+}
+
+fn bare_path<'t>(text: &'t str, env: &Env<'_>) -> Option<&'t str> {
     let path = match text.split_once("[[") {
         Some((_, rest)) => rest.split_once("]]")?.0.trim(),
         None => text,
@@ -137,7 +168,7 @@ pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
     let is_text = !code_ranges(text, BRACES)?
         .iter()
         .any(|code| code.contains(&at));
-    (is_text && has_value(path, env)).then(|| message(path, false, BRACES))
+    (is_text && has_value(path, env)).then_some(path)
 }
 
 fn has_value(path: &str, env: &Env<'_>) -> bool {
@@ -282,6 +313,7 @@ fn names_variable(code: &str) -> bool {
 }
 
 const BRACES: (&str, &str) = ("{{", "}}");
+const JET: (&str, &str) = ("[[", "]]");
 const CONFLICT: &str = "<<<<<<< ";
 
 /// The beginnings of code that no other program has.
@@ -315,13 +347,9 @@ const MOST_BRACKETS: usize = 10_000;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use alloc::string::ToString;
-
-    const JET: (&str, &str) = ("[[", "]]");
 
     fn found<'t>(text: &'t str, delimiters: (&str, &str)) -> Option<&'t str> {
-        let mistake = text_mistake(&Source::new("t", text), delimiters)?;
-        Some(mistake.sites()[0].span.of(text))
+        text.get(first_mistake(text, delimiters)?)
     }
 
     #[test]
@@ -390,7 +418,7 @@ mod tests {
 
     #[test]
     fn a_private_file_is_not_quoted() {
-        let mistake = text_mistake(&Source::private("t", "{{ hunter2 }"), BRACES);
-        assert!(!mistake.unwrap().to_string().contains("hunter2"));
+        let mistake = value_mistake("{{ hunter2 }", true);
+        assert!(!mistake.unwrap().contains("hunter2"));
     }
 }

@@ -62,7 +62,7 @@ fn operator(word: &str) -> Option<&'static str> {
         .or(word.starts_with("~/").then_some("~"))
 }
 
-/// Returns the shell operator if `word` is exactly an operator, ends with `;`, or is a redirection
+/// Returns the shell operator if `word` is exactly an operator, ends with `;` or `&&`, or is a redirection
 /// such as `>/dev/null`.
 fn sure_operator(word: &str) -> Option<&'static str> {
     let sign = word
@@ -71,6 +71,7 @@ fn sure_operator(word: &str) -> Option<&'static str> {
     ["&&", "||", "|", ">", ">>", "<", "2>", "2>>", "2>&1", "&>"]
         .into_iter()
         .find(|it| *it == sign)
+        .or(word.ends_with("&&").then_some("&&"))
         .or(word.ends_with(';').then_some(";"))
 }
 

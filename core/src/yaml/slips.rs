@@ -139,6 +139,8 @@ impl Slips {
             }
             Style::Literal => return,
             _ if goes_on_with("- ") => Slip::JoinedItem,
+            // A regular expression such as `^}`.
+            _ if written.starts_with('^') => return,
             _ if is_unpaired('"', '"') || is_unpaired('[', ']') || is_unpaired('{', '}') => {
                 Slip::Unpaired
             }

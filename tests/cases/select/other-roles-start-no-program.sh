@@ -1,5 +1,5 @@
 # One of 100 converged roles is selected. Each other role has a package, a service, a guard and a health check.
-# Right: ccm starts no program, also in a dry run, and reads each unselected role once. The report has nothing "not started".
+# Right: ccm starts no program, also in a dry run, and reads each unselected role once for the check and once for the run. The report has nothing "not started".
 need strace
 for number in $(seq 99); do
     manifest "role$number.yaml" <<END
@@ -14,6 +14,6 @@ manifest web.yaml <<<'- file: [/srv/web: {ensure: present, content: "same\n"}]'
 for flag in --noop --no-noop; do
     ends 0 strace -f -o trace.txt -e trace=execve,open,openat ccm apply m.yaml --select web.yaml --format report $flag
     [ "$(grep -c 'execve(' trace.txt)" = 1 ] || fail "a program has started: $(grep 'execve(' trace.txt | tail -n 1)"
-    [ "$(grep -c 'role7\.yaml"' trace.txt)" = 1 ] || fail "an unselected role is not read exactly once"
+    [ "$(grep -c 'role7\.yaml"' trace.txt)" = 2 ] || fail "an unselected role is not read exactly twice"
     grep -qE '[:,] 2 unchanged in ' out.txt || fail "wrong summary: $(cat out.txt)"
 done

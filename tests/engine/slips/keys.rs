@@ -370,3 +370,48 @@ fn an_unknown_name_of_a_slip_is_a_warning() {
     site.warns("[unknown-warning]");
     site.passes_the_check();
 }
+
+#[test]
+fn an_override_that_a_typing_error_hides_stops_the_readers_of_its_keys() {
+    let with = |level: &str, name: &str, read: &str| {
+        let site = site(&format!(
+            "- file: {{name: /a, content: '{{{{ Data.{read} }}}}'}}"
+        ));
+        site.facts(r#"{"stage": "prod"}"#).with(&format!(
+            "hierarchy:\n  order:\n    - {level}\ndata: {{port: 80, other: 1}}\n\
+             overrides: {{'{name}': {{port: 81}}}}"
+        ))
+    };
+    let right = "'stage:{{ Facts.stage }}'";
+    with(right, "stage:prod", "port").runs().has("/a", "81");
+    with(right, "stage:test", "port").runs().has("/a", "80");
+    for (level, name, text) in [
+        (right, "stage:Prod", "case-sensitive"),
+        ("stage:{{ Facts.stage }}\"", "stage:prod", "not opened"),
+        ("'stage:{ Facts.stage }}'", "stage:prod", "plain text"),
+        ("'stage:{{ Facts.stage }'", "stage:prod", "plain text"),
+    ] {
+        with(level, name, "port").stops(text);
+        with(level, name, "other").warns(text);
+    }
+}
+
+#[test]
+fn a_misspelt_map_counts_although_a_later_level_has_other_keys_of_it() {
+    let with = |later: &str| {
+        site("- file: {name: /a, content: '{{ Data.backup.on }}'}").with(&format!(
+            "hierarchy: {{order: [a, b], merge: deep}}\ndata: {{backup: {{on: 0, hour: 1}}}}\n\
+             overrides: {{a: {{backpu: {{on: 1}}}}, b: {{backup: {later}}}}}"
+        ))
+    };
+    with("{hour: 2}").stops("backpu");
+    with("{on: 2}").warns("backpu").has("/a", "2");
+}
+
+#[test]
+fn data_with_the_wrong_indentation_stops_the_manifest() {
+    let shared = |text| sharing(site(PRINT).with("data: {port: 80}"), &[text]);
+    shared("data: {}\nhierarchy:\n  order: [a]\n  overrides: {a: {port: 81}}").stops("no effect");
+    shared("data:\nport: 81").stops("data");
+    shared("data: {port: 81}\nversion: 3").warns("has no effect");
+}

@@ -170,3 +170,63 @@ fn a_lookup_needs_its_variable() {
     wrong.stops("lookup never finds");
     wrong.allowing("missing-name").runs().has("/a", "80");
 }
+
+#[test]
+fn a_field_that_other_entries_have_may_choose_a_command_or_a_removal() {
+    let with = |resource| {
+        let site = site(resource).file("/ann", "").file("/bob", "");
+        site.with("data: {users: [{name: ann, stays: true}, {name: bob}]}")
+    };
+    for resource in [
+        "- file: {name: '/{{ Item.name }}', ensure: absent, each: '{{ filter(Data.users, #.stays != true) }}'}",
+        "- file: {name: '/{{ Item.name }}', ensure: absent, each: '{{ Data.users }}', control: {unless: Item.stays == true}}",
+    ] {
+        let outcome = with(resource).warns("stays does not exist");
+        outcome.has("/ann", "").lacks("/bob");
+        let unknown = resource.replace("stays", "is_kept");
+        let site = site(&unknown).file("/bob", "");
+        let site = site.with("data: {users: [{name: bob}]}");
+        site.fails("is_kept does not exist").has("/bob", "");
+    }
+}
+
+#[test]
+fn a_field_that_other_entries_have_may_be_printed_beside_purge() {
+    let site = site("- scaffold: {name: /out, source: t, purge: true}");
+    let site = site.file("t/a", "[[ range _, s := Data.all ]][[ s.tls ]];[[ end ]]");
+    let site = site.with("data: {all: [{n: a, tls: ssl}, {n: b}]}");
+    site.warns("prints nothing").has("/out/a", "ssl;;");
+}
+
+#[test]
+fn an_unset_variable_fails_the_resources_of_a_role_that_use_it() {
+    let with = |content: &str| {
+        let role = format!("ccm: {{resources: [file: {{name: /out, content: '{content}'}}]}}");
+        site("- apply: {name: r.yaml, data: {sub: '{{ Environ.NOPE }}'}}").file("r.yaml", &role)
+    };
+    with("a/{{ Data.sub }}").fails("NOPE").lacks("/out");
+    with("a").run_unchecked().has("/out", "a");
+}
+
+#[test]
+fn json_has_a_null_that_is_declared() {
+    let site = site("- file: {name: /out, content: 'p = {{ toJSON(Data.proxy) }}'}");
+    let declared = site.clone().with("data: {proxy: null}");
+    declared.runs().has("/out", "p = null");
+    site.fails("Data.proxy does not exist");
+}
+
+#[test]
+fn the_check_leaves_alone_what_an_earlier_resource_writes() {
+    let role = "ccm: {shared_data: [/local.yaml], resources: [file: {name: /out, content: \"{{ jet('t.jet') }}\"}]}";
+    site("- file: {name: /local.yaml, content: 'data: {token: a}'}\n- apply: {name: r.yaml}")
+        .file("/local.yaml", "data: {}")
+        .file("r.yaml", role)
+        .file("t.jet", "[[ Data.token ]]")
+        .runs()
+        .has("/out", "a");
+    site("- file: {name: /site/built, content: x}\n- file: {name: /out, content: \"{{ jet('t.jet') }}\"}")
+        .file("t.jet", "[[ if fileExists(`built`) ]]a[[ else ]][[ Data.other ]][[ end ]]")
+        .runs()
+        .has("/out", "a");
+}

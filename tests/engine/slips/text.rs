@@ -200,7 +200,7 @@ fn a_source_is_neither_a_template_nor_in_conflict() {
     ] {
         source("s", text).runs().has("/a", text);
     }
-    source("role.yaml", "a: '{{ Data.port }}'").runs();
+    source("role.yaml", "data: {a: '{{ Data.port }}'}").runs();
 }
 
 #[test]
@@ -336,4 +336,60 @@ fn a_list_may_repeat_an_entry() {
     site("- file: {name: '/{{ Item }}', each: [a, a, b], content: x}").runs();
     site("- file: {name: /a, each: [a, a, b], content: x}").warns("the same name");
     site("- file: {name: /a, each: {a: 1, b: 1}, content: x}").warns("the same name");
+}
+
+#[test]
+fn code_in_the_delimiters_of_another_language_stops_the_run() {
+    let file = |content: &str| {
+        let site = site(&format!("- file: {{name: /out, content: \"{content}\"}}"));
+        site.with("data: {port: 80, all: [a]}")
+    };
+    let loop_of_jet = "[[ range _, x := Data.all ]][[ x ]][[ end ]]";
+    file(loop_of_jet).stops("plain text");
+    file(&format!("{{{{ jet('{loop_of_jet}') }}}}")).runs();
+    let template = |text| file("{{ template('a.templ') }}").file("a.templ", text);
+    template("[[ Data.port ]]").stops("plain text");
+    template("[[ -f Data.txt && {{ Data.port }} = 1 ]]").runs();
+    let jet = |text| file("{{ jet('a.jet') }}").file("a.jet", text);
+    jet("{{ .data.port }}").stops("plain text");
+    jet("{{ .data.other }} {{ $labels.job }}").runs();
+    go("[[ Data.port ]]").stops("plain text");
+}
+
+#[test]
+fn yaml_that_is_copied_may_have_code_only_if_it_is_for_ccm() {
+    let copy = |text| site("- file: {name: /out, source: a.yml}").file("a.yml", text);
+    copy("password: '{{ Data.password }}'").stops("copies it as it is");
+    copy("data: {a: '{{ Data.password }}'}").runs();
+    copy("name: '{{ item.name }}'").runs();
+}
+
+#[test]
+fn text_as_a_boolean_counts_unless_the_code_allows_for_it() {
+    let when = |condition: &str| {
+        let site = site(&format!(
+            "- file: {{name: /a, content: x, control: {{if: \"{condition}\"}}}}"
+        ));
+        site.with("data: {a: 'true', b: true, c: 'yes'}")
+    };
+    when("Data.a == true && Data.b == true").stops("never equal");
+    when("Data.c == true || Data.c == 'yes'")
+        .runs()
+        .has("/a", "x");
+    let jet = |text| {
+        let site = site("- file: {name: /a, content: \"{{ jet('a.jet') }}\"}");
+        site.with("data: {v: 'no', b: true}").file("a.jet", text)
+    };
+    jet("[[ if Data.v == false ]]off[[ else ]][[ Data.v ]][[ end ]]").runs();
+    jet("[[ if Data.v ]][[ if Data.b ]]-[[ end ]][[ Data.v ]][[ end ]]").warns("are strings");
+    for code in [r#"not "no""#, r#"and "no" true"#] {
+        go(&format!("{{{{ if {code} }}}}a{{{{ end }}}}")).stops("are strings");
+    }
+    go(r#"{{ or "no" "yes" }}"#).runs().has("/out/a", "no");
+}
+
+#[test]
+fn a_pattern_may_end_with_a_brace() {
+    let line = site("- line:\n    name: /a\n    line: b\n    before: ^}");
+    line.file("/a", "{\n}\n").runs().has("/a", "{\nb\n}\n");
 }

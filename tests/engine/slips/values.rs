@@ -284,6 +284,17 @@ fn a_number_that_has_lost_digits_stops_where_it_is_printed() {
 }
 
 #[test]
+fn a_number_that_has_lost_digits_counts_in_a_variable() {
+    let jet = |text| {
+        let site = printing("{{ jet('a.jet') }}").file("a.jet", text);
+        site.with("data: {env: {pin: 01}, all: [a, b]}")
+    };
+    jet("[[ range k, v := Data.env ]][[ k ]]=[[ v ]][[ end ]]").stops(DIGITS);
+    jet("[[ v := Data.env.pin ]][[ v ]]").stops(DIGITS);
+    jet("[[ range v, _ := Data.all ]][[ v ]][[ Data.env.pin > 0 ]][[ end ]]").warns(DIGITS);
+}
+
+#[test]
 fn an_hour_or_a_minute_of_cron_may_lose_its_zero() {
     let data = "data: {cron_hour: 00, minute: 05, rack: 07, 'a::mode': 0644}";
     let with = |code| printing(code).with(data);

@@ -34,10 +34,24 @@ impl<'a> Inputs<'a> {
         }
     }
 
+    /// As [`Inputs::take`], for an argument of which only the truth counts.
+    fn take_condition(&mut self, renderer: &mut Renderer<'a>) -> Result<Val<'a>> {
+        let span = self.written.first().map(|operand| operand.span);
+        let value = self.take(renderer)?;
+        if let (Val::Text(text), Some(span)) = (&value, span) {
+            renderer.notice(Notice::Condition(text.as_slice()), span)?;
+        }
+        Ok(value)
+    }
+
     /// The first argument with this truth, or else the last: the result of `and` and `or`.
     fn find(&mut self, truth: bool, renderer: &mut Renderer<'a>) -> Result<Val<'a>> {
         loop {
-            let value = self.take(renderer)?;
+            // `or` usually gives a default for a text.
+            let value = match self.count() {
+                2.. if !truth => self.take_condition(renderer)?,
+                _ => self.take(renderer)?,
+            };
             if self.count() == 0 || value.is_true() == truth {
                 return Ok(value);
             }
@@ -248,7 +262,10 @@ impl<'a> Renderer<'a> {
             values.push(self.format(format)?);
         }
         while inputs.count() > 0 {
-            values.push(inputs.take(self)?);
+            values.push(match function {
+                Function::Builtin(Builtin::Not) => inputs.take_condition(self)?,
+                _ => inputs.take(self)?,
+            });
         }
         let result = self.result_of(function, span, &values);
         values.clear();

@@ -368,7 +368,17 @@ impl<'a> Builder<'_, '_, 'a> {
                 return Err(Error::invalid(mistake));
             }
             Some(mistake) => {
-                let is_computed = matches!(gap, Some(Gap::AllData));
+                // `'host' in Data` sees that key if the template also reads it.
+                let is_tested = |key: &String| {
+                    let before = text.split(" in Data").next().unwrap_or(text);
+                    before.trim_end_matches(['\'', '"']).ends_with(key.as_str())
+                };
+                let is_computed = matches!(gap, Some(Gap::AllData))
+                    && !reads
+                        .0
+                        .iter()
+                        .filter_map(|path| path.first())
+                        .any(is_tested);
                 let error = part.place(Error::invalid(mistake));
                 let mut slip = slip_of_gap(error, is_computed, &env, earlier_slips);
                 if let Some(near) = near.filter(|_| !is_of_machine) {

@@ -32,8 +32,11 @@ pub(super) fn in_template(text: &str) -> String {
 
 /// Whether ccm would warn of this template, or refuse it.
 pub(super) fn looks_wrong(template: &str) -> bool {
+    let names = ["Data.", "Facts.", "data.", "facts."];
+    let has_variable = names.iter().any(|name| template.contains(name));
     value_mistake(template, true).is_some()
         || unclosed(template, true).is_some()
+        || (template.contains("[[") && has_variable)
         || template.contains(CONFLICT)
         || template.contains(SOPS_VALUE)
         || template.starts_with(['“', '”', '„', '‘', '’', '«', '»'])

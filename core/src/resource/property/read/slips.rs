@@ -45,6 +45,10 @@ impl Block<'_> {
     /// Warns if a property is a literal `""`, unless that cancels a value of `defaults`.
     #[cold]
     pub(crate) fn warn_of_empty(&self, key: &str) {
+        // An empty `value` clears a list of the kernel, and `--render` writes an empty `ensure`.
+        if matches!(key, "value" | "ensure") {
+            return;
+        }
         let cancels = find(self.own, key).and(find(self.beneath, key)).is_some();
         let entry = self
             .own

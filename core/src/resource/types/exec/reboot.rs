@@ -116,8 +116,11 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
 
 /// Refuses a due command that reboots at once, if later resources would race the reboot.
 pub(super) fn refuse_unmarked(exec: &Exec, cx: &Context<'_, Exec>) -> Result<()> {
+    let line = exec.command.or(&cx.common.name);
+    // A here-document may only be written to a file.
+    let line = line.split("<<").next().unwrap_or(line);
     if cx.occasion.has_later
-        && is_unmarked(exec.command.or(&cx.common.name), When::Now, cx.common)
+        && is_unmarked(line, When::Now, cx.common)
         && !cx.common.allowed.has(Lint::UnmarkedReboot)
     {
         return Err(unmarked());

@@ -68,10 +68,17 @@ fn conflict(text: &str, path: &str) -> Option<String> {
     ))
 }
 
-/// Manifests may have code, and so may templates that stay templates at `target`.
+/// ccm's own files may have code, and so may templates that stay templates at `target`.
 fn unevaluated(text: &str, path: &str, target: &str, env: &Env<'_>) -> Option<String> {
+    let is_section = |line: &str| {
+        let key = line.split_once(':').map(|(key, _)| key);
+        matches!(
+            key,
+            Some("ccm" | "data" | "overrides" | "manifests" | "machines" | "facts")
+        )
+    };
     match path.rsplit('.').next()? {
-        "yaml" | "yml" => return None,
+        "yaml" | "yml" if text.lines().any(is_section) => return None,
         ending @ ("jet" | "templ") if target.ends_with(ending) => return None,
         _ => {}
     }
