@@ -140,7 +140,7 @@ impl Slips {
             Style::Literal => return,
             _ if goes_on_with("- ") => Slip::JoinedItem,
             // A regular expression such as `^}`.
-            _ if written.starts_with('^') => return,
+            _ if written.starts_with('^') && written.ends_with(['}', ']']) => return,
             _ if is_unpaired('"', '"') || is_unpaired('[', ']') || is_unpaired('{', '}') => {
                 Slip::Unpaired
             }

@@ -13,7 +13,26 @@ pub struct Rule {
     pub diverges: bool,
 }
 
-pub const ALLOWED: &[Rule] = &[];
+pub const ALLOWED: &[Rule] = &[
+    Rule {
+        name: "late change",
+        reason: "the warning about a late change says that the next run does the refresh",
+        covers: rewords_late_change,
+        diverges: false,
+    },
+    Rule {
+        name: "pending refresh",
+        reason: "the run after that warning does the refresh",
+        covers: refreshes_late,
+        diverges: false,
+    },
+    Rule {
+        name: "literal tag",
+        reason: "`!unsafe` makes a value literal, and needs no warning",
+        covers: |found| found.key.contains("!unsafe does not keep") && found.values().1.is_empty(),
+        diverges: false,
+    },
+];
 
 /// A key of [`Run::results`] that differs in the last of these runs.
 pub struct Difference<'a> {
@@ -27,6 +46,26 @@ impl Difference<'_> {
     pub fn values(&self) -> (&[String], &[String]) {
         (last(self.old).get(self.key), last(self.new).get(self.key))
     }
+}
+
+/// The new run warns of a late change too, or has caught up with it.
+fn rewords_late_change(found: &Difference<'_>) -> bool {
+    found
+        .key
+        .contains("since a wildcard follows only earlier resources")
+        && found.new.iter().any(leaves_refresh)
+}
+
+/// A command runs more often, after an earlier run has left a refresh.
+fn refreshes_late(found: &Difference<'_>) -> bool {
+    let ((was, is), earlier) = (found.values(), &found.new[..found.new.len() - 1]);
+    found.key.starts_with("mark refresh-")
+        && is.len() > was.len()
+        && earlier.iter().any(leaves_refresh)
+}
+
+fn leaves_refresh(run: &Run) -> bool {
+    run.messages.contains("the next run does the refresh")
 }
 
 fn last(runs: &[Run]) -> &Run {

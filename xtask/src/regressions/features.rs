@@ -4,8 +4,8 @@
 //! files, so that it works beside all others. Its files are below /srv/fleet.
 
 use self::Line::{
-    All, Apps, Before, Between, Checkout, File, Group, Hiera, Own, Resource, Setting, Shared, Top,
-    Writes,
+    All, Allows, Apps, Before, Between, Checkout, File, Group, Hiera, Own, Resource, Setting,
+    Shared, Top, Writes,
 };
 
 pub struct Feature {
@@ -30,6 +30,8 @@ pub enum Line {
     Top(&'static str),
     /// An entry of the manifest's `ccm`.
     Setting(&'static str),
+    /// A slip that the manifest allows, since it would be an error.
+    Allows(&'static str),
     /// A resource of the manifest, or of the role that all machines apply.
     Resource(&'static str),
     /// A resource that writes a file, given its name and its content.
@@ -59,12 +61,14 @@ pub const FEATURES: &[Feature] = &[
     ]),
     // Shared data.
     feature("a later file changes the key of a built value", &[
+        Allows("earlier-value"),
         All("domain: example.org"),
         Apps("database: 'db.{{ Data.domain }}'"),
         Group("domain: branch.example.org"),
         Writes("database", "{{ Data.database }} serves {{ Data.domain }}"),
     ]),
     feature("--hiera changes the key of a built value", &[
+        Allows("earlier-value"),
         All("region: north"),
         Apps("mirror: '{{ Data.region }}.example.org'"),
         Hiera("region: south"),
@@ -203,15 +207,18 @@ pub const FEATURES: &[Feature] = &[
 
     // Printed lists, and text that looks like code.
     feature("a property prints a list with text", &[
+        Allows("printed-list"),
         All("services: [web, db]"),
         Writes("motd", "Services: {{ Data.services }}"),
     ]),
     feature("a template prints a list with text", &[
+        Allows("printed-list"),
         All("owners: [ann]"),
         File("owners.templ", "owners: {{ Data.owners }}"),
         Writes("owners.yaml", "{{ template('owners.templ') }}"),
     ]),
     feature("jet prints a list with text", &[
+        Allows("printed-list"),
         All("teams: [ops, dev]"),
         File("teams.jet", "# written for [[ Data.teams ]]"),
         Writes("teams", "{{ jet('teams.jet') }}"),
@@ -228,6 +235,7 @@ pub const FEATURES: &[Feature] = &[
         Writes("charts.js", "{{ jet('charts.jet') }}"),
     ]),
     feature("text in a template looks like an unclosed expression", &[
+        Allows("unclosed-expression"),
         All("snippets: {date: today}"),
         File("snippet.templ", "Type ${ Key and press Tab to insert ${ Item }"),
         Resource("file: ['/srv/fleet/snippet-{{ Key }}': {each: '{{ Data.snippets }}', ensure: present, content: \"{{ template('snippet.templ') }}\"}]"),
@@ -297,6 +305,7 @@ pub const FEATURES: &[Feature] = &[
         Resource("archive: [/srv/fleet/tools.tar: {ensure: present, url: 'http://127.0.0.1:9/tools.tar', extract_parent: /srv/fleet/tools}]"),
     ]),
     feature("an absent file has a star in its name", &[
+        Allows("literal-wildcard"),
         Before("touch '/srv/fleet/*.log'"),
         Resource("file: ['/srv/fleet/*.log': {ensure: absent}]"),
     ]),
@@ -357,21 +366,25 @@ pub const FEATURES: &[Feature] = &[
         Writes("braces", "{{ output('for Item in a; do echo ${Item} {{.State}}; done') }}"),
     ]),
     feature("right conditions look mistyped", &[
+        Allows("quoted-variable, literal-wildcard, text-order"),
         Before("mkdir -p /srv/fleet && echo on >/srv/fleet/switch"),
         Resource("file: [/srv/fleet/asked: {content: x, control: {unless: \"file('/srv/fleet/switch') contains '{{ Data.left }}' || fileExists('/srv/fleet/*') || '0.5' < '0.25'\"}}]"),
     ]),
     feature("a line needs no refresh beside a wildcard", &[
+        Allows("missed-edit"),
         Before("mkdir -p /srv/fleet/stamps && touch /srv/fleet/stamps/log"),
         Resource("file: [/srv/fleet/stamps/log: {ensure: present}]"),
         Resource("line: [/srv/fleet/stamps/log: {line: applied}]"),
         Resource("exec: [mark refresh-by-wildcard stamps: {refreshonly: true, subscribe: ['file#/srv/fleet/stamps/*']}]"),
     ]),
     feature("a command is absent, and jet ends with the stars of a shell", &[
+        Allows("absent-command, jet-comment"),
         File("stars.jet", "cd [[ 1 ]]; rm {*,.*}; echo ${*}"),
         Writes("stars", "{{ jet('stars.jet') }}"),
         Resource("exec: [mark retired: {ensure: absent}]"),
     ]),
     feature("keys of data are meant as they are read, and an address may be empty", &[
+        Allows("changed-key, expression-in-key, empty-address"),
         Own("by_number: {010: eight, 'for {{ Facts.other }}': program}"),
         Writes("numbers", "{{ toJSON(Data.by_number) }} {{ Facts.network.default_ipv6 }}"),
     ]),

@@ -123,6 +123,7 @@ impl Manifest {
         let (path, group) = (format!("{name}.yaml"), format!("data/{name}.yaml"));
         let mut shared = format!("data/all.yaml, data/apps.yaml, {group}");
         let (mut top, mut data, mut settings) = (Vec::new(), Vec::new(), Vec::new());
+        let mut allowed = Vec::new();
         site.add(&group, format!("data:\n  group: {name}"));
         for line in &self.lines {
             match line {
@@ -131,9 +132,11 @@ impl Manifest {
                 Line::Top(entry) => top.push((*entry).to_owned()),
                 Line::Own(entry) => data.push(format!("  {entry}")),
                 Line::Setting(entry) => settings.push(format!("  {entry}")),
+                Line::Allows(names) => allowed.push(*names),
                 _ => {}
             }
         }
+        settings.push(format!("  allow_warnings: [{}]", allowed.join(", ")));
         let mut lines = top;
         lines.push(format!("data:\n  kind: {name}"));
         lines.extend(data);

@@ -27,6 +27,9 @@ pub fn site(dice: &mut Dice) -> Site {
     }
     manifest("top", &files, 3, &mut site, dice);
     site.add("top.yaml", format!("  strict: {}", dice.roll(2) == 0));
+    // Without these names, most of the sites would be refused.
+    let allowed = "  allow_warnings: [earlier-value, role-resets-value, unseen-value]";
+    site.add("top.yaml", allowed);
     site.add(STEPS, "run check top.yaml; run apply top.yaml");
     site
 }

@@ -1,5 +1,5 @@
 //! `cargo xtask slips`: plants one slip at a time in a correct site, and fails if ccm applies one
-//! without a word. See `tests/slips/README.md`.
+//! that is not listed. See `tests/slips/README.md`.
 
 mod edits;
 mod machine;
@@ -60,12 +60,10 @@ pub fn run(flags: Flags) -> Outcome {
 
 /// Tries all slips of a site, and returns their number.
 fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
-    let unknowable = fs::read_to_string(site.join("unknowable"))?;
-    let unknowable = RegexSet::new(
-        unknowable
-            .lines()
-            .filter(|line| !line.is_empty() && !line.starts_with('#')),
-    )?;
+    let unknowable = labels(site, "unknowable")?;
+    // Without this file, warned slips are only counted.
+    let has_list = site.join("warned").exists();
+    let warned = has_list.then(|| labels(site, "warned")).transpose()?;
     let machine = Prepared::new(ccm, site, flags.strict)?;
     let slips = select(&machine.site(), flags.filter.as_ref())?;
     let right = machine.run(0, None)?;
@@ -83,7 +81,10 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
     let runs = run_all(&machine, &slips)?;
     for (slip, run) in slips.iter().zip(runs) {
         let verdict = judge(&run, &right, unknowable.is_match(&slip.label));
-        let is_wrong = verdict >= Verdict::Silent;
+        let is_unlisted = warned
+            .as_ref()
+            .is_some_and(|all| !all.is_match(&slip.label));
+        let is_wrong = verdict >= Verdict::Silent || (verdict == Verdict::Warned && is_unlisted);
         *counts.entry(verdict).or_insert(0_usize) += 1;
         wrong += usize::from(is_wrong);
         if is_wrong || verdict == Verdict::Warned || flags.verbose {
@@ -103,7 +104,10 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
         }
     }
     println!("{} slips: {counts:?}", slips.len());
-    ensure!(wrong == 0, "{wrong} slips were not stopped or reported");
+    ensure!(
+        wrong == 0,
+        "{wrong} slips give a wrong machine, and are not listed"
+    );
     let count = |verdict| counts.get(&verdict).copied().unwrap_or(0);
     ensure!(
         !flags.strict
@@ -112,6 +116,13 @@ fn measure(ccm: &Path, site: &Path, flags: &Flags) -> Result<usize> {
         "more than one failure in ten comes after the run has begun"
     );
     Ok(slips.len())
+}
+
+/// Reads a file of regular expressions for the labels of slips.
+fn labels(site: &Path, name: &str) -> Result<RegexSet> {
+    let text = fs::read_to_string(site.join(name))?;
+    let is_pattern = |line: &&str| !line.is_empty() && !line.starts_with('#');
+    Ok(RegexSet::new(text.lines().filter(is_pattern))?)
 }
 
 fn select(site: &Path, filter: Option<&Regex>) -> Result<Vec<Slip>> {
