@@ -83,6 +83,12 @@ pub trait Functions {
         Ok(())
     }
 
+    /// Where a language notes the values that it reads. `None` if no value is a secret.
+    #[doc(hidden)]
+    fn secret_reads(&self) -> Option<&crate::value::SecretReads> {
+        None
+    }
+
     /// The variable whose paths are nil once a key or an item is missing, instead of an error.
     #[doc(hidden)]
     fn optional_variable(&self) -> Option<&'static str> {

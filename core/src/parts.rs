@@ -34,6 +34,10 @@ pub const HAS_HINTS: bool = !IS_MINI && has("manual");
 #[doc(hidden)]
 pub const USES_DISKS: bool = has("mount") || has("swap");
 
+/// Whether a type of this build changes the owners of a tree.
+#[doc(hidden)]
+pub const SETS_OWNERS: bool = has("file") || has("user") || has("archive");
+
 /// Whether a type of this build writes text of the author's choice.
 pub(crate) const WRITES_FILES: bool = has("file") || has("line") || has("link") || has("scaffold");
 

@@ -33,6 +33,8 @@ ccm:
             ensure: present
             parents: true
             replace: false
+            # The workers run as www-data.
+            mode: "0644"
             content: "<h1>{{ Item.name }}</h1>\n"
 
     - service:

@@ -12,6 +12,7 @@ mod commands;
 #[path = "../support/dice.rs"]
 mod dice;
 mod generate;
+mod homes;
 mod laws;
 mod machine;
 mod memory;
@@ -87,6 +88,15 @@ fn a_role_changes_nothing_of_what_other_roles_do() {
 }
 
 #[test]
+fn paths_in_homes_get_the_same_owners_in_any_wrapping_and_are_undone() {
+    let machine = &mut InMemory::default();
+    holds_for(homes::site, machine, laws::converges, 40);
+    holds_for(homes::site, machine, laws::foresees, 40);
+    holds_for(homes::site, machine, laws::is_the_same_when_rewritten, 40);
+    holds_for(homes::site, machine, laws::undoes, 40);
+}
+
+#[test]
 fn nothing_is_destroyed_after_a_failure() {
     let machine = &mut InMemory::default();
     holds_for(roles::site, machine, roles::destroys_nothing, 12);
@@ -96,7 +106,10 @@ fn nothing_is_destroyed_after_a_failure() {
 #[test]
 #[ignore = "needs root, mounts, netns, ip, tar, age"]
 fn a_tarball_a_repository_and_another_root_give_the_same_machine() {
-    real::enter(|machine| holds(machine, laws::is_the_same_when_moved, 40));
+    real::enter(|machine| {
+        holds(machine, laws::is_the_same_when_moved, 40);
+        holds_for(homes::site, machine, laws::is_the_same_when_moved, 5);
+    });
 }
 
 #[test]

@@ -244,6 +244,17 @@ impl Files for Traced<'_> {
         })
     }
 
+    fn list_members(
+        &self,
+        archive: &str,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<Vec<String>> {
+        let list = |host: &Linux| host.list_members(archive, how, options);
+        let count = |names: &Vec<String>| format!("{} members", names.len());
+        self.saw("archive listed", archive, list, count)
+    }
+
     fn is_never_unpacked(
         &self,
         archive: &str,
@@ -320,6 +331,10 @@ impl Files for Traced<'_> {
     fn make_link(&mut self, path: &str, target: &str) -> Result<()> {
         let make = |host: &mut Linux| host.make_link(path, target);
         self.did("symlink created", path, make)
+    }
+
+    fn set_link_owner(&mut self, path: &str, owner: &Attributes) -> Result<()> {
+        self.did("owner set", path, |host| host.set_link_owner(path, owner))
     }
 
     fn remove(&mut self, path: &str) -> Result<()> {

@@ -19,6 +19,7 @@ use crate::render::{Env, Evaluated, Slip};
 use crate::resource::{Common, Planned, Ready};
 use crate::text::address::has_scheme;
 use crate::text::path;
+use crate::value::Text;
 
 /// A resource that was evaluated without a slip.
 #[derive(Debug)]
@@ -45,6 +46,7 @@ impl Stage<'_> {
             errors: Vec::new(),
             follows_command: false,
             paths: Vec::new(),
+            new_name: None,
             size: 0,
             room: ROOM,
         };
@@ -107,6 +109,8 @@ struct Precheck<'a, 's> {
     follows_command: bool,
     /// The earlier resources whose names are paths.
     paths: Vec<Arc<Common>>,
+    /// The name that an earlier resource may give the machine.
+    new_name: Option<Text>,
     /// The number of resources and roles so far.
     size: usize,
     /// The bytes that may still be kept.
@@ -134,6 +138,9 @@ impl Precheck<'_, '_> {
     fn resource(&mut self, resource: &Planned, plan: &Plan, run: &Run) -> Option<Kept> {
         let (env, early) = (plan.env(&*self.stage.host), &plan.world.early);
         let (kind, is_role) = (resource.kind, resource.kind.name == "apply");
+        if kind.behaviour.renames {
+            self.new_name = Some(resource.common.name.clone());
+        }
         let control = control::is_managed(&resource.common, &env);
         let has_looked = control.has_looked;
         let is_managed = self.judge(control, resource, &env).0;
@@ -143,7 +150,16 @@ impl Precheck<'_, '_> {
             return None;
         }
         let questions = early.questions();
-        let ready = env.observe(|| slips::resolve(resource, &env));
+        // Reading the old name would cause a warning. Which name is right shows at the turn.
+        let (names, mut reads_name) = (
+            self.new_name.clone().map(|name| [name.clone(), name]),
+            false,
+        );
+        let ready = env.observe(|| {
+            let ready;
+            (ready, reads_name) = slips::resolve_renamed(resource, names, &env);
+            ready
+        });
         let (ready, has_no_slips) = self.judge(ready, resource, &env);
         let is_clean =
             plan.world.take_warnings().is_empty() && has_no_slips && early.questions() == questions;
@@ -153,7 +169,7 @@ impl Precheck<'_, '_> {
             kind.behaviour.is_command || ready.as_ref().map_or(is_role, unpacks);
         let ready = ready?;
         let child = is_role.then(|| self.role(resource, &ready, plan, run));
-        (is_clean && self.reserve(size)).then(|| Kept {
+        (is_clean && !reads_name && self.reserve(size)).then(|| Kept {
             ready: Some(ready),
             child: child.flatten(),
         })

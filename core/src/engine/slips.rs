@@ -17,6 +17,7 @@ use crate::manifest::slips;
 use crate::names::Usage;
 use crate::render::{Env, Evaluated, Slip, World};
 use crate::resource::{Common, Planned, Ready};
+use crate::value::Text;
 
 impl Stage<'_> {
     /// Reports the slips of an evaluation for a resource.
@@ -103,6 +104,17 @@ pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
         });
     }
     ready
+}
+
+/// As [`resolve`], on a machine that has got the new `names`, if there are any. Also returns whether
+/// the resource has read them.
+pub(super) fn resolve_renamed(
+    resource: &Planned,
+    names: Option<[Text; 2]>,
+    env: &Env<'_>,
+) -> (Result<Ready>, bool) {
+    let env = resource.common.env(env);
+    env.renamed(names, &mut |env| resolve(resource, env))
 }
 
 /// As [`control::is_managed`], for a resource whose slips will be reported. The missing names that

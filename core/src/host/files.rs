@@ -216,6 +216,20 @@ pub trait Files {
         Ok(false)
     }
 
+    /// The names that [`Files::unpack_with`] gives the members of an archive, below its directory.
+    ///
+    /// # Errors
+    /// When the archive cannot be read.
+    #[doc(hidden)]
+    fn list_members(
+        &self,
+        _archive: &str,
+        _how: &Unpack<'_>,
+        _options: &UnpackOptions<'_>,
+    ) -> Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
     /// Writes `text` to a private temporary file called `name` with mode 0644, calls `change` with
     /// its path, and returns the file's new content.
     ///
@@ -328,6 +342,15 @@ pub trait Files {
     /// # Errors
     /// When the symlink cannot be created. The path is then unchanged.
     fn make_link(&mut self, path: &str, target: &str) -> Result<()>;
+
+    /// Sets the owner and group of a symlink itself. A host whose symlinks have none does nothing.
+    ///
+    /// # Errors
+    /// When the path is not a symlink, or its owner cannot be set.
+    #[doc(hidden)]
+    fn set_link_owner(&mut self, _path: &str, _owner: &Attributes) -> Result<()> {
+        Ok(())
+    }
 
     /// Puts a symlink in the place of a directory, which is removed with everything in it.
     ///

@@ -14,6 +14,8 @@ pub struct Owners<'a> {
     /// Given an entry's path relative to the root of the tree, returns whether to keep its owner
     /// and whether to keep its group.
     pub(crate) keeps: Option<&'a Keeps<'a>>,
+    /// The only user and the only group that are replaced.
+    pub(crate) only_from: Option<(u32, u32)>,
 }
 
 type Keeps<'a> = dyn Fn(&str) -> (bool, bool) + 'a;
@@ -23,7 +25,11 @@ impl Owners<'_> {
     /// tree and its current ids.
     #[must_use]
     pub fn of(&self, below: &[u8], (uid, gid): (u32, u32)) -> (u32, u32) {
-        let wanted = (self.uid.unwrap_or(uid), self.gid.unwrap_or(gid));
+        let (old_uid, old_gid) = self.only_from.unwrap_or((uid, gid));
+        let wanted = (
+            self.uid.filter(|_| uid == old_uid).unwrap_or(uid),
+            self.gid.filter(|_| gid == old_gid).unwrap_or(gid),
+        );
         let Some(keeps) = self.keeps.filter(|_| wanted != (uid, gid)) else {
             return wanted;
         };

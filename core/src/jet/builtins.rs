@@ -327,6 +327,13 @@ impl<'t> Runtime<'t> {
             _ => memory,
         };
         fuel.forget(mark, held as u64);
+        if let Val::Plain(Value::Text(_)) | Val::Bytes(_) | Val::Print(_) = value
+            && let Some(reads) = self.scope.functions.secret_reads()
+        {
+            for argument in given.iter().filter_map(Val::data) {
+                reads.note_all(&argument);
+            }
+        }
         Ok(value)
     }
 

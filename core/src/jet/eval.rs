@@ -77,8 +77,13 @@ impl<'t> Runtime<'t> {
         self.usable(value, expr.span)
     }
 
-    /// Rejects a value of the data that stands for a refused lookup.
+    /// Notes the read of a secret, and rejects a value of the data that stands for a refused lookup.
     fn usable(&self, value: Val, span: Span) -> Result<Val> {
+        if let Val::Plain(data) | Val::Inside(data) = &value
+            && let Some(reads) = self.scope.functions.secret_reads()
+        {
+            reads.note(data);
+        }
         if let Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) = &value {
             refused_lookup::check_read(text.as_bytes())
                 .map_err(|error| error.at(self.template.source.at(span)))?;

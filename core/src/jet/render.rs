@@ -352,6 +352,11 @@ impl<'t> Runtime<'t> {
     }
 
     fn print(&mut self, value: &Val, span: Span) -> Result<()> {
+        if let (Val::Plain(data) | Val::Inside(data), Some(reads)) =
+            (value, self.scope.functions.secret_reads())
+        {
+            reads.note_all(data);
+        }
         self.out.value(value)?;
         self.notice_printed(value, span)
     }

@@ -303,7 +303,10 @@ fn printed(
     let template = Source::new(path.as_str(), text);
     env.note_list(template.text());
     let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
-    let (printed, slips) = env.world().slips.of_part(render)?;
+    let own = &env.world().slips;
+    let reads = own.secret_reads.count();
+    let (printed, slips) = own.of_part(render)?;
+    own.prints_secret.set(own.secret_reads.count() != reads);
     list_slips::assign(slips, &template, &printed, env, inputs.host);
     let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;

@@ -34,7 +34,11 @@ pub(super) fn begin(
     if let Some(caller) = &slips.caller {
         slips.is_strict |= caller.is_strict;
         slips.ciphertext = caller.ciphertext.clone();
+        slips.secret_reads = caller.secret_reads.clone();
     } else {
+        if let Some(secrets) = inputs.external().and_then(Map::secrets) {
+            slips.secret_reads.add(&secrets.clone().into());
+        }
         slips.ciphertext = Ciphertext::find(inputs.facts, inputs.environ).into();
         let is_named = |path: &str| is_read(&slips, path, inputs.host);
         slips.ciphertext.refuse_named(&is_named)?;
@@ -120,15 +124,15 @@ pub fn resolve_data(
 pub(super) fn world_of_data(source: &Source, facts: &Value, environ: &Map) -> World {
     World::sandbox(facts.clone())
         .with_environ(environ.clone())
-        .with_slips(of_data(source, facts, environ))
+        .with_slips(of_data(source, facts, environ).into())
 }
 
 /// Prepares to collect the slips of a file of data.
-pub(super) fn of_data(source: &Source, facts: &Value, environ: &Map) -> Rc<Slips> {
+pub(super) fn of_data(source: &Source, facts: &Value, environ: &Map) -> Slips {
     let mut slips = Slips::of(source, "", None);
     slips.watch_inputs(facts, environ);
     slips.ciphertext = Ciphertext::find(facts, environ).into();
-    slips.into()
+    slips
 }
 
 /// As [`resolve_data`], in a world from [`world_of_data`].

@@ -50,7 +50,10 @@ impl<'a> Env<'a> {
 
     /// The variables of expressions and templates.
     pub(super) fn variables(&self) -> &'a [(&'static str, Value)] {
-        self.entry
-            .map_or(&self.world.variables, |entry| &entry.variables)
+        let own = || {
+            self.entry
+                .map_or(&self.world.variables[..], |entry| &entry.variables)
+        };
+        self.variables.unwrap_or_else(own)
     }
 }

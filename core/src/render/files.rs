@@ -15,7 +15,7 @@ use crate::names::{Fuel, Functions, Notice, Scope, Signature};
 use crate::span::{Site, Source};
 use crate::text::path;
 use crate::text::scan::markup::Dialect;
-use crate::value::{Value, refused_lookup};
+use crate::value::{SecretReads, Value, refused_lookup};
 
 /// A template language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -170,6 +170,7 @@ impl<'a> FileTemplates<'a> {
         }
         let full = path::join(&[self.directory, name]);
         let template = Source::new(full.as_str(), self.env.read_located(&full, fuel)?);
+        self.env.note_template(&full);
         let _level = fuel.enter()?;
         let rendered = self.render_with(&template, arguments.get(1), fuel);
         rendered
@@ -210,8 +211,10 @@ impl Functions for FileTemplates<'_> {
                 .call(name, arguments, fuel),
             "write" => self.write(arguments, fuel),
             _ if self.language == Language::Jet => self.offered.call(name, arguments, fuel),
-            _ => sprig::call(name, arguments, &self.offered, fuel)
-                .unwrap_or_else(|| self.offered.call(name, arguments, fuel)),
+            _ => match sprig::call(name, arguments, &self.offered, fuel) {
+                Some(result) => self.env.noted(arguments, result),
+                None => self.offered.call(name, arguments, fuel),
+            },
         }
     }
 
@@ -233,5 +236,9 @@ impl Functions for FileTemplates<'_> {
 
     fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
         self.offered.notice(notice, site)
+    }
+
+    fn secret_reads(&self) -> Option<&SecretReads> {
+        self.offered.secret_reads()
     }
 }

@@ -14,14 +14,16 @@ use super::{
 };
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
+use crate::host::Network;
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Site, Source, Span};
 use crate::text::address::{PARTLY_SENT, SENT};
 use crate::text::functions::{Access, FUNCTIONS, Function, Languages};
+use crate::text::path;
 use crate::text::secret::ENV_PLUGINS;
 use crate::text::shell;
-use crate::value::{Value, lookup, refused_lookup, show};
+use crate::value::{SecretReads, Value, lookup, refused_lookup, show};
 
 /// The signatures of all functions. As in the reference, the number of arguments is checked when a
 /// function is called.
@@ -61,7 +63,7 @@ impl Functions for Env<'_> {
         match name {
             "template" => self.template(text("template", arguments, 0)?, fuel),
             "jet" => self.jet(arguments, fuel),
-            _ => self.call_leaf(name, arguments, fuel),
+            _ => self.noted(arguments, self.call_leaf(name, arguments, fuel)),
         }
     }
 
@@ -83,12 +85,30 @@ impl Functions for Env<'_> {
         self.examine(notice, site)
     }
 
+    fn secret_reads(&self) -> Option<&SecretReads> {
+        Some(&*self.world.slips.secret_reads).filter(|reads| !reads.is_empty())
+    }
+
     fn optional_variable(&self) -> Option<&'static str> {
         self.is_level.then_some("Facts")
     }
 }
 
 impl Env<'_> {
+    /// Notes the secrets that a function has read, and returns its result.
+    pub(super) fn noted(&self, arguments: &[Value], result: Result<Value>) -> Result<Value> {
+        if let (Ok(result), Some(reads)) = (&result, self.secret_reads()) {
+            reads.note_call(&mut arguments.iter(), result);
+        }
+        result
+    }
+
+    /// Whether a text of a printed list of resources has a secret that its template has read.
+    pub(crate) fn has_printed_secret(&self, text: &str) -> bool {
+        let has_secret = |host: &dyn Network| host.private_values().found_in(text).next().is_some();
+        self.world.slips.prints_secret.get() && self.network.is_some_and(has_secret)
+    }
+
     /// Calls a function that evaluates no template. Kept apart, so that nested templates need little
     /// stack.
     #[inline(never)]
@@ -125,7 +145,10 @@ impl Env<'_> {
         refuse_plugin(arguments)?;
         between("lookup", "1 or 2 arguments", arguments, &[1, 2])?;
         let path = text("lookup", arguments, 0)?;
-        let roots = self.world.roots();
+        let mut roots = self.world.roots();
+        if self.variables.is_some() {
+            roots[0].1 = self.facts();
+        }
         let (found, nodes) = match self.entry {
             Some(entry) => {
                 let [facts, data, environ] = roots;
@@ -180,6 +203,10 @@ impl Env<'_> {
     /// `file(path)`: the text of a file.
     fn file(&self, path: &str, fuel: &Fuel) -> Result<Value> {
         let text = self.read(path, fuel)?;
+        // A private file of the machine may give a public part, such as a serial number.
+        if self.caller.is_in_content && (path::is_local(path) || self.caller.is_only_call()) {
+            self.note_template(&self.locate(path));
+        }
         if self.caller.is_in_content && conflict_marker(&text).is_some() {
             let text = format!("{path} has <<<<<<<, which marks a merge conflict: resolve it");
             self.slip(Error::invalid(text).named(Lint::UnevaluatedText));
@@ -213,7 +240,7 @@ impl Env<'_> {
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.
         if !exists && full.contains(SENT) && path.contains("..") {
-            let folder = files.stat(&crate::text::path::parent(&full))?;
+            let folder = files.stat(&path::parent(&full))?;
             if folder.is_none_or(|it| it.mode & PARTLY_SENT == PARTLY_SENT) {
                 let text = format!("fileExists: {path} is missing, or was not sent");
                 self.world.warnings.borrow_mut().push(text);
@@ -243,6 +270,11 @@ impl Env<'_> {
         // Charge extra fuel, since the check may start a process.
         fuel.step(10_000)?;
         reboot::is_required(host).map(Value::from)
+    }
+
+    /// Notes that the result is made of the file at `full`, whose mode may be private.
+    pub(super) fn note_template(&self, full: &str) {
+        self.world.slips.templates.borrow_mut().add(full);
     }
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
@@ -352,6 +384,7 @@ impl Env<'_> {
     /// the output unevaluated.
     fn template_file(&self, name: &str, fuel: &Fuel) -> Result<Source> {
         let source = Source::new(self.locate(name), self.read(name, fuel)?);
+        self.note_template(source.name());
         let statement = match extension(name) {
             _ if jinja::is_jinja(name) => "{%",
             ".erb" | ".epp" => "<%",
@@ -409,7 +442,9 @@ impl Env<'_> {
                 "the value of key {key} in bucket {bucket} is not UTF-8 text"
             ))
         });
-        value.map(Value::from)
+        let value = Value::from(value?);
+        self.world.slips.secret_reads.add(&value);
+        Ok(value)
     }
 }
 
@@ -493,7 +528,8 @@ impl Functions for Offered<'_> {
         if is_own || registrations::METHODS.contains(&name) {
             return self.env.call(name, arguments, fuel);
         }
-        self.env.call_shared(name, arguments, fuel)
+        let result = self.env.call_shared(name, arguments, fuel);
+        self.env.noted(arguments, result)
     }
 
     fn find_shared(&self, accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {
@@ -516,6 +552,10 @@ impl Functions for Offered<'_> {
 
     fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
         self.env.notice(notice, site)
+    }
+
+    fn secret_reads(&self) -> Option<&SecretReads> {
+        self.env.secret_reads()
     }
 }
 

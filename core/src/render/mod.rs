@@ -101,6 +101,7 @@ mod printf;
 mod quoted_code;
 mod reboot;
 mod registrations;
+mod renamed;
 mod scan;
 mod shared;
 mod slips;
@@ -120,6 +121,8 @@ mod world;
 pub struct Env<'a> {
     world: &'a World,
     entry: Option<&'a Entry>,
+    /// The variables, if they differ from those of the world and the entry.
+    variables: Option<&'a [(&'static str, Value)]>,
     caller: Caller<'a>,
     /// Whether a list can be printed into text without a warning.
     allows_lists: bool,
@@ -142,6 +145,7 @@ impl<'a> Env<'a> {
         Self {
             world,
             entry: None,
+            variables: None,
             caller: Caller::default(),
             allows_lists: false,
             passes_on: false,
@@ -197,6 +201,7 @@ impl<'a> Env<'a> {
         Self {
             world,
             entry: None,
+            variables: None,
             caller: Caller::default(),
             allows_lists: false,
             passes_on: false,
@@ -215,6 +220,7 @@ impl<'a> Env<'a> {
         Self {
             world,
             entry: None,
+            variables: None,
             caller: Caller::default(),
             allows_lists: false,
             passes_on: false,
@@ -244,7 +250,11 @@ impl<'a> Env<'a> {
     where
         'a: 'w,
     {
-        Env { world, ..*self }
+        Env {
+            world,
+            variables: None,
+            ..*self
+        }
     }
 
     /// The facts, data and environment variables that expressions can read.
@@ -384,14 +394,19 @@ impl<'a> Env<'a> {
     }
 
     fn typed_with(&self, text: &str, pass: &Pass<'_>) -> Result<Value> {
-        let found = expressions(text)?;
-        match found.as_slice() {
-            [] => Ok(Value::from(text)),
+        let (found, reads) = (expressions(text)?, &self.world.slips.secret_reads);
+        let count = reads.count();
+        let value = match found.as_slice() {
+            [] => Value::from(text),
             [only] if text.get(only.outer.clone()) == Some(text.trim()) => {
-                self.evaluate_found(text, only, pass)
+                self.evaluate_found(text, only, pass)?
             }
-            _ => Ok(Value::from(self.fill(text, &found, pass)?.text)),
+            _ => Value::from(self.fill(text, &found, pass)?.text),
+        };
+        if reads.count() != count {
+            reads.add_built(&value);
         }
+        Ok(value)
     }
 
     fn filled(&self, text: &str, pass: &Pass<'_>) -> Result<Filled> {
@@ -439,6 +454,7 @@ impl<'a> Env<'a> {
                 other => append_bounded(&mut filled.text, other, &may_grow)?,
             }
             if matches!(value, Value::List(_) | Value::Map(_)) {
+                self.world.slips.secret_reads.note_all(&value);
                 self.collection_in_text(&value, text, expression, pass);
             }
         }

@@ -24,7 +24,7 @@ use crate::span::{Site, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
-use crate::value::{Map, Misleading, NameMap, NameSet, Text, Value};
+use crate::value::{Map, Misleading, NameMap, NameSet, SecretReads, Text, Value};
 
 /// Something that the author may not have meant.
 #[derive(Debug)]
@@ -136,6 +136,12 @@ pub(crate) struct Slips {
     /// The slips that the manifest, its callers or their `apply` resources allow.
     pub(crate) allowed: Allowed,
     pub(crate) ciphertext: Rc<Ciphertext>,
+    /// The secrets of the whole run.
+    pub(crate) secret_reads: Rc<SecretReads>,
+    /// Whether the template of `resources_jet_file` has read a secret.
+    pub(crate) prints_secret: Cell<bool>,
+    /// The paths of the templates that the current resource has read.
+    pub(crate) templates: RefCell<NameSet>,
     pub(crate) origins: Origins,
     /// The missing names that have let the manifest's current `apply` run.
     pub(crate) of_role: RefCell<Vec<Slip>>,

@@ -142,10 +142,14 @@ impl Caller<'_> {
         self.code == self.content && FUNCTIONS.contains(&function) && self.code.ends_with(')')
     }
 
+    /// Whether the content is one call of a function.
+    pub(super) fn is_only_call(&self) -> bool {
+        self.code == self.content && without_texts(self.code).matches('(').count() == 1
+    }
+
     /// Whether the result of the only call is the whole file, so that nothing else can end its line.
     pub(super) fn is_whole_file(&self) -> bool {
-        let has_one_call = || without_texts(self.code).matches('(').count() == 1;
-        !self.has_line_break && self.is_content() && has_one_call()
+        !self.has_line_break && self.is_content() && self.is_only_call()
     }
 
     /// Whether `given` was made from a literal that looks like a part of a path.

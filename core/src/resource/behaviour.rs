@@ -7,7 +7,7 @@ use super::effects::{Effects, Foreseen};
 use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
-use super::{Common, Known, Planned, Ready, Resource};
+use super::{Common, Known, Planned, Privacy, Ready, Resource};
 use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::value::Text;
@@ -36,6 +36,8 @@ pub(crate) trait Behaviour: Resource {
     /// The `ensure` value used to read the state of the name `*`, if the type supports `*` as "all
     /// resources of this type".
     const ENSURE_OF_ALL: Option<&'static str> = None;
+    /// Whether a change gives the machine the name of the resource.
+    const RENAMES: bool = false;
     /// Whether a deleted resource can leave anything behind that `ccm check --since` reports.
     const HAS_THINGS: bool = true;
 
@@ -72,6 +74,9 @@ pub(crate) trait Behaviour: Resource {
 
     /// Drops the slips of properties that will not be used. Called after `read` was evaluated.
     fn excuse_slips(&self, _read: &Self::Read, _common: &Common, _env: &Env<'_>) {}
+
+    /// Takes what the evaluation of the properties has read.
+    fn set_privacy(&mut self, _privacy: Privacy, _env: &Env<'_>) {}
 
     /// A file that the resource is known to unpack.
     fn unpacked_file(&self) -> Option<&str> {
@@ -121,6 +126,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) has_home: bool,
     pub(crate) lists_volatile_paths: bool,
     pub(crate) restarts: bool,
+    pub(crate) renames: bool,
     pub(crate) reads_ahead: fn(&Ready, &Known, &dyn Host) -> bool,
     pub(crate) ensure_of_all: Option<&'static str>,
     pub(crate) sweep: fn(&Ready) -> Option<Sweep>,
@@ -148,6 +154,7 @@ impl BehaviourTable {
             has_home: R::HAS_HOME,
             lists_volatile_paths: R::LISTS_VOLATILE_PATHS,
             restarts: R::RESTARTS,
+            renames: R::RENAMES,
             reads_ahead: |resource, known, host| {
                 let needs_later = |own: &R| own.needs_later(&resource.common, known, host);
                 R::READS_AHEAD || resource.own().is_some_and(needs_later)

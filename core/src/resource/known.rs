@@ -27,10 +27,11 @@ use super::system::layout::Layout;
 use super::system::managed::Managed;
 use super::system::manifests::Manifests;
 use super::system::optional::cached;
+use super::system::owner::EarlyHomes;
 use super::system::parsed::{ParsedFiles, Read};
 use super::system::text_file;
 use super::types::service::later;
-use super::types::{cron, package, service, uci};
+use super::types::{cron, hostname, package, service, uci};
 use super::{Planned, Ready, Type};
 use crate::collect::CollectSmall;
 use crate::error::Result;
@@ -74,6 +75,8 @@ pub(crate) struct RunState {
     /// The paths of all resources.
     pub(crate) managed: Managed,
     pub(super) backups: Backups,
+    pub(super) early_homes: EarlyHomes,
+    pub(super) rename: hostname::Rename,
     pub(super) orphans: Orphans,
     /// The OpenWrt UCI sections that any resource declares.
     pub(super) sections: uci::Declared,
@@ -130,6 +133,12 @@ impl Known {
         let mut later = later::of(self);
         later.note_change(resource.kind.name, &|| resource.writes(self, host));
         later.take()
+    }
+
+    /// The facts `hostname` and `fqdn` as they are now, if this run has renamed the machine.
+    pub(crate) fn new_names(&self, host: &dyn Host) -> Option<[Text; 2]> {
+        crate::need!("hostname", None);
+        self.run.rename.names(host)
     }
 
     /// Notes that a dry run has left out a change.

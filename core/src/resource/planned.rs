@@ -18,8 +18,8 @@ use super::property::read::Block;
 use super::system::paths::{at_new_home, judge_wildcard};
 use super::types::apply;
 use super::{
-    Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Provider, Purpose, Reading,
-    Reference, Resource, Type, Wants, Writes, offer,
+    Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Privacy, Provider, Purpose,
+    Reading, Reference, Resource, Type, Wants, Writes, offer,
 };
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
@@ -84,7 +84,9 @@ impl<R: Properties<Resolved: Behaviour<Read = R>>> DynPlanned for R {
     }
 
     fn resolve(&self, of: &Common, env: &Env<'_>, is_preview: bool) -> Result<Arc<dyn DynReady>> {
-        let mut resolved = Properties::resolve(self, env)?;
+        let (resolved, privacy) = Privacy::observe(env, || Properties::resolve(self, env));
+        let mut resolved = resolved?;
+        resolved.set_privacy(privacy, env);
         if !is_preview {
             resolved.excuse_slips(self, of, env);
         }

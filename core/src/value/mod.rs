@@ -19,6 +19,8 @@ pub use name_map::NameMap;
 #[doc(hidden)]
 pub use name_set::NameSet;
 pub use record::{Member, Shown};
+#[doc(hidden)]
+pub use secret_reads::SecretReads;
 
 use crate::collect::CollectSmall;
 use lazy::Content;
@@ -37,6 +39,7 @@ mod private;
 mod record;
 #[doc(hidden)]
 pub mod refused_lookup;
+mod secret_reads;
 pub(crate) mod serializer;
 pub mod show;
 

@@ -1,7 +1,8 @@
 //! The full host name, from files only.
 
 use std::io::{BufRead, BufReader, Read};
-use std::net::IpAddr;
+
+use ccm_core::resource::hostname::canonical;
 
 use super::{LARGEST, Roots, open};
 
@@ -20,17 +21,6 @@ pub(super) fn detect(roots: &Roots, host_name: &str) -> String {
     in_hosts()
         .or_else(stored)
         .unwrap_or_else(|| host_name.to_owned())
-}
-
-/// Returns the first name on a line of /etc/hosts, if the line lists `host_name`. Ignores
-/// `localhost`, which does not identify a machine.
-fn canonical(line: &str, host_name: &str) -> Option<String> {
-    let mut words = line.split('#').next()?.split_ascii_whitespace();
-    let address = words.next()?;
-    let is_own = |name: &&str| name.split('.').next() != Some("localhost");
-    let first = words.clone().next().filter(is_own)?;
-    let is_named = words.any(|name| name.eq_ignore_ascii_case(host_name));
-    (is_named && address.parse::<IpAddr>().is_ok()).then(|| first.to_owned())
 }
 
 /// The name in /etc/hostname, if it is the host name with a domain.

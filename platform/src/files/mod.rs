@@ -274,6 +274,17 @@ impl Files for Linux {
         })
     }
 
+    fn list_members(
+        &self,
+        archive: &str,
+        how: &Unpack<'_>,
+        options: &UnpackOptions<'_>,
+    ) -> Result<Vec<String>> {
+        ccm_core::need!("archive");
+        self.reach(archive)?;
+        unpack::list_members(self, open::open_regular(archive)?.0, how, options)
+    }
+
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {
         let folder = PrivateFolder::new()?;
         let path = folder.path().join(name).to_string_lossy().into_owned();
@@ -309,7 +320,9 @@ impl Files for Linux {
     }
 
     fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()> {
-        ccm_core::need!("file");
+        if !ccm_core::parts::SETS_OWNERS {
+            return Err(ccm_core::parts::missing("file"));
+        }
         self.reach(path)?;
         owners::set(self, path, owners)
     }
@@ -342,6 +355,12 @@ impl Files for Linux {
         self.reach(path)?;
         self.save(path)?;
         replace::by_link(self, &self.target(path)?, to).map(|()| self.label(path))
+    }
+
+    fn set_link_owner(&mut self, path: &str, owner: &Attributes) -> Result<()> {
+        self.reach(path)?;
+        self.save(path)?;
+        owners::set_of_link(&Target::of(path)?, owner)
     }
 
     fn replace_directory_by_link(&mut self, path: &str, to: &str) -> Result<()> {

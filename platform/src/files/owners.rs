@@ -7,19 +7,21 @@
 use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
-use ccm_core::host::{FileKind, Owners, Sample, Survey};
+use ccm_core::host::{Attributes, FileKind, Owners, Sample, Survey};
 use ccm_core::value::NameMap;
+use nix::errno::Errno;
 use nix::fcntl::{AtFlags, OFlag};
 use nix::unistd::{Gid, Uid, fchownat, syncfs};
 
 use super::extended::Holder;
 use super::kind;
 use super::replace::CAPABILITIES;
+use super::target::Target;
 use super::tree::{Entry, Tree};
 use crate::Linux;
 use crate::open::may_be_planted;
 use crate::os::errno::fault;
-use crate::os::wide::FileStat;
+use crate::os::wide::{FileStat, fstat};
 
 /// A user and a group.
 pub(super) type Ids = (u32, u32);
@@ -139,6 +141,19 @@ pub(super) fn set(machine: &Linux, path: &str, owners: &Owners<'_>) -> Result<()
     let differing = Differing::find(path, &goal)?;
     machine.save_owners(path, owners, &differing)?;
     differing.change(&|_| Ok(()), machine.sync).map(drop)
+}
+
+/// Sets the owner of a symlink. The open descriptor keeps the owner of the directory from putting
+/// another file in its place.
+pub(super) fn set_of_link(target: &Target<'_>, owner: &Attributes) -> Result<()> {
+    let fail = |errno| fault("chown", target.path, errno);
+    let link = target.open(OFlag::O_PATH).map_err(fail)?;
+    let status = fstat(&link).map_err(fail)?;
+    if kind(&status) != FileKind::Symlink || is_linked(&status) {
+        return Err(fail(Errno::EBUSY));
+    }
+    let (uid, gid) = (owner.uid.map(Uid::from_raw), owner.gid.map(Gid::from_raw));
+    fchownat(&link, "", uid, gid, AtFlags::AT_EMPTY_PATH).map_err(fail)
 }
 
 /// If the entry is a program with setuid, setgid or capabilities, opens it and returns the file and

@@ -42,7 +42,7 @@ mod zstd;
 pub(crate) use archive::into_directory;
 pub(crate) use compression::Compression;
 pub use member::Limits;
-pub(crate) use probe::is_never_unpacked;
+pub(crate) use probe::{is_never_unpacked, list_members};
 pub(crate) use tarball::{BLOCK, begins as begins_tar};
 
 pub use folder::remove_abandoned;

@@ -1,4 +1,4 @@
-//! Looks for the members of an archive in its destination, without writing anything.
+//! Lists the members of an archive, or looks for them in its destination, without writing anything.
 
 use std::fs::File;
 
@@ -30,6 +30,54 @@ pub(crate) fn is_never_unpacked(
         // Unpacking fails if `strip` leaves no file.
         Found::MissingDirectory => read.map(|()| options.strip == 0),
         Found::MissingFile => read.map(|()| true),
+    }
+}
+
+/// See [`Files::list_members`].
+pub(crate) fn list_members(
+    machine: &Linux,
+    archive: File,
+    how: &Unpack<'_>,
+    options: &UnpackOptions<'_>,
+) -> Result<Vec<String>> {
+    let mut names = Names(Vec::new());
+    let mut tree = Placed::new(&mut names, how, options);
+    archive::read(machine, archive, options.single_name, &mut tree)?;
+    Ok(names.0)
+}
+
+/// A tree that only collects the names of its members.
+struct Names(Vec<String>);
+
+impl Tree for Names {
+    fn member_name(&self, name: &[u8]) -> Result<String> {
+        relative_name(name)
+    }
+
+    fn directories(&self) -> u32 {
+        0
+    }
+
+    fn is_dry(&self) -> bool {
+        true
+    }
+
+    fn add_directory(&mut self, name: &str, _: u32) -> Result<()> {
+        self.0.push(name.into());
+        Ok(())
+    }
+
+    fn add_file(
+        &mut self,
+        name: &str,
+        mode: u32,
+        _: &mut dyn FnMut(&mut File) -> Result<()>,
+    ) -> Result<()> {
+        self.add_directory(name, mode)
+    }
+
+    fn add_link(&mut self, name: &str, _: Link<'_>) -> Result<()> {
+        self.add_directory(name, 0)
     }
 }
 

@@ -6,10 +6,6 @@ warns 'the whole group'
 mkdir -p /etc/config; printf "config interface lan\nlist dns a\nlist dns b\n" >/etc/config/network
 echo '- uci: [network.lan.dns: {ensure: absent, values: [a]}]' | manifest
 refuses 1 'the whole list' --noop m.yaml
-tar cf a.tar m.yaml
-echo "- archive: [/srv/a.tar: {ensure: present, url: $PWD/a.tar, checksum: 'sha256:$(sha256sum a.tar | cut -c-64)', extract_parent: /srv/a, owner: root}]" | manifest
-applies; sed -i s/root/nobody/ m.yaml
-warns 'keep their owner'
 printf 'none /srv/t tmpfs size=1m 0 0\rproc /proc proc defaults 0 0\r' >/etc/fstab
 echo '- mount: [/srv/t: {ensure: present, device: none, fstype: tmpfs}]' | manifest
 exits 4 ccm apply m.yaml && grep -q proc /etc/fstab || fail "an entry is lost"

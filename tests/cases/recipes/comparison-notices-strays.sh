@@ -49,9 +49,8 @@ has_text /etc/motd 'Old news'
 
 # rejects TEXT RESOURCE: `follow` fails for this resource, with that text.
 rejects() { manifest <<<"- $2"; (follow) >said.txt && fail "accepted: $2"; grep -qF "$1" said.txt || fail "$2: $(cat said.txt)"; }
-mkdir -p open/private
 watch; commands=('ccm apply m.yaml')
 rejects 'not stable' 'exec: [/bin/true: {}]'
 rejects 'the dry run has changed' 'exec: [/bin/true: {pure: true, unless: touch /srv/litter}]'
-rejects 'the copy opens' 'file: [/srv: {ensure: directory, source: open, recurse: true}]'
+rejects 'the whole group' 'group: [nosuch: {ensure: absent, members: [bob]}]'
 changed_only 'added /srv/litter'

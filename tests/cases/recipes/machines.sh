@@ -10,7 +10,7 @@ old=$(hostname); rm -f /etc/hostname; echo "$old" >/etc/hostname; printf '\n127.
 follow
 holds test "$(hostname)" = sensor1; holds eval 'getent hosts sensor1 | grep -q ^127.0.1.1'
 edited /etc/hostname "-$old" +sensor1
-edited /etc/hosts "-127.0.1.1 $old" $'+127.0.1.1\tsensor1'
+edited /etc/hosts "-127.0.1.1 $old" '+127.0.1.1 sensor1'
 hostname "$old"; changed_only
 
 # The card has not booted yet, and then it has.

@@ -1,5 +1,5 @@
 # A disk is mounted below a home, and then the account is made. Other homes belong to root on purpose, or get their owner later.
-# Right: a plain warning names only the home in which the new user cannot write. No owner changes.
+# Right: the user gets the home that the mount has made. A plain warning names only an older home in which the new user cannot write.
 . "$LIB/slips.sh"
 . "$LIB/strict.sh"
 mkdir -p /srv/drop /srv/sftp /var/backups /home/later; strict <<'END'
@@ -22,7 +22,9 @@ strict <<'END'
 - mount: [/home/media/films: {device: tmpfs, fstype: tmpfs}]
 - user: [media: {}]
 END
-applies; warned 'media cannot write in /home/media'; warned '[foreign-home]'
-[ "$(stat -c %U /srv/drop /var/backups /opt/new /home/media | sort -u)" = root ] || fail "an owner has changed"
+applies; unwarned; has_owner /home/media media
+mkdir /home/old; strict <<<'- user: [old: {}]'
+applies; warned 'old cannot write in /home/old'; warned '[foreign-home]'
+[ "$(stat -c %U /srv/drop /var/backups /opt/new /home/old /home/media/films | sort -u)" = root ] || fail "an owner has changed"
 mkdir /home/guest; strict <<<'- user: [guest: {allow_warnings: [foreign-home]}]'
 applies; unwarned

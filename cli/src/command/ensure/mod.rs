@@ -185,9 +185,11 @@ impl Ensure {
         host: &(impl Files + Accounts),
     ) -> Result<()> {
         to.insert("name", absolute(&self.name)?);
-        let (owner, group) = owner(flags.value("owner"), host.current(), host);
-        to.insert("owner", owner);
-        default(to, "group", &group);
+        if let Some(given) = flags.value("owner") {
+            let (owner, group) = owner(Some(given), host.current(), host);
+            to.insert("owner", owner);
+            default(to, "group", &group);
+        }
         if let Some(password) = environment::HTTP_PASSWORD.value() {
             default(to, "password", &password);
         }
@@ -279,8 +281,8 @@ fn as_typed(node: &Node, is_json: bool) -> Result<Value> {
     }
 }
 
-/// Fills in a missing owner, group and mode from the existing file. A new file belongs to the
-/// calling user.
+/// Completes `--owner` from the existing file, and takes over a file that another user may have
+/// planted. The resource chooses the owner and mode of a new file.
 fn attributes(
     to: &mut Map,
     path: &str,
@@ -301,7 +303,7 @@ fn attributes(
         .is_some_and(|it| may_be_planted(path, it, host));
     let is_tree = to.get("recurse") == Some(&Value::Bool(true));
     let has_owner = to.get("owner").or(to.get("group")).is_some();
-    if !has_owner && !is_planted && (found.is_some() || is_tree) {
+    if !has_owner && !is_planted {
         return;
     }
     let found = found.filter(|it| it.kind != FileKind::Symlink);
@@ -312,14 +314,14 @@ fn attributes(
     let (owner, group) = owner(flags.value("owner"), ids, host);
     to.insert("owner", owner);
     default(to, "group", &group);
-    if !is_tree {
+    let mode = found.filter(|_| !is_tree).and_then(|it| match it.kind {
+        _ if is_planted => Some(it.mode & new_mode),
         // Like chown, drop a file's setuid and setgid bits when setting its owner.
-        let kept = |it: Stat| match it.kind {
-            _ if is_planted => it.mode & new_mode,
-            FileKind::Directory => it.mode,
-            _ => it.mode & 0o777,
-        };
-        default(to, "mode", &format!("{:04o}", found.map_or(new_mode, kept)));
+        FileKind::Regular if it.mode & 0o7000 != 0 => Some(it.mode & 0o777),
+        _ => None,
+    });
+    if let Some(mode) = mode {
+        default(to, "mode", &format!("{mode:04o}"));
     }
 }
 

@@ -217,8 +217,11 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Rejects a value of the data that stands for a refused lookup.
+    /// Notes the read of a secret, and rejects a value of the data that stands for a refused lookup.
     fn usable(&self, id: Id, val: Val) -> Result<Val> {
+        if let (Val::Plain(value), Some(reads)) = (&val, self.scope.functions.secret_reads()) {
+            reads.note(value);
+        }
         if let Some(text) = val.as_text() {
             refused_lookup::check_read(text.as_bytes()).map_err(|error| self.site(id, error))?;
         }
@@ -405,7 +408,15 @@ impl<'a> Evaluator<'a> {
             scope,
             budget: &mut self.budget,
         };
-        function(&mut call).map_err(|error| self.site(id, error))
+        let result = function(&mut call).map_err(|error| self.site(id, error))?;
+        if let (Val::Plain(result), Some(reads)) = (&result, scope.functions.secret_reads()) {
+            let mut plain = arguments.iter().filter_map(|argument| match argument {
+                Val::Plain(value) => Some(value),
+                _ => None,
+            });
+            reads.note_call(&mut plain, result);
+        }
+        Ok(result)
     }
 
     /// Evaluates a call. As in the Go implementation, the arguments are evaluated before the

@@ -107,7 +107,7 @@ impl<'a> Renderer<'a> {
     fn evaluate(&mut self, operand: &'a Operand, inputs: &mut Inputs<'a>) -> Result<Val<'a>> {
         self.fuel.step(1)?;
         Ok(match &operand.kind {
-            OperandKind::Dot => self.dot.clone(),
+            OperandKind::Dot => self.noted(self.dot.clone()),
             OperandKind::Nil => Val::Nil,
             OperandKind::Bool(value) => Val::Bool(*value),
             OperandKind::Int(int) => Val::Int(*int),
@@ -167,7 +167,18 @@ impl<'a> Renderer<'a> {
             value = self.field(&value, field, applied && at == last)?;
             self.check_usable(&value, field.span)?;
         }
-        Ok(value)
+        Ok(self.noted(value))
+    }
+
+    /// Notes the read of a value, in case it is a secret.
+    fn noted(&self, value: Val<'a>) -> Val<'a> {
+        match (self.functions.secret_reads(), &value) {
+            (Some(reads), Val::Text(Bytes::Lent(text))) => reads.note_text(text),
+            (Some(reads), Val::Text(Bytes::Own(text))) => reads.note_copy(text),
+            (Some(reads), Val::Int(number)) => reads.note(&(*number).into()),
+            _ => {}
+        }
+        value
     }
 
     /// Rejects a value of the data that stands for a refused lookup.
@@ -292,7 +303,16 @@ impl<'a> Renderer<'a> {
                 if has_mark {
                     self.notice_mismatch(values, span)?;
                 }
-                result.map_err(|error| self.place(error, span))
+                let result = result.map_err(|error| self.place(error, span))?;
+                // A function such as `print` has used all members of its arguments.
+                if let Val::Text(Bytes::Own(_)) = result
+                    && let Some(reads) = self.functions.secret_reads()
+                {
+                    for argument in values.iter().filter_map(Val::to_value) {
+                        reads.note_all(&argument);
+                    }
+                }
+                Ok(self.noted(result))
             }
             Function::Provided { at, .. } => self.provided(at, span, values),
         }

@@ -344,7 +344,9 @@ impl Context<'_> {
             let must_wait = |reader: &str, reads: &Reads| {
                 !file.is_of_target && reads.0.iter().any(|path| is_pending(reader, path))
             };
-            let slips = slips::of_data(file.yaml.source(), inputs.facts, inputs.environ);
+            let mut slips = slips::of_data(file.yaml.source(), inputs.facts, inputs.environ);
+            slips.secret_reads = manifest.slips.secret_reads.clone();
+            let slips = Rc::new(slips);
             // A level may print a number of the earlier values.
             for earlier in units.iter().chain([manifest]) {
                 if !file.confined_reads.0.is_empty() {

@@ -219,13 +219,13 @@ macro_rules! properties {
                 $key:ident $(as $written:literal)?: $kind:ty $(= $default:expr)?,
             )+
         }
-        $($(#[doc = $why:literal])+ kept $kept:ident: $kept_kind:ty = $initial:expr;)?
+        $($(#[doc = $why:literal])+ kept $kept:ident: $kept_kind:ty = $initial:expr;)*
     ) => {
         $(#[doc = $about])+
         #[derive(Clone, Debug)]
         pub struct $name $(<$t = $crate::value::Text>)? {
             $($(#[doc = $help])+ pub $key: $kind,)+
-            $($(#[doc = $why])+ pub $kept: $kept_kind,)?
+            $($(#[doc = $why])+ pub $kept: $kept_kind,)*
         }
 
         const _: () = {
@@ -257,7 +257,7 @@ macro_rules! properties {
                         $key: property::read(block, property::key!($key $($written)?), || {
                             property::optional!($($default)?)
                         })?,
-                    )+ $($kept: $initial)?})
+                    )+ $($kept: $initial,)*})
                 }
 
                 fn resolve(
@@ -271,7 +271,7 @@ macro_rules! properties {
                             property::key!($key $($written)?),
                             env,
                         )?,
-                    )+ $($kept: self.$kept)?})
+                    )+ $($kept: Clone::clone(&self.$kept),)*})
                 }
 
                 fn ensure(&self) -> $crate::value::Text {

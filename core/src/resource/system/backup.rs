@@ -4,10 +4,12 @@
 //! original. They are named by their SHA-256 digest, so the same content is stored once.
 
 use alloc::collections::BTreeSet;
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
+use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::text::{path, sha256};
@@ -40,6 +42,29 @@ impl Backups {
         }
         Ok(Some(copy))
     }
+}
+
+/// Refuses to remove a directory with a file below it, since no copy of that file would be kept.
+pub(crate) fn require_no_file(directory: &str, host: &dyn Host) -> Result<()> {
+    let mut left = Vec::from([String::from(directory)]);
+    while let Some(next) = left.pop() {
+        match host.stat(&next)?.map(|found| found.kind) {
+            Some(FileKind::Directory) => {
+                let names = host.list(&next)?;
+                left.extend_small(names.iter().map(|name| path::join(&[&next, name])));
+            }
+            // A name that is not UTF-8 is listed, but not found.
+            Some(FileKind::Regular) | None => {
+                return Err(Error::invalid(format!(
+                    "{directory} is not removed, since `backup` cannot save the files in it: move \
+                     them away, or write `backup: false`"
+                ))
+                .about("backup"));
+            }
+            Some(FileKind::Symlink | FileKind::Special(_)) => {}
+        }
+    }
+    Ok(())
 }
 
 /// Removes the oldest backups of earlier runs until the rest are within the size and count limits.

@@ -10,7 +10,7 @@
 //!
 //! - `paths` has the rules for a resource's path; `real_path` resolves its symlinks
 //! - `optional` reads files that need not exist
-//! - `owner` finds the owner and group of a new file
+//! - `owner` finds the owner and group of a new file, and `privacy` its mode
 //! - `validate` lets a command judge new content; `backup` keeps the old content
 //! - [`diff`] describes a change for `--diff`
 //! - `sweep` decides whether a resource may change what no other names; `purge` has the safety
@@ -63,6 +63,7 @@ pub(crate) mod optional;
 pub(crate) mod owner;
 pub(crate) mod parsed;
 pub(crate) mod paths;
+pub(crate) mod privacy;
 pub(crate) mod processes;
 pub(crate) mod purge;
 pub(crate) mod real_path;

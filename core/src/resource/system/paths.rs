@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::accounts::check_name;
+use super::owner::Inherited;
 use crate::collect::ExtendSmall;
 use crate::error::{Error, LackKind, Lint, Result, Severity};
 use crate::host::{Attributes, FileKind, Files, Host};
@@ -166,13 +167,17 @@ pub(crate) fn missing_parents<'a>(path: &'a str, host: &dyn Files) -> Result<Vec
 }
 
 /// Creates the missing parent directories of `path` with `attributes`. The mode is masked with
-/// 0755, so that only the owner can write to them.
+/// 0755, so that only the owner can write to them. What `attributes` lacks is [`Inherited`].
 pub(crate) fn make_parents(path: &str, attributes: &Attributes, host: &mut dyn Host) -> Result<()> {
     let attributes = Attributes {
         mode: attributes.mode.map(|mode| mode & 0o755),
         ..*attributes
     };
-    host.make_directories(&path::parent(path), &attributes)
+    let parent = path::parent(path);
+    if host.stat_target(&parent)?.is_some() {
+        return Ok(());
+    }
+    host.make_directories(&parent, &Inherited::at(path, host)?.directory(attributes))
 }
 
 /// The warning for a file that was overwritten in place because it could not be replaced

@@ -13,6 +13,7 @@ use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::managed::with_parents;
+use crate::resource::system::owner::Inherited;
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::{real_path, settings};
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
@@ -32,10 +33,12 @@ properties! {
     ///         - /var/spool: {target: /tmp, remove_directory: true}
     /// ```
     ///
-    /// ## Limits
+    /// ## Owner
     ///
-    /// The directories that `parents` creates belong to the caller. For a link in another user's
-    /// home, first create its directory with `file` and an `owner`.
+    /// A new link, and the directories that `parents` creates, belong to the caller, or to the user in
+    /// whose home below /home they lie.
+    ///
+    /// ## Limits
     ///
     /// `remove_directory` moves nothing to the target. It is refused if the directory contains
     /// a mount, the target, ccm's state or a path of an earlier resource. After any resource
@@ -205,13 +208,17 @@ impl Resource for Link {
             return Ok(Done::default());
         }
         self.foresee(cx, action, host)?;
-        let attributes = Attributes::of_mode(0o755);
-        make_parents(path, &attributes, host)?;
+        cx.known.run.early_homes.note(path, false, host);
+        make_parents(path, &Attributes::default(), host)?;
         let target = self.target.as_deref().unwrap_or_default();
         if self.replaces_directory(path, host)? {
             host.replace_directory_by_link(path, target)?;
         } else {
             host.make_link(path, target)?;
+        }
+        let owner = Inherited::at(path, host)?.owning(Attributes::default());
+        if owner.uid.is_some() {
+            host.set_link_owner(path, &owner)?;
         }
         Ok(Done::default())
     }

@@ -159,6 +159,9 @@ impl Files for Preview<'_> {
         fn is_never_unpacked(
             &self, archive: &str, how: &Unpack<'_>, options: &UnpackOptions<'_>
         ) -> Result<bool>;
+        fn list_members(
+            &self, archive: &str, how: &Unpack<'_>, options: &UnpackOptions<'_>
+        ) -> Result<Vec<String>>;
         fn usage(&self, path: &str) -> Result<u8>;
         fn free(&self, path: &str) -> Result<u64>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
@@ -201,6 +204,7 @@ impl Files for Preview<'_> {
         fn set_attributes(&mut self, path: &str, attributes: &Attributes) -> Result<bool>;
         fn replace_link_by_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()>;
         fn make_link(&mut self, path: &str, target: &str) -> Result<()>;
+        fn set_link_owner(&mut self, path: &str, owner: &Attributes) -> Result<()>;
         fn remove(&mut self, path: &str) -> Result<()>;
     }
 }

@@ -15,6 +15,7 @@ use crate::host::{
     Written,
 };
 use crate::resource::property::Mode;
+use crate::resource::system::owner::Inherited;
 use crate::resource::system::{download, owner, paths};
 use crate::resource::{Done, Known};
 use crate::text::address::is_remote;
@@ -72,7 +73,10 @@ impl Archive {
             record::begin(self, path, host);
             Ok(())
         };
-        let attributes = self.attributes(host)?;
+        let mut attributes = self.attributes(host)?;
+        if host.stat(path)?.is_none() {
+            attributes = Inherited::at(path, host)?.owning(attributes);
+        }
         let content = Content::Download(download);
         if host.write_checked(path, content, &attributes, Some(&unpack))? == Written::InPlace {
             done.warnings.push(paths::written_in_place(path));
@@ -89,7 +93,8 @@ impl Archive {
         let Some(into) = &self.extract_parent else {
             return Ok(None);
         };
-        let Attributes { uid, gid, .. } = self.attributes(host)?;
+        let inherited = Inherited::at(&[into.trim_end_matches('/'), "/"].concat(), host)?;
+        let Attributes { uid, gid, .. } = inherited.owning(self.attributes(host)?);
         let last = self.creates.as_deref();
         let how = Unpack {
             into,

@@ -30,6 +30,7 @@ use crate::value::{Map, Text};
 mod act;
 mod brought;
 mod delta;
+mod owner;
 mod read;
 mod record;
 
@@ -72,6 +73,12 @@ properties! {
     ///
     /// Without `creates`, an archive that is already there is unpacked if none of its files exists.
     ///
+    /// ## A new owner
+    ///
+    /// With another `owner` or `group`, the unpacked files that had the old one follow. A directory of
+    /// root stays if it has other files too, or belongs to the system, such as `/usr/local/bin`.
+    /// With `cleanup`, no stored archive lists the files, so they keep their owner.
+    ///
     /// ## Limits
     ///
     /// - Nothing is unpacked if a member is a device, has setuid or setgid, or links out of the
@@ -112,7 +119,7 @@ properties! {
         creates: Option<Path>,
         /// remove the archive after it was unpacked
         cleanup: bool = false,
-        /// the owner of the archive and of newly unpacked files (default: the caller)
+        /// the owner of the archive and its files (default: the caller, or the user of that home)
         owner: Option<Text>,
         /// the group, by name or number
         group: Option<Text>,
@@ -277,28 +284,11 @@ impl Resource for Archive {
         (!steps.is_empty()).then_some(steps)
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
-        if let Need::Warning(text) = &seen.need {
-            return [text.clone()].into();
+    fn cautions(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+        match &seen.need {
+            Need::Warning(text) => [text.clone()].into(),
+            Need::Nothing | Need::Unpack | Need::Replace => Vec::new(),
         }
-        let only_archive = self
-            .decide(cx, seen)
-            .is_some_and(|steps| steps == [Step::SetAttributes]);
-        let is_new_owner = seen
-            .found
-            .as_ref()
-            .is_some_and(|found| self.owner_differs(found, seen));
-        let directory = self
-            .extract_parent
-            .as_deref()
-            .filter(|_| only_archive && is_new_owner);
-        let warn = |directory| {
-            alloc::format!(
-                "the files in {directory} keep their owner: to change it, delete the archive file \
-                 so that ccm unpacks it again"
-            )
-        };
-        directory.map(warn).into_iter().collect_small()
     }
 
     fn carry_out(
@@ -310,6 +300,15 @@ impl Resource for Archive {
         let path = &*cx.common.name;
         let mut done = Done::default();
         let mut main = None;
+        if self.ensure == Ensure::Present {
+            // The stored archive shows the old owner, so it changes last.
+            if steps == &[Step::SetAttributes] || record::exists(path, cx.known, host)? {
+                done.warnings.extend(owner::pass_on(self, path, host)?);
+            }
+            for new in self.extract_parent.as_deref().into_iter().chain([path]) {
+                (cx.known.run.early_homes).note(new, self.owner.is_some(), host);
+            }
+        }
         for step in steps {
             match step {
                 Step::Remove | Step::CleanUp => host.remove(path)?,

@@ -12,11 +12,11 @@ use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
 use crate::resource::system::diff::{Difference, FileChange, Side, is_in_private_directory};
 use crate::resource::system::document::Revision;
-use crate::resource::system::managed::Managed;
-use crate::resource::system::owner;
+use crate::resource::system::owner::{self, Inherited};
 use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
 use crate::resource::system::text_file::{self, TextFile};
+use crate::resource::system::{backup, privacy};
 use crate::resource::{Common, Done, Known};
 
 /// Carries out an action.
@@ -31,7 +31,7 @@ pub(super) fn carry_out(
     host: &mut dyn Host,
 ) -> Result<Done> {
     let (path, managed) = (&*common.name, &known.run.managed);
-    let attributes = prepare(wanted, path, action, host)?;
+    let attributes = prepare(wanted, path, action, known, host)?;
     let mut done = Done::default();
     if wanted.backup && matches!(action, Action::Write { .. } | Action::RemoveFile) {
         let copy = known
@@ -71,13 +71,23 @@ pub(super) fn carry_out(
         }
         Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
         Action::MakeDirectory => {
+            known
+                .run
+                .early_homes
+                .note(path, wanted.owner.is_some(), host);
             make_parents(path, &attributes, host)?;
-            let mode = tree::copied_mode(wanted, managed, host)?.or(attributes.mode);
-            host.make_directory(path, &Attributes { mode, ..attributes })?;
+            let inherited = Inherited::at(path, host)?;
+            let copied = tree::copied_mode(wanted, managed, host)?;
+            let mode = (attributes.mode).or(Some(copied.unwrap_or(0o755) | inherited.setgid));
+            host.make_directory(path, &inherited.owning(Attributes { mode, ..attributes }))?;
         }
         Action::Write { .. } => {
+            known
+                .run
+                .early_homes
+                .note(path, wanted.owner.is_some(), host);
             if wanted.parents {
-                let mode = Some(0o755);
+                let mode = None;
                 make_parents(path, &Attributes { mode, ..attributes }, host)?;
             }
             if write(wanted, common, &attributes, known, host)? == Written::InPlace {
@@ -109,12 +119,12 @@ pub(super) fn difference(
     wanted: &File,
     common: &Common,
     action: &Action,
-    managed: &Managed,
+    known: &Known,
     host: &dyn Host,
 ) -> Option<Difference> {
     let path = &*common.name;
     if wanted.is_tree() {
-        return tree::difference(wanted, path, managed, host).ok();
+        return tree::difference(wanted, path, &known.run.managed, host).ok();
     }
     let new = match action {
         Action::RemoveFile => Side::Missing,
@@ -142,7 +152,8 @@ pub(super) fn difference(
         Side::Bytes(bytes) if wanted.values.is_some() => Side::of_text(&bytes),
         side => side,
     });
-    let is_private = wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0);
+    let is_private = wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
+        || wanted.privacy.is_private(known, host);
     Some(FileChange::new(path, old, new, is_private, host).into())
 }
 
@@ -156,10 +167,17 @@ pub(super) fn prepare(
     wanted: &File,
     path: &str,
     action: &Action,
+    known: &Known,
     host: &dyn Host,
 ) -> Result<Attributes> {
-    let mut attributes = attributes(wanted, host)?;
-    attributes.mode = attributes.mode.or(default_mode(wanted, action));
+    let attributes = attributes(wanted, host)?;
+    if wanted.backup && *action == Action::RemoveTree {
+        backup::require_no_file(path, host)?;
+    }
+    if let Action::Write { .. } = action {
+        wanted.privacy.require_closed(path, known, host)?;
+    }
+    let attributes = with_defaults(attributes, wanted, path, action, known, host)?;
     if !matches!(action, Action::MakeDirectory | Action::Write { .. }) {
         return Ok(attributes);
     }
@@ -256,7 +274,7 @@ fn write_block(
         return host.remove(path).map(|()| Written::Atomically);
     }
     let attributes = Attributes {
-        mode: attributes.mode.or((!exists).then_some(0o644)),
+        mode: attributes.mode.or((!exists).then_some(privacy::USUAL)),
         ..*attributes
     };
     // Do not batch writes to a setuid or setgid file: only a real write shows whether the kernel
@@ -278,16 +296,34 @@ fn write_block(
     host.write_checked(path, Content::Edited(&edit), &attributes, check)
 }
 
-/// The mode for a new file or directory if the manifest sets none.
-fn default_mode(wanted: &File, action: &Action) -> Option<u32> {
-    match action {
-        Action::MakeDirectory | Action::ReplaceLink => Some(0o755),
-        Action::Write { change, .. } if wanted.part.is_none() => match change {
-            Change::Create | Change::CreateEmpty | Change::ReplaceLink => Some(0o644),
-            Change::Change | Change::RemoveBlock => None,
-        },
-        _ => None,
+/// Adds what a new file gets if the manifest does not say it, or a directory in the place of a
+/// symlink.
+fn with_defaults(
+    mut given: Attributes,
+    wanted: &File,
+    path: &str,
+    action: &Action,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<Attributes> {
+    let inherited = match action {
+        Action::ReplaceLink
+        | Action::Write {
+            change: Change::Create | Change::CreateEmpty | Change::ReplaceLink,
+            ..
+        } => Inherited::at(path, host)?,
+        _ => return Ok(given),
+    };
+    if given.mode.is_none() {
+        let mode = if *action == Action::ReplaceLink {
+            0o755 | inherited.setgid
+        } else {
+            let has_group = wanted.group.is_some();
+            wanted.privacy.new_mode(path, has_group, known, host).bits
+        };
+        given = privacy::in_place_of_link(path, mode, given, host);
     }
+    Ok(inherited.owning(given))
 }
 
 fn attributes(wanted: &File, host: &dyn Host) -> Result<Attributes> {

@@ -26,7 +26,12 @@ pub(super) fn list(
             return deltas.act("remove", "");
         }
         Action::Write { change, .. } => match change {
-            Change::Create | Change::CreateEmpty => return deltas.act("create", ""),
+            Change::Create | Change::CreateEmpty => {
+                deltas.act("create", "");
+                let (path, has_group) = (&*cx.common.name, wanted.group.is_some());
+                let mode = wanted.privacy.new_mode(path, has_group, cx.known, host);
+                return mode.explain("", deltas);
+            }
             Change::RemoveBlock if wanted.values.is_some() => {}
             Change::RemoveBlock => return deltas.act("remove", "block"),
             Change::ReplaceLink => deltas.value("type", "link", "file"),

@@ -29,7 +29,7 @@ use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{
-    PropertyType, RawText, Size, check_default_ensure, keywords, properties,
+    PropertyType, Purpose, RawText, Size, check_default_ensure, keywords, properties,
 };
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
@@ -38,10 +38,11 @@ use crate::resource::system::{real_path, submodule};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Extent, Known, Offer, Resource, Wants, Writes,
+    Common, Context, Deltas, Details, Done, Doubt, Extent, Known, Offer, Privacy, Resource, Wants,
+    Writes,
 };
 use crate::text::path;
-use crate::value::{Map, Text};
+use crate::value::{Map, Text, show};
 
 mod act;
 mod block;
@@ -110,17 +111,30 @@ properties! {
     /// ## Owner and mode
     ///
     /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
-    /// group clears setuid or setgid. A new file belongs to the caller and has the mode 0644.
+    /// group clears setuid or setgid. A new file belongs to the caller, or to the user in whose
+    /// home below /home it lies. It has the mode 0644, unless it is private.
     ///
     /// `parents` gives new parent directories the `owner` and `group` too. Those of a file get the
     /// mode 0755, and those of a directory get its `mode` within 0755: so a private directory gets
     /// private parents. Existing parents do not change.
     ///
-    /// Unlike with mkdir, a new directory does not inherit setgid. To get it, write `mode: "2775"`.
+    /// A new directory without `mode` inherits setgid, as with mkdir.
     ///
     /// In a copied directory, programs get x where `mode` has r. Without `mode`, the copy keeps
-    /// the modes of the source, and warns if that opens a private path. An existing sticky
+    /// the modes of the source, but opens no private path. An existing sticky
     /// directory, such as /tmp, keeps its mode unless its source is sticky too.
+    ///
+    /// ## Private files
+    ///
+    /// These rules hold without `mode`, and for `line` and `scaffold` too:
+    ///
+    /// - A new file whose template reads a value of `secrets` or `kvGet` gets 0600, or 0640 with
+    ///   `group`. If a daemon of another user reads the file, give it that `group` or `owner`.
+    /// - Such a value is not written into an existing file that everybody can read: the resource
+    ///   fails until a `file` gives that path a `mode`. If the file has the value already, ccm warns.
+    /// - Both rules are off on FAT, and below a directory that other users cannot enter.
+    /// - A new file keeps the mode of a source or template that is more private than its manifest.
+    /// - A file that replaces a symlink is as private as the target of that symlink.
     ///
     /// ## Purge a directory
     ///
@@ -136,8 +150,8 @@ properties! {
     /// - A `*` in a name is a plain character. To remove all matches, use `each` with `glob()`.
     /// - `force` removes nothing if the directory is or contains a mount point.
     /// - `purge` and copies with `recurse` refuse names that are not UTF-8.
-    /// - The backups hold the latest 16 MiB, and no directories. A run never removes its own
-    ///   backups. With `backup`, a file above 16 MiB is not replaced.
+    /// - The backups hold the latest 16 MiB. A run never removes its own backups. With `backup`, a
+    ///   file above 16 MiB is not replaced, and a directory that holds a file is not removed.
     pub struct File<T> {
         /// the wanted state; required with recurse, or without content, source or values
         ensure: Ensure = Ensure::Present,
@@ -199,6 +213,8 @@ properties! {
     }
     /// Set only for `into: block`. [`File::part`] covers all `into` modes.
     kept into: Option<Into> = None;
+    /// What the content is made of, if `mode` is not given.
+    kept privacy: Privacy = Privacy::default();
 }
 
 keywords! {
@@ -251,6 +267,31 @@ impl Behaviour for File {
 
     fn is_destructive(&self) -> bool {
         self.purge
+    }
+
+    fn set_privacy(&mut self, privacy: Privacy, env: &Env<'_>) {
+        if self.mode.is_some() || self.ensure != Ensure::Present {
+            return;
+        }
+        match (&self.source, &self.content) {
+            (Some(source), _) if source.address().is_some() => {}
+            (Some(Source(source)), _) => self.privacy.add_file(source),
+            (None, content) => {
+                self.privacy = privacy;
+                if let Some(RawText(content)) = content {
+                    self.privacy.search_printed(content, env);
+                }
+                if let Some(values) = self.values.as_ref().filter(|_| env.world().is_printed) {
+                    let shown = values.show(Purpose::Event).unwrap_or_default();
+                    self.privacy.search_printed(&show::text(&shown), env);
+                }
+            }
+        }
+    }
+
+    // A later role may give the file a mode.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.privacy.is_exposed(&common.name, known, host)
     }
 
     fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
@@ -419,9 +460,6 @@ impl Resource for File {
         if self.owns_tree() {
             return owners::cautions(&seen.owners);
         }
-        if self.backup && matches!(self.decide(cx, seen), Some(Action::RemoveTree)) {
-            return ["`backup` keeps nothing of a directory: `--undoable` does".into()].into();
-        }
         if self.is_tree() {
             return seen.tree_warnings.clone();
         }
@@ -434,7 +472,12 @@ impl Resource for File {
             return [text.into()].into();
         }
         // Ignore read errors here; they fail the resource when the file is written.
-        settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default()
+        let mut warnings =
+            settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default();
+        if seen.content == Bytes::Same && self.replace {
+            warnings.extend(self.privacy.warning(&cx.common.name, cx.known, host));
+        }
+        warnings
     }
 
     fn carry_out(
@@ -455,7 +498,7 @@ impl Resource for File {
                 .managed
                 .require_no_failure(&common.name, host)?;
         }
-        act::prepare(self, &common.name, action, host)?;
+        act::prepare(self, &common.name, action, cx.known, host)?;
         act::find_download(self, &common.name, action, host)
     }
 
@@ -469,7 +512,7 @@ impl Resource for File {
         if self.owns_tree() {
             return Some(owners::difference(&self.observe(cx, host).ok()?.owners));
         }
-        act::difference(self, &common, action, &cx.known.run.managed, host)
+        act::difference(self, &common, action, cx.known, host)
     }
 
     fn unseen(&self) -> Cow<'static, str> {

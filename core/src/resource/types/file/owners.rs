@@ -58,6 +58,7 @@ pub(super) fn survey(
         uid: id(&wanted.owner, seen.ids.0),
         gid: id(&wanted.group, seen.ids.1),
         keeps: Some(&keeps),
+        only_from: None,
     };
     host.survey(top, &owners)
 }
@@ -79,6 +80,7 @@ pub(super) fn set(
         uid: attributes.uid,
         gid: attributes.gid,
         keeps: Some(&keeps),
+        only_from: None,
     };
     host.set_owners(top, &owners)
 }

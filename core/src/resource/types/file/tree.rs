@@ -2,7 +2,8 @@
 //!
 //! Owners and modes come from the properties. A file keeps the execute permission that it has in
 //! the source. Without a mode, everything has the mode of the source, except for the existing
-//! directories of `Walk::mode_over_directory`.
+//! directories of `Walk::mode_over_directory`. A private path is never opened, and a directory has
+//! the setgid that it inherits.
 //!
 //! A file keeps the setuid and setgid of its source only if the copy has the same owner and group,
 //! and no other user can replace the source.
@@ -19,7 +20,8 @@ use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat
 use crate::resource::conflicts::STICKY;
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
-use crate::resource::system::{ignored, purge, real_path, submodule};
+use crate::resource::system::owner::{Inherited, SETGID};
+use crate::resource::system::{ignored, privacy, purge, real_path, submodule};
 use crate::resource::{Common, Known};
 use crate::text::case::lower;
 use crate::text::path;
@@ -82,16 +84,6 @@ pub(super) fn compare(
                 ));
             }
         }
-        if wanted.mode.is_none()
-            && let Some((found, mode)) = mode_change(step, host)
-            && opens(&found, mode)
-        {
-            warnings.push(format!(
-                "the copy opens {path} to other users, from {:04o} to {mode:04o}: if it must stay \
-                 private, close it again and make its source private, or set `mode`",
-                found.mode
-            ));
-        }
     }
     let changes = Changes {
         written: written.len(),
@@ -114,17 +106,6 @@ fn mode_change(step: &PathChange, host: &dyn Host) -> Option<(Stat, u32)> {
     let is_changed =
         found.kind != FileKind::Symlink && found.mode != mode && host.modeless(path).is_none();
     is_changed.then_some((found, mode))
-}
-
-/// Whether `mode` lets more users read a file or directory that not all users can read.
-fn opens(found: &Stat, mode: u32) -> bool {
-    let reading = if found.kind == FileKind::Directory {
-        0o055
-    } else {
-        0o044
-    };
-    let denied = reading & !found.mode;
-    denied & 0o007 != 0 && denied & mode != 0
 }
 
 /// Shows the differences between the source and the directory.
@@ -209,7 +190,14 @@ pub(super) fn copy(
     let mut rest = steps(wanted, top, owner, managed, host)?;
     let directories: Steps = rest.extract_if(.., is_first).collect_small();
     host.change_all(&directories, &report)?;
-    host.change_all(&rest, &report)
+    host.change_all(&rest, &report)?;
+    // A new symlink in a home belongs to its user.
+    for step in rest.iter().filter(|_| wanted.owner.is_none()) {
+        if let (Operation::Link(_), Some(_)) = (&step.operation, step.attributes.uid) {
+            host.set_link_owner(&step.path, &step.attributes)?;
+        }
+    }
+    Ok(())
 }
 
 /// Walks the source of a recursive copy, calling `visit` with each entry's relative path.
@@ -292,6 +280,7 @@ fn steps(
         owner,
         host,
         steps: Vec::new(),
+        inherited: None,
     };
     walk.directory(Some(source), top, "", DEPTH)?;
     let mut removed = walk
@@ -312,6 +301,8 @@ struct Walk<'a> {
     owner: &'a Attributes,
     host: &'a dyn Host,
     steps: Steps,
+    /// The directory of the latest new path, and what it passes on.
+    inherited: Option<(String, Inherited)>,
 }
 
 impl Walk<'_> {
@@ -397,7 +388,7 @@ impl Walk<'_> {
             let text = format!("{path} and {from}: one is a directory, the other is not");
             return Err(Error::invalid(text));
         }
-        let attributes = self.attributes(from, &source, found.as_ref());
+        let attributes = self.attributes(from, &source, &path, found.as_ref())?;
         let operation = match (source.kind, &found) {
             (FileKind::Special(_), _) => {
                 let text = format!("{from} is a FIFO, socket or device, which is not copied");
@@ -448,16 +439,55 @@ impl Walk<'_> {
         (is_wrong && self.host.modeless(path).is_none()).then_some(Operation::SetAttributes)
     }
 
-    fn attributes(&self, from: &str, source: &Stat, found: Option<&Stat>) -> Attributes {
+    fn attributes(
+        &mut self,
+        from: &str,
+        source: &Stat,
+        path: &str,
+        found: Option<&Stat>,
+    ) -> Result<Attributes> {
+        let existing = found.filter(|found| found.kind != FileKind::Symlink);
+        let is_over_link =
+            source.kind == FileKind::Symlink && existing.is_none() && found.is_some();
+        let inherited = match existing {
+            None if !is_over_link => self.inherited(path)?,
+            _ => Inherited::default(),
+        };
+        let owner = inherited.owning(*self.owner);
         let has_ids = self.wanted.mode.is_none() && source.mode & 0o6000 != 0;
-        let mode = match found.and_then(|found| self.mode_over_directory(source, found)) {
+        let mut mode = match found.and_then(|found| self.mode_over_directory(source, found)) {
             Some(mode) => mode,
-            None if has_ids && self.keeps_ids(from, source, found) => source.mode,
+            None if has_ids && self.keeps_ids(from, source, found, &owner) => source.mode,
             None => mode_of_copy(self.wanted, source),
         };
-        Attributes {
+        if self.wanted.mode.is_none() {
+            if source.kind == FileKind::Directory {
+                mode |= existing.map_or(inherited.setgid, |found| found.mode & SETGID);
+            }
+            if let Some(found) = existing {
+                mode = privacy::unopened(mode, found);
+            } else if found.is_some() && source.kind == FileKind::Regular {
+                // Another owner must not get the setuid of the source.
+                let kept = privacy::in_place_of_link(path, mode & 0o1777, *self.owner, self.host);
+                if (kept.mode, kept.uid) != (Some(mode & 0o1777), self.owner.uid) {
+                    return Ok(inherited.owning(kept));
+                }
+            }
+        }
+        Ok(Attributes {
             mode: Some(mode),
-            ..*self.owner
+            ..owner
+        })
+    }
+
+    fn inherited(&mut self, path: &str) -> Result<Inherited> {
+        let directory = path::parent(path);
+        match &self.inherited {
+            Some((known, inherited)) if *known == directory => Ok(*inherited),
+            _ => {
+                let inherited = Inherited::at(path, self.host)?;
+                Ok(self.inherited.insert((directory, inherited)).1)
+            }
         }
     }
 
@@ -477,9 +507,15 @@ impl Walk<'_> {
     }
 
     /// Whether a copy with setuid or setgid would run as the same user and group as its source.
-    fn keeps_ids(&self, from: &str, source: &Stat, found: Option<&Stat>) -> bool {
+    fn keeps_ids(
+        &self,
+        from: &str,
+        source: &Stat,
+        found: Option<&Stat>,
+        owner: &Attributes,
+    ) -> bool {
         let (uid, gid) = found.map_or(self.host.current(), |found| (found.uid, found.gid));
-        let ids = (self.owner.uid.unwrap_or(uid), self.owner.gid.unwrap_or(gid));
+        let ids = (owner.uid.unwrap_or(uid), owner.gid.unwrap_or(gid));
         ids == (source.uid, source.gid) && is_protected(from, self.host)
     }
 

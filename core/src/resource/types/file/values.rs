@@ -135,7 +135,10 @@ impl Setting {
             Self::Null | Self::Scalar(..) => self.clone(),
             Self::Template(Template { text, site }) => {
                 let result = env.whole(text).and_then(|whole| match whole {
-                    Some(value) => Ok(Self::of(&value)),
+                    Some(value) => {
+                        env.world().slips.secret_reads.note_all(&value);
+                        Ok(Self::of(&value))
+                    }
                     None => Ok(Self::text(env.strict_text(text)?.into())),
                 });
                 result.map_err(|error| site.iter().cloned().fold(error, Error::at))?

@@ -8,6 +8,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::cell::RefCell;
 
 use crate::collect::CollectSmall;
 use crate::error::Result;
@@ -16,16 +17,21 @@ use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::layout::Settings;
-use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::text_file::{self, Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::system::{entries, next_boot, settings};
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
 };
+use crate::text::lines;
 use crate::value::Text;
 
 mod hosts;
+
+use hosts::HOSTS;
+#[doc(hidden)]
+pub use hosts::canonical;
 
 properties! {
     /// Sets the name of this machine.
@@ -40,14 +46,15 @@ properties! {
     /// The name goes to `/etc/hostname`, or on OpenWrt to `/etc/config/system`. With `--root`,
     /// in a chroot or without /proc, it takes effect at the next boot.
     ///
+    /// The run that changes the name also replaces it in the line `127.0.1.1` of `/etc/hosts`, unless
+    /// another resource writes that file. It warns if the file is left with only the old name.
+    ///
     /// ## What keeps the old name
     ///
-    /// Facts show the machine before the run. So keep the new name in `Data`, and use that in
-    /// other resources. The run that changes the name warns if it has read the fact
-    /// `host.info.hostname` or `host.info.fqdn`.
-    ///
-    /// `/etc/hosts` is not changed. That run also warns if the file has only the old name, and no
-    /// resource corrects it. The cookbook has the `line` for Debian.
+    /// In later resources, the facts `host.info.hostname` and `host.info.fqdn` have the new name in
+    /// the properties that are evaluated when the resource runs, such as `content` and `command`.
+    /// Conditions, levels, data and all other properties get the old name, and the run warns if it
+    /// has read that. For those, keep the new name in `Data`.
     ///
     /// On OpenWrt, dnsmasq answers for the old name until it is reloaded, so let it subscribe.
     ///
@@ -83,6 +90,31 @@ pub struct State {
     needs_kernel: bool,
 }
 
+/// The new name of a machine that this run has renamed, and the name that it replaces in /etc/hosts.
+#[derive(Debug, Default)]
+pub(crate) struct Rename(RefCell<Option<(Text, Option<String>)>>);
+
+impl Rename {
+    fn note(&self, new: &Text, replaced: Option<String>, host: &dyn Host) {
+        // In a plain chroot, the facts go on showing the machine around it.
+        if host.is_offline() || !host.is_in_chroot() {
+            self.0.replace(Some((new.clone(), replaced)));
+        }
+    }
+
+    /// The new name, and the full name that goes with it.
+    pub(crate) fn names(&self, host: &dyn Host) -> Option<[Text; 2]> {
+        let (new, replaced) = self.0.borrow().clone()?;
+        let mut file = text_file::read(HOSTS, host).unwrap_or_default();
+        // A dry run has not edited the file.
+        if let Some(old) = replaced {
+            file = hosts::with_new_name(&file, &old, &new);
+        }
+        let full = lines::split(&file).find_map(|line| canonical(&lines::text(line), &new));
+        Some([new.clone(), full.map_or(new, Text::from)])
+    }
+}
+
 /// The hostname configured for the next boot; `None` if it is unset or unreadable.
 #[must_use]
 pub fn at_boot(host: &dyn Host) -> Option<String> {
@@ -93,6 +125,7 @@ pub fn at_boot(host: &dyn Host) -> Option<String> {
 
 impl Behaviour for Hostname {
     const HAS_THINGS: bool = false;
+    const RENAMES: bool = true;
 
     fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         to.system_setting(&[STORED], &["hostname"]);
@@ -122,6 +155,9 @@ impl Resource for Hostname {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        if self.persist && hosts::outdated_name(self, &cx.common.name, host).is_some() {
+            to.followed(HOSTS, host)?;
+        }
         match cx.known.layout(host)?.settings {
             _ if !self.persist => Ok(()),
             Settings::Files => to.followed(STORED, host),
@@ -193,20 +229,37 @@ impl Resource for Hostname {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let edits = self.edits(cx, host)?;
+        let (name, mut warnings) = (&cx.common.name, Vec::new());
+        // This comes first, since a later run would not know the old name.
+        let replaced = hosts::replaced_name(self, name, cx.known, host).filter(|old| {
+            let edit = |file: &[u8]| Ok(hosts::with_new_name(file, old, name));
+            let written = TextFile::at(HOSTS, host).and_then(|file| file.write(&edit, host));
+            let warn = |error| warnings.push(format!("{HOSTS} keeps the old name: {error}"));
+            written.map_err(warn).is_ok()
+        });
         if files.contains(&KERNEL) {
-            set_in_kernel(&cx.common.name, host)?;
+            set_in_kernel(name, host)?;
         }
-        edits.write(cx.known, host)
+        let mut done = edits.write(cx.known, host)?;
+        done.warnings.append(&mut warnings);
+        cx.known.run.rename.note(name, replaced, host);
+        Ok(done)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Self::Action, host: &dyn Host) -> Result<()> {
-        self.edits(cx, host).map(drop)
+        self.edits(cx, host)?;
+        if !cx.occasion.is_in_dry_child {
+            let replaced = hosts::replaced_name(self, &cx.common.name, cx.known, host);
+            cx.known.run.rename.note(&cx.common.name, replaced, host);
+        }
+        Ok(())
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let mut warnings = next_boot::unless_persistent(self.persist, &cx.common.name, host);
         if self.decide(cx, seen).is_some()
             && let Some(old) = hosts::outdated_name(self, &cx.common.name, host)
+            && hosts::replaced_name(self, &cx.common.name, cx.known, host).is_none()
         {
             warnings.extend(hosts::warning(&old, &cx.common.name, cx.known, host));
         }
@@ -219,7 +272,12 @@ impl Resource for Hostname {
         _: &Self::Action,
         host: &dyn Host,
     ) -> Option<Difference> {
-        Some(self.edits(cx, host).ok()?.difference(host))
+        let (name, mut edits) = (&*cx.common.name, self.edits(cx, host).ok()?);
+        if let Some(old) = hosts::replaced_name(self, name, cx.known, host) {
+            let edit = move |file: &[u8]| Ok(hosts::with_new_name(file, &old, name));
+            edits.add(TextFile::at(HOSTS, host).ok()?, Box::new(edit));
+        }
+        Some(edits.difference(host))
     }
 
     fn deltas(
@@ -227,7 +285,7 @@ impl Resource for Hostname {
         cx: &Context<'_, Self>,
         seen: &State,
         files: &Self::Action,
-        _: &dyn Host,
+        host: &dyn Host,
         deltas: &mut Deltas,
     ) {
         let (name, is_live) = (&*cx.common.name, files.contains(&KERNEL));
@@ -240,6 +298,9 @@ impl Resource for Hostname {
                 seen.stored.as_deref().unwrap_or_default(),
                 name,
             );
+        }
+        if hosts::replaced_name(self, name, cx.known, host).is_some() {
+            deltas.name(HOSTS);
         }
     }
 

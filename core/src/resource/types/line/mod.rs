@@ -12,6 +12,7 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Check, Files, Host};
+use crate::render::Env;
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
@@ -20,13 +21,14 @@ use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
 use crate::resource::system::diff::Difference;
 use crate::resource::system::document::Revision;
+use crate::resource::system::owner::Inherited;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Resource, Wants, Writes,
-    member, sshd,
+    Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Privacy, Resource, Wants,
+    Writes, member, sshd,
 };
 use crate::text::path;
 use crate::text::ssh_config::{self, Reader, Setting};
@@ -92,6 +94,8 @@ properties! {
     }
     /// Whether one matching line is replaced, or all. [`Line::choice`] says which one.
     kept matches: Matches = Matches::First;
+    /// What the line is made of.
+    kept privacy: Privacy = Privacy::default();
 }
 
 keywords! {
@@ -146,6 +150,19 @@ impl Behaviour for Line {
 
     fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, common, detail, to);
+    }
+
+    fn set_privacy(&mut self, privacy: Privacy, env: &Env<'_>) {
+        if let (Ensure::Present, Some(RawText(line))) = (self.ensure, &self.line) {
+            self.privacy = privacy;
+            self.privacy.search_printed(line, env);
+        }
+    }
+
+    // A later role may give the file a mode.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let path = self.path.as_deref().unwrap_or(&common.name);
+        self.privacy.is_exposed(path, known, host)
     }
 
     fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
@@ -252,7 +269,10 @@ impl Resource for Line {
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
         self.foresee(cx, &self.ensure, host)?;
-        let (file, edit) = (TextFile::at(self.path(cx), host)?, self.edit_in(cx)?);
+        let (file, edit) = (self.file(cx, host)?, self.edit_in(cx)?);
+        if !file.exists {
+            cx.known.run.early_homes.note(&file.path, false, host);
+        }
         let check = self.validate.as_ref().map(|validate| {
             |host: &mut dyn Host, new: &str| validate.check(new, &file.path, true, host)
         });
@@ -280,6 +300,7 @@ impl Resource for Line {
                 return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
             }
         }
+        self.privacy.require_closed(path, cx.known, host)?;
         if edit.backrefs {
             edit.tried(&*file.document(cx.known, host)?)?;
         }
@@ -294,14 +315,15 @@ impl Resource for Line {
         _: &Ensure,
         host: &dyn Host,
     ) -> Option<Difference> {
-        let (file, edit) = (
-            TextFile::at(self.path(cx), host).ok()?,
-            self.edit_in(cx).ok()?,
-        );
+        let (file, edit) = (self.file(cx, host).ok()?, self.edit_in(cx).ok()?);
+        // A secret that a function has changed would not be redacted.
+        if self.privacy.is_exposed(&file.path, cx.known, host) {
+            return None;
+        }
         file.difference(&|old| edit.apply(old), host)
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
             (self.ensure, self.lines(cx, host), self.edit_in(cx))
         else {
@@ -329,8 +351,10 @@ impl Resource for Line {
              it if it is meant for the last block"
                 .into()
         });
+        let exposed = || self.privacy.warning(self.path(cx), cx.known, host);
         rival
             .into_iter()
+            .chain((*seen == State::Right).then(exposed).flatten())
             .chain(condition)
             .chain(general)
             .collect_small()
@@ -356,7 +380,12 @@ impl Resource for Line {
             } else {
                 ("set", "the line")
             };
-            return deltas.act(action, what);
+            deltas.act(action, what);
+            if self.create {
+                let mode = self.privacy.new_mode(self.path(cx), false, cx.known, host);
+                mode.explain("", deltas);
+            }
+            return;
         };
         for (at, patch) in edit.patches(&lines).unwrap_or_default() {
             let action = match patch {
@@ -405,6 +434,17 @@ impl Resource for Line {
 impl Line {
     fn path<'a>(&'a self, cx: &Context<'a, Self>) -> &'a str {
         self.path.as_deref().unwrap_or(&cx.common.name)
+    }
+
+    /// The file, with the attributes that it gets if it is new.
+    fn file(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<TextFile> {
+        let mut file = TextFile::at(self.path(cx), host)?;
+        if !file.exists {
+            let mode = self.privacy.new_mode(&file.path, false, cx.known, host);
+            file.attributes.mode = Some(mode.bits);
+            file.attributes = Inherited::at(&file.path, host)?.owning(file.attributes);
+        }
+        Ok(file)
     }
 
     /// The lines with another value that sshd reads before this one, in that order.

@@ -318,6 +318,7 @@ impl Resource for Mount {
             self.format(host)?;
         }
         if to.point {
+            cx.known.run.early_homes.note(&real, false, host);
             make_mount_point(&wanted, &real, host)?;
         }
         match to.live {
@@ -517,10 +518,10 @@ fn make_mount_point(wanted: &Entry, path: &str, host: &mut dyn Host) -> Result<(
         && host
             .stat_target(&wanted.device)?
             .is_some_and(|it| it.kind != FileKind::Directory);
+    make_parents(path, &Attributes::default(), host)?;
     if !is_file {
         return host.make_directories(path, &folder);
     }
-    make_parents(path, &folder, host)?;
     host.write(path, Content::Bytes(b""), &Attributes::of_mode(0o644))
         .map(drop)
 }

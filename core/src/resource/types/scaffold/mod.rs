@@ -21,7 +21,9 @@ use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, PropertyType, check_default_ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
+use crate::resource::system::owner::Inherited;
 use crate::resource::system::paths::is_anchored;
+use crate::resource::system::privacy::{self, NewMode, Privacy};
 use crate::resource::system::sweep::Sweep;
 use crate::resource::system::{ignored, submodule};
 use crate::resource::things::{Detail, Things, path_key};
@@ -63,7 +65,9 @@ properties! {
     ///
     /// ## Limits
     ///
-    /// - New files have the mode 0644. Change it with `post: [{"*.sh": "chmod 755 {}"}]`.
+    /// - A new file has the mode 0644, or 0755 if its template is executable and the manifest is
+    ///   not. A private file is closed, as `file` describes. To choose a mode, write
+    ///   `post: [{"*.conf": "chmod 640 {}"}]`.
     /// - `post` does not look for its program beside the manifest: use an absolute path.
     /// - A file that is no longer rendered stays, unless `purge` is set.
     /// - With `purge`, an empty source is an error. If that can be right, add an empty `.gitkeep`
@@ -114,6 +118,13 @@ impl Behaviour for Scaffold {
 
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, &path_key(&common.name), to);
+    }
+
+    // A later role may give a file a mode.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let mut files =
+            self.secret_files(&common.name, self.source.files().keys().map(|name| &**name));
+        files.any(|(path, privacy)| privacy.is_exposed(&path, known, host))
     }
 
     fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
@@ -251,7 +262,25 @@ impl Resource for Scaffold {
             seen.0.wrong.iter().map(|name| &**name),
         );
         let warning = ignored::warning(cx.common, source, &mut copied, cx.known, host);
-        warning.into_iter().collect_small()
+        let stable = seen.0.stable.iter().map(String::as_str);
+        let exposed = (self.secret_files(&cx.common.name, stable))
+            .filter_map(|(path, privacy)| privacy.warning(&path, cx.known, host));
+        warning.into_iter().chain(exposed).collect_small()
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
+        if !self
+            .source
+            .origins()
+            .values()
+            .any(|origin| origin.privacy.is_secret)
+        {
+            return Ok(());
+        }
+        let State(found) = self.observe(cx, host)?;
+        let wrong = found.wrong.iter().map(String::as_str);
+        (self.secret_files(&cx.common.name, wrong))
+            .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.known, host))
     }
 
     fn carry_out(
@@ -266,7 +295,8 @@ impl Resource for Scaffold {
         let found = target::find(self, target, &record, &cx.known.run.managed, host)?;
         match action {
             Action::Render(_) => {
-                self.write(target, &found, record, host)?;
+                self.foresee(cx, action, host)?;
+                self.write(target, &found, record, cx.known, host)?;
                 let (own, others) = (
                     self.directories(),
                     cx.known.run.managed.others_in(target, host)?,
@@ -316,17 +346,19 @@ impl Resource for Scaffold {
             }
             let rendered = self.source.files().get(name).cloned();
             let new = Side::Bytes(rendered.unwrap_or_default());
-            FileChange::new(&path, old, new, false, host).into()
+            let origin = self.source.origins().get(name);
+            let is_private = origin.is_some_and(|origin| origin.privacy.is_private(cx.known, host));
+            FileChange::new(&path, old, new, is_private, host).into()
         };
         Some(Difference::in_directory(&removed, &written, show))
     }
 
     fn deltas(
         &self,
-        _: &Context<'_, Self>,
+        cx: &Context<'_, Self>,
         seen: &State,
         action: &Action,
-        _: &dyn Host,
+        host: &dyn Host,
         deltas: &mut Deltas,
     ) {
         if let Action::Remove(_) = action {
@@ -334,6 +366,11 @@ impl Resource for Scaffold {
         }
         for name in &seen.0.wrong {
             deltas.act("write", name);
+            let path = path::join(&[&cx.common.name, name]);
+            if !post::applies(&self.post, name) && matches!(host.stat(&path), Ok(None)) {
+                self.new_mode(name, &path, cx.known, host)
+                    .explain(name, deltas);
+            }
         }
         for name in &seen.0.foreign {
             deltas.act("remove", name);
@@ -395,36 +432,81 @@ pub enum Action {
 impl Scaffold {
     /// Creates missing directories, writes the files that are missing or wrong, and updates the
     /// record.
-    fn write(&self, target: &str, found: &Found, old: Record, host: &mut dyn Host) -> Result<()> {
+    fn write(
+        &self,
+        target: &str,
+        found: &Found,
+        old: Record,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Result<()> {
         // Run the `post` commands first, so that nothing has changed if one fails.
         let rendered = self.source.files();
         let mut changed = Vec::new();
         for name in &found.wrong {
             let text = rendered.get(name).map_or(&b""[..], Vec::as_slice);
-            changed.push((name, post::process(&self.post, name, text, host)?));
+            let path = path::join(&[target, name]);
+            let existing = host
+                .stat(&path)?
+                .filter(|old| old.kind == FileKind::Regular);
+            let (start, attributes) = match existing {
+                // The mode of an existing file stays as it is, unless a command changes it.
+                Some(old) => (
+                    privacy::unopened(privacy::USUAL, &old),
+                    Attributes::default(),
+                ),
+                None => {
+                    let mode = self.new_mode(name, &path, known, host).bits;
+                    let new = privacy::in_place_of_link(&path, mode, Attributes::default(), host);
+                    let new = Inherited::at(&path, host)?.owning(new);
+                    (new.mode.unwrap_or(mode), new)
+                }
+            };
+            let processed = post::process(&self.post, name, text, start, host)?;
+            changed.push((name, processed, attributes));
         }
         let mut record = Record::of(self, old);
-        for (name, processed) in &changed {
+        for (name, processed, _) in &changed {
             if post::applies(&self.post, name) {
                 record.set_processed(self, name, processed);
             }
         }
         record.write(target, host)?;
-        let directory = Attributes::of_mode(0o755);
+        known.run.early_homes.note(target, false, host);
         for path in &found.missing_directories {
+            let directory = Inherited::at(path, host)?.directory(Attributes::default());
             host.make_directory(path, &directory)?;
         }
-        for (name, Processed { text, mode }) in changed {
+        for (name, Processed { text, mode }, mut attributes) in changed {
             let path = path::join(&[target, name]);
-            // The mode of an existing file stays as it is, unless a command changes it.
-            let is_new = !matches!(host.stat(&path)?, Some(old) if old.kind == FileKind::Regular);
-            let attributes = Attributes {
-                mode: mode.or(is_new.then_some(post::MODE)),
-                ..Attributes::default()
-            };
+            attributes.mode = mode.or(attributes.mode);
             host.write(&path, Content::Bytes(&text), &attributes)?;
         }
         Ok(())
+    }
+
+    /// The mode of the new file `name` at `path`, before any command of `post`.
+    fn new_mode(&self, name: &str, path: &str, known: &Known, host: &dyn Host) -> NewMode {
+        let origin = self.source.origins().get(name).cloned().unwrap_or_default();
+        let mut mode = origin.privacy.new_mode(path, false, known, host);
+        // On FAT, each file is executable, and so is the manifest.
+        if origin.is_program && privacy::mode_of_manifest(known, host) & 0o100 == 0 {
+            mode.bits |= (mode.bits & 0o444) >> 2;
+        }
+        mode
+    }
+
+    /// The paths of those files among `names` that hold a secret, and get no mode from `post`.
+    fn secret_files<'a>(
+        &'a self,
+        target: &'a str,
+        names: impl Iterator<Item = &'a str>,
+    ) -> impl Iterator<Item = (String, &'a Privacy)> {
+        names.filter_map(move |name| {
+            let privacy = &self.source.origins().get(name)?.privacy;
+            (privacy.is_secret && !post::matching(&self.post, name).any(Post::gives_mode))
+                .then(|| (path::join(&[target, name]), privacy))
+        })
     }
 
     /// The names of all directories that the files need, outermost first.

@@ -9,10 +9,11 @@ use core::time::Duration;
 
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::host::{Command, Host};
+use crate::host::{Attributes, Command, Host};
 use crate::resource::property::read::Input;
-use crate::resource::property::{PropertyType, Purpose, Schema, ready};
+use crate::resource::property::{Mode, PropertyType, Purpose, Schema, ready};
 use crate::resource::system::command::{environment, said};
+use crate::resource::system::privacy::USUAL;
 use crate::text::words;
 use crate::text::{glob, path};
 use crate::value::{Map, Text, Value};
@@ -72,9 +73,6 @@ pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = 
         .filter(move |post| glob::matches(&post.pattern, path::name(name)))
 }
 
-/// The mode of rendered files, and of the private copies that commands change.
-pub(super) const MODE: u32 = 0o644;
-
 /// A file after its `post` commands have run.
 pub(super) struct Processed<'t> {
     /// The content; borrowed if no command is given for this file.
@@ -83,7 +81,8 @@ pub(super) struct Processed<'t> {
     pub(super) mode: Option<u32>,
 }
 
-/// Runs the commands that match the file `name` on a private copy of its content, `text`.
+/// Runs the commands that match the file `name` on a private copy of its content, `text`. The copy
+/// has the mode `start`, so that `chmod +x` opens no private file.
 ///
 /// # Errors
 /// If a command fails.
@@ -91,6 +90,7 @@ pub(super) fn process<'t>(
     all: &[Post],
     name: &str,
     text: &'t [u8],
+    start: u32,
     host: &mut dyn Host,
 ) -> Result<Processed<'t>> {
     if !applies(all, name) {
@@ -98,26 +98,34 @@ pub(super) fn process<'t>(
         return Ok(Processed { text, mode: None });
     }
     let base = path::name(name);
-    let mode = Cell::new(MODE);
+    let mode = Cell::new(start);
     let run = |host: &mut dyn Host, path: &str| {
+        if start != USUAL {
+            host.set_attributes(path, &Attributes::of_mode(start))?;
+        }
         matching(all, name)
             .try_for_each(|post| post.run(path, host))
             .map_err(|error| error.doing(format!("in `post` for {name}")))?;
-        mode.set(host.stat(path)?.map_or(MODE, |file| file.mode));
+        mode.set(host.stat(path)?.map_or(start, |file| file.mode));
         Ok(())
     };
     let text = host.process(base, text, &run).map(Cow::Owned)?;
-    let is_set = mode.get() != MODE || matching(all, name).any(Post::sets_usual_mode);
+    // A command that replaces the file gives it the usual mode without meaning to.
+    let is_set = ![start, USUAL].contains(&mode.get()) || matching(all, name).any(Post::is_chmod);
     let mode = is_set.then(|| mode.get());
     Ok(Processed { text, mode })
 }
 
 impl Post {
-    /// Whether this is `chmod 644`, whose effect cannot be seen on a copy with that mode.
-    fn sets_usual_mode(&self) -> bool {
+    /// Whether the command is meant to set a mode.
+    fn is_chmod(&self) -> bool {
+        self.command.contains("chmod")
+    }
+
+    /// Whether the command gives the file all of its mode, as `chmod 640` does.
+    pub(super) fn gives_mode(&self) -> bool {
         let mut words = self.command.split_whitespace();
-        words.next().map(path::name) == Some("chmod")
-            && matches!(words.next(), Some("644" | "0644"))
+        self.is_chmod() && words.any(|word| Mode::parse(word).is_some())
     }
 
     fn run(&self, path: &str, host: &mut dyn Host) -> Result<()> {

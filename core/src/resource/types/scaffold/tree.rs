@@ -10,11 +10,11 @@ use super::{Engine, Ensure, Scaffold};
 use crate::error::{Error, LackKind, Result, Severity};
 use crate::host::{FileKind, Files};
 use crate::render::{Env, FileTemplates, Language};
-use crate::resource::Common;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::paths::locate_source;
 use crate::resource::system::sources;
+use crate::resource::{Common, Privacy};
 use crate::text::path;
 use crate::text::stand_in::StandIn;
 use crate::value::{NameMap, Text, Value};
@@ -27,11 +27,25 @@ pub struct Templates {
     computed: Option<Text>,
     /// The rendered files by their names in the target directory.
     files: NameMap<Vec<u8>>,
+    /// What each rendered file is made of.
+    origins: NameMap<Origin>,
     directories: BTreeSet<Text>,
     is_rendered: bool,
 }
 
+/// What decides the mode of a rendered file.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Origin {
+    pub(super) privacy: Privacy,
+    /// Whether the template is executable.
+    pub(super) is_program: bool,
+}
+
 impl Templates {
+    pub(super) fn origins(&self) -> &NameMap<Origin> {
+        &self.origins
+    }
+
     pub(super) fn is_missing(&self) -> bool {
         self.directory.is_empty()
     }
@@ -142,7 +156,7 @@ fn render_source(
     let (own, entry);
     let env = match &scaffold.data {
         Some(data) => {
-            own = env.world().with_data(Value::Map(data.clone()));
+            own = env.world_with_data(Value::Map(data.clone()));
             entry = env.entry().map(|entry| entry.in_world(&own));
             env.in_world(&own).with_entry(entry.as_ref())
         }
@@ -171,8 +185,12 @@ fn render_source(
     rendering.directory("", MOST_LEVELS)?;
     env.count_text(rendering.size);
     let Templates {
-        files, directories, ..
+        files,
+        directories,
+        origins,
+        ..
     } = rendering.made;
+    scaffold.source.origins = origins;
     (scaffold.source.files, scaffold.source.directories) = (files, directories);
     scaffold.source.is_rendered = true;
     Ok(())
@@ -206,13 +224,17 @@ impl Rendering<'_> {
                 name => format!("{name}/{entry}"),
             };
             let full = path::join(&[self.source, &inner]);
-            match self.files.stat(&full)?.map(|found| found.kind) {
-                Some(FileKind::Directory) => {
+            match self
+                .files
+                .stat(&full)?
+                .map(|found| (found.kind, found.mode))
+            {
+                Some((FileKind::Directory, _)) => {
                     self.directory(&inner, levels - 1)?;
                     self.made.directories.insert(inner.into());
                 }
-                Some(FileKind::Regular) => self.file(inner, &full)?,
-                Some(FileKind::Symlink | FileKind::Special(_)) => {
+                Some((FileKind::Regular, mode)) => self.file(inner, &full, mode)?,
+                Some((FileKind::Symlink | FileKind::Special(_), _)) => {
                     let text = format!("{full} is neither a file nor a directory");
                     return Err(Error::invalid(text));
                 }
@@ -222,7 +244,7 @@ impl Rendering<'_> {
         Ok(())
     }
 
-    fn file(&mut self, name: String, full: &str) -> Result<()> {
+    fn file(&mut self, name: String, full: &str, mode: u32) -> Result<()> {
         let bytes = self.files.read(full, MOST_BYTES as u64)?;
         let (env, slips) = (self.env, &self.env.world().slips);
         let earlier = slips.len();
@@ -230,13 +252,15 @@ impl Rendering<'_> {
             env.note_stand_in("the source", full, kind);
         }
         // Copy binary files unchanged.
-        let rendered = match String::from_utf8(bytes) {
-            Ok(text) => self.templates.render(full, &text)?.into_bytes(),
+        let (rendered, mut privacy) = Privacy::observe(env, || match String::from_utf8(bytes) {
+            Ok(text) => self.templates.render(full, &text).map(String::into_bytes),
             Err(binary) => {
                 self.templates.examine_copied(full, binary.as_bytes());
-                binary.into_bytes()
+                Ok(binary.into_bytes())
             }
-        };
+        });
+        let rendered = rendered?;
+        privacy.add_file(full);
         let written = self.templates.take_written();
         let is_in_place = || {
             let path = path::join(&[self.target, &name]);
@@ -247,15 +271,32 @@ impl Rendering<'_> {
             env.is_local() && written.is_empty() && is_in_place()
         });
         for (name, text) in written {
-            self.add(name, text.into_bytes())?;
+            let (privacy, is_program) = (privacy.clone(), false);
+            self.add(
+                name,
+                text.into_bytes(),
+                Origin {
+                    privacy,
+                    is_program,
+                },
+            )?;
         }
         if self.skip_empty && rendered.trim_ascii().is_empty() {
             return Ok(());
         }
-        self.add(name, rendered)
+        let is_program = mode & 0o100 != 0;
+        self.add(
+            name,
+            rendered,
+            Origin {
+                privacy,
+                is_program,
+            },
+        )
     }
 
-    fn add(&mut self, name: String, content: Vec<u8>) -> Result<()> {
+    fn add(&mut self, name: String, content: Vec<u8>, origin: Origin) -> Result<()> {
+        self.made.origins.insert(name.as_str().into(), origin);
         self.size = self.size.saturating_add(content.len());
         self.made.files.insert(name.into(), content);
         if self.made.files.len() > MOST_FILES || self.size > MOST_BYTES {

@@ -6,12 +6,13 @@ use alloc::vec::Vec;
 
 use super::{State, User};
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Host};
+use crate::host::{Attributes, Content, FileKind, Host, Owners};
 use crate::resource::review::NewHome;
 use crate::resource::system::accounts::{File, Rules, Tables, other_gid_of_dotfiles};
 use crate::resource::system::paths::make_parents;
 use crate::resource::{Common, Known, Planned};
 use crate::text::passwd::{GID, HOME, ID};
+use crate::text::path;
 
 impl User {
     /// Whether the directory `home` should be created if it is missing.
@@ -23,8 +24,17 @@ impl User {
         self.create_home && is_used && !NO_HOMES.contains(&home.trim_end_matches('/'))
     }
 
-    /// Lets the end of the run check that a new user can write in a home that was there before, as
-    /// after a `mount` below it. A later resource may still set its owner.
+    /// Whether this run has created `home` only as a parent, and no resource manages it.
+    pub(super) fn is_early_home(&self, home: &str, known: &Known) -> bool {
+        let (home, manifests) = (home.trim_end_matches('/'), known.run.manifests.borrow());
+        let mut resources = manifests.all().flat_map(|manifest| &manifest.resources);
+        known.run.early_homes.has(home)
+            && self.needs_home(home)
+            && !resources.any(|resource| &*resource.common.name == home)
+    }
+
+    /// Lets the end of the run check that a new user can write in a home that was there before.
+    /// A later resource may still set its owner.
     pub(super) fn review_home(&self, common: &Common, tables: &Tables, known: &Known) {
         let (name, allowed) = (&*common.name, common.allowed);
         let path = home_of(name, tables);
@@ -107,10 +117,7 @@ pub(super) fn own_home(name: &str, tables: &Tables, host: &dyn Host) -> Result<O
 
 /// Creates the home directory and copies `/etc/skel` into it.
 pub(super) fn make_home(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<()> {
-    let attributes = Attributes {
-        mode: Some(Rules::read(host)?.unsigned("HOME_MODE", 0o700) & 0o7777),
-        ..*owner
-    };
+    let attributes = attributes(owner, host)?;
     let roots = Attributes::of_mode(0o755);
     make_parents(home, &roots, host)?;
     host.make_filled_directory(home, &attributes, &|host, new_home| match host
@@ -121,6 +128,60 @@ pub(super) fn make_home(home: &str, owner: &Attributes, host: &mut dyn Host) -> 
     })
 }
 
+/// Completes a home that this run has created as a parent, as if its user had come first.
+pub(super) fn take_early(
+    home: &str,
+    owner: &Attributes,
+    known: &Known,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let home = home.trim_end_matches('/');
+    if host.stat_target(SKELETON)?.is_some() {
+        copy_skeleton(home, owner, host)?;
+    }
+    known.run.early_homes.give(home, owner, host)?;
+    host.set_attributes(home, &attributes(owner, host)?)
+        .map(drop)
+}
+
+fn attributes(owner: &Attributes, host: &dyn Host) -> Result<Attributes> {
+    Ok(Attributes {
+        mode: Some(Rules::read(host)?.unsigned("HOME_MODE", 0o700) & 0o7777),
+        ..*owner
+    })
+}
+
+/// Gives a user's new number to its old and its new home, if they have the `old` number, and to the
+/// files in them that have it. No link is followed.
+pub(super) fn renumber(name: &str, old: u32, seen: &State, host: &mut dyn Host) -> Result<()> {
+    // Another account with that number keeps its files.
+    if old == 0 || seen.wanted.by_id(File::Passwd, old).is_some() {
+        return Ok(());
+    }
+    let uid = owner_of(name, &seen.wanted).uid;
+    for tables in [&seen.found, &seen.wanted] {
+        let home = &*path::clean(home_of(name, tables));
+        let found = host.stat(home)?.filter(|_| home != "/");
+        if found.is_some_and(|found| found.kind == FileKind::Directory && found.uid == old) {
+            let owners = Owners {
+                uid,
+                only_from: Some((old, 0)),
+                ..Owners::default()
+            };
+            host.set_owners(home, &owners)?;
+            host.set_attributes(
+                home,
+                &Attributes {
+                    uid,
+                    ..Attributes::default()
+                },
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// Copies what `home` lacks of the skeleton.
 fn copy_skeleton(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<()> {
     let mut directories = Vec::from([String::new()]);
     while let Some(directory) = directories.pop() {
@@ -130,6 +191,12 @@ fn copy_skeleton(home: &str, owner: &Attributes, host: &mut dyn Host) -> Result<
             let Some(found) = host.stat(&source)? else {
                 continue;
             };
+            if let Some(existing) = host.stat(&path)? {
+                let are_directories =
+                    [&found, &existing].map(|stat| stat.kind) == [FileKind::Directory; 2];
+                directories.extend(are_directories.then_some(below));
+                continue;
+            }
             let attributes = Attributes {
                 mode: Some(found.mode),
                 ..*owner

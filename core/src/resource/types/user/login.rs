@@ -102,22 +102,6 @@ impl<'a> Login<'a> {
         self.is_foreign(found) && owner().is_some_and(|other| other.home() == Some(self.home))
     }
 
-    /// Changes the owner of the home directory, but not of its content, after the user's uid has
-    /// changed.
-    pub(super) fn take_home(&self, old_uid: u32, host: &mut dyn Host) -> Result<()> {
-        let is_old = |home: Stat| home.kind == FileKind::Directory && home.uid == old_uid;
-        if old_uid != 0 && host.stat(self.home)?.is_some_and(is_old) {
-            host.set_attributes(
-                self.home,
-                &Attributes {
-                    gid: None,
-                    ..self.owner
-                },
-            )?;
-        }
-        Ok(())
-    }
-
     /// The problem with the home directory, if any, that makes SSH refuse the keys. ccm does not
     /// correct its owner and mode, since it may be a directory such as `/var/www`.
     pub(super) fn obstacle(&self, known: &Known, host: &dyn Host) -> Result<Option<String>> {

@@ -75,8 +75,8 @@ properties! {
     /// that number owns them. Give `uid` to an account whose files outside its home must survive a
     /// new installation.
     ///
-    /// A home that exists already keeps its owner, as when a `mount` below it has created it. ccm
-    /// warns if the new user cannot write there, so put the `user` first.
+    /// A new user gets `/home/NAME` if this run has created it only as the parent of another path.
+    /// Any other home that exists keeps its owner, and ccm warns if the user cannot write there.
     ///
     /// A new `password` keeps the lock of the old one, with a warning. `locked: false` removes it.
     ///
@@ -111,7 +111,7 @@ properties! {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// the number; by default the next free one above those of all users and groups. If it
-        /// changes, files keep the old number
+        /// changes, the files in the user's own home follow
         uid: Option<i32>,
         /// the primary group; by default a group of the same name
         group: Option<Text>,
@@ -376,6 +376,10 @@ impl Resource for User {
                 cx.known.run.orphans.add_removed([uid, gid]);
             }
         }
+        // The account shows the old number, so it changes last.
+        if let (Ensure::Present, Some(old)) = (self.ensure, state.old_uid(name)) {
+            home::renumber(name, old, &state, host)?;
+        }
         state.wanted.write(&File::ALL, &state.found, host)?;
         drop(lock);
         if self.ensure == Ensure::Absent {
@@ -513,6 +517,8 @@ impl User {
             .write(cx.known, host)?;
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
+        } else if !state.exists && self.is_early_home(login.home, cx.known) {
+            home::take_early(login.home, &login.owner, cx.known, host)?;
         } else if !state.exists {
             self.review_home(cx.common, &state.wanted, cx.known);
         }
@@ -520,11 +526,8 @@ impl User {
             upgrade::return_home(&login, host)?;
         }
         if let Some(old) = state.old_uid(name) {
-            if has_keys {
-                login.take_home(old, host)?;
-            }
             done.warnings.push(format!(
-                "the files of {name} still belong to uid {old}: change them with chown"
+                "files outside of a home of {name} still belong to uid {old}: change them with chown"
             ));
         }
         let obstacle = login.obstacle(cx.known, host)?.filter(|_| has_keys);

@@ -1,0 +1,230 @@
+//! Keeps private things private, for a resource that writes a file and gives it no `mode`.
+//!
+//! - A new file is closed if its template reads a secret, or if its source is private.
+//! - A secret is not written into an existing file that everybody can read. Closing that file could
+//!   stop the daemon that reads it.
+//! - An existing private path is never opened.
+//!
+//! The rules for secrets hold neither on FAT nor below a directory that others cannot enter.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::diff::is_in_private_directory;
+use super::managed::with_parents;
+use super::real_path;
+use crate::collect::CollectSmall;
+use crate::error::{Error, Result};
+use crate::host::{Attributes, FileKind, Host, Stat};
+use crate::render::Env;
+use crate::resource::property::Mode;
+use crate::resource::{Deltas, Known, Planned};
+use crate::text::path;
+use crate::value::Text;
+
+/// What the content of a file is made of, as far as that decides its mode.
+#[derive(Clone, Debug, Default)]
+pub struct Privacy {
+    /// Whether a template has read a value of `secrets` or `kvGet`.
+    pub(crate) is_secret: bool,
+    /// The paths of the sources and templates.
+    files: Option<Arc<Vec<Text>>>,
+}
+
+/// The mode of a new file.
+#[derive(Clone, Copy)]
+pub(crate) struct NewMode {
+    pub(crate) bits: u32,
+    /// Why not everybody can read the file.
+    reason: Option<&'static str>,
+}
+
+impl Privacy {
+    /// Runs an evaluation, and also returns what it has read.
+    pub(crate) fn observe<T>(env: &Env<'_>, evaluate: impl FnOnce() -> T) -> (T, Self) {
+        let slips = &env.world().slips;
+        let (count, outer) = (slips.secret_reads.count(), slips.templates.take());
+        let result = evaluate();
+        let files = slips.templates.replace(outer);
+        let privacy = Self {
+            is_secret: slips.secret_reads.count() != count,
+            files: (!files.is_empty()).then(|| Arc::new(files.iter().cloned().collect_small())),
+        };
+        (result, privacy)
+    }
+
+    pub(crate) fn add_file(&mut self, path: &str) {
+        Arc::make_mut(self.files.get_or_insert_default()).push(path.into());
+    }
+
+    /// Looks for a secret in a text that `resources_jet_file` has printed. The template of that list
+    /// has read the secret, for one of its many resources.
+    pub(crate) fn search_printed(&mut self, text: &str, env: &Env<'_>) {
+        self.is_secret |= env.has_printed_secret(text);
+    }
+
+    /// The mode for a new file at `path`. `has_group` says that the resource names its group.
+    pub(crate) fn new_mode(
+        &self,
+        path: &str,
+        has_group: bool,
+        known: &Known,
+        host: &dyn Host,
+    ) -> NewMode {
+        let mut mode = NewMode {
+            bits: USUAL,
+            reason: None,
+        };
+        if let Some(bits) = self.mode_of_private_source(known, host) {
+            (mode.bits, mode.reason) = (bits, Some("its source is private"));
+        }
+        if self.is_secret && !is_exempt(path, host) {
+            mode.bits &= if has_group { 0o750 } else { 0o700 };
+            mode.reason = Some("it holds a secret");
+        }
+        mode
+    }
+
+    /// Whether a diff must not show the content.
+    pub(crate) fn is_private(&self, known: &Known, host: &dyn Host) -> bool {
+        self.is_secret || self.mode_of_private_source(known, host).is_some()
+    }
+
+    /// The mode of the sources that are more private than their manifest. Another difference comes
+    /// from the umask of a checkout.
+    fn mode_of_private_source(&self, known: &Known, host: &dyn Host) -> Option<u32> {
+        let (files, usual) = (self.files.as_ref()?, mode_of_manifest(known, host));
+        let modes = files.iter().filter_map(|file| host.stat_target(file).ok()?);
+        let private = modes.filter(|source| usual & 0o044 & !source.mode != 0);
+        private.fold(None, |bits, source| {
+            Some(bits.unwrap_or(0o777) & source.mode)
+        })
+    }
+
+    /// Whether the secret is, or would be, in an existing file that everybody can read, and no
+    /// resource asks for that.
+    pub(crate) fn is_exposed(&self, path: &str, known: &Known, host: &dyn Host) -> bool {
+        let is_readable = |found: Stat| found.kind == FileKind::Regular && found.mode & 0o004 != 0;
+        self.is_secret
+            && host
+                .stat_target(path)
+                .ok()
+                .flatten()
+                .is_some_and(is_readable)
+            && !is_exempt(path, host)
+            && !is_decided(path, known, host)
+    }
+
+    /// Refuses to write the secret into a file that [`Privacy::is_exposed`].
+    pub(crate) fn require_closed(&self, path: &str, known: &Known, host: &dyn Host) -> Result<()> {
+        if !self.is_exposed(path, known, host) {
+            return Ok(());
+        }
+        Err(Error::invalid(format!(
+            "everybody can read {path}, so the secret is not written: {REMEDY}"
+        )))
+    }
+
+    /// The warning for a file that needs no change, and [`Privacy::is_exposed`].
+    pub(crate) fn warning(&self, path: &str, known: &Known, host: &dyn Host) -> Option<String> {
+        (self.is_exposed(path, known, host))
+            .then(|| format!("everybody can read the secret in {path}: {REMEDY}"))
+    }
+}
+
+impl NewMode {
+    /// Says why the file is closed. `name` tells it from the other files of its resource.
+    pub(crate) fn explain(self, name: &str, deltas: &mut Deltas) {
+        if let Some(reason) = self.reason {
+            let of = if name.is_empty() { "" } else { " of " };
+            let text = format!("mode {:04o}{of}{name}, since {reason}", self.bits);
+            deltas.act("set", &text);
+        }
+    }
+}
+
+/// `mode` without what it would add for the group and others, if the path `found` is private.
+pub(crate) fn unopened(mode: u32, found: &Stat) -> u32 {
+    let is_directory = found.kind == FileKind::Directory;
+    let denied = if is_directory { 0o055 } else { 0o044 } & !found.mode;
+    if denied & 0o007 == 0 || denied & mode == 0 {
+        return mode;
+    }
+    // Whoever can read a file may also run it.
+    let running = if is_directory { 0 } else { 0o011 };
+    mode & (0o7700 | found.mode | (found.mode >> 2 & running))
+}
+
+/// Gives `wanted` the mode for a new path. If that replaces a symlink to a private path, it is as
+/// private, and the same users can read it.
+pub(crate) fn in_place_of_link(
+    path: &str,
+    mode: u32,
+    mut wanted: Attributes,
+    host: &dyn Host,
+) -> Attributes {
+    wanted.mode = Some(mode);
+    if let Ok(Some(target)) = host.stat_target(path)
+        && target.mode & 0o004 == 0
+    {
+        wanted.mode = Some(unopened(mode, &target));
+        // Otherwise a user could get the content by planting a symlink to a file of their own.
+        if host.current().0 == 0 && real_path::trusted(path, host).is_ok() {
+            wanted.uid = wanted.uid.or(Some(target.uid));
+            wanted.gid = wanted.gid.or(Some(target.gid));
+        }
+    }
+    wanted
+}
+
+/// The mode of the running manifest. Without a file, it is the mode that a new one would get.
+pub(crate) fn mode_of_manifest(known: &Known, host: &dyn Host) -> u32 {
+    let manifests = known.run.manifests.borrow();
+    let world = manifests.running.last().map(|manifest| &manifest.world);
+    let file = world.and_then(|world| world.slips.manifest.as_ref());
+    // In an archive, the name is like `site.tgz:manifest.yaml`.
+    let found = file.and_then(|(source, directory)| {
+        let name = path::name(source.name());
+        [name, name.rsplit(':').next()?].iter().find_map(|name| {
+            let found = host.stat_target(&path::join(&[directory, name])).ok()?;
+            found.filter(|found| found.kind == FileKind::Regular)
+        })
+    });
+    found.map_or_else(|| USUAL & !host.umask(), |found| found.mode)
+}
+
+fn is_exempt(path: &str, host: &dyn Host) -> bool {
+    is_in_private_directory(path, host) || host.modeless(&path::parent(path)).is_some()
+}
+
+/// Whether a resource of the run gives `path` a mode, or closes a directory above it.
+fn is_decided(path: &str, known: &Known, host: &dyn Host) -> bool {
+    let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
+    let decides = |resource: &Planned| {
+        let (common, name) = (&resource.common, &*resource.common.name);
+        let Some(mode) = common.node("mode").filter(|_| &*common.ensure != "absent") else {
+            return false;
+        };
+        let closes = |mode: Mode| mode.of_directory() & 0o001 == 0;
+        let is_above = || {
+            with_parents(&real)
+                .chain(with_parents(path))
+                .any(|up| up == name)
+        };
+        name == path
+            || name == real
+            || (common.gives("follow") && real_path::of(name, host).is_ok_and(|own| own == real))
+            || (is_above() && mode.text().and_then(Mode::parse).is_some_and(closes))
+    };
+    let manifests = known.run.manifests.borrow();
+    let mut all = manifests.all().flat_map(|manifest| &manifest.resources);
+    all.any(|resource| resource.kind.behaviour.is_file && decides(resource))
+}
+
+/// The mode of a new file that is not private.
+pub(crate) const USUAL: u32 = 0o644;
+
+const REMEDY: &str = "give that path a `mode` with `file`, such as \"0600\", or \"0640\" and the \
+    `group` of its reader. \"0644\" keeps it readable";

@@ -1,0 +1,115 @@
+//! Counts the reads of the values of `secrets` and `kvGet`, in every language.
+//!
+//! Merges, roles and `each` share a text instead of copying it. So a secret is known by its address
+//! wherever it is passed, and another text with the same letters is not a secret.
+
+use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::cell::{Cell, RefCell};
+
+use super::{Int, Text, Value};
+use crate::text::secret::SHORTEST;
+
+/// The secret values of a run, and how often code has read one.
+#[doc(hidden)]
+#[derive(Default)]
+pub struct SecretReads {
+    /// The texts by their addresses. Holding them keeps the addresses from being used again.
+    texts: RefCell<BTreeMap<usize, Text>>,
+    /// A number has no address. Short numbers are left out, since other data has them too.
+    numbers: RefCell<Vec<Int>>,
+    count: Cell<usize>,
+}
+
+impl SecretReads {
+    /// Makes secrets of all texts and numbers in a value.
+    pub(crate) fn add(&self, value: &Value) {
+        visit(value, &mut |scalar| match scalar {
+            Value::Text(text) if !text.is_empty() => {
+                let mut texts = self.texts.borrow_mut();
+                texts.insert(text.as_ptr().addr(), text.clone());
+            }
+            Value::Int(number) if number.digits().len() >= SHORTEST => {
+                self.numbers.borrow_mut().push(*number);
+            }
+            _ => {}
+        });
+    }
+
+    /// Makes secrets of the texts that an evaluation has built, after it has read a secret.
+    pub(crate) fn add_built(&self, result: &Value) {
+        let items = result.as_list().unwrap_or(core::slice::from_ref(result));
+        for text in items.iter().filter(|item| is_new_text(item)) {
+            self.add(text);
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.texts.borrow().is_empty() && self.numbers.borrow().is_empty()
+    }
+
+    /// The number of reads so far. Compare it before and after an evaluation.
+    pub(crate) fn count(&self) -> usize {
+        self.count.get()
+    }
+
+    /// Notes that code has got a value. The members of a list or map are not read yet.
+    pub(crate) fn note(&self, value: &Value) {
+        match value {
+            Value::Text(text) => self.note_text(text.as_bytes()),
+            Value::Int(number) => self.count_if(self.numbers.borrow().contains(number)),
+            _ => {}
+        }
+    }
+
+    pub(crate) fn note_text(&self, text: &[u8]) {
+        self.count_if(self.texts.borrow().contains_key(&text.as_ptr().addr()));
+    }
+
+    /// As [`SecretReads::note_text`], for a text that a language has copied.
+    pub(crate) fn note_copy(&self, copy: &[u8]) {
+        let texts = self.texts.borrow();
+        self.count_if(texts.values().any(|text| text.as_bytes() == copy));
+    }
+
+    /// Notes that code uses a value with all its members.
+    pub(crate) fn note_all(&self, value: &Value) {
+        visit(value, &mut |scalar| self.note(scalar));
+    }
+
+    /// Notes the result of a function. A new text, as from `toJSON` or `join`, is made of all members
+    /// of the arguments.
+    pub(crate) fn note_call(&self, arguments: &mut dyn Iterator<Item = &Value>, result: &Value) {
+        if is_new_text(result) {
+            arguments.for_each(|argument| self.note_all(argument));
+        } else {
+            self.note(result);
+        }
+    }
+
+    fn count_if(&self, is_secret: bool) {
+        self.count.set(self.count().wrapping_add(is_secret.into()));
+    }
+}
+
+impl core::fmt::Debug for SecretReads {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        f.write_str("SecretReads")
+    }
+}
+
+/// Whether a value is a text that neither the data nor the code holds.
+fn is_new_text(value: &Value) -> bool {
+    matches!(value, Value::Text(text) if Arc::strong_count(text) == 1)
+}
+
+/// Visits the scalars of a value. Its nesting limit bounds the recursion.
+fn visit(value: &Value, each: &mut dyn FnMut(&Value)) {
+    match value {
+        // An outline gathers no facts.
+        Value::Map(map) => (map.outline().iter()).for_each(|(_, member)| visit(member, each)),
+        Value::List(items) => items.iter().for_each(|item| visit(item, each)),
+        scalar => each(scalar),
+    }
+}
