@@ -124,6 +124,8 @@ pub struct Linux {
     writes: u64,
     /// The time limit of guards and health checks that have none of their own.
     question_limit: Option<Duration>,
+    /// See [`Linux::unattended`].
+    is_unattended: bool,
     /// The time limit of other commands that have none of their own.
     command_limit: Option<Duration>,
     /// How long a command may continue after this process was asked to stop.
@@ -166,6 +168,7 @@ impl Linux {
             runs: 0,
             writes: 0,
             question_limit: None,
+            is_unattended: false,
             command_limit: None,
             last_step: Duration::ZERO,
             lines: None,
@@ -199,6 +202,7 @@ impl Linux {
     pub fn unattended(mut self, question_limit: Duration, last_step: Duration) -> Self {
         self.question_limit = Some(question_limit);
         self.last_step = last_step;
+        self.is_unattended = true;
         self
     }
 

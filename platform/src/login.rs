@@ -54,6 +54,15 @@ impl Login {
     }
 }
 
+/// Whether this process descends from an ssh server, or from the shell of a login, as on a console
+/// or under tmux.
+pub(crate) fn is_ancestor() -> bool {
+    let own = Member::of(std::process::id().cast_signed());
+    let parents = std::iter::successors(own, |child| Member::of(child.parent));
+    let is_login = |member: Member| member.is_server() || member.read("cmdline").starts_with('-');
+    parents.take(MAX_ANCESTORS).any(is_login)
+}
+
 /// This process's user, and the users that have become it through sudo, doas or su.
 pub(crate) fn users(accounts: &dyn Accounts) -> Vec<u32> {
     let mut users = vec![accounts.current().0];

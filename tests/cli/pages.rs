@@ -344,12 +344,6 @@ impl Machine {
             .output()
             .unwrap();
         assert_ne!(output.status.code(), Some(124), "{command} hangs");
-        // The pages assume a machine with cron, which the tests do not install.
-        let printed = without_status(&String::from_utf8(output.stdout).unwrap());
-        let lines = printed.split_inclusive('\n');
-        lines
-            .filter(|line| !line.contains("no cron daemon is installed"))
-            .map(|line| line.replace("\r\n", "\n"))
-            .collect()
+        without_status(&String::from_utf8(output.stdout).unwrap()).replace("\r\n", "\n")
     }
 }

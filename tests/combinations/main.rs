@@ -11,6 +11,7 @@
 mod commands;
 #[path = "../support/dice.rs"]
 mod dice;
+mod effect;
 mod generate;
 mod homes;
 mod laws;
@@ -75,6 +76,18 @@ fn a_change_of_a_shared_file_refreshes_its_subscribers_in_all_roles() {
         .iter()
         .all(|kind| seen.contains(*kind));
     assert!(has_all || !tries_all(100), "only {seen:?} changed");
+}
+
+#[test]
+fn a_refresh_waits_for_a_file_that_cannot_be_written() {
+    let machine = &mut InMemory::default();
+    holds_for(generate::site, machine, effect::waits_for_its_files, 20);
+}
+
+#[test]
+fn a_change_without_effect_changes_only_the_result() {
+    let machine = &mut InMemory::default();
+    holds_for(generate::site, machine, effect::changes_only_the_result, 20);
 }
 
 #[test]

@@ -5,11 +5,12 @@ use alloc::string::ToString;
 use core::time::Duration;
 
 use super::batch::Batch;
-use super::session::warn_of_missed_edits;
+use super::session::{note_unwritten, warn_of_missed_edits};
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
 use super::{
-    announce, commands, control, ending, pending, reboot, references, select, sshd, step, undo,
+    announce, commands, control, ending, ineffective, pending, reboot, references, select, step,
+    undo,
 };
 use crate::resource::Planned;
 
@@ -69,6 +70,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         references::warn_of_wildcards(resource, &event, stage);
         warn_of_missed_edits(resource, Some(&event), event.noop, plan, stage);
         report_step(resource, &event, run, stage);
+        note_unwritten(resource, &event, plan, stage);
         if reboot::stops_after(at, &event, plan, run, stage) {
             break;
         }
@@ -91,8 +93,8 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         stage.session.end_late_changes(will_be_undone);
         if !will_be_undone && !stage.session.is_rehearsal {
             stage.session.warn_of_late_changes(stage.observer);
-            sshd::end(is_complete, &mut tally, run, stage);
-            ending::review(is_complete, plan.allowed(), stage);
+            ineffective::end(is_complete, &mut tally, run, stage);
+            ending::review(&mut tally, stage);
         }
         if run.mode.changes() {
             if is_complete {

@@ -1,11 +1,12 @@
 //! Changes one resource, and updates the journal and the pending refreshes accordingly.
 
+use alloc::format;
 use alloc::vec::Vec;
 
 use super::reboot::{Ending, Turn};
 use super::session::{Refresh, find_later_subscribers};
 use super::{
-    Event, Note, Observer, Plan, Run, Session, Stage, announce, mesh, pending, sshd, undo,
+    Event, Note, Observer, Plan, Run, Session, Stage, announce, ineffective, mesh, pending, undo,
 };
 use crate::error::{Lint, Result};
 use crate::host::Host;
@@ -39,6 +40,12 @@ pub(super) fn make(
         changes_contents: false,
         edits: Vec::new(),
     };
+    if let Refresh::Later(Some(unwritten)) = &refresh {
+        let title = event.title();
+        change.warn(&format!(
+            "the refresh of {title} is postponed until {unwritten} can be written"
+        ));
+    }
     let step = StepContext {
         occasion: Occasion {
             refresh: matches!(refresh, Refresh::Yes(_)),
@@ -83,19 +90,17 @@ pub(super) fn make(
     if let Some(reboot) = reboot {
         match reboot.end(&taken, stage)? {
             Ending::NotDue | Ending::Ordered => {}
-            Ending::Unrecorded => refresh = Refresh::Later,
+            Ending::Unrecorded => refresh = Refresh::Later(None),
             Ending::UnderWay => (taken.would, taken.refreshed) = (None, false),
         }
     }
-    if !run.mode.noop && refresh != Refresh::Later {
+    if !run.mode.noop && !matches!(refresh, Refresh::Later(_)) {
         after(resource, stage);
     }
     if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
         deltas.explain(causes);
     }
-    if crate::parts::WRITES_FILES {
-        sshd::note(resource, &taken, event, run, stage)?;
-    }
+    ineffective::note_turn(resource, &taken, event, run, stage)?;
     Ok(taken)
 }
 

@@ -5,19 +5,67 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::event::Properties;
-use super::{Event, Note, Run, Stage, Tally, pending};
-use crate::error::{Allowed, Error};
+use super::{Event, Note, Run, Stage, Tally, ineffective, pending};
+use crate::error::Error;
 use crate::resource::known::FollowUp;
+use crate::resource::review::netifd;
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
 
-/// A resource that has been reported, but whose deferred action can still fail.
+/// A resource that has been reported, and can still fail at the end of the run.
+#[derive(Debug)]
+pub(super) struct Reported {
+    pub(super) resource: Ready,
+    pub(super) event: Event,
+    /// The manifest in which the event was shown.
+    within: Option<Text>,
+}
+
+/// A resource with a deferred action.
 #[derive(Debug)]
 pub(super) struct Unfinished {
     follow_up: FollowUp,
-    resource: Ready,
-    event: Event,
-    within: Option<Text>,
+    reported: Reported,
+}
+
+impl Reported {
+    pub(super) fn new(resource: &Ready, event: &Event, run: &Run) -> Self {
+        Self {
+            resource: resource.clone(),
+            event: event.clone(),
+            within: run.within.clone(),
+        }
+    }
+
+    /// Reports a resource that has succeeded at its turn again, as failed.
+    pub(super) fn fail(mut self, errors: Vec<Error>, tally: &mut Tally, stage: &mut Stage<'_>) {
+        let event = &mut self.event;
+        let has_changed = event.outcome.changed;
+        for error in errors {
+            event.fail(error, &self.resource.common);
+        }
+        event.hide_secrets(&stage.private());
+        event.status = None;
+        tally.changed = tally.changed.saturating_sub(has_changed.into());
+        tally.failed += 1;
+        let saved = stage
+            .session
+            .record_late_failure(event, has_changed, &mut *stage.host);
+        stage.warn_if_unsaved(saved);
+        stage.show(event, self.within.as_deref());
+    }
+
+    /// Reports that a deferred action has failed, so that the wanted state was not reached.
+    fn fail_action(mut self, error: Error, tally: &mut Tally, stage: &mut Stage<'_>) {
+        if stage.host.stop_requested().is_some() {
+            return;
+        }
+        if self.event.outcome.failed {
+            return stage.observer.note(&Note::Fault(&error));
+        }
+        self.event.reached = "".into();
+        self.fail([error].into(), tally, stage);
+    }
 }
 
 /// Updates the run's state after `resource` has finished, and queues any action that the resource
@@ -27,7 +75,14 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         .session
         .known
         .end_resource(resource, event.outcome.skipped);
-    stage.session.sshd.report(event, run);
+    if run.mode.changes()
+        && let Some(Properties::Resolved(resource)) = &event.properties
+    {
+        ineffective::note_event(resource, event, run, stage);
+        if netifd::can_reload(resource) {
+            stage.session.reloader = Some(Reported::new(resource, event, run));
+        }
+    }
     if event.noop && event.outcome.changed {
         stage.session.known.skip_change();
     }
@@ -41,26 +96,27 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
     let Some(Properties::Resolved(resource)) = &event.properties else {
         return;
     };
-    if !event.outcome.failed {
-        known.run.review.note_change(resource, known, &*stage.host);
-    }
     if let Some(follow_up) = known.end_change(resource, &*stage.host)
         && (follow_up.ends_run() || !event.outcome.failed)
     {
         stage.session.unfinished.push(Unfinished {
             follow_up,
-            resource: resource.clone(),
-            event: event.clone(),
-            within: run.within.clone(),
+            reported: Reported::new(resource, event, run),
         });
     }
 }
 
-/// Warns of the changes that are not in use, or that the next boot undoes.
-pub(super) fn review(is_complete: bool, allowed: Allowed, stage: &mut Stage<'_>) {
-    let review = &stage.session.known.run.review;
-    for text in review.warnings(is_complete, allowed, &*stage.host) {
+/// Gives the last warnings of the review, and puts changed peers of WireGuard to use.
+pub(super) fn review(tally: &mut Tally, stage: &mut Stage<'_>) {
+    let (known, reloader) = (&stage.session.known, stage.session.reloader.take());
+    for text in known.run.review.warnings(&*stage.host) {
         stage.observer.note(&Note::Fault(&Error::invalid(text)));
+    }
+    let renewed = (known.run.review).renew_peers(reloader.is_some(), known, &mut *stage.host);
+    match (renewed, reloader) {
+        (Ok(()), _) => {}
+        (Err(error), Some(reloader)) => reloader.fail_action(error, tally, stage),
+        (Err(error), None) => stage.observer.note(&Note::Fault(&error)),
     }
 }
 
@@ -83,7 +139,7 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
             let saved = stage
                 .session
                 .pending
-                .done(&unfinished.resource, &mut *stage.host);
+                .done(&unfinished.reported.resource, &mut *stage.host);
             pending::warn(saved, stage.observer);
         }
     }
@@ -104,49 +160,8 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
 
 /// Runs a resource's deferred action. If it fails, the resource is reported again as failed.
 fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
-    let Unfinished {
-        follow_up,
-        resource,
-        event,
-        within,
-    } = unfinished;
-    let result = follow_up.carry_out(&stage.session.known, &mut *stage.host);
-    let (Err(error), None) = (result, stage.host.stop_requested()) else {
-        return;
-    };
-    if event.outcome.failed {
-        return stage.observer.note(&Note::Fault(&error));
+    let known = &stage.session.known;
+    if let Err(error) = unfinished.follow_up.carry_out(known, &mut *stage.host) {
+        unfinished.reported.fail_action(error, tally, stage);
     }
-    fail(
-        event,
-        [error].into(),
-        &resource,
-        within.as_deref(),
-        tally,
-        stage,
-    );
-}
-
-/// Reports a resource that has succeeded at its turn again, as failed.
-pub(super) fn fail(
-    mut event: Event,
-    errors: Vec<Error>,
-    resource: &Ready,
-    within: Option<&str>,
-    tally: &mut Tally,
-    stage: &mut Stage<'_>,
-) {
-    let has_changed = event.outcome.changed;
-    for error in errors {
-        event.fail(error, &resource.common);
-    }
-    event.hide_secrets(&stage.private());
-    (event.reached, event.status) = ("".into(), None);
-    tally.changed = tally.changed.saturating_sub(has_changed.into());
-    tally.failed += 1;
-    let saved = stage
-        .session
-        .record_late_failure(&event, has_changed, &mut *stage.host);
-    stage.warn_if_unsaved(saved);
-    stage.show(&event, within);
 }

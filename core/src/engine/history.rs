@@ -59,8 +59,8 @@ struct Marks {
     real: Changes,
     /// The changes of dry runs since the latest real event.
     dry: Changes,
-    /// [`Identity::attempt`] of each failure.
-    failures: BTreeSet<u64>,
+    /// The event of each failure, by its [`Identity::attempt`].
+    failures: BTreeMap<u64, EventId>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -149,7 +149,7 @@ impl History {
             let key = Key::new(record.kind.clone(), name.into());
             if let Some(past) = self.names.get_mut(&key) {
                 let marks = past.marks.get_or_insert_default();
-                marks.failures.insert(identity.attempt);
+                marks.failures.insert(identity.attempt, record.id);
             }
         }
     }
@@ -190,6 +190,11 @@ impl Past {
         self.marks.as_ref().is_none_or(|it| it.failures.is_empty())
     }
 
+    /// The events of the failures that no later success has cancelled.
+    pub(super) fn failures(&self) -> impl Iterator<Item = &EventId> {
+        self.marks.iter().flat_map(|marks| marks.failures.values())
+    }
+
     /// The latest change that should refresh a subscriber. `turn` is the event from the last time
     /// the subscriber ran.
     pub(super) fn change_since(&self, turn: Option<EventId>) -> Option<EventId> {
@@ -218,7 +223,7 @@ impl Marks {
             self.dry.files.remove(&file);
         }
         if !record.is_met() {
-            self.failures.insert(identity.attempt);
+            self.failures.insert(identity.attempt, record.id);
         } else if has_run {
             self.failures.remove(&identity.attempt);
         }

@@ -18,7 +18,8 @@
 //! [`Stage`].
 //!
 //! `register` announces the services of resources that are in the wanted state. `ending` looks at
-//! started daemons once more, after the last resource.
+//! started daemons once more, after the last resource. `ineffective` then fails the resources that
+//! have no effect.
 //!
 //! `undo` keeps the journal of a run, and rolls the run back.
 //!
@@ -47,6 +48,7 @@ mod goss;
 mod health;
 mod history;
 pub mod id;
+mod ineffective;
 mod key;
 mod limit;
 mod mesh;
@@ -66,7 +68,6 @@ mod secrets;
 mod select;
 pub mod session;
 mod slips;
-mod sshd;
 mod step;
 pub mod summary;
 mod together;

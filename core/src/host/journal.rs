@@ -65,9 +65,10 @@ pub trait Rollback {
 /// `exists` says whether the path exists.
 #[doc(hidden)]
 pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
-    const IN_RAM: [&str; 5] = [
+    const IN_RAM: [&str; 6] = [
         "/var/run/ccm-boot",
         "/var/run/ccm-jobs",
+        "/var/run/ccm-peers",
         "/var/run/ccm-wireguard",
         "/run/ccm-pending",
         "/var/run/ccm-pending",

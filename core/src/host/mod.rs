@@ -76,6 +76,12 @@ pub trait Accounts {
     fn login_address(&self) -> Option<core::net::IpAddr> {
         None
     }
+    /// Whether somebody has started this run with `--host` or from a login, so that nothing repeats
+    /// it after a boot.
+    #[doc(hidden)]
+    fn is_from_login(&self) -> bool {
+        false
+    }
     /// Keeps other programs from changing the account files until the lock is dropped.
     ///
     /// # Errors

@@ -304,7 +304,8 @@ fn named_by(command: &str, counts: &dyn Fn(&str) -> bool) -> Programs {
     programs
 }
 
-fn read_by(command: &str) -> Programs {
+/// The programs that load their files because of `command`.
+pub(super) fn read_by(command: &str) -> Programs {
     all(&|it| has_part(command, it.commands)) | named_by(command, &|_| has_part(command, RELOADS))
 }
 

@@ -3,11 +3,14 @@
 //! Every member of [`Resource`] is public API, so new hooks go here: add each with a default to
 //! [`Behaviour`], and as a field to [`BehaviourTable`].
 
+use alloc::vec::Vec;
+
 use super::effects::{Effects, Foreseen};
 use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
 use super::{Common, Known, Planned, Privacy, Ready, Resource};
+use crate::error::Error;
 use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::value::Text;
@@ -91,6 +94,18 @@ pub(crate) trait Behaviour: Resource {
         None
     }
 
+    /// Whether the resource may have no effect, so that [`Behaviour::findings`] must be asked. Called
+    /// once, after the resource's turn.
+    fn is_watched(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
+        false
+    }
+
+    /// Why the resource has no effect: see [`super::review`]. A real run asks after its last
+    /// resource. Errors are ignored, since an unreadable file is no evidence.
+    fn findings(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> Vec<Error> {
+        Vec::new()
+    }
+
     /// Called for each managed resource of a manifest that was read, perhaps long before it runs.
     fn on_read(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
 
@@ -136,6 +151,8 @@ pub(crate) struct BehaviourTable {
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
+    pub(crate) is_watched: fn(&Ready, &Known, &dyn Host) -> bool,
+    pub(crate) findings: fn(&Ready, &Known, &dyn Host) -> Vec<Error>,
     pub(crate) on_read: fn(&Planned, &Resolve<'_>, &Known),
     pub(crate) on_name: fn(&Text, &Known),
     pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &Known),
@@ -177,6 +194,14 @@ impl BehaviourTable {
                 }
             },
             copied_directory: |resource| resource.own::<R>()?.copied_directory(),
+            is_watched: |resource, known, host| {
+                let own = resource.own::<R>();
+                own.is_some_and(|own| own.is_watched(&resource.common, known, host))
+            },
+            findings: |resource, known, host| {
+                let own = resource.own::<R>();
+                own.map_or_else(Vec::new, |own| own.findings(&resource.common, known, host))
+            },
             on_read: R::on_read,
             on_name: R::on_name,
             on_begin: R::on_begin,
@@ -197,6 +222,8 @@ impl BehaviourTable {
             unpacked_file: |_| None,
             effects: |_, _, _| {},
             copied_directory: |_| None,
+            is_watched: |_, _, _| false,
+            findings: |_, _, _| Vec::new(),
             on_read: |_, _, _| {},
             on_name: |_, _| {},
             on_begin: |_, _, _| {},

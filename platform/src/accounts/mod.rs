@@ -18,7 +18,7 @@ use nix::unistd::{getegid, geteuid};
 
 use crate::Linux;
 use crate::environment::{DOAS_USER, SUDO_USER};
-use crate::login::Login;
+use crate::login::{self, Login};
 use crate::os::errno::io_fault;
 use crate::remote::received;
 use crate::root;
@@ -85,6 +85,10 @@ impl ccm_core::host::Accounts for Linux {
         let login = Login::own().filter(|it| !it.is_detached || received::request().is_some())?;
         let client: IpAddr = login.connection.split(' ').next()?.parse().ok()?;
         Some(client.to_canonical())
+    }
+
+    fn is_from_login(&self) -> bool {
+        !self.is_unattended && (received::request().is_some() || login::is_ancestor())
     }
 
     fn home(&self, uid: u32) -> Option<String> {

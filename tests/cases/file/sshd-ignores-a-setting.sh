@@ -27,5 +27,5 @@ site "link: [$own: {ensure: present, target: $PWD/tree${own#/etc}}]"; fails $clo
 site "$(writes $main "$yes\n$no")"; warns "from $main:1:" --noop m.yaml; fails $main:1
 
 # sshd does not read the drop-in at all.
-site "$(writes $main.d/00-own "$no")"; warnings 1 'sshd does not read'; uses "$yes"
-site "line: [$own: {create: true, line: $no}]"; echo 'Port 22' >$main; warnings 1 'sshd does not read'; uses "$yes"
+site "$(writes $main.d/00-own "$no")"; warns 'sshd does not read' --noop m.yaml; refuses 4 'sshd does not read'; uses "$yes"
+site "line: [$own: {create: true, line: $no}]"; echo 'Port 22' >$main; warns 'sshd does not read' --noop m.yaml; refuses 4 'sshd does not read'; uses "$yes"

@@ -1,5 +1,6 @@
 # The user changes the host name or /etc/hosts on a card from Raspberry Pi Imager, whose cloud-init writes them at each boot.
-# Right: the run that makes the change warns once, unless it also switches cloud-init off or edits its template.
+# Right: the run that makes the change warns once, unless it also switches cloud-init off or edits its template. It fails if
+# the settings of cloud-init show that the change will be undone.
 . "$LIB/imager.sh"
 . "$LIB/slips.sh"
 . "$LIB/strict.sh"
@@ -20,15 +21,19 @@ runs '- hostname: [sensor1: {}]'; warned /etc/hostname
 runs '- hostname: [sensor1: {}]' '- file: [/etc/cloud/cloud.cfg: {content: "preserve_hostname: yes"}]'; lacks cloud-init
 
 # Without manage_etc_hosts, only the name is in danger, and only if the user data gives one.
-with_data() { imager; sed -i 1,2d /etc/hosts; printf '%s\n' '#cloud-config' "${@:2}" >/var/lib/cloud/instance/cloud-config.txt; strict <<<"$1"; applies; }
-with_data '- hostname: [sensor1: {}]' 'hostname: pi'; warned 'its user data sets the host name'
+with_data() { imager; sed -i 1,2d /etc/hosts; printf '%s\n' '#cloud-config' "${@:2}" >/var/lib/cloud/instance/cloud-config.txt; strict <<<"$1"; ends "${code:-0}" ccm apply m.yaml; }
+undone() { code=4 with_data "$@"; has '[cloud-init]'; }
+undone '- hostname: [sensor1: {}]' 'hostname: pi'; has 'its user data sets the host name'
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: true'; unwarned
 with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname:  True # set by ccm'; unwarned
-with_data '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: false'; warned 'its user data sets the host name'
+undone '- hostname: [sensor1: {}]' 'hostname: pi' 'preserve_hostname: false'; has 'its user data sets the host name'
 preserves() { printf '%s\n' '- hostname: [sensor1: {}]' "- file: [/etc/cloud/$1: {content: 'preserve_hostname: true', parents: true}]"; }
-with_data "$(preserves cloud.cfg)" 'hostname: pi' 'preserve_hostname: false'; warned cloud-init
-with_data "$(preserves cloud.cfg.d/99.cfg.bak)" 'hostname: pi'; warned cloud-init
+undone "$(preserves cloud.cfg)" 'hostname: pi' 'preserve_hostname: false'
+undone "$(preserves cloud.cfg.d/99.cfg.bak)" 'hostname: pi'
 with_data '- hostname: [sensor1: {}]' 'timezone: UTC'; unwarned
 with_data "$block" 'hostname: pi'; unwarned
 with_data '- hostname: [sensor1: {}]' 'hostname: sensor1'; unwarned
 with_data $'- hostname: [sensor1: {}]\n- file: [/etc/cloud/cloud.cfg.d/99-name.cfg: {content: "preserve_hostname: true", parents: true}]' 'hostname: pi'; unwarned
+with_data '- hostname: [sensor1: {}]' 'hostname: "sensor1"' 'manage_etc_hosts: true'; unwarned
+undone "$block" 'manage_etc_hosts: true'
+with_data "$block" 'manage_etc_hosts: localhost'; unwarned

@@ -1,5 +1,5 @@
 # A tablet is lost, so the user takes it off the list of WireGuard peers. A reload of `network` does not reach the interface.
-# Right: a plain warning names `ifup wg0`, unless the run brings the interface up afterwards. Other changes leave the tunnel alone.
+# Right: a run that reloads the network ends with one `ifup wg0`, unless it has brought the interface up itself. Other changes leave the tunnel alone.
 # Tier: slow
 . "$LIB/netifd.sh"
 booted_router; has_wireguard
@@ -12,8 +12,8 @@ applies; unwarned; is_in_use network
 grep -q 'open connections' /run/peers/wg0 || fail "the tunnel was interrupted"
 
 for other in '' "$(follows 'ifup lan')" "$(follows 'echo ifup wg0')"; do
-    vpn phone <<<"$other"; applies; warned '`ifup wg0`'; admits phone tablet
-    vpn phone tablet </dev/null; applies
+    vpn phone <<<"$other"; applies; unwarned; admits phone
+    vpn phone tablet </dev/null; applies; admits phone tablet
 done
 for restart in "$(follows 'ifup wg0')" "$(follows '/etc/init.d/network restart')" \
     "$(follows 'sh -c "for name in wg0; do ifup $name; done"')"; do
@@ -27,7 +27,25 @@ manifest <<<'- file: [/etc/config/network: {source: network}]'; applies; unwarne
 grep -q 'description .mobile' /etc/config/network || fail "setup: the description is the same"
 sed -i s/mobile/phone/ /etc/config/network
 
-# The whole file, as in a captured site, and a single call.
+# The whole file, as in a captured site, waits for the reload of a later call.
 sed s/key-of-phone/key-of-laptop/ /etc/config/network >network
-manifest <<<'- file: [/etc/config/network: {source: network}]'; applies; warned '`ifup wg0`'
-ends 0 ccm ensure uci 'network.@wireguard_wg0[description=phone]' absent --reload; warned '`ifup wg0`'
+manifest <<<'- file: [/etc/config/network: {source: network}]'; applies; admits phone
+ends 0 ccm ensure uci network.lan.mtu --value 1300 --reload; admits laptop
+ends 0 ccm ensure uci 'network.@wireguard_wg0[description=phone]' absent --reload; admits
+
+# The recipe's own `ifup` is not repeated, and an interface that is switched off stays down.
+sed -i '1a echo "$1" >>/run/ifups; [ ! -e /run/broken ] || exit 1' /sbin/ifup
+vpn phone <<<"$(follows 'ifup wg0')"; applies; has_text /run/ifups wg0
+for off in 'auto: 0' 'disabled: 1'; do
+    vpn "${off%:*}" </dev/null; sed -i "s/listen_port/$off, &/" m.yaml; applies; has_text /run/ifups wg0
+    sed -i "/option ${off%:*} /d" /etc/config/network
+done
+
+# A failed `ifup` fails the run, and is repeated by the next one.
+vpn tablet </dev/null; touch /run/broken; refuses 4 'ifup exited 1'; admits phone
+rm /run/broken; stable; admits tablet
+rm /run/ifups; stable; [ ! -e /run/ifups ] || fail "a converged run interrupts the tunnel"
+
+# An undo takes a new peer out again.
+vpn tablet thief </dev/null; applies --undoable m.yaml; admits tablet thief
+ends 0 ccm undo; admits tablet

@@ -39,5 +39,4 @@ wants ann rsa.pub 'only_keys: true'; applies; stable; both ann rsa only_keys
 useradd -m bob; wants bob rsa.pub 'locked: false'; applies; both bob rsa "unlocked"
 wants bob rsa.pub 'shell: /bin/nosh'; applies
 grep -q 'nosh does not exist' out.txt || fail "no warning about the shell"
-echo 'AuthorizedKeysFile /etc/keys/%u' >/etc/ssh/sshd_config; applies
-grep -q AuthorizedKeysFile out.txt || fail "no warning that sshd reads other files"
+echo 'AuthorizedKeysFile /etc/keys/%u' >/etc/ssh/sshd_config; wants bob rsa.pub 'shell: /bin/sh'; refuses 4 AuthorizedKeysFile

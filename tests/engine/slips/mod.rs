@@ -1,6 +1,7 @@
 //! Each kind of slip has a wrong site, and the nearest right one. `site` has what they demand.
 
 mod checks;
+mod effect;
 mod keys;
 mod names;
 mod order;
@@ -8,4 +9,5 @@ mod read_values;
 mod site;
 mod text;
 mod types;
+mod unwritten;
 mod values;

@@ -43,10 +43,12 @@ pub(crate) struct Outcome {
     /// The errors of resources.
     failures: Vec<String>,
     warnings: Vec<String>,
+    has_refreshed: bool,
 }
 
 impl Observer for Outcome {
     fn event(&mut self, event: &Event, _: Option<&str>) {
+        self.has_refreshed |= event.outcome.refreshed;
         self.failures.extend(event.errors.iter().cloned());
     }
 
@@ -74,6 +76,19 @@ impl Outcome {
         self
     }
 
+    /// A warning must have this text.
+    #[track_caller]
+    pub(crate) fn warned(self, text: &str) -> Self {
+        assert!(says(&self.warnings, text), "{text}: {}", self.said());
+        self
+    }
+
+    /// Whether a subscriber must have been refreshed.
+    #[track_caller]
+    pub(crate) fn refreshed(self, is_expected: bool) {
+        assert_eq!(self.has_refreshed, is_expected, "{}", self.said());
+    }
+
     fn text(&self, path: &str) -> Option<String> {
         let bytes = self.host.read(path, u64::MAX).ok()?;
         Some(String::from_utf8_lossy(&bytes).into())
@@ -86,7 +101,7 @@ impl Outcome {
 
     /// The run must have come to its end, with or without failures.
     #[track_caller]
-    fn has_ended(self, has_failures: bool) -> Self {
+    pub(crate) fn has_ended(self, has_failures: bool) -> Self {
         let is_right = self.refusals.is_empty() && self.failures.is_empty() != has_failures;
         assert!(is_right, "{}", self.said());
         self.has("/first", "x").has("/last", "x")
@@ -212,6 +227,7 @@ impl Site {
             refusals: Vec::new(),
             failures: Vec::new(),
             warnings: Vec::new(),
+            has_refreshed: false,
         };
         let mut host = self.host();
         let refusals = self.apply(is_checked, &mut host, &mut outcome);

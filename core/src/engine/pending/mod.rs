@@ -353,15 +353,19 @@ impl Pending {
     }
 
     /// Whether an earlier run, or a change to a twin, has left a refresh of `resource` pending.
-    pub(super) fn is_due(&self, resource: &Arc<Common>) -> bool {
+    /// The `failed` names do not count, since their own pending change may be a failed attempt.
+    pub(super) fn is_due(&self, resource: &Arc<Common>, failed: &NameSet) -> bool {
         let Some(&at) = self.by_address.get(&address(resource)) else {
             return false;
         };
         let subscriber = &self.subscribers[at];
-        if subscriber.is_among(&self.owed, "") {
+        if failed.is_empty() && subscriber.is_among(&self.owed, "") {
             return true;
         }
         subscriber.followed.iter().any(|(name, followed)| {
+            if failed.contains(name) {
+                return false;
+            }
             if !self.twins.is_empty()
                 && let Some(change) = self.change(&scoped(&followed.scope.route, name))
                 && change.is_of_twin
@@ -382,7 +386,7 @@ impl Pending {
             .into_iter()
             .flat_map(|at| self.subscribers[*at].followed.iter());
         followed.any(|(name, to)| self.change(&scoped(&to.scope.route, name)).is_some())
-            || self.is_due(resource)
+            || self.is_due(resource, &NameSet::default())
     }
 
     /// Records the result of the resource at `index` in the current manifest.

@@ -240,7 +240,7 @@ fn warn(result: Result<()>, stage: &mut Stage<'_>) {
 }
 
 fn has_failed(session: &Session) -> bool {
-    session.summary().exit_code(false, None) != 0
+    !session.summary().is_applied()
 }
 
 fn revision(session: &Session) -> Option<&String> {

@@ -19,6 +19,7 @@ use crate::engine::{Event, Note, Plan, Run, Session, Stage, pending};
 use crate::error::{Allowed, Error, Lint, Result};
 use crate::need;
 use crate::resource::{Common, Planned, Ready, Taken, short_digest};
+use crate::value::NameSet;
 
 /// The step of a resource with `reboots: true`.
 pub(in crate::engine) struct Turn<'a> {
@@ -72,7 +73,10 @@ impl<'a> Turn<'a> {
             reboots.is_first_of_boot || of_call(session).is_some_and(|ids| !ids.is_empty());
         // With `--select`, a pending refresh can also come from this run.
         let is_settled = has_booted && !session.selection.is_partial();
-        let is_left = !is_settled && session.pending.is_due(&resource.common);
+        let is_left = !is_settled
+            && session
+                .pending
+                .is_due(&resource.common, &NameSet::default());
         let has_refresh = matches!(refresh, Refresh::Yes(_));
         let cause = match refresh {
             Refresh::Yes(causes) if !causes.is_empty() => {
@@ -86,7 +90,7 @@ impl<'a> Turn<'a> {
                 *refresh = Refresh::No;
                 conditions(&resource.common)
             }
-            Refresh::Yes(_) | Refresh::No | Refresh::Later => conditions(&resource.common),
+            Refresh::Yes(_) | Refresh::No | Refresh::Later(_) => conditions(&resource.common),
         };
         Some(Self {
             resource,

@@ -190,7 +190,7 @@ impl Session {
             }
         }
         let names = self.edit_names(resource, &resource.deltas);
-        self.remember_edits(&event.record(), &names, event.noop);
+        self.remember_edits(&event.record(), &names, event.noop, Identity::default());
         names
     }
 
@@ -214,12 +214,18 @@ impl Session {
             let own = aliases_of(record.alias.as_deref()).chain([&*record.name]);
             let keys = edits::keys_in_event(kind, &record.name, event);
             let names = self.followed_names(kind, &keys, own.map(qualified).collect_small());
-            self.remember_edits(record, &names, is_dry);
+            self.remember_edits(record, &names, is_dry, Identity::default());
         }
     }
 
     /// Adds a result under its further names to the history of the whole run.
-    fn remember_edits(&mut self, record: &Record, names: &[Text], is_dry: bool) {
+    pub(super) fn remember_edits(
+        &mut self,
+        record: &Record,
+        names: &[Text],
+        is_dry: bool,
+        identity: Identity,
+    ) {
         for (kind, path) in names.iter().filter_map(|name| name.split_once('#')) {
             let record = Record {
                 kind: String::from(kind).into(),
@@ -228,7 +234,7 @@ impl Session {
                 unmet: false,
                 ..record.clone()
             };
-            self.history.add(&record, is_dry, &Identity::default);
+            self.history.add(&record, is_dry, &|| identity);
         }
     }
 

@@ -16,19 +16,18 @@ use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::{Identity, Planned, Ready, Reference, contents, edits};
 use crate::roster::aliases_of;
-use crate::text::secret::hide_credentials;
+use crate::text::secret::{hide_credentials, hide_user_info};
 use crate::value::{NameSet, Text};
 
 /// Whether a resource must be refreshed because of its subscriptions.
-#[derive(PartialEq, Eq)]
 pub(in crate::engine) enum Refresh {
     /// No refresh is needed.
     No,
     /// These resources have changed in this run, or an earlier run has left the refresh pending.
     Yes(Vec<String>),
     /// A subscribed resource failed. It may still have changed, so pending refreshes are kept for a
-    /// later run.
-    Later,
+    /// later run. If a refresh is due all the same, this names the unwritten file that postpones it.
+    Later(Option<String>),
 }
 
 impl Session {
@@ -265,13 +264,18 @@ impl Session {
         // Assume that an unreadable event is a change that matches any wildcard.
         let mut changed =
             self.unreadable.is_some() && written.iter().any(|it| self.is_wildcard(it));
-        let (followed, mut has_failed) = (self.followed(subscriber, is_dry), false);
+        let followed = self.followed(subscriber, is_dry);
+        let (mut failed, mut unwritten) = (NameSet::default(), None);
         let (mut events, mut causes) = (NameSet::default(), Vec::new());
         for (reference, history, turn) in &followed {
             changed |= self.is_awaited(reference, is_dry)
                 || self.has_changed_since(reference, history, *turn)?;
             let past = history.get(reference);
-            has_failed |= past.is_some_and(|past| !past.is_met());
+            if let Some(past) = past.filter(|past| !past.is_met()) {
+                failed.add(&hide_user_info(reference.as_str()));
+                unwritten =
+                    unwritten.or_else(|| past.failures().find_map(|id| self.unwritten.get(id)));
+            }
             // Count each event once: a `*` can match the name and the alias of one resource.
             if let Some(change) = past.and_then(|past| past.change_since(*turn))
                 && events.insert(format!("{change}").into())
@@ -279,14 +283,12 @@ impl Session {
                 causes.push(hide_credentials(edits::as_written(reference.as_str())).into_owned());
             }
         }
-        Ok(if changed {
-            Refresh::Yes(causes)
-        } else if has_failed {
-            Refresh::Later
-        } else if self.pending.is_due(&subscriber.common) {
-            Refresh::Yes(causes)
-        } else {
-            Refresh::No
+        let is_due = changed || self.pending.is_due(&subscriber.common, &failed);
+        Ok(match (is_due, unwritten) {
+            (true, None) => Refresh::Yes(causes),
+            (true, Some(title)) => Refresh::Later(Some(title.clone())),
+            (false, _) if failed.is_empty() => Refresh::No,
+            (false, _) => Refresh::Later(None),
         })
     }
 

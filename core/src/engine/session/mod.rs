@@ -9,7 +9,9 @@ mod follow;
 mod late;
 mod scope;
 mod unselected;
+mod unwritten;
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
@@ -18,7 +20,7 @@ use core::cell::{Cell, OnceCell, RefCell};
 use core::time::Duration;
 
 use super::announce::ReadAhead;
-use super::ending::Unfinished;
+use super::ending::{Reported, Unfinished};
 use super::event::{Event, Properties, Record};
 use super::history::History;
 use super::id::EventId;
@@ -36,7 +38,7 @@ use super::undo::record::Recorder;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
 use crate::resource::undo::Stored;
-use crate::resource::{Identity, Known, Reference, contents};
+use crate::resource::{self, Identity, Known, Reference, contents};
 use crate::span::Source;
 use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
@@ -45,6 +47,7 @@ use crate::value::{NameSet, Value};
 pub(super) use edits::{find_later_subscribers, warn_of_missed_edits};
 pub(super) use follow::Refresh;
 pub(super) use scope::Names;
+pub(super) use unwritten::note_unwritten;
 
 /// The state accumulated from earlier events, used by later resources and the summary.
 #[derive(Debug, Default)]
@@ -78,6 +81,8 @@ pub struct Session {
     late: late::LateChanges,
     edits: edits::Edits,
     exceptions: edits::Exceptions,
+    /// The titles of the resources whose files could not be written, by their events.
+    unwritten: BTreeMap<EventId, String>,
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
@@ -86,7 +91,9 @@ pub struct Session {
     pub(super) shows_private: bool,
     /// The resources that have deferred an action to the end of the run.
     pub(super) unfinished: Vec<Unfinished>,
-    pub(super) sshd: super::sshd::Writers,
+    pub(super) watched: super::ineffective::Watched,
+    /// The latest resource that can reload OpenWrt's network.
+    pub(super) reloader: Option<Reported>,
     /// The values of private data.
     pub(super) private: Secrets,
     /// Whether the user was told that health checks and registrations are left out.
@@ -179,6 +186,7 @@ impl Session {
             unreadable: self.unreadable,
             last: self.last,
             history: self.history.clone(),
+            unwritten: self.unwritten.clone(),
             pending: self.pending.unread_copy(),
             selection: self.selection.unread_copy(),
             predicted: PredictedState::for_rehearsal(),
@@ -225,7 +233,7 @@ impl Session {
                 continue;
             };
             match read(&format!("{path}/{name}"), files) {
-                Ok((record, event)) => session.remember_saved(&record, &event),
+                Ok((record, event)) => session.remember_saved(&record, &event, files),
                 Err(error) => {
                     session.unreadable = Some(id);
                     session.last = session.last.max(id);
@@ -289,6 +297,7 @@ impl Session {
     /// Notes that the next late failure is that of a change without effect.
     pub(super) fn count_ineffective(&mut self) {
         self.own.ineffective += 1;
+        self.summary.ineffective += 1;
     }
 
     /// Turns an event that was recorded as a success into a failure.
@@ -326,7 +335,7 @@ impl Session {
     }
 
     /// Adds an event that an earlier ccm invocation saved in the session directory.
-    fn remember_saved(&mut self, record: &Record, event: &Value) {
+    fn remember_saved(&mut self, record: &Record, event: &Value, files: &dyn Files) {
         let identity = Identity::of_event(event);
         let event = Stored::new(event);
         let is_dry = event.flag("noop") == Some(true);
@@ -335,6 +344,10 @@ impl Session {
             self.remember_contents(record, differ, is_dry);
         }
         self.note_saved_edits(record, event, is_dry);
+        if resource::unwritten::is_in_event(event, files) {
+            let title = format!("{}#{}", record.kind, record.name);
+            self.unwritten.insert(record.id, title);
+        }
         let properties = event.get("properties").map(Stored::new);
         if let (Some(properties), None) = (properties, event.flag("health_check_only")) {
             let followed = properties.list("subscribe").iter();
@@ -381,7 +394,7 @@ impl Session {
         self.pending = self.pending.unread_copy();
         self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned) = Default::default();
-        (self.late, self.sshd) = Default::default();
+        (self.late, self.watched, self.reloader) = Default::default();
         // The saved events of a session belong to the same script as this run.
         if self.own.total > 0 {
             (self.edits, self.exceptions) = Default::default();

@@ -9,10 +9,11 @@ use super::{Change, Changes, Etc, Preserve};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
-use crate::resource::access;
+use crate::resource::review::netifd;
 use crate::resource::rollback::Passes;
 use crate::resource::system::command;
 use crate::resource::undo::Step;
+use crate::resource::{Known, access};
 use crate::value::NameSet;
 
 /// The result of an undo.
@@ -47,6 +48,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let mut passes = changes.passes();
     passes.is_network_saved = network.is_some_and(|it| it.gap().is_none());
     let tunnel = changes.save_tunnel(machine.host());
+    let netifd = netifd::Loaded::watch(&Known::default(), machine.host());
     let mut errors = backwards(changes, &mut passes, machine);
     let host = machine.host();
     let mut warnings = Vec::new();
@@ -66,10 +68,14 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let restored = changes.programs();
     let stale = if options.has_booted { 0 } else { restored };
     let servers = changes.servers.as_deref().filter(|_| !host.is_offline());
-    if servers.is_some() && changes.all.iter().any(Change::needs_reloads) {
+    let reloads = servers.is_some() && changes.all.iter().any(Change::needs_reloads);
+    if reloads {
         forwards
             .warnings
             .extend(access::reload_network(stale, host));
+    }
+    if let Some(netifd) = netifd {
+        errors.extend(renew_peers(netifd, reloads, changes, host).err());
     }
     match network {
         Some(network) if changes.acts() => {
@@ -134,6 +140,24 @@ fn backwards(changes: &Changes, passes: &mut Passes, machine: &mut dyn Rollback)
     let paths = paths.map(|(path, _)| &**path);
     errors.extend(passes.turn(paths, machine.host()).err());
     errors
+}
+
+/// Puts the restored peers of OpenWrt's WireGuard to use, if the undo has reloaded the network: by
+/// its steps, or by itself with `has_reloaded`.
+fn renew_peers(
+    mut netifd: netifd::Loaded,
+    has_reloaded: bool,
+    changes: &Changes,
+    host: &mut dyn Host,
+) -> Result<()> {
+    if has_reloaded {
+        netifd.note_reload(host);
+    }
+    let steps = changes.all.iter().flat_map(|change| &change.steps);
+    for step in steps.chain(&changes.subscribers) {
+        netifd.note_step(step, host);
+    }
+    netifd.renew_peers(host)
 }
 
 /// The second pass. Running it again retries the failed steps.

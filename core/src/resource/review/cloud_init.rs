@@ -1,10 +1,14 @@
 //! cloud-init can undo changes of the host name and of `/etc/hosts` at each boot, if its user data has
 //! `hostname` or `manage_etc_hosts`. Raspberry Pi Imager sets both, and no drop-in can override them.
+//!
+//! Only its effective settings are evidence. Its comment in `/etc/hosts` may be an old one.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::{Caused, finding};
+use crate::error::Lint;
 use crate::host::Host;
 use crate::parts;
 use crate::resource::system::optional::exists;
@@ -14,81 +18,167 @@ use crate::resource::{Known, Ready};
 /// The files that cloud-init may write.
 #[derive(Debug)]
 pub(super) struct Files {
-    /// The content of [`PATHS`] before the first change.
-    before: [Vec<u8>; 2],
-    manages_hosts: bool,
+    hosts: File,
+    hostname: File,
+    /// Whether `/etc/hosts` has named `manage_etc_hosts`, as all templates of cloud-init do.
+    has_comment: bool,
+    /// Whether the run has edited such a template, as that comment advises.
+    has_new_template: bool,
+}
+
+#[derive(Debug)]
+struct File {
+    path: &'static str,
+    before: Vec<u8>,
+    /// The number of the first resource that has changed the file.
+    cause: Option<usize>,
 }
 
 impl Files {
     /// `None` unless cloud-init runs at the boot.
     pub(super) fn watch(host: &dyn Host) -> Option<Self> {
-        let before = (CAN_CHANGE && is_enabled(host)).then(|| read(host))?;
-        // All templates of cloud-init name the option in a comment.
-        let manages_hosts = String::from_utf8_lossy(&before[0]).contains("manage_etc_hosts");
-        Some(Self {
-            before,
-            manages_hosts,
-        })
-    }
-
-    pub(super) fn warning(&self, host: &dyn Host) -> Option<String> {
-        if !CAN_CHANGE {
+        if !CAN_CHANGE || !is_enabled(host) {
             return None;
         }
-        let now = read(host);
-        let (first, reason) = if self.manages_hosts {
-            (0, "/etc/hosts names manage_etc_hosts")
-        } else {
-            (1, "its user data sets the host name")
-        };
-        let changed = (first..PATHS.len()).find(|at| self.before[*at] != now[*at])?;
-        let is_undone = changed == 0
-            || (!preserves_hostname(host)
-                && (self.manages_hosts || sets_other_name(&now[1], host)));
-        (is_enabled(host) && is_undone).then(|| {
-            format!(
-                "cloud-init may undo the change of {} at the next boot, since {reason}: to switch it \
-                 off, create the empty file {DISABLED}",
-                PATHS[changed]
-            )
+        let [hosts, hostname] = ["/etc/hosts", "/etc/hostname"].map(|path| File {
+            path,
+            before: read(path, host),
+            cause: None,
+        });
+        Some(Self {
+            has_comment: String::from_utf8_lossy(&hosts.before).contains("manage_etc_hosts"),
+            has_new_template: false,
+            hosts,
+            hostname,
         })
+    }
+
+    /// Returns whether the resource is the first to change one of the files.
+    pub(super) fn note_change(
+        &mut self,
+        resource: &Ready,
+        number: usize,
+        known: &Known,
+        host: &dyn Host,
+    ) -> bool {
+        if !CAN_CHANGE {
+            return false;
+        }
+        let is_template = |path: &str| path.starts_with("/etc/cloud/templates/hosts.");
+        self.has_new_template |= resource.writes(known, host).files().any(is_template);
+        let is_allowed = resource.common.allowed.has(Lint::CloudInit);
+        // cloud-init's own `/etc/hosts` follows the host name too.
+        let renames = resource.kind.name == "hostname";
+        self.hosts
+            .note_change((!is_allowed && !renames).then_some(number), host);
+        self.hostname
+            .note_change((!is_allowed).then_some(number), host);
+        [self.hosts.cause, self.hostname.cause].contains(&Some(number))
+    }
+
+    /// One finding for both files, since they have the same remedy.
+    pub(super) fn finding(&self, host: &dyn Host) -> Option<Caused> {
+        if !CAN_CHANGE || !is_enabled(host) {
+            return None;
+        }
+        let of_hosts = self.hosts.cause(host).filter(|_| !self.has_new_template);
+        let of_name = self.hostname.cause(host);
+        let of_name = of_name.filter(|_| !is_among("preserve_hostname:", YES, host));
+        let found = |number, file: &File, reason: &str, has_evidence| {
+            let verb = if has_evidence { "will" } else { "may" };
+            let text = format!(
+                "cloud-init {verb} undo the change of {} at the next boot, since {reason}: to \
+                 switch it off, create the empty file {DISABLED}",
+                file.path
+            );
+            Some((number, finding(Lint::CloudInit, text, has_evidence)))
+        };
+        let comment = "/etc/hosts names manage_etc_hosts";
+        match (of_hosts, of_name) {
+            (Some(number), _) if writes_hosts(host) => found(
+                number,
+                &self.hosts,
+                "it has the setting manage_etc_hosts",
+                true,
+            ),
+            (_, Some(number)) if sets_other_name(&read(self.hostname.path, host), host) => found(
+                number,
+                &self.hostname,
+                "its user data sets the host name",
+                true,
+            ),
+            (Some(number), _) if self.has_comment => found(number, &self.hosts, comment, false),
+            (_, Some(number)) if self.has_comment && !self.has_new_template => {
+                found(number, &self.hostname, comment, false)
+            }
+            _ => None,
+        }
     }
 }
 
-/// Whether the user data of the last boot gives another name than `wanted`. cloud-init sets it again
-/// when `/etc/hosts` leads to another full name.
-fn sets_other_name(wanted: &[u8], host: &dyn Host) -> bool {
-    let wanted = String::from_utf8_lossy(wanted);
-    setting(USER_DATA, "hostname:", host).is_some_and(|name| name != wanted.trim())
+impl File {
+    /// Without a `number`, the change needs no finding.
+    fn note_change(&mut self, number: Option<usize>, host: &dyn Host) {
+        if self.cause.is_none() {
+            let now = read(self.path, host);
+            match number {
+                Some(_) if now != self.before => self.cause = number,
+                _ => self.before = now,
+            }
+        }
+    }
+
+    /// `None` if a later resource has taken the change back.
+    fn cause(&self, host: &dyn Host) -> Option<usize> {
+        self.cause.filter(|_| read(self.path, host) != self.before)
+    }
 }
 
-/// The user data overrides the machine's own files.
-fn preserves_hostname(host: &dyn Host) -> bool {
-    let preserves = |path: &str| {
-        let value = setting(path, "preserve_hostname:", host)?;
-        Some(matches!(&*value, "true" | "True" | "yes"))
+/// With the value `localhost`, cloud-init keeps all lines but its own.
+fn writes_hosts(host: &dyn Host) -> bool {
+    is_among("manage_etc_hosts:", &[YES, " template"].concat(), host)
+}
+
+/// Whether the settings give another name than `wanted`. cloud-init sets it again when `/etc/hosts`
+/// leads to another full name.
+fn sets_other_name(wanted: &[u8], host: &dyn Host) -> bool {
+    let wanted = String::from_utf8_lossy(wanted);
+    // Most distributions store only the first label of a full name.
+    let is_wanted =
+        |name: &str| [Some(name), name.split('.').next()].contains(&Some(wanted.trim()));
+    effective("hostname:", host).is_some_and(|name| !is_wanted(&name))
+}
+
+fn is_among(key: &str, words: &str, host: &dyn Host) -> bool {
+    let value = effective(key, host).unwrap_or_default();
+    words
+        .split(' ')
+        .any(|word| word.eq_ignore_ascii_case(&value))
+}
+
+/// The user data of the last boot overrides the drop-ins, of which the last wins, and they override
+/// the main file.
+fn effective(key: &str, host: &dyn Host) -> Option<String> {
+    let in_drop_ins = || {
+        let names = host.list(DROP_INS).ok()?;
+        let mut names = names.iter().rev().filter(|name| name.ends_with(".cfg"));
+        names.find_map(|name| setting(&format!("{DROP_INS}/{name}"), key, host))
     };
-    let in_drop_in = |name: &String| {
-        name.ends_with(".cfg") && preserves(&format!("{DROP_INS}/{name}")) == Some(true)
-    };
-    preserves(USER_DATA).unwrap_or_else(|| {
-        let drop_ins = host.list(DROP_INS).unwrap_or_default();
-        preserves(SETTINGS) == Some(true) || drop_ins.iter().any(in_drop_in)
-    })
+    (setting(USER_DATA, key, host).or_else(in_drop_ins)).or_else(|| setting(SETTINGS, key, host))
 }
 
 /// The word after `key`, in the last line of the file that starts with it.
 fn setting(path: &str, key: &str, host: &dyn Host) -> Option<String> {
-    let bytes = text_file::read(path, host).ok()?;
+    let bytes = read(path, host);
     let text = String::from_utf8_lossy(&bytes);
     let value = text.lines().rev().find_map(|line| line.strip_prefix(key))?;
-    value.split_whitespace().next().map(String::from)
-}
-
-/// Whether a resource edits cloud-init's template, as the comment in `/etc/hosts` advises.
-pub(super) fn changes_template(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
-    let is_template = |path: &str| path.starts_with("/etc/cloud/templates/hosts.");
-    CAN_CHANGE && resource.writes(known, host).files().any(is_template)
+    Some(
+        value
+            .split_whitespace()
+            .next()?
+            .trim_matches(['"', '\''])
+            .into(),
+    )
 }
 
 fn is_enabled(host: &dyn Host) -> bool {
@@ -96,8 +186,8 @@ fn is_enabled(host: &dyn Host) -> bool {
     has(SETTINGS) && !has(DISABLED) && !has("/run/cloud-init/disabled")
 }
 
-fn read(host: &dyn Host) -> [Vec<u8>; 2] {
-    PATHS.map(|path| text_file::read(path, host).unwrap_or_default())
+fn read(path: &str, host: &dyn Host) -> Vec<u8> {
+    text_file::read(path, host).unwrap_or_default()
 }
 
 /// Whether a type of this build can change the files. If not, the linker drops the check.
@@ -106,7 +196,7 @@ const CAN_CHANGE: bool = parts::WRITES_FILES
     || parts::has("exec")
     || parts::has("archive")
     || parts::has("package");
-const PATHS: [&str; 2] = ["/etc/hosts", "/etc/hostname"];
+const YES: &str = "true yes on 1";
 const SETTINGS: &str = "/etc/cloud/cloud.cfg";
 const DROP_INS: &str = "/etc/cloud/cloud.cfg.d";
 const USER_DATA: &str = "/var/lib/cloud/instance/cloud-config.txt";

@@ -1,8 +1,12 @@
-//! The review at the end of a run: plain warnings of changes that are not in use, or that the next
-//! boot undoes.
+//! The review at the end of a run, which finds changes that are not in use, or that the next boot
+//! undoes.
 //!
-//! It comes last, because any later resource or role may still do what is missing. A run without
-//! changes reads nothing for it.
+//! It comes last, because any later resource or role may still do what is missing. A [`finding`]
+//! fails its resource if there is evidence of harm, and is otherwise a warning.
+//!
+//! A [`Watch`] examines one resource in every run. To add such a finding, implement
+//! `Behaviour::is_watched` and `Behaviour::findings`. The [`Review`] compares the machine with its
+//! state before the first change, so a run without changes reads nothing for it:
 //!
 //! - `netifd`: what a reload of OpenWrt's network does not reach
 //! - `ram`: changes to a system that lives in RAM
@@ -11,32 +15,46 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
 
-use super::{Known, Ready};
-use crate::error::{Allowed, Lint};
+use super::{Known, Ready, sshd};
+use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::parts;
 
 mod cloud_init;
-mod netifd;
+pub(crate) mod netifd;
 mod ram;
 
-/// What the review must remember of a run.
+/// A resource that may have no effect.
+#[derive(Debug)]
+pub(crate) struct Watch {
+    sshd: Option<sshd::Settings>,
+}
+
+/// When a resource is examined.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Moment {
+    /// At its turn in a dry run. `is_pending` says that its change was left out.
+    Dry { is_pending: bool },
+    /// After a run that has left out resources.
+    Early,
+    /// After all resources.
+    End,
+}
+
+/// What the review must remember of a run. A part is `None` on a machine that it does not concern.
 #[derive(Debug, Default)]
 pub(crate) struct Review {
-    /// `None` until the first change.
-    watches: RefCell<Option<Watches>>,
+    has_begun: Cell<bool>,
+    netifd: RefCell<Option<netifd::Loaded>>,
+    ram: RefCell<Option<ram::Changes>>,
+    cloud_init: RefCell<Option<cloud_init::Files>>,
     new_homes: RefCell<Vec<NewHome>>,
 }
 
-/// Each member is `None` on a machine that it does not concern.
-#[derive(Debug)]
-struct Watches {
-    netifd: Option<netifd::Loaded>,
-    ram: Option<ram::Changes>,
-    cloud_init: Option<cloud_init::Files>,
-}
+/// A finding, with the number of the resource that has caused it.
+type Caused = (usize, Error);
 
 /// The home of a new account, which has existed before the account.
 #[derive(Debug)]
@@ -47,61 +65,117 @@ pub(super) struct NewHome {
     pub(super) allowed: Allowed,
 }
 
-impl Review {
-    /// Notes the state of the machine, if its first change is about to be made.
-    pub(crate) fn begin(&self, known: &Known, host: &dyn Host) {
-        self.watches.borrow_mut().get_or_insert_with(|| Watches {
-            netifd: netifd::Loaded::watch(known, host),
-            ram: ram::Changes::watch(host),
-            cloud_init: cloud_init::Files::watch(host),
-        });
+/// The reason why a resource has no effect.
+pub(super) fn finding(lint: Lint, text: String, has_evidence: bool) -> Error {
+    let severity = if has_evidence {
+        Severity::FailsResource
+    } else {
+        Severity::Warning
+    };
+    Error::invalid(text).named(lint).with_severity(severity)
+}
+
+impl Watch {
+    /// Call this once, after the turn of the resource. `None` if it needs no further look.
+    pub(crate) fn of(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
+        let sshd = parts::WRITES_FILES
+            .then(|| sshd::Settings::of(resource, known, host))
+            .flatten();
+        let is_watched = (resource.kind.behaviour.is_watched)(resource, known, host);
+        (is_watched || sshd.is_some()).then_some(Self { sshd })
     }
 
-    /// Notes that a resource has changed the machine.
-    pub(crate) fn note_change(&self, resource: &Ready, known: &Known, host: &dyn Host) {
-        let mut watches = self.watches.borrow_mut();
-        let Some(watches) = &mut *watches else {
-            return;
-        };
-        if let Some(netifd) = &mut watches.netifd {
-            netifd.note_change(resource, host);
+    /// The findings that the resource does not allow.
+    pub(crate) fn findings(
+        &self,
+        resource: &Ready,
+        moment: Moment,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Vec<Error> {
+        let mut findings = (resource.kind.behaviour.findings)(resource, known, host);
+        if let Some(settings) = self.sshd.as_ref().filter(|_| parts::WRITES_FILES) {
+            findings.append(&mut settings.findings(resource, moment, known, host));
         }
-        if let Some(ram) = &mut watches.ram {
-            ram.note_change(resource, known, host);
+        findings.retain(|finding| !resource.common.allowed.hides(finding));
+        findings
+    }
+}
+
+impl Review {
+    /// Notes the state of the machine, if its first change is about to be made.
+    pub(crate) fn begin(&self, known: &Known, host: &mut dyn Host) {
+        if !self.has_begun.replace(true) {
+            self.netifd.replace(netifd::Loaded::watch(known, host));
+            self.ram.replace(ram::Changes::watch(host));
+            self.cloud_init.replace(cloud_init::Files::watch(host));
         }
-        let is_template = |_: &mut _| cloud_init::changes_template(resource, known, host);
-        watches.cloud_init.take_if(is_template);
+    }
+
+    /// Notes that a resource has changed the machine. Returns whether a finding may name it, by
+    /// `number`.
+    pub(crate) fn note_change(
+        &self,
+        resource: &Ready,
+        number: usize,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> bool {
+        let mut is_cause = false;
+        if let Some(netifd) = &mut *self.netifd.borrow_mut() {
+            is_cause |= netifd.note_change(resource, number, host);
+        }
+        if let Some(ram) = &mut *self.ram.borrow_mut() {
+            is_cause |= ram.note_change(resource, number, known, host);
+        }
+        if let Some(files) = &mut *self.cloud_init.borrow_mut() {
+            is_cause |= files.note_change(resource, number, known, host);
+        }
+        is_cause
     }
 
     pub(super) fn add_home(&self, home: NewHome) {
         self.new_homes.borrow_mut().push(home);
     }
 
-    /// The warnings. Unless the run `is_complete`, the next one does the missing refreshes.
-    pub(crate) fn warnings(
-        &self,
-        is_complete: bool,
-        allowed: Allowed,
-        host: &dyn Host,
-    ) -> Vec<String> {
-        let Some(watches) = self.watches.take() else {
-            return Vec::new();
-        };
-        let netifd = watches.netifd.filter(|_| is_complete);
-        let mut warnings = netifd.map_or_else(Vec::new, |netifd| netifd.warnings(allowed, host));
-        let mut add = |allowed: Allowed, lint, text: Option<String>| {
-            warnings.extend(text.and_then(|text| allowed.warning(lint, &text)));
-        };
-        let ram = watches.ram.and_then(|ram| ram.warning(host));
-        add(allowed, Lint::ChangesInRam, ram);
-        let cloud_init = watches.cloud_init.and_then(|files| files.warning(host));
-        add(allowed, Lint::CloudInit, cloud_init);
+    /// The findings. Unless the run `is_complete`, the next one does the missing refreshes.
+    pub(crate) fn findings(&self, is_complete: bool, host: &dyn Host) -> Vec<Caused> {
+        let netifd = self.netifd.borrow();
+        let netifd = netifd.as_ref().filter(|_| is_complete);
+        let mut findings = netifd.map_or_else(Vec::new, |netifd| netifd.findings(host));
+        findings.extend(self.ram.take().and_then(|ram| ram.finding(host)));
+        findings.extend(self.cloud_init.take().and_then(|files| files.finding(host)));
+        findings
+    }
+
+    /// The plain warnings.
+    pub(crate) fn warnings(&self, host: &dyn Host) -> Vec<String> {
+        let mut warnings = Vec::new();
         if const { parts::has("user") } {
             for home in self.new_homes.take() {
-                add(home.allowed, Lint::ForeignHome, home.warning(host));
+                let text = home.warning(host);
+                warnings
+                    .extend(text.and_then(|text| home.allowed.warning(Lint::ForeignHome, &text)));
             }
         }
         warnings
+    }
+
+    /// See [`netifd::Loaded::renew_peers`]. With `may_resume`, a run without changes finishes what
+    /// an earlier run has left.
+    pub(crate) fn renew_peers(
+        &self,
+        may_resume: bool,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        let resume = || {
+            may_resume
+                .then(|| netifd::Loaded::resume(known, host))
+                .flatten()
+        };
+        let netifd = self.netifd.take().or_else(resume);
+        netifd.map_or(Ok(()), |netifd| netifd.renew_peers(host))
     }
 }
 

@@ -2,10 +2,14 @@
 //! Pi's "Overlay File System", or on a diskless Alpine. An initramfs is meant to be temporary.
 //!
 //! What a command writes is not known, and it may well write below the overlay. So it does not count.
+//!
+//! Only a run by hand on an overlay fails. A boot script or an agent applies the site again, and on
+//! Alpine `lbu commit` may follow by hand.
 
 use alloc::format;
-use alloc::string::String;
 
+use super::{Caused, finding};
+use crate::error::Lint;
 use crate::host::{FileKind, Host, Storage};
 use crate::resource::access::command_line;
 use crate::resource::system::optional::exists;
@@ -19,7 +23,8 @@ use crate::text::path;
 pub(super) struct Changes {
     /// How `/etc` is stored.
     storage: Storage,
-    are_unsaved: bool,
+    /// The number of the first resource whose change is unsaved.
+    unsaved: Option<usize>,
 }
 
 impl Changes {
@@ -33,16 +38,25 @@ impl Changes {
         };
         (is_lost && !host.is_offline()).then_some(Self {
             storage,
-            are_unsaved: false,
+            unsaved: None,
         })
     }
 
-    pub(super) fn note_change(&mut self, resource: &Ready, known: &Known, host: &dyn Host) {
+    /// Returns whether this is the first unsaved change.
+    pub(super) fn note_change(
+        &mut self,
+        resource: &Ready,
+        number: usize,
+        known: &Known,
+        host: &dyn Host,
+    ) -> bool {
         if let Some(line) = command_line(resource) {
-            self.are_unsaved &= !acting::commands(line)
-                .iter()
-                .any(|command| is_commit(command));
-        } else if !self.are_unsaved {
+            self.unsaved.take_if(|_| {
+                acting::commands(line)
+                    .iter()
+                    .any(|command| is_commit(command))
+            });
+        } else if self.unsaved.is_none() && !resource.common.allowed.has(Lint::ChangesInRam) {
             let writes = resource.writes(known, host);
             // An edit through a symlink names both paths, and changes only the target.
             let is_passed = |path: &str| {
@@ -51,9 +65,11 @@ impl Changes {
                 is_link && writes.iter().count() > 1
             };
             let mut paths = writes.iter().filter(|(path, _)| !is_passed(path));
-            self.are_unsaved = resource.kind.installs
+            let is_lost = resource.kind.installs
                 || paths.any(|(path, extent)| self.is_lost(path, extent, host));
+            self.unsaved = is_lost.then_some(number);
         }
+        self.unsaved == Some(number)
     }
 
     fn is_lost(&self, path: &str, extent: Extent, host: &dyn Host) -> bool {
@@ -66,7 +82,7 @@ impl Changes {
         !temporary.any(|top| path.starts_with(top)) && host.storage(&directory) == self.storage
     }
 
-    pub(super) fn warning(&self, host: &dyn Host) -> Option<String> {
+    pub(super) fn finding(&self, host: &dyn Host) -> Option<Caused> {
         let remedy = match self.storage {
             Storage::Ram => "save them with `lbu commit`",
             Storage::OverlayOnRam | Storage::Disk => {
@@ -74,9 +90,11 @@ impl Changes {
             }
         };
         // At its first boot, OpenWrt copies an overlay from RAM to the flash.
-        (self.are_unsaved && !boot::is_before_network(host)).then(|| {
-            format!("this system keeps its changes in RAM, so the next boot loses them: {remedy}")
-        })
+        let number = self.unsaved.filter(|_| !boot::is_before_network(host))?;
+        let text =
+            format!("this system keeps its changes in RAM, so the next boot loses them: {remedy}");
+        let is_lost = self.storage == Storage::OverlayOnRam && host.is_from_login();
+        Some((number, finding(Lint::ChangesInRam, text, is_lost)))
     }
 }
 

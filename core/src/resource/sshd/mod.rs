@@ -9,11 +9,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::review::{Moment, finding};
 use super::types::file::File;
 use super::types::line::Line;
 use super::{Known, Ready, Wants};
 use crate::collect::CollectSmall;
-use crate::error::Error;
+use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
 use crate::text::ssh_config::{self, Reader};
 use crate::text::{lines, path};
@@ -26,7 +27,6 @@ pub(super) use search::{Entry, before, rivals};
 /// A resource that writes settings of sshd.
 #[derive(Debug)]
 pub(crate) struct Settings {
-    pub(crate) resource: Ready,
     /// Whether an earlier `line` has begun a `Match` block in the file of this one.
     follows_match: bool,
 }
@@ -42,21 +42,51 @@ impl Settings {
             None if files_of(resource, known, host).is_empty() => return None,
             None => false,
         };
-        Some(Self {
-            resource: resource.clone(),
-            follows_match,
-        })
+        Some(Self { follows_match })
+    }
+
+    /// The settings that sshd ignores, and a drop-in that it does not read.
+    pub(crate) fn findings(
+        &self,
+        resource: &Ready,
+        moment: Moment,
+        known: &Known,
+        host: &dyn Host,
+    ) -> Vec<Error> {
+        let is_pending = match moment {
+            Moment::Dry { is_pending } => Some(is_pending),
+            Moment::Early | Moment::End => None,
+        };
+        let overridden = self.overridden(resource, is_pending, known, host);
+        let slips = overridden
+            .iter()
+            .filter_map(|setting| setting.slip(known, host));
+        // A resource that has not run may add the `Include`.
+        let is_final = |_: &String| {
+            let manifests = known.run.manifests.borrow();
+            moment == Moment::End || manifests.writers(MAIN, known, host).next().is_none()
+        };
+        let unread = unread_drop_in(resource, known, host)
+            .filter(is_final)
+            .map(|path| {
+                let text = format!(
+                    "sshd does not read {path}, because no `Include` of {MAIN} matches it: add an \
+                 `Include` at the top of that file, or rename the drop-in"
+                );
+                finding(Lint::UnreadDropIn, text, true)
+            });
+        slips.chain(unread).collect_small()
     }
 
     /// The settings that have earlier lines with another value. In a dry run, `is_pending` says
     /// whether a change was left out.
-    pub(crate) fn overridden(
+    fn overridden(
         &self,
+        resource: &Ready,
         is_pending: Option<bool>,
         known: &Known,
         host: &dyn Host,
     ) -> Vec<Overridden> {
-        let resource = &self.resource;
         let Some(line) = resource.own::<Line>() else {
             return overridden(resource, is_pending == Some(true), known, host);
         };
@@ -71,7 +101,7 @@ impl Settings {
 }
 
 /// A setting of a resource, with the earlier lines that have another value.
-pub(crate) struct Overridden {
+struct Overridden {
     /// `None` for a `line`.
     own: Option<Entry>,
     rivals: Vec<Entry>,
@@ -107,7 +137,7 @@ fn overridden(
 
 impl Overridden {
     /// The slip, unless the run removes the earlier lines, or the site has meant the exception.
-    pub(crate) fn slip(&self, known: &Known, host: &dyn Host) -> Option<Error> {
+    fn slip(&self, known: &Known, host: &dyn Host) -> Option<Error> {
         let mut rivals = self.rivals.iter();
         let winner = rivals.find(|rival| !rival.is_removed(known, host))?;
         let Some(own) = &self.own else {
@@ -143,7 +173,7 @@ impl Overridden {
 }
 
 /// A drop-in of a resource that sshd does not read at all.
-pub(crate) fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -> Option<String> {
+fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -> Option<String> {
     // Other files there, such as `README` or `10-old.conf.off`, are not meant to be read.
     let is_unread = |path: &str| {
         let name = path
@@ -169,19 +199,14 @@ pub(crate) fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -
     }
 }
 
-/// The warning for an [`unread_drop_in`], unless a resource of the run may add its `Include`.
-pub(crate) fn unread_warning(path: &str, known: &Known, host: &dyn Host) -> Option<String> {
-    let manifests = known.run.manifests.borrow();
-    manifests
-        .writers(MAIN, known, host)
-        .next()
-        .is_none()
-        .then(|| {
-            format!(
-                "sshd does not read {path}, because no `Include` of {MAIN} matches it: add an \
-             `Include` at the top of that file, or rename the drop-in"
-            )
-        })
+/// The values of each line with a keyword, in the order in which sshd reads them. `enters_blocks`
+/// adds the lines below a `Match`.
+pub(super) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Vec<String>> {
+    let settings = search::all(MAIN, enters_blocks, host)
+        .into_iter()
+        .map(|entry| entry.setting);
+    let found = settings.filter(|setting| setting.keyword == keyword);
+    found.map(|setting| setting.values).collect_small()
 }
 
 /// The files of sshd that a resource writes.

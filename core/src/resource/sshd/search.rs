@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint};
+use crate::error::{Error, Lint, Severity};
 use crate::host::Host;
 use crate::resource::system::text_file;
 use crate::text::ssh_config::{self, Setting};
@@ -56,6 +56,14 @@ pub(crate) fn before(path: &str, line: LineAt<'_, '_>, end: usize, host: &dyn Ho
     search.entries
 }
 
+/// All settings of the file `main`, with those of its included files.
+pub(super) fn all(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Entry> {
+    let mut search = Search::new("", host);
+    search.enters_blocks = enters_blocks;
+    search.file(main);
+    search.entries
+}
+
 /// Whether the file `main` has settings, but no `Include` that leads to `path`.
 pub(super) fn is_left_out(path: &str, main: &str, host: &dyn Host) -> bool {
     let mut search = Search::new(path, host);
@@ -80,7 +88,7 @@ impl Entry {
         let Setting { keyword, values } = &self.setting;
         let is_of_login = OF_LOGIN.split(' ').any(|part| keyword.contains(part));
         if is_of_login && !values.iter().any(|value| value.eq_ignore_ascii_case("yes")) {
-            return Error::invalid(text);
+            return Error::invalid(text).with_severity(Severity::FailsResource);
         }
         Error::invalid(text).named(Lint::SshdFirstValue)
     }

@@ -190,6 +190,15 @@ impl Config {
         self.settings(section, option).pop().map(|(_, value)| value)
     }
 
+    /// The value of a boolean option. `None` if it is missing or has another word.
+    pub(crate) fn flag(&self, section: &Section, option: &str) -> Option<bool> {
+        match self.value(section, option)? {
+            "1" | "true" | "yes" | "on" => Some(true),
+            "0" | "false" | "no" | "off" => Some(false),
+            _ => None,
+        }
+    }
+
     /// The names of the options of a section.
     pub(crate) fn options<'c>(&self, section: &'c Section) -> Vec<&'c Text> {
         let names = section.options.iter().map(|(name, _)| name);

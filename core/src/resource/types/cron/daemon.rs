@@ -3,9 +3,10 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use crate::error::{Error, LackKind, Result};
+use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::Host;
 use crate::resource::Known;
+use crate::resource::review::finding;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::optional::{find, is_visible, target_optional, unless_refused};
 
@@ -78,6 +79,10 @@ impl Daemon {
         })
     }
 
+    pub(super) fn is_missing(known: &Known, host: &dyn Host) -> bool {
+        Self::of(known, host).is_ok_and(|daemon| daemon.program.is_none())
+    }
+
     /// Checks that the daemon can run a job at boot, which depends on how BusyBox was built.
     pub(super) fn require_boot_jobs(&self, known: &Known, host: &dyn Host) -> Result<()> {
         if self.dialect != Dialect::BusyBox {
@@ -102,6 +107,18 @@ impl Daemon {
         let text = format!("cron is not installed: neither {FOLDER} nor /etc/crontabs exists");
         Error::invalid(text).lacking(LackKind::Path, FOLDER)
     }
+}
+
+/// The finding for a job without a daemon. The builder of an image may install one later.
+pub(super) fn not_installed(host: &dyn Host) -> Error {
+    let id = host.read("/etc/machine-id", 64);
+    let is_image = id.is_ok_and(|id| matches!(id.trim_ascii(), b"" | b"uninitialized"));
+    let text = "no cron daemon is installed, so nothing runs the job: install one with `package`";
+    finding(
+        Lint::MissingCron,
+        text.into(),
+        !is_image && !host.is_in_chroot(),
+    )
 }
 
 /// Reads a program's binary. Returns no bytes if it is execute-only, in which case callers assume

@@ -113,6 +113,14 @@ impl Behaviour for Cron {
         );
     }
 
+    fn is_watched(&self, _: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.ensure == Ensure::Present && Daemon::is_missing(known, host)
+    }
+
+    fn findings(&self, _: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(Daemon::is_missing(known, host).then(|| daemon::not_installed(host)))
+    }
+
     fn on_read(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
         if let Some(job) = resolve(resource) {
             known.run.job_users.declare(&job);
@@ -230,7 +238,7 @@ impl Resource for Cron {
         let path = own.path.clone();
         // A real run warns when it has made the backup.
         let takeover = cx.occasion.noop.then(|| own.takeover(host)).flatten();
-        let warning = takeover.or_else(|| self.warning(&daemon, &own));
+        let warning = takeover.or_else(|| Self::warning(&own));
         let wrong = self.wrong_places(own, &daemon, cx, host)?;
         Ok(State {
             exists: exists || wrong.iter().any(Place::has_job),
@@ -455,10 +463,7 @@ impl Cron {
         })
     }
 
-    fn warning(&self, daemon: &Daemon, own: &Place<'_>) -> Option<String> {
-        if self.ensure == Ensure::Present && daemon.program.is_none() {
-            return Some("no cron daemon is installed, so nothing runs the job".into());
-        }
+    fn warning(own: &Place<'_>) -> Option<String> {
         let has_only_others = own.job.has_own_file && !own.has_job() && own.table.has_jobs();
         has_only_others.then(|| {
             format!(

@@ -10,7 +10,7 @@ use super::index::{Index, Splice};
 use super::settings::Edit;
 use super::values::Setting;
 use super::{Part, ini, json, words};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Files;
 use crate::need;
 use crate::value::Text;
@@ -29,8 +29,8 @@ pub(super) struct Format {
     pub(super) splices: fn(&[u8], &Index, Edit<'_>) -> Splices,
     /// Warns about parts of an edit that may not have the intended effect.
     pub(super) warnings: fn(&[u8], Option<&Index>, Edit<'_>) -> Warnings,
-    /// Warns if another file overrides the edit.
-    pub(super) overridden: fn(&[u8], Edit<'_>, &dyn Files) -> Option<String>,
+    /// Finds another file that overrides the edit.
+    pub(super) overridden: fn(&[u8], Edit<'_>, &dyn Files) -> Option<Error>,
 }
 
 type Members = [(Text, Setting)];
@@ -94,5 +94,5 @@ const WORDS: Format = Format {
         Some(index) => Ok(words::excerpt::warnings(index, edit)),
         None => words::warnings(text, edit),
     },
-    overridden: words::grub::warning,
+    overridden: words::grub::examine,
 };

@@ -298,6 +298,14 @@ impl Behaviour for File {
         things::list(self, common, (detail == Detail::All).then_some(files), to);
     }
 
+    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+        (self.variable.as_deref()).is_some_and(words::grub::is_for_kernel)
+    }
+
+    fn findings(&self, common: &Common, _: &Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(settings::overridden(self, common, host))
+    }
+
     fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
         place::followed(self, common, host)
             .and_then(|common| look::observe(self, &common, false, known, host))

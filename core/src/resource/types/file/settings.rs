@@ -17,6 +17,7 @@ use super::{Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::system::text_file;
 use crate::resource::{Common, Known};
 use crate::text::lines;
 use crate::value::Text;
@@ -46,7 +47,7 @@ impl<'a> Edit<'a> {
     }
 }
 
-/// Warns about values that may be misread or overridden, keys that are not removed, and a region
+/// Warns about values that may be misread, keys that are not removed, and a region
 /// inside an OpenSSH `Match` or `Host` block.
 pub(super) fn cautions(
     wanted: &File,
@@ -63,7 +64,7 @@ pub(super) fn cautions(
     let removes = |(_, it): &(Text, Setting)| matches!(it, Setting::Null);
     let may_remove = wanted.ensure == Ensure::Absent || values.0.members()?.iter().any(removes);
     let is_settled = seen.content == Bytes::Same && !may_remove;
-    if is_settled && wanted.variable.is_none() {
+    if is_settled {
         return Ok(Vec::new());
     }
     let path = &*place::followed(wanted, common, host)?.name.clone();
@@ -73,12 +74,15 @@ pub(super) fn cautions(
     };
     let (old, edit) = (file.text(), Edit::of(wanted, &values.0, path)?);
     let format = Format::of(wanted.part)?;
-    let mut warnings = Vec::new();
-    if !is_settled {
-        warnings = (format.warnings)(old, index(wanted, edit, &file).as_deref(), edit)?;
-    }
-    warnings.extend((format.overridden)(old, edit, host));
-    Ok(warnings)
+    (format.warnings)(old, index(wanted, edit, &file).as_deref(), edit)
+}
+
+/// Finds another file that overrides the values.
+pub(super) fn overridden(wanted: &File, common: &Common, host: &dyn Host) -> Option<Error> {
+    let path = &*place::followed(wanted, common, host).ok()?.name.clone();
+    let edit = Edit::of(wanted, &wanted.values.as_ref()?.0, path).ok()?;
+    let own = text_file::read(path, host).ok()?;
+    (Format::of(wanted.part).ok()?.overridden)(&own, edit, host)
 }
 
 /// Refuses to create a file that would be harmful with only these keys, such as a kernel command

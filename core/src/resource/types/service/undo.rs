@@ -32,7 +32,7 @@ pub(crate) struct Before {
     pub(crate) ran_untouched: Option<bool>,
     was_enabled: Option<bool>,
     was_masked: Option<bool>,
-    reloads: bool,
+    pub(crate) reloads: bool,
     /// Whether the change creates the symlink that makes runit supervise the service.
     is_new_link: bool,
     /// The socket, timer and path units that can start the service and were also inactive before

@@ -18,9 +18,11 @@ pub(crate) struct Declared {
     pub(super) version: Cell<usize>,
     /// The names of the resources that have run, in that order.
     finished: RefCell<Vec<Text>>,
-    /// For each type of firewall rule, the resource whose section is lowest in the file, among
-    /// those that have run.
+    /// For each group of firewall rules, the resource whose section is lowest in the file, among
+    /// those that have run. A group is a type, or a type with its zones and target.
     pub(super) lowest: RefCell<NameMap<Text>>,
+    /// For each rule that is too high in the file, an earlier resource whose rule is below it.
+    pub(super) misplaced: RefCell<NameMap<Text>>,
     /// The cached [`Naming`] of the file to which a section was last added.
     pub(super) naming: RefCell<Option<Naming>>,
 }

@@ -38,9 +38,9 @@ mod order;
 mod path;
 mod purge;
 mod slips;
+mod staged;
 mod status;
 mod things;
-mod warnings;
 
 pub(crate) use declared::{Declared, Progress};
 pub use options::Options;
@@ -74,8 +74,12 @@ properties! {
     /// ccm writes the files in `/etc/config`, so no commit is needed. Let a `service` subscribe
     /// to the change, as in `subscribe: ["uci#dhcp.*"]`, or use `ccm ensure uci --reload`.
     ///
-    /// A reload of `network` reaches neither WireGuard's peers nor a newly installed protocol, so
-    /// ccm warns of such a change. The cookbook has the two commands that do.
+    /// A reload of `network` does not reach WireGuard's peers. So ccm ends such a run with `ifup`,
+    /// which interrupts the tunnel briefly. An interface with `auto 0` or `disabled` stays down.
+    /// A newly installed protocol needs a restart of the network, as in the cookbook.
+    ///
+    /// Changes of `uci set` that were not committed override the file. If they name a managed
+    /// section, its resource fails at the end of the run.
     ///
     /// ## Name a section
     ///
@@ -97,7 +101,8 @@ properties! {
     /// ## Order
     ///
     /// New sections, such as firewall rules, get the order of the manifest. Existing sections
-    /// are not moved; ccm warns if the firewall has another order.
+    /// are not moved; ccm warns if the firewall has another order. The resource fails if the two
+    /// rules have the same `src` and `dest`, and another `target`.
     ///
     /// ## Purge
     ///
@@ -155,6 +160,17 @@ impl Behaviour for Uci {
 
     fn sweep(&self, _: &str) -> Option<Sweep> {
         self.purge.then_some(Sweep::Sections)
+    }
+
+    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let is_misplaced = self.ensure == Ensure::Present && order::note(&common.name, known, host);
+        is_misplaced || staged::examine(common, known, host).is_some()
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let mut findings = Vec::from_iter(staged::examine(common, known, host));
+        findings.extend(order::examine(&common.name, known, host));
+        findings
     }
 
     fn on_read(resource: &Planned, _: &Resolve<'_>, known: &Known) {
@@ -375,11 +391,15 @@ impl Resource for Uci {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        let (name, declared) = (&cx.common.name, &cx.known.run.sections);
-        let (file, path) = (file_of(cx.common), Path::parse(name));
-        let section = path.as_ref().map(|path| path.section);
-        let staged = warnings::staged(file, section, seen.is_wrong, cx.known, host);
-        let mut warnings = Vec::from_iter(staged);
+        let (file, path) = (file_of(cx.common), Path::parse(&cx.common.name));
+        let mut warnings = Vec::new();
+        // Changes that name the section itself are a finding, if the section stays.
+        let is_finding = || {
+            self.ensure == Ensure::Present && staged::examine(cx.common, cx.known, host).is_some()
+        };
+        if seen.is_wrong && !is_finding() {
+            warnings.extend(staged::warning(cx.common, cx.known, host));
+        }
         warnings.extend(slips::warning(self, cx, seen.is_wrong, host));
         let Some(path) = path else {
             return warnings;
@@ -387,7 +407,6 @@ impl Resource for Uci {
         if self.ensure == Ensure::Present
             && let Ok(file) = UciFile::read(file, cx.known, host)
         {
-            warnings.extend(order::warning(name, &file.config, declared));
             warnings.extend(file.first_boot_warning());
         }
         if seen.is_wrong && self.ensure == Ensure::Absent {

@@ -7,7 +7,11 @@ use alloc::string::String;
 use super::declared::Declared;
 use super::naming::Naming;
 use super::path::Path;
-use crate::resource::system::uci::{Change, Config, Wanted};
+use crate::error::{Error, Lint};
+use crate::host::Host;
+use crate::resource::Known;
+use crate::resource::review::finding;
+use crate::resource::system::uci::{Change, Config, Section, UciFile, Wanted};
 use crate::value::Text;
 
 /// The types of section whose order matters.
@@ -39,25 +43,93 @@ pub(super) fn successor(
     shifted.is_none().then(|| next.name())
 }
 
-/// Returns a warning if this resource's firewall rule precedes, in the file, a rule that the
-/// manifests declare earlier. Call it once in the step of each resource that is to be present.
-pub(super) fn warning(name: &Text, config: &Config, declared: &Declared) -> Option<String> {
-    let rule_of = |name: &str| {
-        let path = Path::parse(name).filter(|it| it.file == "firewall" && it.option.is_none())?;
-        config.find(path.section)
+/// Notes whether this resource's firewall rule precedes, in the file, a rule that the manifests
+/// declare earlier. Call it once in the step of each resource that is to be present.
+pub(super) fn note(name: &Text, known: &Known, host: &dyn Host) -> bool {
+    let declared = &known.run.sections;
+    let is_first = name.starts_with("firewall.") && !declared.has_run(name);
+    let Some(Ok(file)) = is_first.then(|| UciFile::read("firewall", known, host)) else {
+        return false;
     };
-    let own = rule_of(name).filter(|it| RULES.contains(&&*it.kind) && !declared.has_run(name))?;
+    let config = &*file.config;
+    let Some(own) = rule_of(name, config) else {
+        return false;
+    };
     let mut lowest = declared.lowest.borrow_mut();
-    match lowest.get(&own.kind) {
-        Some(earlier) if rule_of(earlier).is_some_and(|it| it.index > own.index) => Some(format!(
-            "this {} is above {earlier} in /etc/config/firewall, but below it in the manifest, \
-             and the first match decides. To correct the order, apply one of them once with \
-             `ensure: absent`",
-            own.kind
-        )),
-        _ => {
-            lowest.insert(own.kind.as_str().into(), name.clone());
-            None
-        }
+    let below = |group: &str| {
+        let earlier = lowest.get(group)?;
+        let rule = rule_of(earlier, config).filter(|rule| rule.index > own.index)?;
+        Some((earlier.clone(), rule))
+    };
+    let traffic = traffic(own, config);
+    let groups = [own.kind.clone(), [&*traffic, &target(own, config)].concat()];
+    let [of_kind, of_target] = [&groups[0], &groups[1]].map(|group| below(group));
+    let is_lowest = [of_kind.is_none(), of_target.is_none()];
+    let mut same_traffic = lowest
+        .starting_with(&traffic)
+        .filter_map(|group| below(group));
+    let rival = same_traffic.find(|(_, rule)| contradict(own, rule, config));
+    drop(same_traffic);
+    for (group, _) in groups
+        .into_iter()
+        .zip(is_lowest)
+        .filter(|(_, is_lowest)| *is_lowest)
+    {
+        lowest.insert(group.into(), name.clone());
     }
+    let Some((earlier, _)) = rival.or(of_kind) else {
+        return false;
+    };
+    declared
+        .misplaced
+        .borrow_mut()
+        .insert(name.clone(), earlier);
+    true
+}
+
+/// The finding for a rule that [`note`] has found, if it is still too high in the file.
+pub(super) fn examine(name: &str, known: &Known, host: &dyn Host) -> Option<Error> {
+    let earlier = known.run.sections.misplaced.borrow().get(name)?.clone();
+    let config = &*UciFile::read("firewall", known, host).ok()?.config;
+    let own = rule_of(name, config)?;
+    let other = rule_of(&earlier, config).filter(|other| other.index > own.index)?;
+    let text = format!(
+        "this {} is above {earlier} in /etc/config/firewall, but below it in the manifest, and \
+         the first match decides. To correct the order, apply one of them once with \
+         `ensure: absent`",
+        own.kind
+    );
+    Some(finding(
+        Lint::RuleOrder,
+        text,
+        contradict(own, other, config),
+    ))
+}
+
+fn rule_of<'c>(name: &str, config: &'c Config) -> Option<&'c Section> {
+    let path = Path::parse(name).filter(|path| path.option.is_none())?;
+    (config.find(path.section)).filter(|section| RULES.contains(&&*section.kind))
+}
+
+/// Whether two rules decide differently about the traffic between the same zones.
+fn contradict(one: &Section, other: &Section, config: &Config) -> bool {
+    let is_enabled = |rule| config.flag(rule, "enabled") != Some(false);
+    traffic(one, config) == traffic(other, config)
+        && target(one, config) != target(other, config)
+        && is_enabled(one)
+        && is_enabled(other)
+}
+
+/// The type and the zones of a rule, each in a line.
+fn traffic(rule: &Section, config: &Config) -> String {
+    let [source, destination] = ["src", "dest"].map(|zone| config.value(rule, zone).unwrap_or(""));
+    format!("{}\n{source}\n{destination}\n", rule.kind)
+}
+
+fn target(rule: &Section, config: &Config) -> String {
+    let default = if rule.kind == "redirect" { "DNAT" } else { "" };
+    config
+        .value(rule, "target")
+        .unwrap_or(default)
+        .to_ascii_uppercase()
 }

@@ -178,16 +178,7 @@ impl User {
     /// Reasons why a login may fail. They are not errors, since a later resource may remove them.
     pub(super) fn login_warnings(&self, shell: &str, host: &dyn Host) -> Vec<String> {
         // Errors are ignored: an unreadable file only means that a warning is missed.
-        let mut warnings = Vec::from_iter(self.shell_warning(shell, host).unwrap_or_default());
-        if !self.authorized_keys.is_empty() {
-            let places = sshd_setting("authorizedkeysfile", host).unwrap_or_default();
-            if places.is_some_and(|files| !files.contains(KEYS)) {
-                warnings.push(format!(
-                    "sshd does not read ~/{KEYS}, because AuthorizedKeysFile names other files"
-                ));
-            }
-        }
-        warnings
+        Vec::from_iter(self.shell_warning(shell, host).unwrap_or_default())
     }
 
     fn shell_warning(&self, shell: &str, host: &dyn Host) -> Result<Option<String>> {
@@ -250,7 +241,7 @@ fn sshd_setting(keyword: &str, host: &dyn Host) -> Result<Option<String>> {
 
 /// The file of public keys, below the home directory.
 pub(super) const KEYS: &str = ".ssh/authorized_keys";
-const OPENSSH: &str = "/usr/sbin/sshd";
+pub(super) const OPENSSH: &str = "/usr/sbin/sshd";
 const DROPBEAR: &str = "/usr/sbin/dropbear";
 /// The characters that can separate an `sshd_config` keyword from its value.
 const SEPARATORS: [char; 3] = [' ', '\t', '='];

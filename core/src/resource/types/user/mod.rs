@@ -40,6 +40,7 @@ mod login;
 mod new_home;
 mod password;
 mod things;
+mod unread_keys;
 mod upgrade;
 mod wants;
 
@@ -101,7 +102,7 @@ properties! {
     /// ## Limits
     ///
     /// - ccm cannot hash a password: use `openssl passwd -6`.
-    /// - If sshd's `AuthorizedKeysFile` names other files, ccm only warns.
+    /// - If sshd's `AuthorizedKeysFile` names other files, the resource fails at the end of the run.
     /// - Expiry dates are not managed, and an existing user gets no subordinate ids.
     /// - With `--root`, a password is as old as `SOURCE_DATE_EPOCH`, so it may already have expired
     ///   under `PASS_MAX_DAYS`.
@@ -173,6 +174,14 @@ impl Behaviour for User {
 
     fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, &common.name, detail, to);
+    }
+
+    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Present && !self.authorized_keys.is_empty()
+    }
+
+    fn findings(&self, common: &Common, _: &Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(unread_keys::examine(self, &common.name, host))
     }
 
     fn declared_user(&self, name: &Text) -> Option<DeclaredUser> {

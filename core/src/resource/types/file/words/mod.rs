@@ -3,7 +3,7 @@
 //! - `line` splits words as the kernel does.
 //! - `holder` finds the lines or assignments of a file that have the words.
 //! - `script` and `quoting` parse shell scripts, for `variable`.
-//! - `grub` warns if other GRUB settings override the edit.
+//! - `grub` finds other GRUB settings that override the edit.
 //! - `excerpt` chooses the words that matter in a file that many resources share.
 
 use alloc::format;

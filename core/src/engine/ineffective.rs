@@ -1,0 +1,118 @@
+//! Reports the resources that were applied, but have no effect, or none that lasts.
+//!
+//! They are judged after the last resource, since any resource or command may remove the cause.
+//! They fail then, which changes only the result of the run: nothing is held back or undone. A run
+//! that has left out resources only warns. So does a dry run, at the turn of the resource.
+//!
+//! [`crate::resource::review`] has the findings, and says how to add one.
+
+use alloc::collections::BTreeMap;
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use super::ending::Reported;
+use super::id::EventId;
+use super::{Event, Note, Run, Stage, Tally, announce};
+use crate::error::{Error, Result};
+use crate::resource::review::{Moment, Watch};
+use crate::resource::{Ready, Taken};
+
+/// The resources of a run that are judged at its end.
+#[derive(Debug, Default)]
+pub(super) struct Watched {
+    unreported: BTreeMap<EventId, Watch>,
+    /// The review names the cause of a finding by its index in this list.
+    reported: Vec<(Reported, Option<Watch>)>,
+}
+
+/// Notes a resource that has had its turn.
+///
+/// # Errors
+/// When the later roles have too many resources.
+pub(super) fn note_turn(
+    resource: &Ready,
+    taken: &Taken,
+    event: &Event,
+    run: &Run,
+    stage: &mut Stage<'_>,
+) -> Result<()> {
+    let Some(watch) = Watch::of(resource, &stage.session.known, &*stage.host) else {
+        return Ok(());
+    };
+    if run.mode.noop {
+        let is_pending = taken.would.is_some();
+        let findings = examine(&watch, resource, Moment::Dry { is_pending }, run, stage)?;
+        warn(&findings, event, stage);
+    } else {
+        stage.session.watched.unreported.insert(event.id, watch);
+    }
+    Ok(())
+}
+
+/// Notes the event of a real run, after it was reported.
+pub(super) fn note_event(resource: &Ready, event: &Event, run: &Run, stage: &mut Stage<'_>) {
+    let (known, watched) = (&stage.session.known, &mut stage.session.watched);
+    let watch = watched.unreported.remove(&event.id);
+    let (review, index) = (&known.run.review, watched.reported.len());
+    let is_cause =
+        event.outcome.changed && review.note_change(resource, index, known, &mut *stage.host);
+    let watch = watch.filter(|_| !event.outcome.failed);
+    if is_cause || watch.is_some() {
+        (watched.reported).push((Reported::new(resource, event, run), watch));
+    }
+}
+
+/// Judges the resources at the end of a run.
+pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut Stage<'_>) {
+    let is_whole = is_complete && !stage.session.selection.leaves_out();
+    let moment = if is_whole { Moment::End } else { Moment::Early };
+    let mut of_run = (stage.session.known.run.review).findings(is_complete, &*stage.host);
+    let all = core::mem::take(&mut stage.session.watched).reported;
+    for (index, (reported, watch)) in all.into_iter().enumerate() {
+        let own =
+            watch.and_then(|watch| examine(&watch, &reported.resource, moment, run, stage).ok());
+        let caused = of_run.extract_if(.., |(cause, _)| *cause == index);
+        let (mut errors, mut warnings) = (Vec::new(), Vec::new());
+        for finding in own
+            .into_iter()
+            .flatten()
+            .chain(caused.map(|(_, finding)| finding))
+        {
+            if is_whole && finding.is_fatal() && !reported.event.outcome.failed {
+                errors.push(finding);
+            } else {
+                warnings.push(finding);
+            }
+        }
+        warn(&warnings, &reported.event, stage);
+        if !errors.is_empty() {
+            stage.session.count_ineffective();
+            reported.fail(errors, tally, stage);
+        }
+    }
+}
+
+fn examine(
+    watch: &Watch,
+    resource: &Ready,
+    moment: Moment,
+    run: &Run,
+    stage: &mut Stage<'_>,
+) -> Result<Vec<Error>> {
+    let find =
+        |stage: &Stage<'_>| watch.findings(resource, moment, &stage.session.known, &*stage.host);
+    let findings = find(stage);
+    if findings.is_empty() || moment == Moment::End {
+        return Ok(findings);
+    }
+    // A later role may remove the cause.
+    announce::read_later(run, stage)?;
+    Ok(find(stage))
+}
+
+fn warn(findings: &[Error], event: &Event, stage: &mut Stage<'_>) {
+    for finding in findings {
+        let (title, text) = (&event.title(), &finding.to_string());
+        stage.observer.note(&Note::Warning { title, text });
+    }
+}

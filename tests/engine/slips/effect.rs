@@ -1,0 +1,153 @@
+//! Changes that have no effect. They fail after the last resource, if there is evidence.
+
+use super::site::{Site, site};
+
+const MAIN: &str = "/etc/ssh/sshd_config";
+
+#[test]
+fn a_drop_in_that_sshd_does_not_read_fails_unless_a_later_resource_includes_it() {
+    let drop_in = "- file: {name: /etc/ssh/sshd_config.d/10.conf, content: X11Forwarding no}";
+    let with = |more: &str| {
+        let site = site(&format!("{drop_in}\n{more}")).file(MAIN, "Port 22\n");
+        site.file("/etc/ssh/sshd_config.d/README", "")
+    };
+    with("").setting("fail_on_error: true").fails("not read");
+    with("").allowing("unread-drop-in").runs();
+    with("- line: {name: /etc/ssh/sshd_config, line: MaxAuthTries 3}").fails("not read");
+    with("- line: {name: /etc/ssh/sshd_config, line: Include sshd_config.d/*.conf}").runs();
+}
+
+fn with_key(settings: &str) -> Site {
+    const KEY: &str =
+        "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+    site(&format!("- user: {{name: root, authorized_keys: [{KEY}]}}"))
+        .file("/etc/passwd", "root:x:0:0::/root:/bin/sh\n")
+        .file("/etc/group", "root:x:0:\n")
+        .file("/root/.profile", "")
+        .file("/usr/sbin/sshd", "")
+        .file("/etc/Copies/root", &format!("{KEY}\n"))
+        .file(MAIN, settings)
+}
+
+#[test]
+fn keys_fail_if_sshd_reads_only_other_files() {
+    for other in ["/etc/keys/%u", ".ssh/authorized_keys2", "none"] {
+        let site = with_key(&format!("AuthorizedKeysFile {other}\n"));
+        site.fails("/root/.ssh/authorized_keys");
+        site.allowing("unread-keys").runs();
+    }
+    for own in [
+        "/a %h/.ssh/authorized_keys",
+        "/%u/.ssh/authorized_keys",
+        "/etc/Copies/%u",
+    ] {
+        with_key(&format!("AuthorizedKeysFile {own}\n")).runs();
+    }
+    with_key("AuthorizedKeysFile /a\nMatch User root\nAuthorizedKeysFile .ssh/authorized_keys\n")
+        .warns("[unread-keys]");
+    let unread = with_key("Port 22\n");
+    (unread.file("/etc/ssh/sshd_config.d/a.conf", "AuthorizedKeysFile /a\n")).runs();
+}
+
+#[test]
+fn words_fail_if_a_file_of_grub_replaces_their_variable() {
+    let with = |value: &str| {
+        site(
+            "- file: {name: /etc/default/grub, into: words, variable: GRUB_CMDLINE_LINUX, \
+             values: {audit: 1}}",
+        )
+        .file("/etc/default/grub", "GRUB_CMDLINE_LINUX=\"\"\n")
+        .file(
+            "/etc/default/grub.d/50.cfg",
+            &format!("GRUB_CMDLINE_LINUX=\"{value}\"\n"),
+        )
+    };
+    with("quiet").fails("50.cfg");
+    with("quiet").allowing("grub-variable").runs();
+    with("quiet audit=1").runs();
+    with("$GRUB_CMDLINE_LINUX quiet").runs();
+}
+
+#[test]
+fn a_job_without_cron_fails_on_a_booted_system() {
+    const JOB: &str = "- cron: {name: job, schedule: '@daily', command: x}";
+    let with = |resources: &str| site(resources).file("/etc/cron.d/.keep", "");
+    with(JOB).fails("no cron daemon");
+    with(JOB).allowing("missing-cron").runs();
+    with(JOB).on(|host| host.offline()).warns("no cron daemon");
+    with(JOB)
+        .file("/etc/machine-id", "")
+        .warns("no cron daemon");
+    let daemon = "- file: {name: /usr/sbin/cron, content: x}";
+    with(&format!("{JOB}\n{daemon}"))
+        .file("/usr/sbin/a", "")
+        .runs();
+
+    let in_role = |call: &str| {
+        with(call).file(
+            "role.yaml",
+            &format!(
+                "ccm: {{resources: [{}]}}",
+                "{cron: {name: job, schedule: '@daily', command: x}}"
+            ),
+        )
+    };
+    in_role("- apply: {name: role.yaml}").fails("no cron daemon");
+    in_role("- apply: {name: role.yaml}")
+        .allowing("missing-cron")
+        .runs();
+    in_role("- apply: {name: role.yaml, noop: true}").warns("no cron daemon");
+}
+
+#[test]
+fn staged_changes_fail_if_they_name_a_managed_section() {
+    let with = |staged: &str| {
+        site("- uci: {name: dhcp.lan.limit, value: '50'}")
+            .file("/etc/config/dhcp", "config dhcp 'lan'\n")
+            .file("/tmp/.uci/dhcp", staged)
+    };
+    with("dhcp.lan.limit='9'\n").fails("not committed");
+    with("dhcp.lan.limit='9'\n")
+        .allowing("staged-changes")
+        .runs();
+    with("dhcp.guest.limit='9'\n").warns("not committed");
+}
+
+#[test]
+fn the_order_of_two_rules_fails_if_they_contradict_each_other() {
+    // The manifest has the order a, b, c, and the file c, a, b. So `a` is not the lowest rule.
+    let with = |options: &str| {
+        let rule = |name, options| format!("config rule '{name}'\n{options}\n");
+        let file = [
+            rule("c", options),
+            rule("a", "option src wan\noption target ACCEPT"),
+            rule("b", "option src guest\noption target ACCEPT"),
+        ];
+        let all =
+            ["a", "b", "c"].map(|name| format!("- uci: {{name: firewall.{name}, kind: rule}}"));
+        site(&all.join("\n")).file("/etc/config/firewall", &file.concat())
+    };
+    let rejects = "option src wan\noption target REJECT";
+    with(rejects).fails("above firewall.a");
+    with(rejects).allowing("rule-order").runs();
+    with("option src wan\noption target ACCEPT").warns("first match");
+    with(&format!("{rejects}\noption dest lan")).warns("first match");
+    with(&format!("{rejects}\noption enabled 0")).warns("first match");
+}
+
+#[test]
+fn a_new_protocol_fails_if_an_interface_uses_it() {
+    let with = |options: &str| {
+        site("- file: {name: /lib/netifd/proto/ppp.sh, content: 'x && add_protocol pppoe'}")
+            .file("/etc/openwrt_release", "")
+            .file("/etc/os-release", "ID=openwrt\n")
+            .file("/lib/netifd/proto/dhcp.sh", "")
+            .file(
+                "/etc/config/network",
+                &format!("config interface wan\n{options}\n"),
+            )
+    };
+    with("option proto pppoe").fails("network restart");
+    with("option proto dhcp").warns("network restart");
+    with("option proto pppoe\noption disabled 1").warns("network restart");
+}
