@@ -344,7 +344,7 @@ const TEXTS: [&str; 3] = [
     "[s]\nk = 1\nm = 1\n",
     "[s]\nm = 2\n# note\n",
 ];
-const KEY: &str =
+pub(crate) const KEY: &str =
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ1mRQBBl2kCnT0cOwYVXbMwNsJv3w2b0Jc0K9uJp0aa";
 const FILES: [&str; 8] = [
     "/srv/t/a",

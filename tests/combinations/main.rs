@@ -15,6 +15,7 @@ mod effect;
 mod generate;
 mod homes;
 mod laws;
+mod lockout;
 mod machine;
 mod memory;
 mod output;
@@ -107,6 +108,12 @@ fn paths_in_homes_get_the_same_owners_in_any_wrapping_and_are_undone() {
     holds_for(homes::site, machine, laws::foresees, 40);
     holds_for(homes::site, machine, laws::is_the_same_when_rewritten, 40);
     holds_for(homes::site, machine, laws::undoes, 40);
+}
+
+#[test]
+fn the_last_way_in_stays_open() {
+    let machine = &mut InMemory::default();
+    holds_for(generate::site, machine, lockout::keeps_a_way_in, 60);
 }
 
 #[test]

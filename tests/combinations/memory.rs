@@ -87,6 +87,10 @@ impl InMemory {
         self.host.place_file("/var/booted", "");
     }
 
+    pub(crate) fn install_sshd(&mut self) {
+        self.host.now_answers("/usr/sbin/sshd *", Reply::exits(0));
+    }
+
     /// From now on, the program `flaky` works as `tick` does.
     pub(crate) fn repair(&mut self) {
         self.host.now_answers("flaky *", Reply::exits(0).doing(act));

@@ -192,6 +192,10 @@ impl Effect {
             }
         }
         effect.is_trusted &= effect.reads | effect.reads_later == 0;
+        // ufw loads the rules that it writes. Where a script calls it, only the name shows that.
+        if command_line(resource).is_some_and(|line| line.contains("ufw")) {
+            effect.reads |= read_by(&resource.common.name) & of_file("/etc/ufw/user.rules");
+        }
         effect
     }
 }

@@ -15,7 +15,7 @@ impl Escaping {
     pub(crate) const PHP: Self = Self("\\\"$");
     /// The rule for single-quoted strings in postgresql.conf.
     pub(crate) const POSTGRES: Self = Self("\\'");
-    /// The rule for double-quoted strings in systemd files.
+    /// The rule for double-quoted strings in the files of systemd and MySQL.
     pub(crate) const SYSTEMD: Self = Self("\\\"");
     /// The rule for GLib key files, whose values are not quoted.
     pub(crate) const KEYFILE: Self = Self("\\");

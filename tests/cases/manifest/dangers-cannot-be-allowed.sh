@@ -6,7 +6,7 @@ mkdir site
 site() { manifest site/manifest.yaml; echo "  allow_warnings: [$(paste -sd, /checkout/tests/compat/warnings.txt)]" >>site/manifest.yaml; }
 unnamed() { exits 1 grep 'level=WARN.* \[[a-z-]*\]"' out.txt || fail "a named warning is shown"; }
 quietly ssh-keygen -t ed25519 -N '' -f key
-site <<<"- user: [ann: {authorized_keys: ['$(cat key.pub)']}]"; applies site; unwarned
+site <<<"- user: [defaults: {authorized_keys: ['$(cat key.pub)']}, ann: {}, bea: {}]"; applies site; unwarned
 site <<<'- user: [ann: {only_keys: true}]'; applies site; warned 'removes the last key'; unnamed
 quietly usermod -p '!$6$old$old' ann
 site <<<'- user: [ann: {password: "$6$salt$hush"}]'; applies site; warned 'the new password does not work'; unnamed

@@ -10,6 +10,6 @@ mkdir -p /run/sshd && "$(command -v sshd)" -f /dev/null -h /case/host -o ListenA
 login() { ssh -q -F /dev/null -i key -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null ann@127.0.0.1 "$@" </dev/null; }
 within 10 login sudo true 2>/dev/null || fail "setup: no login with sudo"
 manifest <<<'- file: [/etc/ssh/sshd_config.d/site.conf: {ensure: present, content: "AllowUsers bob\n"}]'
-ends 1 login 'sudo ccm apply --confirm-within 10m /case/m.yaml || exit 9; sudo ccm confirm'
+ends 1 login 'sudo ccm apply --confirm-within 10m --allow-irreversible /case/m.yaml || exit 9; sudo ccm confirm'
 grep -q 'began before the last change' out.txt || fail "another refusal: $(tail -1 out.txt)"
 ends 0 login sudo ccm confirm

@@ -5,9 +5,9 @@ need sshd systemctl
 manifest <<'EOF'
 - file:
     - /run/sshd: {ensure: directory}
-    - /etc/ssh/sshd_config.d/10-site.conf: {ensure: present, content: "PasswordAuthentication no\n", validate: sshd -t -f %}
+    - /etc/ssh/sshd_config.d/10-site.conf: {ensure: present, content: "PasswordAuthentication no\n"}
 - exec:
     - sshd -t: {refreshonly: true, subscribe: ["file#/etc/ssh/sshd_config.d/10-site.conf"]}
 EOF
-hold_timers 1; applies --confirm-within 2s m.yaml
+hold_timers 1; applies --confirm-within 2s --allow-irreversible m.yaml
 within 20 test ! -e /etc/ssh/sshd_config.d/10-site.conf || fail "the trial is not undone"

@@ -1,5 +1,5 @@
 # A trial changes sshd's port, and a command prints a reminder, or reloads sshd in a wrapper.
-# Right: only a real reload counts. Over --host, this check refuses the trial.
+# Right: only a real reload counts. Without --allow-irreversible, this check refuses the trial.
 # Tier: slow
 need systemctl
 mkdir -p /etc/ssh /opt/mock; echo '# old' >/etc/ssh/sshd_config
@@ -17,7 +17,7 @@ leaves() {
         command: |
 $(sed 's/^/          /' <<<"$2")
 END
-    applies m.yaml --confirm-within 10m
+    applies m.yaml --confirm-within 10m --allow-irreversible
     grep -q 'Changed Resources: *2' out.txt && [ "$(grep -c 'nothing reloads' out.txt)" = "$1" ] || fail "not $1 after $2: $(cat out.txt)"
     ends 0 ccm undo
 }

@@ -11,7 +11,7 @@ is_silent() { ! answers; }
 # breaks COMMAND [EARLIER-RESOURCE]
 breaks() {
     printf '%s\n' "${2-}" "- exec: {name: it, provider: shell, command: '$1; true', undo: 'true'}" | manifest
-    applies --confirm-within 1m m.yaml
+    applies --confirm-within 1m --allow-irreversible m.yaml
     within 5 is_silent || fail "setup: sshd answers after $1"
 }
 recovers() { breaks "$@"; ends 0 ccm undo; within 5 answers || fail "no sshd after the undo of $1"; }

@@ -1,5 +1,5 @@
 # Commands of a trial enable, disable and start ssh, the network and the firewall.
-# Right: the trial names what only the next boot would put to use. With --host, it is then not kept.
+# Right: the trial names what only the next boot would put to use. Without --allow-irreversible, it is then not kept.
 # Tier: system
 . "$LIB/systemd.sh"
 mkdir -p units /etc/{ufw,rc2.d,rc.d,runlevels/default}
@@ -13,10 +13,10 @@ systemctl enable --now ssh networking
 is() {
     local file=${3:-/srv/other} found=tried
     manifest <<END
-- file: {name: $file, ensure: present, content: new}
+- file: {name: $file, ensure: present, content: "# new"}
 - exec: {name: it, provider: shell, command: '$2', undo: 'true', subscribe: ['file#$file']}
 END
-    applies --confirm-within 1m m.yaml
+    applies --confirm-within 1m --allow-irreversible m.yaml
     ! grep -q 'cannot prove' out.txt || found=untried
     [ $found = "$1" ] || fail "$2 counts as $found"
     ends 0 ccm undo

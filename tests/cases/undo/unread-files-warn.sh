@@ -1,16 +1,16 @@
-# A local trial changes files of sshd and the firewall. Right: a warning names each file that nothing has read after its last change.
+# A local trial changes files of sshd and the firewall. Right: with --allow-irreversible, a warning names each file that nothing has read after its last change.
 # Tier: slow
 need systemctl
 mkdir -p /etc/ssh/sshd_config.d role
 printf '#!/bin/sh\necho port 22\n' | install /dev/stdin /usr/bin/mock
 cp /usr/bin/mock /opt/own-script
-sshd='- file: {name: /etc/ssh/sshd_config.d/a.conf, alias: config, ensure: present, content: new}'
+sshd='- file: {name: /etc/ssh/sshd_config.d/a.conf, alias: config, ensure: present, content: Banner new}'
 other='- file: {name: /srv/other, alias: config, ensure: present, content: new}'
 follows() { echo "- exec: {name: $1, provider: shell, refreshonly: true, subscribe: ['$2']}"; }
 runs() { echo "- exec: {name: $1, undo: 'true'}"; }
 warnings() {
     printf '%s\n' "${@:2}" | manifest
-    applies --confirm-within 10m m.yaml
+    applies --confirm-within 10m --allow-irreversible m.yaml
     [ "$(grep -c 'nothing reloads' out.txt)" = "$1" ] || fail "not $1 for ${*:2}"
     mv out.txt run.txt; ends 0 ccm undo
 }

@@ -1,6 +1,7 @@
-# An account with a key gets another home.
+# An account with a key gets another home. root has a key too.
 # Right: ccm warns and names the old home, unless SSH will still find a key.
 KEY='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHn4Zr2Qe6b9yTq1sYdK7mLx5vWc8pUf3gRi0oEa2Nbb'
+manifest <<<"- user: [root: {authorized_keys: [$KEY]}]"; applies
 # moves WARNINGS HOME [RESOURCE]
 moves() {
     manifest <<<"- user: [ann: {home: /home/ann, authorized_keys: [$KEY]}]"; applies

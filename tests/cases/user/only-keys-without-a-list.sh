@@ -36,5 +36,5 @@ site 'user: [root: {only_keys: true, authorized_keys: []}]'; ends 0 ccm apply --
 applies --host box m.yaml; [ ! -s ~/.ssh/authorized_keys ] || fail "root has its key"
 echo "$key" >~/.ssh/authorized_keys
 
-site "$root"; applies; says 'removes the last key of root'
+site "$admin" "$root"; applies; says 'removes the last key of root'
 stable; exits 1 grep WARN out.txt || fail "the second run warns"

@@ -169,6 +169,8 @@ const NEEDS: &[(&str, Source)] = &[
     ("ssh", ForCases("openssh-client")),
     ("sshd", ForCases("openssh-server")),
     ("sudo", ForCases("sudo")),
+    ("visudo", ForCases("sudo")),
+    ("my_print_defaults", ForSlowCases("mariadb-client")),
     ("tmux", ForCases("tmux")),
     ("fail2ban-server", ForCases("fail2ban")),
     ("ufw", ForCases("ufw")),

@@ -1,18 +1,17 @@
 //! Handles a trial that changes ssh, the network or the firewall without a reload.
 //!
-//! With `--host`, ccm confirms by itself, so it refuses such a trial. Otherwise it only warns,
-//! since the operator may reload by hand.
+//! Such a trial is refused, since a new login would prove nothing. With `--allow-irreversible`, and
+//! so under the agent, ccm only warns.
 
 use ccm_core::engine::undo::{Policy, Reason};
 use ccm_core::{Error, Result};
-use ccm_platform::remote::received;
 
 use crate::console::logger::{Console, Level};
 
 const PROBLEM: &str = "some changes are not active during the trial, so it cannot prove that you can log in after \
      the next boot";
-const ADVICE: &str = "Add a running service that subscribes to its configuration files, or use \
-     --allow-irreversible";
+const ADVICE: &str = "Add a running service that subscribes to its configuration files (for \
+     `ccm ensure uci`, add --reload), or use --allow-irreversible";
 const BEFORE_REBOOT: &str = "Move the reload above the reboot, at which the run has stopped";
 
 /// Refuses a trial whose dry run has found changes that nothing reloads.
@@ -49,5 +48,5 @@ pub(super) fn judge(
 }
 
 fn is_refused(unread: &[String], policy: Policy) -> bool {
-    !unread.is_empty() && policy == Policy::Trial && received::request().is_some()
+    !unread.is_empty() && policy == Policy::Trial
 }

@@ -32,8 +32,8 @@ pub(super) fn guess<'a>(file: &str, text: &'a str) -> Guess<'a> {
     }
 }
 
-/// The values of the secret settings, without quotes and comments, and the passwords of URLs. The
-/// whole file may be secret.
+/// The values of the secret settings, without quotes and comments, and the passwords of URLs and
+/// curl. The whole file may be secret.
 pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &'a str> + use<'a> {
     let (is_list, references) = (is_list_of_secrets(file, text), References::of(text));
     let settings = text.split(['\n', '\r']).filter_map(move |line| {
@@ -44,12 +44,13 @@ pub(super) fn values_in<'a>(file: &str, text: &'a str) -> impl Iterator<Item = &
             .split("\t#")
             .next()?;
         let value = value.trim_end().trim_matches(QUOTES);
-        let is_secret = is_secret_name(setting.name) && references.is_secret(setting.name, value);
+        let is_secret = setting.has_secret_name() && references.is_secret(setting.name, value);
         (is_secret || (is_list && !is_address(value))).then_some(value)
     });
     let is_variable =
         |word: &str| word.starts_with('$') || (word.starts_with('{') && word.ends_with('}'));
-    settings.chain(url_passwords(text).filter(move |password| !is_variable(password)))
+    let in_urls = url_passwords(text).filter(move |password| !is_variable(password));
+    settings.chain(in_urls).chain(curl_passwords(text))
 }
 
 /// Whether a value only names a host or a network, as `http://nas2:8123` and `10.0.0.0/24` do.
@@ -72,13 +73,15 @@ fn search<'a>(file: &str, text: &'a str, references: &References) -> Guess<'a> {
         return Guess::Whole("it has a password hash");
     } else if url_passwords(text).any(|password| !references.has(password)) {
         return Guess::Whole("a URL has a password");
+    } else if !curl_passwords(text).is_empty() {
+        return Guess::Whole("a command of curl has a password");
     } else if is_one_secret(file, text.trim()) || is_list_of_secrets(file, text) {
         return Guess::Whole("its name says so");
     }
     let (mut values, mut start) = (Vec::new(), 0);
     for line in text.split_inclusive(['\n', '\r']) {
         let end = start + line.len();
-        match Setting::parse(line.trim_end()).filter(|setting| is_secret_name(setting.name)) {
+        match Setting::parse(line.trim_end()).filter(Setting::has_secret_name) {
             Some(setting)
                 if setting.continues(&text[end..])
                     || (setting.rest.starts_with("# ") && has_secret_flag(line, &text[end..])) =>
@@ -162,6 +165,8 @@ struct Setting<'a> {
     rest: &'a str,
     /// The column of the name, if indented lines could continue the value, as in YAML and INI.
     column: Option<usize>,
+    /// Whether the line is an `option` or `list` of uci.
+    is_uci: bool,
 }
 
 impl<'a> Setting<'a> {
@@ -189,7 +194,13 @@ impl<'a> Setting<'a> {
             name,
             rest,
             column: (after_sign.is_some() && !is_comment).then_some(column),
+            is_uci: after_keyword.is_some() && !code.starts_with("export"),
         })
+    }
+
+    /// In uci, `community` is the password of SNMP. Elsewhere it is often a label of BGP.
+    fn has_secret_name(&self) -> bool {
+        is_secret_name(self.name) || (self.is_uci && self.name.ends_with("community"))
     }
 
     /// The position of the value, without its quotes. A comment after it may be a part of it.
@@ -405,6 +416,47 @@ fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
             .is_some_and(|(port, _)| port.parse::<u16>().is_ok());
         (!user.contains('/') && !is_port).then_some(password)
     })
+}
+
+/// The passwords after curl's `-u` and `--user`, and after those flags for a proxy.
+fn curl_passwords(text: &str) -> Vec<&str> {
+    let (mut passwords, mut is_curl, mut is_login) = (Vec::new(), false, false);
+    for line in text.lines() {
+        for word in line.split_whitespace().filter(|word| *word != "\\") {
+            // The flag may be quoted, as in a list or in `CURL_OPTIONS="-u ann:secret"`.
+            let flag = match word.split_once('=') {
+                Some((name, value)) if name.contains("CURL") => value,
+                _ => word,
+            };
+            let attached = after_login_flag(flag.trim_start_matches(QUOTES));
+            is_curl |= word.contains("curl") || word.contains("CURL");
+            is_curl &= !matches!(word, "|" | "||" | "&&" | ";");
+            let login = if is_login { Some(word) } else { attached };
+            passwords.extend(login.filter(|_| is_curl).and_then(password_of_login));
+            is_login = attached.is_some_and(|rest| rest.trim_matches(['"', '\'', ',']).is_empty());
+        }
+        is_curl &= line.trim_end().ends_with(['\\', ',']);
+    }
+    passwords
+}
+
+/// The rest of a word that starts with a flag for a login. Other switches may come first: `-sSu`.
+fn after_login_flag(word: &str) -> Option<&str> {
+    if let Some(rest) = (word.strip_prefix("--user")).or(word.strip_prefix("--proxy-user")) {
+        return (!rest.starts_with('-')).then_some(rest);
+    }
+    let is_switch = |letter| "46#fGgIiJkLlNnOqRSsv".contains(letter);
+    let flags = word.strip_prefix('-')?.trim_start_matches(is_switch);
+    flags.strip_prefix(['u', 'U'])
+}
+
+/// The password in `NAME:PASSWORD`, unless a shell takes it from a variable or a command.
+fn password_of_login(login: &str) -> Option<&str> {
+    let (name, rest) = login.split_once(':')?;
+    let is_literal = name.matches('\'').count() == 1 && !name.contains('"');
+    let is_computed = rest.trim_start_matches('"').starts_with(['$', '`']) && !rest.contains(":-");
+    let password = rest.trim_end_matches([',', ';', ']']).trim_matches(QUOTES);
+    (!password.is_empty() && (is_literal || !is_computed)).then_some(password)
 }
 
 /// How the name of a secret setting ends, in any case and before any digits.

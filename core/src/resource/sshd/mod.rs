@@ -21,8 +21,10 @@ use crate::text::{lines, path};
 
 mod others;
 mod search;
+mod settings;
 
 pub(super) use search::{Entry, before, rivals};
+pub(crate) use settings::{Config, reads};
 
 /// A resource that writes settings of sshd.
 #[derive(Debug)]
@@ -287,7 +289,7 @@ fn has_line(file: &[u8], line: &[u8]) -> bool {
     lines::split(file).any(|own| lines::content(own) == line)
 }
 
-const MAIN: &str = "/etc/ssh/sshd_config";
+pub(crate) const MAIN: &str = "/etc/ssh/sshd_config";
 const DROP_INS: &str = "/sshd_config.d/";
 /// The largest file that is examined, so that many blocks in one file do not take quadratic time.
 const LARGEST: u64 = 128 << 10;

@@ -71,6 +71,22 @@ pub(super) fn is_left_out(path: &str, main: &str, host: &dyn Host) -> bool {
     !search.file(main) && !search.entries.is_empty() && search.visited.len() < MOST_FILES
 }
 
+/// Whether `path` is the file `main`, or an `Include` leads there.
+pub(super) fn reaches(path: &str, main: &str, host: &dyn Host) -> bool {
+    let mut search = Search::new(path, host);
+    search.enters_blocks = true;
+    search.file(main)
+}
+
+/// All settings of the file `main` and of those that it includes.
+pub(super) fn settings(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Setting> {
+    let mut search = Search::new("", host);
+    search.enters_blocks = enters_blocks;
+    search.file(main);
+    let entries = search.entries.into_iter();
+    entries.map(|entry| entry.setting).collect_small()
+}
+
 /// Those of the `earlier` settings that sshd prefers to `wanted`, the strongest first.
 pub(crate) fn rivals(wanted: &Setting, earlier: &[Entry]) -> Vec<Entry> {
     earlier

@@ -12,6 +12,7 @@
 //! - `optional` reads files that need not exist
 //! - `owner` finds the owner and group of a new file, and `privacy` its mode
 //! - `validate` lets a command judge new content; `backup` keeps the old content
+//! - `default_validate` has the commands for the files of sshd and sudo
 //! - [`diff`] describes a change for `--diff`
 //! - `sweep` decides whether a resource may change what no other names; `purge` has the safety
 //!   checks before such a removal
@@ -46,6 +47,7 @@ pub(crate) mod backup;
 pub(crate) mod boot;
 pub(crate) mod command;
 pub(crate) mod crontabs;
+pub(crate) mod default_validate;
 pub mod diff;
 pub(crate) mod disk;
 pub(crate) mod document;

@@ -25,7 +25,7 @@ use crate::text::words;
 use crate::value::{NameSet, Text, Value};
 
 /// Maximum time for a validation.
-const TIMEOUT: Duration = Duration::from_secs(60);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A command line in which `%` is the path of the new file.
 #[derive(Clone, Debug)]
@@ -127,13 +127,7 @@ impl Validate {
         is_private: bool,
         host: &dyn Host,
     ) -> Result<()> {
-        let secrets = if is_private {
-            lines(new, host)
-        } else if let Some(format) = SecretFile::at(path, host) {
-            redacted_lines(new, format, host)
-        } else {
-            Some(Secrets::default())
-        };
+        let secrets = secrets_of(new, path, is_private, host);
         let is_shown = secrets.is_some();
         let own = self.own_command();
         let (variables, words) = own.unwrap_or((&[], &self.0.words));
@@ -193,6 +187,23 @@ fn unstartable(error: Error, new: &str, path: &str, host: &dyn Host) -> Error {
         text: text.into(),
         ..*system
     }))
+}
+
+/// What no output may show of the file `new`, which is to replace `path`. `None` if the output
+/// cannot be redacted.
+pub(super) fn secrets_of(
+    new: &str,
+    path: &str,
+    is_private: bool,
+    host: &dyn Host,
+) -> Option<Secrets> {
+    if is_private {
+        lines(new, host)
+    } else if let Some(format) = SecretFile::at(path, host) {
+        redacted_lines(new, format, host)
+    } else {
+        Some(Secrets::default())
+    }
 }
 
 /// The lines of a private file, which must not be shown. `None` if the file is too large to search

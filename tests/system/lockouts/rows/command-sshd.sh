@@ -8,5 +8,5 @@ END
 }
 # A firewall that is only enabled has not been tried.
 after() {
-    ccm ensure --confirm-within 1m service nftables unmanaged --enable 2>&1 | grep 'only for the next boot' || fail "no warning"
+    ccm ensure --confirm-within 1m service nftables unmanaged --enable 2>&1 | grep 'only for the next boot' || fail "no refusal"
 }

@@ -10,7 +10,8 @@ use super::{Action, Change, Ensure, File, Source, caused_by, owners, settings, t
 use crate::error::{Cause, Error, LackKind, Result};
 use crate::host::{Attributes, Check, Content, Host, Written};
 use crate::resource::property::RawText;
-use crate::resource::system::diff::{Difference, FileChange, Side, is_in_private_directory};
+use crate::resource::system::default_validate::Target;
+use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::document::Revision;
 use crate::resource::system::owner::{self, Inherited};
 use crate::resource::system::paths::missing_parents;
@@ -19,13 +20,14 @@ use crate::resource::system::text_file::{self, TextFile};
 use crate::resource::system::{backup, privacy};
 use crate::resource::{Common, Done, Known};
 
-/// Carries out an action.
+/// Carries out an action. `name` is the path before `follow` has resolved it.
 ///
 /// # Errors
 /// The operation that failed.
 pub(super) fn carry_out(
     wanted: &File,
     common: &Common,
+    name: &str,
     action: &Action,
     known: &Known,
     host: &mut dyn Host,
@@ -90,7 +92,15 @@ pub(super) fn carry_out(
                 let mode = None;
                 make_parents(path, &Attributes { mode, ..attributes }, host)?;
             }
-            if write(wanted, common, &attributes, known, host)? == Written::InPlace {
+            let target = Target {
+                name,
+                path,
+                is_private: wanted.is_private(),
+            };
+            let write = |check: Option<&Check<'_>>, host: &mut dyn Host| {
+                write(wanted, common, &attributes, check, known, host)
+            };
+            if target.write(wanted.validate.as_ref(), &write, known, host)? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
             }
         }
@@ -229,18 +239,11 @@ fn write(
     wanted: &File,
     common: &Common,
     attributes: &Attributes,
+    check: Option<&Check<'_>>,
     known: &Known,
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
-    let check = |host: &mut dyn Host, new: &str| match &wanted.validate {
-        Some(validate) => {
-            let is_private = wanted.is_private() || is_in_private_directory(path, host);
-            validate.check(new, path, is_private, host)
-        }
-        None => Ok(()),
-    };
-    let check: Option<&Check<'_>> = wanted.validate.as_ref().map(|_| &check as _);
     if wanted.part.is_some() {
         return write_block(wanted, common, attributes, check, known, host);
     }

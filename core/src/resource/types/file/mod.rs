@@ -206,7 +206,8 @@ properties! {
         before: Option<Regex>,
         /// the content and the values are templates, and a source must not look like one
         template: bool = true,
-        /// checks the new file before it replaces the old one; not in a dry run
+        /// checks the new file before it replaces the old one; not in a dry run. The files of sshd
+        /// and sudo have a default
         validate: Option<Validate>,
         /// keep the old content in /var/lib/ccm/backups
         backup: bool = false,
@@ -495,7 +496,7 @@ impl Resource for File {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let common = place::followed(self, cx.common, host)?;
-        act::carry_out(self, &common, action, cx.known, host)
+        act::carry_out(self, &common, &cx.common.name, action, cx.known, host)
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {

@@ -18,6 +18,7 @@ use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat};
 use crate::resource::conflicts::STICKY;
+use crate::resource::system::default_validate::Target;
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::owner::{Inherited, SETGID};
@@ -188,6 +189,16 @@ pub(super) fn copy(
     let is_first =
         |step: &mut PathChange| step.found == Some(FileKind::Directory) && !step.is_removal();
     let mut rest = steps(wanted, top, owner, managed, host)?;
+    for step in &rest {
+        if let Operation::Copy { source, .. } = &step.operation {
+            let target = Target {
+                name: &step.path,
+                path: &step.path,
+                is_private: true,
+            };
+            target.check_copy(source, host)?;
+        }
+    }
     let directories: Steps = rest.extract_if(.., is_first).collect_small();
     host.change_all(&directories, &report)?;
     host.change_all(&rest, &report)?;

@@ -19,6 +19,7 @@ use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
+use crate::resource::system::default_validate::Target;
 use crate::resource::system::diff::Difference;
 use crate::resource::system::document::Revision;
 use crate::resource::system::owner::Inherited;
@@ -89,7 +90,8 @@ properties! {
         before: Option<Regex>,
         /// create the file if it does not exist
         create: bool = false,
-        /// checks the new file before it replaces the old one; not in a dry run
+        /// checks the new file before it replaces the old one; not in a dry run. The files of sshd
+        /// and sudo have a default
         validate: Option<Validate>,
     }
     /// Whether one matching line is replaced, or all. [`Line::choice`] says which one.
@@ -273,12 +275,16 @@ impl Resource for Line {
         if !file.exists {
             cx.known.run.early_homes.note(&file.path, false, host);
         }
-        let check = self.validate.as_ref().map(|validate| {
-            |host: &mut dyn Host, new: &str| validate.check(new, &file.path, true, host)
-        });
-        let check = check.as_ref().map(|check| check as &Check<'_>);
+        let target = Target {
+            name: self.path(cx),
+            path: &file.path,
+            is_private: true,
+        };
         let revision = Revision::of(|lines| edit.change(lines));
-        let warnings = file.change(&revision, check, cx.known, host)?;
+        let write = |check: Option<&Check<'_>>, host: &mut dyn Host| {
+            file.change(&revision, check, cx.known, host)
+        };
+        let warnings = target.write(self.validate.as_ref(), &write, cx.known, host)?;
         Ok(Done {
             warnings,
             ..Done::default()

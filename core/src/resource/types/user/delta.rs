@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::State;
-use super::password::{SHADOWED, field_of, unlocked};
+use super::password::{password_of, unlocked};
 use crate::collect::CollectSmall;
 use crate::resource::Deltas;
 use crate::resource::system::accounts::{File, Tables};
@@ -19,7 +19,7 @@ pub(super) fn list(name: &str, seen: &State, deltas: &mut Deltas) {
     }
     let [old, new] = both.map(|tables| groups(name, tables));
     deltas.value("groups", &old, &new);
-    let [old, new] = both.map(|tables| password(name, tables));
+    let [old, new] = both.map(|tables| password_of(name, tables));
     if unlocked(&old) != unlocked(&new) {
         deltas.name("password");
     }
@@ -47,13 +47,6 @@ fn groups(name: &str, tables: &Tables) -> String {
     let groups = tables.groups_of(name);
     let names: Vec<&str> = groups.iter().map(|group| group.text(NAME)).collect_small();
     names.join(",")
-}
-
-fn password(name: &str, tables: &Tables) -> String {
-    match field_of(File::Passwd, name, tables) {
-        field if field == SHADOWED => field_of(File::Shadow, name, tables),
-        field => field,
-    }
 }
 
 const FIELDS: [(&str, usize); 5] = [

@@ -42,6 +42,12 @@ impl<'a> Key<'a> {
         ssh_key::is_intact(self.kind, self.encoded)
     }
 
+    /// Whether the key can run only one command.
+    pub(super) fn has_command(&self) -> bool {
+        let mut options = split_unquoted(self.options, &[',']);
+        options.any(|option| option.to_ascii_lowercase().starts_with("command="))
+    }
+
     /// Finds an invalid option, which would make SSH ignore the line.
     fn bad_option(&self) -> Option<&'a str> {
         let has = |names: &str, name: &str| {

@@ -1,5 +1,5 @@
-//! Guards against an expression that gives no key, as when `--hiera` is forgotten, and against a
-//! missing `authorized_keys`. With `only_keys`, both would remove every key of the account.
+//! Detects an expression that gives no key, as when `--hiera` is forgotten, and a missing
+//! `authorized_keys`. With `only_keys`, both would remove every key of the account.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,7 +8,6 @@ use alloc::sync::Arc;
 use super::key::Key;
 use super::key_file::KeyFile;
 use super::{State, User};
-use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::manifests::{Manifest, is_seed};
 use crate::resource::system::text_file;
@@ -24,9 +23,7 @@ impl User {
         host: &dyn Host,
     ) -> Option<String> {
         let written = cx.common.node("authorized_keys");
-        let loses_all = self.only_keys
-            && !has_empty_key_list(cx.common)
-            && self.key_lines().next().is_none()
+        let loses_all = self.drops_keys(cx.common)
             && seen.key_files.iter().any(|file| has_key(&file.path, host));
         loses_all.then(|| {
             let (fault, remedy) = match written {
@@ -41,36 +38,9 @@ impl User {
         })
     }
 
-    /// Whether this is the account of `--host`, with `only_keys` and without `authorized_keys`.
-    pub(super) fn closes_login(&self, common: &Common, host: &dyn Host) -> bool {
-        self.only_keys
-            && common.node("authorized_keys").is_none()
-            && host.remote_login().as_deref() == Some(&*common.name)
-    }
-
-    /// Refuses to lock `--host` out, unless an earlier resource has given another account a key.
-    /// Without `authorized_keys`, a later key counts too: the author may close root first.
-    pub(super) fn require_login(
-        &self,
-        cx: &Context<'_, Self>,
-        seen: &State,
-        host: &dyn Host,
-    ) -> Result<()> {
-        if let Some(text) = self.last_key_warning(cx, seen, host)
-            && host.remote_login().as_deref() == Some(&*cx.common.name)
-            && !any_on(Side::Earlier, cx, host, &|resource| {
-                gives_key(resource, &seen.key_files, cx, host)
-            })
-            && !(self.closes_login(cx.common, host)
-                && any_on(Side::Later, cx, host, &|resource| {
-                    will_give_key(resource, cx.known, host)
-                }))
-        {
-            return Err(Error::invalid(text)
-                .doing("refusing to lock --host out")
-                .about("authorized_keys"));
-        }
-        Ok(())
+    /// Whether `only_keys` has no keys, although the author has not written `[]`.
+    pub(super) fn drops_keys(&self, common: &Common) -> bool {
+        self.only_keys && !has_empty_key_list(common) && self.key_lines().next().is_none()
     }
 }
 
@@ -149,7 +119,7 @@ pub(super) fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) ->
 }
 
 /// Whether a resource has put a key into a file that is not `emptied`, or would in a real run.
-fn gives_key(
+pub(super) fn gives_key(
     resource: &Ready,
     emptied: &[KeyFile],
     cx: &Context<'_, User>,

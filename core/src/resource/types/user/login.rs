@@ -182,11 +182,8 @@ impl User {
     }
 
     fn shell_warning(&self, shell: &str, host: &dyn Host) -> Result<Option<String>> {
-        // Do not warn about `nologin` and `false`, which are meant to prevent a login.
-        let is_real =
-            !shell.is_empty() && !shell.ends_with("/nologin") && !shell.ends_with("/false");
         let is_used = !self.authorized_keys.is_empty() || self.password.is_some();
-        if !is_real || (self.shell.is_none() && !is_used) {
+        if !is_real_shell(shell) || (self.shell.is_none() && !is_used) {
             return Ok(None);
         }
         if self.shell.is_some() && !leads_somewhere(shell, host)? {
@@ -201,6 +198,11 @@ impl User {
             format!("the shell {shell} is not in /etc/shells, so Dropbear refuses the user")
         }))
     }
+}
+
+/// Whether a shell is named, and is not `nologin` or `false`, which are meant to prevent a login.
+pub(super) fn is_real_shell(shell: &str) -> bool {
+    !shell.is_empty() && !shell.ends_with("/nologin") && !shell.ends_with("/false")
 }
 
 /// The shell of a new user. Dropbear refuses one that is not in `/etc/shells`, and OpenWrt lists

@@ -36,9 +36,11 @@ mod home;
 mod key;
 mod key_file;
 mod last_key;
+mod lockout;
 mod login;
 mod new_home;
 mod password;
+mod ssh_server;
 mod things;
 mod unread_keys;
 mod upgrade;
@@ -87,17 +89,34 @@ properties! {
     /// /etc/dropbear/authorized_keys. ccm corrects an owner or mode that would make SSH ignore
     /// the file. If the home directory is the cause, the resource fails.
     ///
-    /// ccm warns if `only_keys` removes the last key because `authorized_keys` is missing or an
-    /// expression gives none. For the account of `--host`, the resource fails instead, unless an
-    /// earlier resource gives another account a key; without `authorized_keys`, a later one counts
-    /// too. A literal `[]` always removes all keys.
+    /// An sshd without PAM refuses keys if the password starts with `!`, as after `useradd` or with
+    /// `locked: true`. Give such an account `locked: false`; `password: "*"` closes only the
+    /// password.
     ///
-    /// A new `home` moves no files, so ccm warns if all keys stay behind. For the account of
-    /// `--host`, the resource fails instead, unless another resource is a command, or writes in or
-    /// above the new home.
+    /// ## Lock-outs
     ///
-    /// An sshd without PAM refuses keys if the password is `!`, as after `useradd`. Give such an
-    /// account `locked: false`.
+    /// These changes close a login without saying so:
+    ///
+    /// - `only_keys` removes the last key, because `authorized_keys` is missing or an expression
+    ///   gives none.
+    /// - All keys stay behind in the old `home`, since ccm moves no files, and no other resource
+    ///   is a command, or writes in or above the new one.
+    /// - The new `shell` does not exist, and no later resource writes it or is the package of its
+    ///   name.
+    /// - The password gets locked, and sshd has no `UsePAM yes`.
+    ///
+    /// For the account of `--host`, the resource then fails. Except for `home`, it does not fail if
+    /// an earlier resource gives another account a key. For a lock or a missing `authorized_keys`,
+    /// a later resource counts too.
+    ///
+    /// In any run, the resource also fails if it closes the machine's last way in over ssh. Another
+    /// way is a password that the server accepts, a key that an account has or gets in this run,
+    /// `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not count. An
+    /// image, and a machine without OpenSSH or Dropbear, have no way to close. Where the
+    /// resource does not fail, the first three changes give a warning.
+    ///
+    /// To close a login on purpose, write a literal `authorized_keys: []`, a `nologin` shell, or
+    /// `ensure: absent`.
     ///
     /// ## Limits
     ///
@@ -193,8 +212,8 @@ impl Behaviour for User {
         })
     }
 
-    fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
-        self.closes_login(common, host) || self.moves_without_keys(common, host)
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.may_lock_out(common, known, host)
     }
 
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
@@ -338,7 +357,6 @@ impl Resource for User {
             state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
             let login = Login::of(name, &wanted);
             state.key_files = self.key_files(&login, cx.known, host)?;
-            self.require_login(cx, &state, host)?;
             state.has_lost_home = self.has_lost_home(&login, cx.known, host)?;
             state.loses_keys = !self.keep_keys(&login, cx.known, host)?.is_empty();
             if !self.authorized_keys.is_empty() && !state.is_homeless {
@@ -346,7 +364,7 @@ impl Resource for User {
             }
         }
         state.wanted = wanted;
-        self.require_keys_in_new_home(cx, &state, host)?;
+        self.require_way_in(cx, &state, host)?;
         Ok(state)
     }
 

@@ -1,4 +1,4 @@
-//! Guards against a new `home` that leaves the account's keys in the old one.
+//! Detects a new `home` that leaves the account's keys in the old one.
 
 use alloc::format;
 use alloc::string::String;
@@ -7,7 +7,6 @@ use super::home::{SKELETON, home_of};
 use super::last_key::{Side, any_on, has_empty_key_list, has_key, will_give_key};
 use super::login::Login;
 use super::{Ensure, State, User};
-use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::manifests::Manifest;
@@ -68,28 +67,10 @@ impl User {
             )
         })
     }
-
-    /// Refuses to lock `--host` out, unless another resource may bring keys to the new home.
-    pub(super) fn require_keys_in_new_home(
-        &self,
-        cx: &Context<'_, Self>,
-        seen: &State,
-        host: &dyn Host,
-    ) -> Result<()> {
-        if host.remote_login().as_deref() == Some(&*cx.common.name)
-            && let Some(text) = self.new_home_warning(cx, seen, host)
-            && !may_be_filled(seen, cx, host)
-        {
-            return Err(Error::invalid(text)
-                .doing("refusing to lock --host out")
-                .about("home"));
-        }
-        Ok(())
-    }
 }
 
 /// Whether another resource is a command, writes in or above the new home, or is unknown.
-fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Host) -> bool {
+pub(super) fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Host) -> bool {
     let real = |path: &str| real_path::of(path, host).unwrap_or_else(|_| path::clean(path));
     let old_home = path::clean(home_of(&cx.common.name, &seen.found));
     let home = real(home_of(&cx.common.name, &seen.wanted));

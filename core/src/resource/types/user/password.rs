@@ -44,7 +44,7 @@ impl User {
     }
 
     /// The wanted password field: the hash, prefixed with `!` if it is locked.
-    fn wanted_field(&self, old: &str) -> String {
+    pub(super) fn wanted_field(&self, old: &str) -> String {
         let field = self.password.as_deref().unwrap_or(old);
         // A lock that an administrator has set stays, unless the manifest says otherwise.
         let stays_locked =
@@ -58,14 +58,7 @@ impl User {
 
     /// A warning if a new password keeps an old lock. passwd and chpasswd would remove the lock.
     pub(super) fn lock_warning(&self, name: &str, seen: &State) -> Option<String> {
-        let [old, new] = [&seen.found, &seen.wanted].map(|tables| {
-            let public = field_of(File::Passwd, name, tables);
-            if public == SHADOWED {
-                field_of(File::Shadow, name, tables)
-            } else {
-                public
-            }
-        });
+        let [old, new] = [&seen.found, &seen.wanted].map(|tables| password_of(name, tables));
         let is_usable = self.locked.is_none() && self.password.as_ref()?.starts_with('$');
         (is_usable && new.starts_with('!') && unlocked(&new) != unlocked(&old)).then(|| {
             "the new password does not work, since the old one was locked: write `locked: false`, \
@@ -88,6 +81,14 @@ impl User {
             }
         });
         Ok(format!("{NO_PASSWORD}:{changed}:{min}:{max}:{warn}:::"))
+    }
+}
+
+/// The password field that counts for an account.
+pub(super) fn password_of(name: &str, tables: &Tables) -> String {
+    match field_of(File::Passwd, name, tables) {
+        field if field == SHADOWED => field_of(File::Shadow, name, tables),
+        field => field,
     }
 }
 

@@ -72,19 +72,14 @@ impl Dialect {
         }
     }
 
-    /// Whether the program would read part of `value` as a comment. Git and MySQL need no space
-    /// before the comment character.
+    /// Whether the program would read part of `value` as a comment. Git needs no space before the
+    /// comment character.
     pub(super) fn has_comment(self, value: &str) -> bool {
-        let marks: &[char] = if self.program == Program::Git {
-            &['#', ';']
-        } else if self.program == Program::MySql {
-            &['#']
-        } else {
+        if self.program != Program::Git {
             return self.has_inline_comments && comment(value.as_bytes(), 0) < value.len();
-        };
-        let is_quote = |it: char| it == '"' || (it == '\'' && self.program != Program::Git);
-        let mut unquoted = value.split(is_quote).step_by(2);
-        unquoted.any(|part| part.contains(marks))
+        }
+        let mut unquoted = value.split('"').step_by(2);
+        unquoted.any(|part| part.contains(['#', ';']))
     }
 }
 

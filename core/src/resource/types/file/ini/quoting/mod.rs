@@ -19,6 +19,7 @@ use super::dialect::{Dialect, Program, is_one_of};
 use super::read::{Item, Kind, Parts, closing, exported, is_name, separator};
 use crate::text::escaping::Escaping;
 
+mod mysql;
 mod php;
 mod postgres;
 mod shell;
@@ -33,6 +34,7 @@ pub(super) enum Syntax {
     Shell,
     Php,
     Postgres,
+    MySql,
     Toml,
     /// `Environment` of systemd.
     Environment,
@@ -117,20 +119,21 @@ impl Syntax {
             Program::Postgres if section.is_empty() => Self::Postgres,
             Program::NetworkManager if !section.is_empty() => Self::Keyfile,
             Program::Git => Self::Git,
+            Program::MySql => Self::MySql,
             Program::Systemd
             | Program::NetworkManager
             | Program::RaspberryPi
             | Program::Samba
             | Program::Sshd
             | Program::Literal => Self::Literal,
-            Program::Shell | Program::Postgres | Program::MySql | Program::Other => Self::Unknown,
+            Program::Shell | Program::Postgres | Program::Other => Self::Unknown,
         }
     }
 
     /// Whether a comment mark in a value is safe: the program reads it literally, or the value gets
     /// quotes.
     pub(super) fn handles_comments(self) -> bool {
-        matches!(self, Self::Shell | Self::Php | Self::Postgres)
+        matches!(self, Self::Shell | Self::Php | Self::Postgres | Self::MySql)
     }
 }
 
@@ -164,7 +167,10 @@ pub(super) fn spell<'v>(
             }
             return spelled;
         }
-        Syntax::Unknown => return imitate(value, quote, file.has_quotes && value.contains(' ')),
+        Syntax::MySql if mysql::is_cut(value) => Bare::Misread,
+        Syntax::MySql | Syntax::Unknown => {
+            return imitate(value, quote, file.has_quotes && value.contains(' '));
+        }
     };
     let is_quoted = bare >= Bare::Unclear || (bare == Bare::Plain && quote.is_some());
     let doubt = match bare {
@@ -192,7 +198,11 @@ fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
     let escaped = match syntax {
         Syntax::Keyfile => return Escaping::KEYFILE.apply(value),
         Syntax::Postgres => return format!("'{}'", Escaping::POSTGRES.apply(value)),
-        Syntax::Environment => return format!("\"{}\"", Escaping::SYSTEMD.apply(value)),
+        // A `'` that is the style of the old value can stay, if nothing needs an escape.
+        Syntax::MySql if quote == Some('\'') && !value.contains(['\'', '\\']) => value.into(),
+        Syntax::Environment | Syntax::MySql => {
+            return format!("\"{}\"", Escaping::SYSTEMD.apply(value));
+        }
         Syntax::Toml => return toml::quoted(value),
         Syntax::Php => Escaping::PHP.apply(value),
         Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Git | Syntax::Unknown => {

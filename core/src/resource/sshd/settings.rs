@@ -1,0 +1,61 @@
+//! The files that sshd reads, and the values that it takes from them.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{MAIN, search};
+use crate::host::Host;
+use crate::text::path;
+use crate::text::ssh_config::Setting;
+
+/// The settings of sshd, in the order in which it reads them.
+#[derive(Default)]
+pub(crate) struct Config {
+    global: Vec<Setting>,
+    /// Also the settings of `Match` blocks.
+    all: Vec<Setting>,
+}
+
+impl Config {
+    /// `None` if there is no main file.
+    pub(crate) fn read(host: &dyn Host) -> Option<Self> {
+        host.stat_target(MAIN).ok()??;
+        Some(Self {
+            global: search::settings(MAIN, false, host),
+            all: search::settings(MAIN, true, host),
+        })
+    }
+
+    /// The values of all global lines with a keyword, which must be in lower case.
+    pub(crate) fn values(&self, keyword: &'static str) -> impl Iterator<Item = &String> {
+        values(&self.global, keyword)
+    }
+
+    /// Whether the global value of a keyword, or its value in some `Match` block, passes `test`.
+    /// `test` gets lower case.
+    pub(crate) fn may_be(
+        &self,
+        (keyword, default): (&'static str, &str),
+        test: &dyn Fn(&str) -> bool,
+    ) -> bool {
+        let passes = |value: &&String| test(&value.to_ascii_lowercase());
+        let count = |settings| values(settings, keyword).filter(passes).count();
+        let first = self.values(keyword).next();
+        first.map_or_else(|| test(default), |value| passes(&value))
+            || count(&self.all) > count(&self.global)
+    }
+}
+
+fn values<'a>(settings: &'a [Setting], keyword: &'static str) -> impl Iterator<Item = &'a String> {
+    let own = settings.iter().filter(move |line| line.keyword == keyword);
+    own.flat_map(|line| &line.values)
+}
+
+/// Whether `file` is sshd's main file, is among its usual drop-ins, or is included from `/etc/ssh`.
+pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
+    let name = path::name(file);
+    let is_drop_in = path::parent(file).strip_prefix(MAIN) == Some(".d")
+        && name.ends_with(".conf")
+        && !name.starts_with('.');
+    is_drop_in || (file.starts_with("/etc/ssh/") && search::reaches(file, MAIN, host))
+}

@@ -1,0 +1,265 @@
+//! The default `validate` of files whose errors lock users out, such as those of sshd and sudo.
+//!
+//! These programs also reject right parts of a configuration: a setting before its partner, a
+//! missing include, or the first of two repairs. So only an error that names a new or changed line
+//! counts, and a program that cannot run accepts everything.
+//!
+//! To add a program, add a row to [`CHECKERS`].
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::Cell;
+
+use super::command::{environment, locate};
+use super::diff::is_in_private_directory;
+use super::optional::caused_by;
+use super::text_file;
+use super::validate::{TIMEOUT, Validate, secrets_of};
+use crate::collect::CollectSmall;
+use crate::error::{Cause, Error, Result};
+use crate::host::{Attributes, Check, Command, Host};
+use crate::resource::{Known, sshd};
+use crate::text::{lines, path};
+
+/// A program that can check a file of its configuration.
+struct Checker {
+    program: &'static str,
+    /// The arguments before the path of the new file.
+    arguments: &'static [&'static str],
+    /// Whether the program reads this path.
+    reads: fn(&str, &dyn Host) -> bool,
+    /// Parts of the messages that name a line, but are only warnings.
+    warnings: &'static [&'static str],
+    /// Parts of the errors that name a line, but leave out its file.
+    without_path: &'static [&'static str],
+}
+
+const CHECKERS: [Checker; 2] = [
+    Checker {
+        program: "sshd",
+        arguments: &["-t", "-f"],
+        reads: sshd::reads,
+        warnings: &[
+            "Deprecated option",
+            "Unsupported option",
+            "ignoring",
+            "obsolete",
+        ],
+        without_path: &["Invalid Match"],
+    },
+    Checker {
+        program: "visudo",
+        arguments: &["-c", "-f"],
+        reads: is_of_sudo,
+        warnings: &["Warning:", "but not defined", ": unused ", ": cycle in "],
+        without_path: &[],
+    },
+];
+
+/// A file that is about to get new content.
+#[derive(Clone, Copy)]
+pub(crate) struct Target<'a> {
+    /// The path as the manifest names it.
+    pub(crate) name: &'a str,
+    /// The path that is written, which differs from `name` behind a symlink.
+    pub(crate) path: &'a str,
+    /// Whether errors must not quote the content, even if all users can enter the directory.
+    pub(crate) is_private: bool,
+}
+
+/// Writes a file, if the check accepts it.
+type Write<'a, T> = dyn Fn(Option<&Check<'_>>, &mut dyn Host) -> Result<T> + 'a;
+
+impl Target<'_> {
+    /// Calls `write` with the check of the resource's `own` command, or else with the default one.
+    pub(crate) fn write<T>(
+        self,
+        own: Option<&Validate>,
+        write: &Write<'_, T>,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Result<T> {
+        if let Some(own) = own {
+            let is_private = self.is_hidden(host);
+            let check =
+                |host: &mut dyn Host, new: &str| own.check(new, self.path, is_private, host);
+            return write(Some(&check), host);
+        }
+        let Some((checker, program)) = self.checker(host) else {
+            return write(None, host);
+        };
+        // The lines that earlier resources have added to a draft are not new.
+        let draft = known.drafts.document(self.path, host);
+        let draft = draft.map(|document| document.to_bytes());
+        let has_run = Cell::new(false);
+        let check = |host: &mut dyn Host, new: &str| {
+            has_run.set(true);
+            checker.check(&program, self, new, draft.as_deref(), host)
+        };
+        match write(Some(&check), host) {
+            // A file that is mounted in a read-only directory can have no new file beside it.
+            Err(error) if !has_run.get() && caused_by(&error, Cause::ReadOnly) => write(None, host),
+            result => result,
+        }
+    }
+
+    /// Runs the default check on the content of `source`, and leaves the file as it is.
+    pub(crate) fn check_copy(self, source: &str, host: &mut dyn Host) -> Result<()> {
+        let Some((checker, program)) = self.checker(host) else {
+            return Ok(());
+        };
+        // The new file is checked in its directory.
+        if host.stat_target(&path::parent(self.path))?.is_none() {
+            return Ok(());
+        }
+        let content = text_file::read(source, host)?;
+        let check = |host: &mut dyn Host, new: &str| checker.check(&program, self, new, None, host);
+        host.journal().inspect(|it| it.pass_over(self.path));
+        host.check_content(self.path, &content, &Attributes::of_mode(0o600), &check)
+    }
+
+    fn is_hidden(self, host: &dyn Host) -> bool {
+        self.is_private || is_in_private_directory(self.path, host)
+    }
+
+    /// The checker of the file and the path of its program, if that is installed.
+    fn checker(self, host: &dyn Host) -> Option<(&'static Checker, String)> {
+        let checker = CHECKERS.iter().find(|checker| {
+            (checker.reads)(self.name, host)
+                || (self.path != self.name && (checker.reads)(self.path, host))
+        })?;
+        Some((checker, locate(checker.program, host)?))
+    }
+}
+
+impl Checker {
+    /// Runs `program` on the file `new`, which is to replace the `draft`, or else the target.
+    fn check(
+        &self,
+        program: &str,
+        target: Target<'_>,
+        new: &str,
+        draft: Option<&[u8]>,
+        host: &dyn Host,
+    ) -> Result<()> {
+        let arguments = self.arguments.iter().copied().chain([new]);
+        let command = Command {
+            program: program.into(),
+            arguments: arguments.map(String::from).collect_small(),
+            environment: environment(host),
+            timeout: Some(TIMEOUT),
+            ..Command::default()
+        };
+        // The output is redacted only after it is parsed: a line of the file may be a part of its path.
+        let secrets = secrets_of(new, target.path, target.is_hidden(host), host);
+        host.hide_in_log(&secrets.clone().unwrap_or_default());
+        let output = match host.ask(&command) {
+            Ok(output) if output.code != 0 => [output.stderr, output.stdout].join(&b'\n'),
+            Err(error) if caused_by(&error, Cause::Stopped) => return Err(error),
+            Ok(_) | Err(_) => return Ok(()),
+        };
+        let content = text_file::read(new, host)?;
+        let stored = text_file::read(target.path, host).unwrap_or_default();
+        let is_new = |number| is_new_line(number, &content, draft.unwrap_or(&stored));
+        let output = String::from_utf8_lossy(&output);
+        let mut errors = (output.lines()).filter_map(|text| Some((self.line_of(text, new)?, text)));
+        let Some((number, message)) = errors.find(|(number, _)| is_new(*number)) else {
+            return Ok(());
+        };
+        let (path, program) = (target.path, self.program);
+        let mut error = Error::invalid(format!(
+            "{path} is left as it was, since {program} rejects line {number} of the new content"
+        ));
+        if let Some(secrets) = secrets {
+            let parts = message.trim().split(new).map(|part| secrets.hide(part));
+            error = error.with_hint(&parts.collect_small::<Vec<_>>().join(path));
+        }
+        Err(error.with_hint("`validate: true %` for this file switches the check off"))
+    }
+
+    /// The number of the line of `file` that a message calls wrong, as in `FILE:3:1: error`,
+    /// `FILE line 3: error` or `error at line 3 of FILE`.
+    fn line_of(&self, message: &str, file: &str) -> Option<usize> {
+        let has = |parts: &[&str]| parts.iter().any(|part| message.contains(part));
+        let unnamed = has(self.without_path).then_some((message, ""));
+        let (before, after) = message.split_once(file).or(unnamed)?;
+        let number = |text: &str| {
+            let mut digits = text.split(|letter: char| !letter.is_ascii_digit());
+            digits.next()?.parse().ok()
+        };
+        let after_word = |text: &str| number(text.split_once("line ")?.1);
+        (after.strip_prefix(':').and_then(number))
+            .or_else(|| after_word(after))
+            .or_else(|| after_word(before))
+            .filter(|_| !has(self.warnings))
+    }
+}
+
+/// Whether line `number` of `new`, counted from 1, or a line that it continues, is not from `old`.
+/// A further copy of an old line is new.
+fn is_new_line(number: usize, new: &[u8], old: &[u8]) -> bool {
+    let count = |file: &[u8], line: &[u8]| {
+        let is_same = |other: &&[u8]| lines::content(other) == line;
+        lines::split(file).filter(is_same).count()
+    };
+    // An error at the end of the file is reported for the line after the last one.
+    let (mut statement, mut is_continued) = (Vec::new(), false);
+    for line in lines::split(new).take(number).map(lines::content) {
+        if !is_continued {
+            statement.clear();
+        }
+        statement.push(line);
+        is_continued = line.ends_with(b"\\");
+    }
+    (statement.iter()).any(|line| count(new, line) > count(old, line))
+}
+
+/// Whether `file` is sudo's main file, is among its usual drop-ins, or is included by the main file.
+fn is_of_sudo(file: &str, host: &dyn Host) -> bool {
+    const MAIN: &str = "/etc/sudoers";
+    // The name alone rules out most files, which saves reading the main file.
+    if !file.contains("sudo") {
+        return false;
+    }
+    let (directory, name) = (path::parent(file), path::name(file));
+    let is_drop_in = !name.contains('.') && !name.ends_with('~');
+    let includes = |line: &[u8]| {
+        let line = lines::text(line);
+        let mut words = line.split([' ', '\t', '"']).filter(|word| !word.is_empty());
+        let keyword = words.next().and_then(|word| word.strip_prefix(['@', '#']));
+        let named = words.next().map(|word| path::resolve("/etc", word));
+        match keyword {
+            Some("include") => named.as_deref() == Some(file),
+            Some("includedir") => is_drop_in && named.as_ref() == Some(&directory),
+            _ => false,
+        }
+    };
+    file == MAIN
+        || (is_drop_in && directory == "/etc/sudoers.d")
+        || lines::split(&text_file::read(MAIN, host).unwrap_or_default()).any(includes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_errors_of_the_file_name_a_line() {
+        let [sshd, visudo, ..] = &CHECKERS;
+        for (checker, message, line) in [
+            (sshd, "/new: line 2: Bad configuration option: X", Some(2)),
+            (sshd, "/new line 1: unsupported option \"x\".", Some(1)),
+            (sshd, "Invalid Match address argument at line 4", Some(4)),
+            (sshd, "/new line 1: Deprecated option UseLogin", None),
+            (sshd, "/new: terminating, 2 bad configuration options", None),
+            (sshd, "/other line 1: Badly formatted port number.", None),
+            (visudo, "/new:12:27: syntax error", Some(12)),
+            (visudo, ">>> /new: syntax error near line 3 <<<", Some(3)),
+            (visudo, "parse error at line 5 of /new", Some(5)),
+            (visudo, "/new:1:9: \"A\" referenced but not defined", None),
+        ] {
+            assert_eq!(checker.line_of(message, "/new"), line, "{message}");
+        }
+    }
+}

@@ -1,0 +1,363 @@
+//! Refuses a change that would lock `--host` out, or close the machine's last way in over ssh.
+//!
+//! A [`Threat`] is a change that closes an account's login without saying so. `last_key` and
+//! `new_home` detect two of them, and `ssh_server` says who else can log in. A literal `[]`,
+//! `nologin` and `ensure: absent` are what the author has asked for.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::RefCell;
+
+use super::key::Key;
+use super::last_key::{Side, any_on, gives_key, has_empty_key_list, will_give_key};
+use super::login::{Login, is_real_shell};
+use super::new_home::may_be_filled;
+use super::password::password_of;
+use super::ssh_server::{Account, Servers, lacks_pam};
+use super::{Ensure, State, User};
+use crate::error::{Error, LackKind, Result};
+use crate::host::Host;
+use crate::resource::system::accounts::{File, Tables};
+use crate::resource::system::managed::with_parents;
+use crate::resource::system::optional::leads_somewhere;
+use crate::resource::system::{real_path, text_file};
+use crate::resource::{Common, Context, Extent, Known, Ready, sshd};
+use crate::text::passwd::{NAME, SHELL};
+use crate::text::{lines, path};
+use crate::value::NameSet;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Threat {
+    /// `only_keys` has no keys.
+    NoKey,
+    /// The keys stay in the old home.
+    NewHome,
+    MissingShell,
+    /// The password gets locked, and sshd has no PAM.
+    Lock,
+}
+
+/// The step of a `user` resource that may close its account's login.
+struct Guard<'a> {
+    user: &'a User,
+    cx: &'a Context<'a, User>,
+    seen: &'a State,
+    host: &'a dyn Host,
+}
+
+impl User {
+    /// Whether there may be a [`Threat`], so that the guard needs the later resources.
+    pub(super) fn may_lock_out(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let may_be = |tables: Tables| {
+            let name = &*common.name;
+            let has_key = || {
+                let paths = Login::of(name, &tables).searched_paths(known, host);
+                (paths.unwrap_or_default().iter()).any(|path| opens_shell(path, host))
+            };
+            tables.entry(File::Passwd, name).is_some()
+                && ((self.drops_keys(common) && has_key())
+                    || self.missing_shell(name, &tables, host).is_some()
+                    || self.locks_keys(name, &tables, host))
+        };
+        self.ensure == Ensure::Present
+            && (self.moves_without_keys(common, host)
+                || Tables::read(known, host).is_ok_and(may_be))
+    }
+
+    /// Fails if the resource would close a login that must stay open.
+    pub(super) fn require_way_in(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        host: &dyn Host,
+    ) -> Result<()> {
+        if self.ensure == Ensure::Absent || !seen.exists {
+            return Ok(());
+        }
+        let guard = Guard {
+            user: self,
+            cx,
+            seen,
+            host,
+        };
+        for threat in [
+            Threat::NoKey,
+            Threat::NewHome,
+            Threat::MissingShell,
+            Threat::Lock,
+        ] {
+            let Some(error) = guard.error(threat) else {
+                continue;
+            };
+            if guard.is_remote_login() && !guard.is_handed_over(threat) {
+                return Err(error.doing("refusing to lock --host out"));
+            }
+            if guard.is_last_way_in(threat) {
+                return Err(error.doing("refusing to close the last way in over ssh"));
+            }
+        }
+        Ok(())
+    }
+
+    /// The account's new shell, if it does not exist.
+    fn missing_shell(&self, name: &str, found: &Tables, host: &dyn Host) -> Option<&str> {
+        let shell = self.shell.as_deref()?;
+        let is_new = shell_of(name, found) != shell && is_real_shell(shell);
+        (is_new && !leads_somewhere(shell, host).ok()?).then_some(shell)
+    }
+
+    /// Whether the password gets a lock that makes sshd refuse keys too.
+    fn locks_keys(&self, name: &str, found: &Tables, host: &dyn Host) -> bool {
+        let old = password_of(name, found);
+        !old.starts_with('!') && self.wanted_field(&old).starts_with('!') && lacks_pam(host)
+    }
+
+    /// Whether the resource says in so many words that no key is to log in.
+    fn closes_on_purpose(&self, common: &Common) -> bool {
+        (self.only_keys && has_empty_key_list(common)) || self.has_no_shell()
+    }
+
+    fn has_no_shell(&self) -> bool {
+        (self.shell.as_deref()).is_some_and(|shell| !is_real_shell(shell))
+    }
+}
+
+impl Guard<'_> {
+    fn name(&self) -> &str {
+        &self.cx.common.name
+    }
+
+    fn is_remote_login(&self) -> bool {
+        self.host.remote_login().as_deref() == Some(self.name())
+    }
+
+    /// Describes a threat, if the resource poses it.
+    fn error(&self, threat: Threat) -> Option<Error> {
+        let Self {
+            user,
+            cx,
+            seen,
+            host,
+        } = *self;
+        let name = self.name();
+        match threat {
+            Threat::NoKey => {
+                let text = user.last_key_warning(cx, seen, host)?;
+                Some(Error::invalid(text).about("authorized_keys"))
+            }
+            Threat::NewHome => {
+                let text = user.new_home_warning(cx, seen, host)?;
+                (!may_be_filled(seen, cx, host)).then(|| Error::invalid(text).about("home"))
+            }
+            Threat::MissingShell => {
+                let shell = user.missing_shell(name, &seen.found, host)?;
+                (!self.is_coming(shell)).then(|| {
+                    let text = format!(
+                        "the shell {shell} does not exist, so {name} could not log in: correct \
+                         its path, or install it first"
+                    );
+                    let error = Error::invalid(text).about("shell");
+                    error.lacking(LackKind::Path, shell)
+                })
+            }
+            Threat::Lock => {
+                let uses_keys = || {
+                    self.is_remote_login()
+                        || user.key_lines().next().is_some()
+                        || self.has_key(name, &seen.found, &[])
+                };
+                let is_posed = user.locks_keys(name, &seen.found, host)
+                    && !user.closes_on_purpose(cx.common)
+                    && uses_keys();
+                is_posed.then(|| {
+                    let text = format!(
+                        "sshd has no `UsePAM yes`, so it also refuses the keys of {name} once the \
+                         password is locked: `password: \"*\"` closes only the password"
+                    );
+                    let key = user.locked.map_or("password", |_| "locked");
+                    let error = Error::invalid(text).about(key);
+                    error.lacking(LackKind::Entry, sshd::MAIN)
+                })
+            }
+        }
+    }
+
+    /// Whether an earlier resource has given another account a key. For a lock, and without
+    /// `authorized_keys`, a later key counts too: the author may close root first.
+    fn is_handed_over(&self, threat: Threat) -> bool {
+        let Self { cx, seen, host, .. } = *self;
+        let may_follow = match threat {
+            Threat::NewHome => return false,
+            Threat::NoKey => cx.common.node("authorized_keys").is_none(),
+            Threat::MissingShell => false,
+            Threat::Lock => true,
+        };
+        let is_given = |other: &Ready| {
+            gives_key(other, &seen.key_files, cx, host) && !self.is_in_vain(threat, other)
+        };
+        any_on(Side::Earlier, cx, host, &is_given)
+            || (may_follow && any_on(Side::Later, cx, host, &|other| self.opens(threat, other)))
+    }
+
+    /// Whether the account can log in now, and no account could after the run.
+    fn is_last_way_in(&self, threat: Threat) -> bool {
+        let Self { cx, seen, host, .. } = *self;
+        if host.is_in_chroot() || self.user.has_no_shell() {
+            return false;
+        }
+        let servers = Servers::read(cx.known, host);
+        let can_log_in = |name: &str, tables: &Tables, emptied: &[String]| {
+            let shell = shell_of(name, tables);
+            (shell.is_empty() || is_real_shell(shell))
+                && servers.admit(Account {
+                    name,
+                    tables,
+                    has_key: self.has_key(name, tables, emptied),
+                })
+                && (shell.is_empty() || self.is_there(shell) || self.is_coming(shell))
+        };
+        if servers.has_other_keys() || !can_log_in(self.name(), &seen.found, &[]) {
+            return false;
+        }
+        let mut emptied = Vec::new();
+        if threat == Threat::NoKey {
+            emptied.extend(seen.key_files.iter().map(|file| self.real(&file.path)));
+        }
+        let closed = self.close_in_dry_run(&mut emptied);
+        let mut names = (seen.wanted.entries(File::Passwd)).map(|entry| entry.text(NAME));
+        !names.any(|name| !closed.contains(name) && can_log_in(name, &seen.wanted, &emptied))
+            && !self.is_pending(&|other| {
+                self.opens(threat, other) || self.gives_password(other, &servers)
+            })
+    }
+
+    /// What the earlier resources would have closed in a real run. Adds the key files to `emptied`,
+    /// and returns the accounts that are closed altogether.
+    fn close_in_dry_run(&self, emptied: &mut Vec<String>) -> NameSet {
+        let Self { cx, host, .. } = *self;
+        let found = RefCell::new((NameSet::default(), emptied));
+        let note = |other: &Ready| {
+            let (closed, emptied) = &mut *found.borrow_mut();
+            let (name, user) = (&*other.common.name, other.own::<User>()?);
+            if user.ensure == Ensure::Absent || user.has_no_shell() {
+                closed.add(name);
+            } else if user.only_keys && user.key_lines().next().is_none() {
+                emptied.extend(self.key_paths(name, &self.seen.found));
+            }
+            Some(())
+        };
+        if cx.occasion.noop {
+            any_on(Side::Earlier, cx, host, &|other| {
+                note(other);
+                false
+            });
+        }
+        found.into_inner().0
+    }
+
+    /// Whether a resource whose change is not yet on the machine passes `test`.
+    fn is_pending(&self, test: &dyn Fn(&Ready) -> bool) -> bool {
+        let Self { cx, host, .. } = *self;
+        any_on(Side::Later, cx, host, test)
+            || (cx.occasion.noop && any_on(Side::Earlier, cx, host, test))
+    }
+
+    /// Whether a resource gives a key that can log in despite the threat.
+    fn opens(&self, threat: Threat, other: &Ready) -> bool {
+        will_give_key(other, self.cx.known, self.host) && !self.is_in_vain(threat, other)
+    }
+
+    /// Whether a resource writes keys for an account that cannot use any.
+    fn is_in_vain(&self, threat: Threat, other: &Ready) -> bool {
+        let is_own = || {
+            let paths = self.key_paths(self.name(), &self.seen.wanted);
+            let writes = other.writes(self.cx.known, self.host);
+            writes.files().any(|file| paths.contains(&self.real(file)))
+        };
+        let is_closed = |user: &User| {
+            let is_missing = |shell: &str| !self.is_there(shell) && !self.is_coming(shell);
+            let old = password_of(&other.common.name, &self.seen.found);
+            user.has_no_shell()
+                || user.shell.as_deref().is_some_and(is_missing)
+                || (user.wanted_field(&old).starts_with('!') && lacks_pam(self.host))
+        };
+        other.own().is_some_and(is_closed)
+            || (matches!(threat, Threat::MissingShell | Threat::Lock) && is_own())
+    }
+
+    /// Whether a resource gives another account a password that a server accepts.
+    fn gives_password(&self, other: &Ready, servers: &Servers) -> bool {
+        let name = &*other.common.name;
+        other.own().is_some_and(|user: &User| {
+            let mut tables = self.seen.wanted.clone();
+            user.password.is_some()
+                && user.ensure == Ensure::Present
+                && !user.has_no_shell()
+                && name != self.name()
+                && (user.change(name, &mut tables, self.cx.known, self.host)).is_ok()
+                && servers.admit(Account {
+                    name,
+                    tables: &tables,
+                    has_key: false,
+                })
+        })
+    }
+
+    fn is_there(&self, shell: &str) -> bool {
+        leads_somewhere(shell, self.host).unwrap_or(true)
+    }
+
+    /// Whether a resource is going to write a shell, or is the package of its name. A manifest that
+    /// cannot be read yet may have such a resource.
+    fn is_coming(&self, shell: &str) -> bool {
+        let real = self.real(shell);
+        let brings = |(path, extent): (&str, Extent)| {
+            let path = self.real(path);
+            // A file above the shell is a link to its directory.
+            let is_above = with_parents(&real).any(|above| above == path) || path == "/";
+            is_above && !matches!(extent, Extent::Directory | Extent::Subdirectory)
+        };
+        let is_package = |other: &Ready| {
+            other.kind.name == "package" && *other.common.name == *path::name(shell)
+        };
+        self.cx.known.run.manifests.borrow().has_gaps()
+            || self.is_pending(&|other| {
+                &*other.common.ensure != "absent"
+                    && (is_package(other)
+                        || other.writes(self.cx.known, self.host).iter().any(brings))
+            })
+    }
+
+    fn has_key(&self, name: &str, tables: &Tables, emptied: &[String]) -> bool {
+        let paths = self.key_paths(name, tables);
+        (paths.iter()).any(|path| !emptied.contains(path) && opens_shell(path, self.host))
+    }
+
+    /// The files with the keys of an account. Symlinks are resolved, since accounts can share a file.
+    fn key_paths(&self, name: &str, tables: &Tables) -> Vec<String> {
+        let paths = Login::of(name, tables).searched_paths(self.cx.known, self.host);
+        let mut paths = paths.unwrap_or_default();
+        for path in &mut paths {
+            *path = self.real(path);
+        }
+        paths
+    }
+
+    fn real(&self, path: &str) -> String {
+        real_path::of(path, self.host).unwrap_or_else(|_| path::clean(path))
+    }
+}
+
+fn shell_of<'a>(name: &str, tables: &'a Tables) -> &'a str {
+    let entry = tables.entry(File::Passwd, name);
+    entry.unwrap_or_default().text(SHELL)
+}
+
+/// Whether a file has a key without a forced command. That of root on a cloud image only prints
+/// the name of another account.
+fn opens_shell(path: &str, host: &dyn Host) -> bool {
+    let content = text_file::read(path, host).unwrap_or_default();
+    let is_free = |key: Key<'_>| key.is_intact() && !key.has_command();
+    lines::split(&content).any(|line| Key::parse(&lines::text(line)).is_some_and(is_free))
+}

@@ -1,0 +1,187 @@
+//! Which accounts the machine's ssh servers let in, judged by their files.
+//!
+//! Errors are ignored: a server whose settings cannot be read is taken to have its defaults.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::password::{SHADOWED, password_of};
+use crate::host::Host;
+use crate::resource::Known;
+use crate::resource::sshd::Config;
+use crate::resource::system::accounts::{File, Tables};
+use crate::resource::system::command::locate;
+use crate::resource::system::optional::is_visible;
+use crate::resource::system::text_file;
+use crate::resource::system::uci::{Selector, UciFile};
+use crate::text::passwd::{GID, ID, NAME};
+use crate::text::{glob, lines};
+
+/// The ssh servers that are installed.
+pub(super) struct Servers {
+    openssh: Option<Config>,
+    /// One for each instance.
+    dropbear: Vec<Dropbear>,
+}
+
+/// An account that tries to log in.
+#[derive(Clone, Copy)]
+pub(super) struct Account<'a> {
+    pub(super) name: &'a str,
+    pub(super) tables: &'a Tables,
+    pub(super) has_key: bool,
+}
+
+/// The logins that an instance of Dropbear allows.
+struct Dropbear {
+    root: bool,
+    passwords: bool,
+    root_password: bool,
+}
+
+impl Servers {
+    pub(super) fn read(known: &Known, host: &dyn Host) -> Self {
+        let openssh = locate("sshd", host).map(|_| Config::read(host).unwrap_or_default());
+        // Without its directory of host keys, the program is not in use as a server.
+        let has_dropbear = locate("dropbear", host).is_some()
+            && is_visible("/etc/dropbear", host).unwrap_or(false);
+        let dropbear = has_dropbear.then(|| Dropbear::instances(known, host));
+        Self {
+            openssh,
+            dropbear: dropbear.unwrap_or_default(),
+        }
+    }
+
+    /// Whether sshd accepts keys that are in no file of an account.
+    pub(super) fn has_other_keys(&self) -> bool {
+        let is_set = |value: &str| value != "none";
+        self.openssh.as_ref().is_some_and(|config| {
+            config.may_be(("authorizedkeyscommand", "none"), &is_set)
+                || config.may_be(("trustedusercakeys", "none"), &is_set)
+        })
+    }
+
+    /// Whether a server lets an account in, with its key or its password.
+    pub(super) fn admit(&self, account: Account<'_>) -> bool {
+        let (password, is_root) = (account.password(), account.is_root());
+        let by_dropbear = |server: &Dropbear| {
+            // OpenWrt's Dropbear also accepts an empty password.
+            let has_password = password.is_empty() || is_usable(&password);
+            let takes_password = server.passwords && (server.root_password || !is_root);
+            (server.root || !is_root) && (account.has_key || (has_password && takes_password))
+        };
+        let by_openssh = |config: &Config| openssh_admits(account, config);
+        self.openssh.iter().any(by_openssh) || self.dropbear.iter().any(by_dropbear)
+    }
+}
+
+/// Whether sshd has a configuration without PAM, and so refuses even the key of a locked account.
+pub(super) fn lacks_pam(host: &dyn Host) -> bool {
+    locate("sshd", host).is_some() && Config::read(host).is_some_and(|config| !has_pam(&config))
+}
+
+fn has_pam(config: &Config) -> bool {
+    config.may_be(("usepam", "no"), &|value| value == "yes")
+}
+
+fn openssh_admits(account: Account<'_>, config: &Config) -> bool {
+    let is_on = |setting| config.may_be(setting, &|value| value == "yes");
+    let permits = |test: &dyn Fn(&str) -> bool| {
+        !account.is_root() || config.may_be(("permitrootlogin", "prohibit-password"), test)
+    };
+    let password = account.password();
+    let by_key = account.has_key
+        && is_on(("pubkeyauthentication", "yes"))
+        && permits(&|value| !matches!(value, "no" | "forced-commands-only"));
+    let has_password =
+        is_usable(&password) || (password.is_empty() && is_on(("permitemptypasswords", "no")));
+    // PAM asks for the password in a keyboard-interactive login too.
+    let asks = is_on(("passwordauthentication", "yes"))
+        || (has_pam(config) && is_on(("kbdinteractiveauthentication", "yes")));
+    let needs_key = |methods: &String| methods.contains("publickey");
+    let mut methods = config.values("authenticationmethods").peekable();
+    let is_enough = methods.peek().is_none() || !methods.all(needs_key);
+    let by_password = has_password && asks && is_enough && permits(&|value| value == "yes");
+    (by_key || by_password)
+        && (has_pam(config) || !password.starts_with('!'))
+        && account.is_allowed(config)
+}
+
+/// Whether some password matches the field.
+fn is_usable(password: &str) -> bool {
+    !password.is_empty() && password != SHADOWED && !password.starts_with(['!', '*'])
+}
+
+impl Account<'_> {
+    fn password(self) -> String {
+        password_of(self.name, self.tables)
+    }
+
+    fn number(self, field: usize) -> Option<u32> {
+        self.tables.entry(File::Passwd, self.name)?.number(field)
+    }
+
+    fn is_root(self) -> bool {
+        self.number(ID) == Some(0)
+    }
+
+    /// Whether the account passes `AllowUsers` and the like, from at least some addresses.
+    fn is_allowed(self, config: &Config) -> bool {
+        let primary = (self.number(GID)).and_then(|gid| self.tables.by_id(File::Group, gid));
+        let mut groups = self.tables.groups_of(self.name);
+        groups.extend(primary);
+        let is_user = |pattern: &str| glob::matches(pattern, self.name);
+        let is_group =
+            |pattern: &str| (groups.iter()).any(|group| glob::matches(pattern, group.text(NAME)));
+        let passes = |allow, deny, matches: &dyn Fn(&str) -> bool| {
+            let mut allowed = config.values(allow).peekable();
+            let is_named = |pattern: &String| pattern.split('@').next().is_some_and(matches);
+            (allowed.peek().is_none() || allowed.any(is_named))
+                && !config.values(deny).any(|pattern| matches(pattern))
+        };
+        passes("allowusers", "denyusers", &is_user)
+            && passes("allowgroups", "denygroups", &is_group)
+    }
+}
+
+impl Dropbear {
+    fn instances(known: &Known, host: &dyn Host) -> Vec<Self> {
+        let mut all = Vec::new();
+        if let Ok(UciFile { config, .. }) = UciFile::read("dropbear", known, host) {
+            let sections = (0..).map_while(|at| config.find(Selector::Numbered("dropbear", at)));
+            for section in sections {
+                let is_on = |option| {
+                    let value = config.value(section, option);
+                    !matches!(value, Some("0" | "off" | "no" | "false" | "disabled"))
+                };
+                all.push(Self {
+                    root: is_on("RootLogin"),
+                    passwords: is_on("PasswordAuth"),
+                    root_password: is_on("RootPasswordAuth"),
+                });
+            }
+        }
+        if all.is_empty() {
+            all.push(Self::of_arguments(host));
+        }
+        all
+    }
+
+    /// Reads the flags in the variables of the init script.
+    fn of_arguments(host: &dyn Host) -> Self {
+        let mut flags = String::new();
+        for path in ["/etc/default/dropbear", "/etc/conf.d/dropbear"] {
+            let file = text_file::read(path, host).unwrap_or_default();
+            for line in lines::split(&file).map(lines::text) {
+                let words = line.split([' ', '\t', '=', '"', '\'']);
+                let code = words.take_while(|word| !word.starts_with('#'));
+                flags.extend(code.filter(|word| word.starts_with('-')));
+            }
+        }
+        Self {
+            root: !flags.contains('w'),
+            passwords: !flags.contains('s'),
+            root_password: !flags.contains('g'),
+        }
+    }
+}
