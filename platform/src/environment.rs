@@ -117,6 +117,7 @@ variables! {
     LANG: "the locale; unless it names UTF-8, a terminal gets only ASCII",
     NO_COLOR: "any value: no colours",
     CCM_NOTICE_AFTER: "the time after which a log says that a resource is still running, such as `1m`, instead of `10s`",
+    CCM_HUNG_AFTER: "the time after which the agent ends a command without `timeout` if a newer revision waits, instead of `1h`",
     CCM_SYSLOG: "any value: the agent logs to `/dev/log`, and to standard error only if that fails",
     HOST_PROC: "where facts are read instead of the usual path, for example in a container",
     HOST_SYS: "where facts are read instead of the usual path, for example in a container",
@@ -133,7 +134,7 @@ variables! {
     NOTIFY_SOCKET: "set by systemd, so that the agent reports its state and answers the watchdog",
     WATCHDOG_PID: "set by systemd, so that the agent reports its state and answers the watchdog",
     WATCHDOG_USEC: "set by systemd, so that the agent reports its state and answers the watchdog",
-    SOURCE_DATE_EPOCH: "seconds since 1970: the date of a reproducible image with `--root`, and of the manual pages that ccm prints",
+    SOURCE_DATE_EPOCH: "seconds since 1970: the date of a reproducible image with `--root` and of the manual pages that ccm prints, and the default version of `ccm bundle create`",
 }
 
 /// Returns an XDG base directory: the value of `variable`, or else `in_home` below the home

@@ -130,6 +130,8 @@ pub struct Linux {
     command_limit: Option<Duration>,
     /// How long a command may continue after this process was asked to stop.
     last_step: Duration,
+    /// When a command without a time limit must make way for other work.
+    patience: Option<process::Patience>,
     /// Where lines of streamed commands go.
     lines: Option<LineSink>,
     /// Bytes read from files and pipes pass through here, so that a converged run allocates nothing
@@ -171,6 +173,7 @@ impl Linux {
             is_unattended: false,
             command_limit: None,
             last_step: Duration::ZERO,
+            patience: None,
             lines: None,
             scratch: Scratch::default(),
             journal: None,
@@ -204,6 +207,15 @@ impl Linux {
         self.last_step = last_step;
         self.is_unattended = true;
         self
+    }
+
+    /// Ends a command without a time limit once it has run for `time`, and `revision_waits` returns
+    /// true. A command that must not be interrupted, such as a package manager, is never ended.
+    pub fn make_way_after(&mut self, time: Duration, revision_waits: Box<dyn Fn() -> bool>) {
+        self.patience = Some(process::Patience {
+            time,
+            revision_waits,
+        });
     }
 
     /// Sets the default time limit of commands.

@@ -16,6 +16,7 @@ use ccm_core::{Error, Result};
 use crate::bundle::{LeftOut, SecretKey, members, named_members};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
+use crate::source::encrypted::is_identity;
 use crate::unpack::{Limits, PrivateFolder};
 use crate::{Linux, read_up_to, source};
 
@@ -62,8 +63,8 @@ const IN_MEMORY: u64 = 1 << 20;
 const COPIED: u64 = 16 << 20;
 /// A file system in RAM rounds the size of a file up to this.
 const PAGE: u64 = 4096;
-/// A secret key has 212 bytes of base64, and a line of comment.
-const KEY_SIZES: std::ops::Range<u64> = 212..512;
+/// The sizes of a file of secret keys: from the 74 letters of one key of age, to an RSA key of ssh.
+const KEY_SIZES: std::ops::Range<u64> = 74..4096;
 
 impl Site {
     /// Creates a site from the files in `folder` that a bundle would include, except those in
@@ -166,15 +167,18 @@ impl Site {
         files.map(|file| &*file.name)
     }
 
-    /// The local paths of the files that are secret keys for signing bundles.
+    /// The local paths of the files that are ccm's own secret keys, each with what the key does.
     #[doc(hidden)]
-    pub fn signing_keys(&self) -> impl Iterator<Item = &str> {
+    pub fn secret_keys(&self) -> impl Iterator<Item = (&str, &'static str)> {
         self.entries
             .iter()
             .filter_map(|entry| match &entry.content {
                 Content::File(path) if KEY_SIZES.contains(&entry.size) => {
-                    SecretKey::parse(&std::fs::read_to_string(path).ok()?).ok()?;
-                    Some(&**path)
+                    let text = std::fs::read_to_string(path).ok()?;
+                    if SecretKey::parse(&text).is_ok() {
+                        return Some((&**path, "signs bundles"));
+                    }
+                    is_identity(path, &text).then_some((&**path, "decrypts secrets"))
                 }
                 Content::File(_) | Content::Folder | Content::Bytes(_) => None,
             })

@@ -7,8 +7,10 @@ use super::support::Folder;
 use super::waiting::{poll, wait_until};
 use super::web::server::{self, serve};
 
+/// Calls ccm at the time 0, so that the versions of bundles count from 1.
 fn ccm(folder: &Folder, arguments: &[&str]) -> Ended {
-    ended(user(folder, arguments).output().unwrap())
+    let mut command = user(folder, arguments);
+    ended(command.env("SOURCE_DATE_EPOCH", "0").output().unwrap())
 }
 
 #[track_caller]

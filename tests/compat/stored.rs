@@ -8,7 +8,7 @@ fn bundles_and_keys_are_read() {
         "
         public=../etc/choria/ccm/keys/site.pub
         ccm bundle verify www/site.2.ccm --key $public
-        ccm bundle create site -o www/site.2.ccm --key test-only.key
+        SOURCE_DATE_EPOCH=0 ccm bundle create site -o www/site.2.ccm --key test-only.key
         ccm bundle verify www/site.2.ccm --key $public | grep -Ei 'version:? +3'
         ",
     );
@@ -169,6 +169,7 @@ fn the_agent_starts_from_its_cache_without_servers() {
     on_machine(
         "
         rm version word
+        echo 'unsigned_data: allow' >>/etc/choria/ccm/policy.yaml
         ccm agent &
         soon grep -s cached word
         grep 2 version

@@ -124,10 +124,12 @@ const IN_CASES: &[(&str, &str)] = &[
     ("lists-ahead", "package/lists-dated-after-the-clock"),
     ("new-protocol", "openwrt/new-protocol-needs-a-restart"),
     ("old-hostname", "manifest/allowed-warnings"),
+    ("packed-secret", "bundles/secrets-that-a-bundle-would-carry"),
     ("program-output", "root/warnings-of-a-command"),
     ("skipped-fact", "manifest/allowed-warnings"),
     ("skipped-role", "reboots/skipped-role-does-not-run-again"),
     ("unsent-file", "bundles/glob-packs-its-matches"),
+    ("unsigned-data", "bundles/keeps-bundle-that-allows-its-data"),
     ("version-in-ram", "bundles/version-in-ram"),
 ];
 

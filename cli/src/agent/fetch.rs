@@ -119,12 +119,13 @@ fn fetch_manifest(order: &Order, config: &Config, host: &Linux) -> Result<Report
         let mut is_final = false;
         // Do not replace a working version by one that cannot work.
         let kept = content.and_then(|loaded| {
-            let mut checked = check_seal(&loaded, stored.as_ref(), &guard);
+            let check = |guard: &Guard| check_seal(&loaded, &order.source, stored.as_ref(), guard);
+            let mut checked = check(&guard);
             // After a reload, a confirmed revision may rename the machine again, without a trial.
             // The revision that corrects this is for the name that the address was made from.
             if checked.is_err() && config.confirm_within.is_some() {
                 let old = Guard::new(None, false)?.on_node(Some(order.settings.host_name.clone()));
-                checked = check_seal(&loaded, stored.as_ref(), &old).or(checked);
+                checked = check(&old).or(checked);
             }
             checked?;
             Document::read(&Source::new(&*loaded.name, &*loaded.text), Unknown::Warn)
@@ -148,20 +149,13 @@ fn fetch_manifest(order: &Order, config: &Config, host: &Linux) -> Result<Report
 
 /// Refuses a bundle that this machine must not apply, and an unsigned manifest in the place of a
 /// signed one.
-fn check_seal(loaded: &Loaded, stored: Option<&Kept>, guard: &Guard) -> Result<()> {
+fn check_seal(loaded: &Loaded, source: &str, stored: Option<&Kept>, guard: &Guard) -> Result<()> {
     match &loaded.seal {
         Some(seal) => {
             guard.check_machine(seal)?;
             guard.check_version(&seal.name, seal.version)
         }
-        None if stored.is_some_and(|kept| kept.seal.is_some()) && !guard.allows_unsigned() => {
-            Err(Error::invalid(format!(
-                "{} is refused: it is not signed, but the previous version was; to accept it, \
-                 set `require_signature: false` in policy.yaml",
-                loaded.name
-            )))
-        }
-        None => Ok(()),
+        None => guard.check_unsigned(source, stored.is_some_and(|kept| kept.seal.is_some())),
     }
 }
 

@@ -12,6 +12,7 @@
 mod control;
 mod fetch;
 mod metrics;
+mod news;
 mod observer;
 mod order;
 mod reboot;
@@ -169,12 +170,10 @@ fn prepare(settings: &Settings, console: &Console) -> Result<(Config, Vec<String
     if let Some(bucket) = &config.report {
         Recipient::in_bucket(bucket, None).map_err(|error| error.doing("report"))?;
     }
-    // If the data source is refused, each fetch and run fails with that error, so that the status
-    // shows it.
-    let url = config.external_data_url.as_deref().unwrap_or_default();
-    let guard = Guard::new(None, false).inspect(|guard| guard.warn_of_policy(console));
-    if let Ok(Some(warning)) = guard.and_then(|guard| guard.check_data(url)) {
-        console.diagnose(Level::Warn, &problem_line(&warning), &[]);
+    // If the policy is invalid, each fetch and run fails with that error, so that the status shows
+    // it.
+    if let Ok(guard) = Guard::new(None, false) {
+        guard.warn_of_policy(console);
     }
     let mut sources: Vec<String> = Vec::new();
     for source in evaluate(&config, &|| inputs::gathered(console))? {

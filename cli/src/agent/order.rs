@@ -123,6 +123,10 @@ pub(super) struct Order {
     pub(super) facts: Option<String>,
     /// Whether `facts` serve only while a file of facts is broken.
     pub(super) has_old_facts: bool,
+    /// The sources of all manifests of the agent.
+    pub(super) manifests: Vec<String>,
+    /// Whether a new revision of another manifest waits for this job to end.
+    pub(super) revision_waits: bool,
 }
 
 impl Order {
@@ -135,6 +139,9 @@ impl Order {
         map.insert("config_name", &*self.settings.name);
         map.insert("host_name", &*self.settings.host_name);
         map.insert("has_old_facts", self.has_old_facts);
+        map.insert("revision_waits", self.revision_waits);
+        let manifests = self.manifests.iter().map(|source| Value::from(&**source));
+        map.insert("manifests", Value::list(manifests.collect_small()));
         map.insert("unready", Value::list(self.unready.clone()));
         if let Some(context) = &self.settings.context {
             map.insert("context", &**context);
@@ -159,6 +166,8 @@ impl Order {
         let (job, _) = job
             .ok_or_else(|| Error::invalid("this command is only for internal use by the agent"))?;
         let unready = map.get("unready").and_then(Value::as_list);
+        let manifests = map.get("manifests").and_then(Value::as_list);
+        let manifests = manifests.into_iter().flatten().filter_map(Value::as_text);
         Ok(Self {
             job: *job,
             source: member("source").unwrap_or_default(),
@@ -173,6 +182,8 @@ impl Order {
             unready: unready.unwrap_or_default().to_vec(),
             seen: Seen::read(&map),
             has_old_facts: map.get("has_old_facts") == Some(&Value::Bool(true)),
+            manifests: manifests.map(str::to_owned).collect_small(),
+            revision_waits: map.get("revision_waits") == Some(&Value::Bool(true)),
             facts,
         })
     }
@@ -217,6 +228,8 @@ mod tests {
             unready: vec!["service#web".into()],
             seen: Some(Seen::default()),
             has_old_facts: true,
+            manifests: vec!["/etc/site.yaml".into()],
+            revision_waits: true,
             facts: Some("{\"a\":1}".into()),
         };
         let read = Order::decode(&order.encode().unwrap()).unwrap();
@@ -230,6 +243,10 @@ mod tests {
             (order.settings.context, order.settings.level)
         );
         assert_eq!(read.seen, order.seen);
+        assert_eq!(
+            (read.manifests, read.revision_waits),
+            (order.manifests, true)
+        );
         assert_eq!(read.settings.host_name, order.settings.host_name);
         assert_eq!(read.settings.state, order.settings.state);
         assert_eq!((read.unready, read.facts), (order.unready, order.facts));

@@ -13,9 +13,10 @@ use ccm_core::{Error, Result};
 use ccm_platform::cache::{Cache, Kept};
 use ccm_platform::facts::transfer;
 use ccm_platform::supervisor::restart;
-use ccm_platform::{Linux, source, supervisor};
+use ccm_platform::{Linux, environment, source, supervisor};
 
 use super::metrics::Metrics;
+use super::news::{HUNG_AFTER, News};
 use super::observer::Recorder;
 use super::order::{Job, Order};
 use super::report::{Counts, Report};
@@ -179,6 +180,13 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         has_renamed: Cell::new(false),
     };
     let mut report = if changes {
+        let news = News::since_now(order, config);
+        worker.setup.make_way_after(
+            console
+                .time_in(environment::CCM_HUNG_AFTER)
+                .unwrap_or(HUNG_AFTER),
+            Box::new(move || news.revision_waits()),
+        );
         worker.run_across_restart()?
     } else {
         worker.run_newest()?
@@ -294,7 +302,7 @@ impl Worker<'_> {
         self.setup
             .choose(data(self.config), RollbackOptions::default());
         let mut accept = || {
-            let loader = Loader::new(Guard::new(None, false)?);
+            let loader = Loader::new(guard(self.config)?);
             let loaded = loader.load_kept(self.setup.host(), self.console, new, source)?;
             self.setup.accept(&loaded, &loader)
         };
@@ -318,7 +326,7 @@ impl Worker<'_> {
                 version.rollback
             },
         );
-        let loader = Loader::new(Guard::new(None, false)?.after_undo(version.undone_bundle));
+        let loader = Loader::new(guard(self.config)?.after_undo(version.undone_bundle));
         let loaded = match &version.kept {
             Some(kept) => {
                 // A clone of a machine has its cache too. But an agent that was running when the
@@ -406,6 +414,12 @@ fn facts(order: &Order, metrics: &mut Metrics, console: &Console) -> Result<(Map
     }
     let text = transfer::encode(&facts.clone().into())?;
     Ok((facts, Some(text)))
+}
+
+/// Creates the guard for a run with the external data of `config`.
+pub(super) fn guard(config: &Config) -> Result<Guard> {
+    let url = config.external_data_url.as_deref();
+    Ok(Guard::new(None, false)?.with_data(url.into_iter()))
 }
 
 /// Returns where to read the external data. Remote data is read from the cache.

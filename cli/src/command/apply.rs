@@ -179,7 +179,8 @@ impl Request {
             }
         }
         let hiera = inputs::data_sources(self.hiera);
-        let admitted: Result<Vec<_>> = hiera.iter().map(|it| guard.check_data(it)).collect_small();
+        let admitted = hiera.iter().try_for_each(|source| guard.check_data(source));
+        let guard = guard.with_data(hiera.iter().map(String::as_str));
         let noop = self.options.noop;
         let options = Options {
             hiera: hiera.into_iter().map(Data::Required).collect_small(),
@@ -188,10 +189,7 @@ impl Request {
         let mut setup = Setup::new(options, console)?;
         let loader = Loader::new(guard).choosing(self.chosen);
         let mut revision = None;
-        let result = admitted.and_then(|warnings| {
-            for warning in warnings.iter().flatten() {
-                problem::warn(console, warning);
-            }
+        let result = admitted.and_then(|()| {
             if !self.render {
                 setup.catch_up()?;
             }

@@ -17,7 +17,7 @@ use crate::exit;
 use crate::flag::whole_number;
 use crate::run::load::top_of;
 use crate::run::sample::{MachineInputs, Sample};
-use crate::run::site::{Collection, DATA_FILES};
+use crate::run::site::Collection;
 use crate::run::unknown_keys;
 
 /// Creates and verifies signed bundles, which `ccm apply` accepts like a manifest.
@@ -49,7 +49,7 @@ struct Create {
     /// the name that its versions are counted by (default: the name of the output up to the first dot)
     #[argh(option, arg_name = "NAME")]
     name: Option<String>,
-    /// its version (default: one more than the bundle that it replaces, or 1)
+    /// its version (default: the time in seconds, and more than the bundle that it replaces)
     #[argh(option, from_str_fn(whole_number), arg_name = "N")]
     counter: Option<u64>,
     /// the host name of the only machine that may apply it (default: all may)
@@ -121,7 +121,8 @@ impl Create {
     }
 }
 
-/// Collects the files of a bundle, and refuses a site that would fail on every machine.
+/// Collects the files of a bundle, and refuses a site that would fail on every machine or leak a
+/// secret.
 fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Contents> {
     let file = source::manifest_of(new.folder)?;
     let folder = path::parent(&file);
@@ -135,20 +136,6 @@ fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Cont
     let top = top_of(&manifest, &folder, host, console)?;
     let unsent = collection.add_files(&manifest, &new.left_out(), host)?;
     unsent.require_usable(&|file| collection.has(file))?;
-    let mut warnings = collection.add_secrets(&top, host)?;
-    // ccm 0.4.0 has packed the clear secrets of a self-contained folder, which must keep working.
-    let is_plain = !collection.origin.is_alone && collection.site.levels_above() == 0;
-    if let Some(clear) = warnings.pop_if(|_| !is_plain) {
-        return Err(clear);
-    }
-    for name in DATA_FILES {
-        if collection.site.has(name) && bundle::looks_private(host, &folder, name) {
-            warnings.push(Error::invalid(format!(
-                "{folder}/{name} is private or ignored by git, but whoever gets the bundle can read \
-                 it: list it in .ccmignore"
-            )));
-        }
-    }
     // The secrets stay encrypted: creating a bundle must not ask for a passphrase.
     let given = new
         .machine
@@ -156,11 +143,11 @@ fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Cont
         .map(MachineInputs::node)
         .unwrap_or_default();
     let check = Sample::new(host, console)?.check(&manifest, &folder, given);
-    warnings.extend(collection.lacking(&check, &unsent, host)?);
-    for warning in unsent.warnings.iter().chain(&warnings) {
+    let lacking = collection.lacking(&check, &unsent, host)?;
+    for warning in unsent.warnings.iter().chain(&lacking) {
         problem::warn(console, warning);
     }
-    collection.into_contents(&top)
+    collection.into_contents(&top, host, console)
 }
 
 impl Verify {

@@ -135,21 +135,26 @@ pub(super) fn follow(console: Console, host: &Linux) {
 /// Returns the delay before a task is reported as still running: `CCM_NOTICE_AFTER`, or else
 /// [`QUIET`].
 pub(crate) fn quiet(console: &Console) -> Duration {
-    let variable = environment::CCM_NOTICE_AFTER;
-    let Some(text) = variable.value() else {
-        return QUIET;
-    };
-    let nanos = duration::parse(&text)
-        .ok()
-        .and_then(|it| it.try_into().ok());
-    nanos.map(Duration::from_nanos).unwrap_or_else(|| {
-        let warning = format!(
-            "{} is ignored: {text:?} is not a time such as 30s",
-            variable.name
-        );
-        console.diagnose(Level::Warn, &warning, &[]);
-        QUIET
-    })
+    console
+        .time_in(environment::CCM_NOTICE_AFTER)
+        .unwrap_or(QUIET)
+}
+
+impl Console {
+    /// The time in an environment variable. Warns if its value is not a time.
+    pub(crate) fn time_in(&self, variable: environment::Variable) -> Option<Duration> {
+        let text = variable.value()?;
+        let nanos = duration::parse(&text).ok();
+        let time = nanos.and_then(|nanos| nanos.try_into().ok());
+        if time.is_none() {
+            let warning = format!(
+                "{} is ignored: {text:?} is not a time such as 30s",
+                variable.name
+            );
+            self.diagnose(Level::Warn, &warning, &[]);
+        }
+        time.map(Duration::from_nanos)
+    }
 }
 
 fn show(console: &Console, quiet: Duration, progress: Option<Progress>) {

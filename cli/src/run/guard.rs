@@ -6,18 +6,22 @@
 //!
 //! A bundle can also name the only machine that may apply it. Otherwise whoever controls the server
 //! could give a machine the manifest of another one.
+//!
+//! A server must not get around the signature either. So an address that has delivered a bundle
+//! must stay signed, and a bundle takes no data from a server unless somebody has allowed that.
 
 use std::cell::{Cell, RefCell};
 
 use ccm_core::error::{Allowed, Cause, Kind, Lint};
+use ccm_core::manifest::allowed_by;
 use ccm_core::span::Source;
-use ccm_core::text::address::is_remote;
+use ccm_core::text::address::{file_name, is_remote};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result};
 use ccm_platform::bundle::{Seal, Trust};
-use ccm_platform::cache::Kept;
+use ccm_platform::cache::{Kept, short_name};
 use ccm_platform::{Linux, root, state, trusted};
 
 use super::environment;
@@ -38,9 +42,19 @@ pub(crate) struct Guard {
     is_for_check: bool,
     /// The version of a bundle whose run was undone: see [`Guard::after_undo`].
     undone: Cell<Option<u64>>,
-    /// Bundles that were loaded but not run yet: the identity of their manifest, their name and
-    /// version.
-    loaded: RefCell<Vec<(String, String, u64)>>,
+    /// The manifests that were loaded but not run yet, and whose run changes a record.
+    loaded: RefCell<Vec<Admitted>>,
+    /// The address of the run's external data, if a bundle must allow that data.
+    server_data: RefCell<Option<String>>,
+}
+
+/// A manifest that was accepted.
+struct Admitted {
+    identity: String,
+    /// Where the manifest came from.
+    source: String,
+    /// The name and the version of a signed bundle.
+    bundle: Option<(String, u64)>,
 }
 
 /// The keys of `policy.yaml`; `None` for one that is not set.
@@ -91,6 +105,22 @@ impl Guard {
         Self { node, ..self }
     }
 
+    /// Sets the sources of the run's external data.
+    pub(crate) fn with_data<'a>(self, mut sources: impl Iterator<Item = &'a str>) -> Self {
+        let is_allowed = self.policy.refuse_unsigned_data == Some(false);
+        let remote = sources.find(|source| is_remote(source) && !is_allowed);
+        self.server_data.replace(remote.map(str::to_owned));
+        self
+    }
+
+    /// Makes this a guard for a check that still follows the policy for data.
+    pub(crate) fn only_for_data(self) -> Self {
+        Self {
+            server_data: self.server_data,
+            ..Self::for_check(None)
+        }
+    }
+
     /// Accepts the agent's stored copy of the bundle that was in use before `version` was tried and
     /// undone. Only the first bundle that is loaded may be older than `version`, and the recorded
     /// version is not lowered.
@@ -126,19 +156,36 @@ impl Guard {
     }
 
     /// Rejects remote data if the policy forbids it, since data is never signed but can control
-    /// what a signed manifest does. Returns a warning if signatures are required and the policy
-    /// does not set `unsigned_data`.
-    pub(crate) fn check_data(&self, source: &str) -> Result<Option<Error>> {
-        let name = hide_credentials(source);
-        match self.policy.refuse_unsigned_data {
-            _ if !is_remote(source) => Ok(None),
-            Some(true) => Err(Error::invalid(format!(
-                "{name} is refused: policy.yaml says `unsigned_data: refuse`; put the data into the bundle, or into a local file"
-            ))),
-            None if self.trust.required => Ok(Some(Error::invalid(format!(
-                "{name} is not signed, and overrides the data of signed bundles: set `unsigned_data` to `refuse` or `allow` in policy.yaml"
-            )))),
-            Some(false) | None => Ok(None),
+    /// what a signed manifest does.
+    pub(crate) fn check_data(&self, source: &str) -> Result<()> {
+        if is_remote(source) && self.policy.refuse_unsigned_data == Some(true) {
+            return Err(Error::invalid(format!(
+                "{} is refused: policy.yaml says `unsigned_data: refuse`; put the data into the bundle, or into a local file",
+                hide_credentials(source)
+            )));
+        }
+        Ok(())
+    }
+
+    /// Lets all bundles of the run take data from a server, if its `top` manifest allows that.
+    pub(crate) fn follow_top(&self, top: &Source) {
+        let mut data = self.server_data.borrow_mut();
+        data.take_if(|_| allowed_by(top).has(Lint::UnsignedData));
+    }
+
+    /// Refuses data from a server for the `manifest` of a signed bundle, unless it is allowed.
+    pub(crate) fn check_data_of_bundle(&self, manifest: &Source) -> Result<()> {
+        match &*self.server_data.borrow() {
+            Some(data) if !allowed_by(manifest).has(Lint::UnsignedData) => {
+                let text = format!(
+                    "{} is not signed, and would override the data of a signed bundle: put the data \
+                     into the bundle. To accept it, write `allow_warnings: [unsigned-data]` in the \
+                     section `ccm` of the bundle's manifest, or `unsigned_data: allow` in policy.yaml",
+                    hide_credentials(data)
+                );
+                Err(Error::invalid(text).named(Lint::UnsignedData))
+            }
+            Some(_) | None => Ok(()),
         }
     }
 
@@ -165,9 +212,37 @@ impl Guard {
             return self.check_version(name, undone);
         }
         self.check_version(name, version)?;
-        let bundle = (identity.to_owned(), name.to_owned(), version);
-        self.loaded.borrow_mut().push(bundle);
+        self.loaded.borrow_mut().push(Admitted {
+            identity: identity.to_owned(),
+            source: identity.to_owned(),
+            bundle: Some((name.to_owned(), version)),
+        });
         Ok(())
+    }
+
+    /// Refuses an unsigned manifest from an address that has delivered a signed bundle.
+    /// `has_signed_copy` means that the agent's cache has such a bundle.
+    pub(crate) fn check_unsigned(&self, source: &str, has_signed_copy: bool) -> Result<()> {
+        if self.is_for_check || self.allows_unsigned() || !(has_signed_copy || was_signed(source)) {
+            return Ok(());
+        }
+        Err(Error::invalid(format!(
+            "{} is refused: it is not signed, but the previous version was; to accept it, set \
+             `require_signature: false` in policy.yaml",
+            hide_credentials(source)
+        )))
+    }
+
+    /// Notes an unsigned manifest. If the policy lets it replace a bundle, its address needs no
+    /// signature after its run.
+    pub(crate) fn admit_unsigned(&self, identity: &str, source: &str) {
+        if self.allows_unsigned() && was_signed(source) {
+            self.loaded.borrow_mut().push(Admitted {
+                identity: identity.to_owned(),
+                source: source.to_owned(),
+                bundle: None,
+            });
+        }
     }
 
     /// Rejects a bundle if a later version has already been applied.
@@ -186,8 +261,8 @@ impl Guard {
         }
     }
 
-    /// Records the version of a bundle. Call it under the run lock and before the bundle changes
-    /// anything, so that an older bundle is refused even if the run is killed.
+    /// Records the version and the address of a bundle. Call it under the run lock and before the
+    /// bundle changes anything, so that an older bundle is refused even if the run is killed.
     ///
     /// If the version cannot be recorded, the bundle is refused: otherwise an attacker who can fill
     /// the disk could replay an older bundle. A machine that cannot store anything is an exception.
@@ -199,14 +274,19 @@ impl Guard {
         console: &Console,
     ) -> Result<()> {
         let mut loaded = self.loaded.borrow_mut();
-        let Some(at) = loaded.iter().position(|(known, ..)| known == identity) else {
+        let Some(at) = loaded.iter().position(|known| known.identity == identity) else {
             return Ok(());
         };
-        let (_, name, version) = loaded.swap_remove(at);
+        let Admitted { source, bundle, .. } = loaded.swap_remove(at);
+        let Some((name, version)) = bundle else {
+            record_address(&source, false, host, console);
+            return Ok(());
+        };
         // Check again, since another run may have applied a later version after this bundle was
         // loaded.
         self.check_version(&name, version)?;
         let Err(error) = state::write_record(&file(&name), &version, host) else {
+            record_address(&source, true, host, console);
             if state::loses_at_boot(&file(&name)) && !allowed.has(Lint::VersionInRam) {
                 let text = format!(
                     "the version of bundle {name} is recorded only in RAM, so an older bundle is \
@@ -308,6 +388,34 @@ const POLICY: u64 = 64 << 10;
 /// version of `bundle`.
 fn file(bundle: &str) -> String {
     format!("bundles/{bundle}")
+}
+
+/// Returns the path of the file that marks `source` as signed. No bundle has such a name. `None` for
+/// a local file, and for a `.ccm` file, which is never accepted without a signature.
+fn mark_of(source: &str) -> Option<String> {
+    let needs_mark = is_remote(source) && !file_name(source).ends_with(".ccm");
+    needs_mark.then(|| file(&format!("@{}", short_name(&hide_credentials(source)))))
+}
+
+fn was_signed(source: &str) -> bool {
+    mark_of(source).is_some_and(|mark| state::has(&mark))
+}
+
+/// Records whether the last manifest from `source` was signed. A failure only warns: a full disk
+/// already stops each new version of the bundle, and the one in use must keep running.
+fn record_address(source: &str, is_signed: bool, host: &mut Linux, console: &Console) {
+    let Some(mark) = mark_of(source) else {
+        return;
+    };
+    let stored = if is_signed {
+        state::write(&mark, b"signed\n", host)
+    } else {
+        state::remove(&mark, host)
+    };
+    if let Err(error) = stored {
+        let doing = format!("recording whether {} is signed", hide_credentials(source));
+        problem::warn(console, &error.doing(doing));
+    }
 }
 
 fn last_version(bundle: &str) -> Result<Option<u64>> {

@@ -82,13 +82,24 @@ impl Loader {
             return Ok(modules.clone());
         }
         let loaded = self.load_file(host, console, directory, name)?;
-        if directory.is_empty() {
-            return self.hand_over(host, console, loaded);
-        }
-        if loaded.digest.is_some() {
-            return self.skip_generated(host, console, loaded);
+        let is_signed = self.is_sealed(&loaded.directory);
+        let loaded = if directory.is_empty() {
+            self.hand_over(host, console, loaded)?
+        } else if loaded.digest.is_some() {
+            self.skip_generated(host, console, loaded)?
+        } else {
+            return Ok(loaded);
+        };
+        if is_signed {
+            self.guard.check_data_of_bundle(&loaded.source)?;
         }
         Ok(loaded)
+    }
+
+    /// Whether a file or folder came from a signed bundle.
+    fn is_sealed(&self, name: &str) -> bool {
+        let (name, sealed) = (path::clean(name), self.sealed.borrow());
+        (sealed.iter()).any(|folder| Path::new(&name).starts_with(path::clean(folder)))
     }
 
     /// Loads the site that `ccm apply` names. Soon after a boot, waits for its server, since the
@@ -206,6 +217,7 @@ impl Loader {
                 ..main
             };
         }
+        self.guard.follow_top(&top.source);
         Ok(top)
     }
 
@@ -234,7 +246,6 @@ impl Loader {
                 .strip_prefix(&**folder)
                 .is_some_and(|rest| rest.starts_with('/'))
         };
-        let in_bundle = self.sealed.borrow().iter().any(below);
         let folder = |tree: &Unpacked| tree.folder().to_string_lossy().into_owned();
         let outer = (self.unpacked.borrow().iter().map(folder))
             .chain(self.kept.borrow().clone())
@@ -245,7 +256,7 @@ impl Loader {
             .clone()
             .filter(|repository| repository.site.as_ref().is_some_and(below));
         let outer = outer.or(repository.map(|repository| repository.top));
-        let trust = self.guard.trust(in_bundle);
+        let trust = self.guard.trust(self.is_sealed(&reference));
         let chosen = self.chosen.as_deref().filter(|_| is_named);
         let mut loaded = read(console, &reference, || {
             if is_named {
@@ -254,8 +265,11 @@ impl Loader {
                 source::load(host, &reference, &trust)
             }
         })?;
+        if loaded.seal.is_none() {
+            self.guard.check_unsigned(&reference, false)?;
+        }
         let mut identity = if has_scheme(&reference) {
-            reference
+            reference.clone()
         } else {
             root::outside(|| absolute(&reference))?
         };
@@ -294,6 +308,9 @@ impl Loader {
                 top: top.clone(),
                 site: is_folder.then(|| loaded.folder.clone()),
             }));
+        }
+        if loaded.seal.is_none() {
+            self.guard.admit_unsigned(&identity, &reference);
         }
         self.unpacked.borrow_mut().extend(loaded.unpacked);
         Ok(Loaded {
@@ -344,6 +361,8 @@ impl Loader {
             }
             self.guard.admit(identity, &seal.name, seal.version)?;
             self.sealed.borrow_mut().push(kept.folder.clone());
+        } else {
+            self.guard.admit_unsigned(identity, identity);
         }
         let loaded = self.load(host, console, "", &kept.manifest)?;
         Ok(Loaded {

@@ -149,6 +149,11 @@ impl<'a> Setup<'a> {
         self
     }
 
+    /// See [`Linux::make_way_after`].
+    pub(crate) fn make_way_after(&mut self, time: Duration, revision_waits: Box<dyn Fn() -> bool>) {
+        self.host.make_way_after(time, revision_waits);
+    }
+
     /// Sets the data source and the rollback options. The agent calls this after it has chosen a
     /// revision.
     pub(crate) fn choose(&mut self, data: options::Data, rollback: undo::RollbackOptions) {

@@ -6,7 +6,7 @@ use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
 use ccm_core::error::Lint;
 use ccm_core::host::{FileKind, Files};
-use ccm_core::manifest::{SecretFile, Unsent, add_named_files};
+use ccm_core::manifest::{SecretFile, Unsent, add_named_files, allowed_by};
 use ccm_core::remote::Origin;
 use ccm_core::span::Source;
 use ccm_core::text::address::SENT_PATTERNS;
@@ -14,11 +14,13 @@ use ccm_core::text::path;
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::bundle::{Contents, LeftOut};
+use ccm_platform::bundle::{Contents, LeftOut, looks_private};
 use ccm_platform::site::Site;
 use ccm_platform::source::encrypted::is_encrypted;
 
 use super::environment::absolute;
+use crate::console::logger::{Console, Level};
+use crate::console::problem;
 
 /// The files in a manifest's folder that hold data for the run.
 pub(crate) const DATA_FILES: [&str; 2] = [".env", ".hiera"];
@@ -67,7 +69,7 @@ impl Collection {
             *site = Site::of_folder_without(host, &path::clean(&origin.shown), left_out)?;
         }
         let add = &mut |path: &str| site.add_named(host, (folder, origin), path, left_out);
-        let mut unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;
+        let unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;
         for (listed, patterns) in unsent.patterns.iter() {
             let name = path::relative(folder, listed);
             // A whole folder needs no list, and a copy of that folder would include it.
@@ -76,20 +78,44 @@ impl Collection {
             }
         }
         site.add_missing_submodules(host, folder);
-        for key in site.signing_keys() {
-            unsent.warnings.push(Error::invalid(format!(
-                "{key} is a secret key that signs bundles, and travels with the site: list it in \
-                 .ccmignore"
-            )));
-        }
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);
         Ok(unsent)
     }
 
+    /// Returns an error for each secret key among the files.
+    pub(crate) fn secret_keys(&self) -> impl Iterator<Item = Error> {
+        self.site.secret_keys().map(|(file, purpose)| {
+            Error::invalid(format!(
+                "{file} is a secret key that {purpose}, and travels with the site: list it in \
+                 .ccmignore"
+            ))
+        })
+    }
+
+    /// Returns an error for each private file of data, in whichever folder.
+    fn private_data(&self, top: &Loaded, host: &Linux) -> Vec<Error> {
+        let names = self.site.files();
+        let data = names.filter(|name| DATA_FILES.contains(&path::name(name)));
+        // A manifest that was composed from modules has no file.
+        let usual = match host.stat_target(top.source.name()) {
+            Ok(Some(_)) => top.source.name(),
+            Ok(None) | Err(_) => &self.folder,
+        };
+        data.filter(|name| looks_private(host, &path::join(&[&self.folder, name]), usual))
+            .map(|name| {
+                Error::invalid(format!(
+                    "{} is private or ignored by git, but whoever gets the bundle can read it: list \
+                     it in .ccmignore",
+                    path::join(&[&self.origin.shown, name])
+                ))
+            })
+            .collect()
+    }
+
     /// Adds the `secrets` of the run's top manifest as they are, for the machine to decrypt. Returns
     /// an error for each file that is not encrypted.
-    pub(crate) fn add_secrets(&mut self, top: &Loaded, host: &Linux) -> Result<Vec<Error>> {
+    fn add_secrets(&mut self, top: &Loaded, host: &Linux) -> Result<Vec<Error>> {
         let mut clear = Vec::new();
         for file in SecretFile::all_of(&top.source)? {
             let mut add = || {
@@ -176,8 +202,27 @@ impl Collection {
         Ok(path::relative(&self.folder, &path::clean(&absolute(file)?)))
     }
 
-    /// The members of a bundle. `top` is the top manifest of the run.
-    pub(crate) fn into_contents(self, top: &Loaded) -> Result<Contents> {
+    /// The members of a bundle, with the `secrets` of the run's `top` manifest.
+    ///
+    /// # Errors
+    /// If the bundle would carry a secret that anyone can read, and `top` does not allow that. All
+    /// but the last of these errors are shown.
+    pub(crate) fn into_contents(
+        mut self,
+        top: &Loaded,
+        host: &Linux,
+        console: &Console,
+    ) -> Result<Contents> {
+        let mut leaks = self.add_secrets(top, host)?;
+        if !allowed_by(&top.source).has(Lint::PackedSecret) {
+            leaks.extend(self.private_data(top, host));
+            leaks.extend(self.secret_keys());
+            let mut leaks = leaks.into_iter().map(|leak| leak.named(Lint::PackedSecret));
+            if let Some(last) = leaks.next_back() {
+                leaks.for_each(|leak| problem::report(console, Level::Error, &leak));
+                return Err(last);
+            }
+        }
         let main = self.name_of(top.source.name())?;
         Contents::of_site(self.site, &self.folder, &self.origin.file, &main)
     }

@@ -1,8 +1,8 @@
 //! The names of slips, what each of them fails, and the set that `allow_warnings` accepts.
 //!
 //! A check that a correct manifest can meet gets a line in `lints!`, and a row in
-//! `docs/reference/slips.md`. Its message stays beside the check. A lock-out, a leak or a failure
-//! gets no name. A released name stays, also when its check is gone.
+//! `docs/reference/slips.md`. Its message stays beside the check. A lock-out, a failure or a leak on the
+//! machine gets no name. A released name stays, also when its check is gone.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -90,6 +90,7 @@ lints! {
     NewProtocol "new-protocol" FailsResource,
     OldHostname "old-hostname" Warning,
     OutsideChange "outside-change" Warning,
+    PackedSecret "packed-secret" FailsCheck,
     PlaceholderFile "placeholder-file" FailsRun,
     PrintedList "printed-list" FailsRun,
     PrintedMap "printed-map" FailsRun,
@@ -120,6 +121,7 @@ lints! {
     UnsafeTag "unsafe-tag" FailsRun,
     UnseenValue "unseen-value" Warning,
     UnsentFile "unsent-file" Warning,
+    UnsignedData "unsigned-data" FailsRun,
     UnusedKey "unused-key" Warning,
     VersionInRam "version-in-ram" Warning,
     YamlText "yaml-text" FailsRun,

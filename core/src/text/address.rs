@@ -68,7 +68,8 @@ pub fn local_path(source: &str) -> Result<Option<String>> {
 }
 
 /// The file name at the end of a path or URL; empty if there is none.
-pub(crate) fn file_name(source: &str) -> &str {
+#[must_use]
+pub fn file_name(source: &str) -> &str {
     let path = match source.split_once(':') {
         Some((_, rest)) if is_remote(source) => {
             let place = rest.split(['?', '#']).next().unwrap_or_default();

@@ -10,11 +10,11 @@ use ccm_core::{Error, Result};
 
 use super::index::{Index, MANIFEST};
 use super::{Contents, LeftOut, Seal, SecretKey, verify};
-use crate::Linux;
 use crate::open::open_regular;
 use crate::os::errno::{io_fault, is_missing};
 use crate::site::Site;
 use crate::unpack::{PrivateFolder, remove_abandoned};
+use crate::{Linux, environment, now};
 
 /// A bundle to create.
 pub struct NewBundle<'a> {
@@ -27,7 +27,8 @@ pub struct NewBundle<'a> {
     /// The name under which machines compare versions. By default the file name of `output` up to
     /// the first dot.
     pub name: Option<String>,
-    /// The bundle's version. Defaults to the version of the replaced bundle plus one, or 1.
+    /// The bundle's version. Defaults to the time in seconds, and to more than that of the replaced
+    /// bundle.
     pub version: Option<u64>,
     /// The only machine that may apply the bundle. By default, any machine may.
     pub machine: Option<String>,
@@ -72,7 +73,7 @@ pub fn create_with(
         name: new.name.clone().unwrap_or_else(|| default_name(new.output)),
         version: match new.version {
             Some(version) => version,
-            None => next_version(machine, new.output, key)?,
+            None => next_version(machine, new.output, key)?.max(time_as_version()?),
         },
         machine: new.machine.clone(),
         files: contents.files.clone(),
@@ -106,6 +107,13 @@ pub fn create_with(
 fn default_name(output: &str) -> String {
     let file = output.rsplit('/').next().unwrap_or_default();
     file.split('.').next().unwrap_or_default().to_owned()
+}
+
+/// The time in seconds, or `SOURCE_DATE_EPOCH`. It orders bundles that do not replace each other's
+/// file.
+fn time_as_version() -> Result<u64> {
+    let seconds = environment::build_time()?.unwrap_or_else(|| now().seconds);
+    Ok(u64::try_from(seconds).unwrap_or(0))
 }
 
 /// One more than the version of the existing bundle, which must be signed with the same key.

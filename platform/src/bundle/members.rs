@@ -4,12 +4,14 @@ use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use ccm_core::host::Files;
+use ccm_core::host::{Command, Files, Processes};
+use ccm_core::text::path;
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 
 use super::ignore::{self, Ignored};
 use crate::Linux;
+use crate::environment::{HOME, XDG_CONFIG_HOME};
 use crate::os::errno::{io_fault, is_missing};
 
 /// A callback for each file or folder. It gets the path on disk, the path in the site, and the
@@ -47,16 +49,45 @@ impl LeftOut {
     }
 }
 
-/// Whether the file `name` in `folder` is private by its mode, or listed in a `.gitignore`.
+/// Whether git ignores `file`, or fewer users may read it than the file `usual`. The comparison
+/// keeps a checkout under the umask 077 from being private as a whole.
 #[must_use]
-pub fn looks_private(machine: &Linux, folder: &str, name: &str) -> bool {
-    let none = LeftOut::default();
-    let mut filter = Filter::new(machine, &none);
-    filter.file = ".gitignore";
-    fs::metadata(format!("{folder}/{name}")).is_ok_and(|meta| {
-        meta.mode() & 0o004 == 0
-            || (filter.start_in(folder).is_ok() && filter.leaves_out(name, &meta))
-    })
+pub fn looks_private(machine: &Linux, file: &str, usual: &str) -> bool {
+    let (Ok(meta), Ok(usual_meta)) = (fs::metadata(file), fs::metadata(usual)) else {
+        return false;
+    };
+    // Without git or a repository, and for a site that is ignored as a whole, the patterns decide.
+    let is_listed = || {
+        let none = LeftOut::default();
+        let mut filter = Filter::new(machine, &none);
+        filter.file = ".gitignore";
+        filter.start_in(&path::parent(file)).is_ok() && filter.leaves_out(path::name(file), &meta)
+    };
+    usual_meta.mode() & !meta.mode() & 0o044 != 0
+        || match git_ignores(machine, file) {
+            Some(false) => false,
+            Some(true) if git_ignores(machine, usual) != Some(true) => true,
+            Some(true) | None => is_listed(),
+        }
+}
+
+/// Asks git, which also knows the user's own patterns and the files that are tracked.
+fn git_ignores(machine: &Linux, file: &str) -> Option<bool> {
+    // A repository can name a program as its `fsmonitor`.
+    let words = ["-c", "core.fsmonitor=", "check-ignore", "-q", "--"];
+    let words = words.into_iter().chain([path::name(file)]);
+    let variables = [HOME, XDG_CONFIG_HOME].into_iter();
+    let output = machine.ask(&Command {
+        program: "git".into(),
+        arguments: words.map(String::from).collect(),
+        environment: variables
+            .filter_map(|variable| Some(format!("{}={}", variable.name, variable.value()?)))
+            .collect(),
+        directory: Some(path::parent(file)),
+        ..Command::default()
+    });
+    let code = output.ok()?.code;
+    (code < 2).then_some(code == 0)
 }
 
 /// Calls `take` for each file and folder that is in neither `.ccmignore` nor `left_out`. A folder

@@ -152,10 +152,14 @@ fn the_next_version_is_counted_from_the_bundle_that_is_replaced() {
         version: None,
         machine: None,
     };
-    assert_eq!(
-        create(&mut Linux::new(), &new, &key(1)).unwrap().0.version,
-        8
-    );
+    let version = |new| create(&mut Linux::new(), new, &key(1)).unwrap().0.version;
+    let ahead = NewBundle {
+        name: None,
+        version: Some(1 << 40),
+        machine: None,
+        ..new
+    };
+    assert_eq!([version(&ahead), version(&new)], [1 << 40, (1 << 40) + 1]);
     assert!(
         create(&mut Linux::new(), &new, &key(2)).is_err(),
         "a bundle that is signed with another key"

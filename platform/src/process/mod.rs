@@ -26,6 +26,7 @@ use crate::{Linux, environment, facts, root};
 pub(crate) use family::tree_of;
 pub(crate) use family::{descendants, groups_from, remember_children};
 pub(crate) use tail::Sink;
+pub(crate) use watch::Patience;
 use watch::{End, Watch};
 
 mod family;
@@ -148,8 +149,10 @@ impl Linux {
         }));
         // Invalidate the cached accounts: any command may have added a user.
         self.accounts.doubt();
+        let may_end = limit.is_none() && !command.uninterruptible;
         let watch = Watch::new(started, command, &self.signals, self.lines.as_deref())
-            .within(limit, self.last_step);
+            .within(limit, self.last_step)
+            .with_patience(self.patience.as_ref().filter(|_| may_end));
         let ended = watch.follow(&mut self.scratch.borrow_mut());
         self.report_command(None);
         let (end, output) = ended?;
@@ -161,6 +164,15 @@ impl Linux {
                     last_output(&output)
                 );
                 Err(refusal("run", shown, Cause::TimedOut, text))
+            }
+            End::MadeWay(time) => {
+                let text = format!(
+                    "terminated after more than {time:?}, because a newer revision waits: give the \
+                     command a `timeout` if it needs longer{}",
+                    last_output(&output)
+                );
+                // Not a timeout, after which `tries` would start the command again.
+                Err(refusal("run", shown, Cause::Other, text))
             }
             End::Stopped => Err(refusal(
                 "run",

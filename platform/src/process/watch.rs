@@ -26,6 +26,8 @@ pub(super) enum End {
     Exit(ExitStatus),
     /// This process killed the command after the given timeout.
     TimedOut(Duration),
+    /// This process killed the command, because it ran for this time and a newer revision waits.
+    MadeWay(Duration),
     /// This process was asked to stop, and killed the command.
     Stopped,
     /// Its processes do not react to KILL. They wait inside the kernel, for example for a network
@@ -33,6 +35,14 @@ pub(super) enum End {
     Stuck,
 }
 
+/// How long a command may hold up the agent's next revision.
+pub(crate) struct Patience {
+    pub(crate) time: Duration,
+    pub(crate) revision_waits: Box<dyn Fn() -> bool>,
+}
+
+/// The longest time between two checks whether a revision waits.
+const REVISION_POLL: Duration = Duration::from_secs(30);
 /// The time between TERM and KILL.
 const GRACE: Duration = Duration::from_secs(2);
 /// How long to wait for the processes of a command after KILL.
@@ -59,6 +69,7 @@ pub(super) struct Watch<'a> {
     limit: Option<Duration>,
     deadline: Option<Instant>,
     last_step: Duration,
+    patience: Option<&'a Patience>,
     name: &'a str,
 }
 
@@ -89,6 +100,7 @@ impl<'a> Watch<'a> {
             limit: None,
             deadline: None,
             last_step: Duration::ZERO,
+            patience: None,
             name: &command.program,
         }
     }
@@ -99,6 +111,10 @@ impl<'a> Watch<'a> {
         self.deadline = limit.and_then(|limit| Instant::now().checked_add(limit));
         self.last_step = last_step;
         self
+    }
+
+    pub(super) fn with_patience(self, patience: Option<&'a Patience>) -> Self {
+        Self { patience, ..self }
     }
 
     /// Waits for the end of the command, its deadline, or a signal; then for the rest of its
@@ -132,6 +148,8 @@ impl<'a> Watch<'a> {
     }
 
     fn wait(&mut self, buffer: &mut [u8]) -> Result<End> {
+        let after = |time| Instant::now().checked_add(time);
+        let mut next_poll = self.patience.and_then(|patience| after(patience.time));
         loop {
             if let Some(status) = self.status()? {
                 return Ok(End::Exit(status));
@@ -153,7 +171,15 @@ impl<'a> Watch<'a> {
                 let end = End::TimedOut(self.limit.unwrap_or_default());
                 return self.end_all(Signal::SIGTERM, end, buffer);
             }
-            self.listen(self.deadline, self.tolerated, buffer)?;
+            if let Some(patience) = self.patience
+                && next_poll.is_some_and(|time| Instant::now() >= time)
+            {
+                if (patience.revision_waits)() {
+                    return self.end_all(Signal::SIGTERM, End::MadeWay(patience.time), buffer);
+                }
+                next_poll = after(patience.time.clamp(RECHECK, REVISION_POLL));
+            }
+            self.listen(self.deadline.or(next_poll), self.tolerated, buffer)?;
         }
     }
 

@@ -181,6 +181,18 @@ pub fn own_identity() -> Option<String> {
         })
 }
 
+/// Whether the file `path` with this text is an identity. A key of ssh counts only by the name
+/// `identity`, since a site may well install one.
+pub(crate) fn is_identity(path: &str, text: &str) -> bool {
+    let is_of_age = |line: &str| {
+        let key = line.trim().strip_prefix("AGE-SECRET-KEY-");
+        // A shorter word is a placeholder, as in a README.
+        key.is_some_and(|key| key.len() >= 59 && !key.contains([' ', '.']))
+    };
+    text.lines().any(is_of_age)
+        || (path.ends_with("/identity") && text.contains("PRIVATE KEY-----"))
+}
+
 /// The variable that gives sops the identity, unless the user has set that variable.
 fn identity_for_sops(identity: &str) -> Option<String> {
     let key = std::fs::read(identity).ok()?;

@@ -28,6 +28,12 @@ pub fn read(name: &str, limit: u64) -> Result<Option<String>> {
     trusted::text(&path::parent(&path), path::name(&path), limit)
 }
 
+/// Whether a file exists, even if it cannot be read or trusted.
+#[must_use]
+pub fn has(name: &str) -> bool {
+    path_of(name).is_some_and(|path| std::fs::symlink_metadata(path).is_ok())
+}
+
 /// Like [`read`], but returns the file's raw bytes.
 pub(crate) fn bytes(name: &str, limit: u64) -> Result<Option<Vec<u8>>> {
     match path_of(name) {
@@ -80,7 +86,7 @@ pub fn write_record(name: &str, record: &impl Serialize, host: &mut Linux) -> Re
 ///
 /// # Errors
 /// If the file exists and cannot be removed.
-pub(crate) fn remove(name: &str, host: &mut Linux) -> Result<()> {
+pub fn remove(name: &str, host: &mut Linux) -> Result<()> {
     path_of(name).map_or(Ok(()), |path| host.remove(&path))
 }
 

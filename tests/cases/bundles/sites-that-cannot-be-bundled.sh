@@ -1,5 +1,5 @@
 # A repository lacks a file, has a damaged one, or has a secret in the clear.
-# Right: no bundle is made, and the error names the file. A folder that 0.4.0 could bundle and apply still works.
+# Right: no bundle is made, and the error names the file. A folder whose manifest allows its clear secrets still works.
 . "$LIB/roads.sh"
 cp -a repo good
 # after COMMAND TEXT: the command breaks the repository.
@@ -28,6 +28,8 @@ manifest site/manifest.yaml <<'END'
 - file: [/srv/built: {ensure: present, source: built}, /srv/token: {ensure: present, content: "{{ Data.token }}"}]
 END
 echo '  secrets: [clear.yaml]' >>site/manifest.yaml
+ends 1 ccm bundle create site -o site.ccm --key key
+is 2 "$(grep -cE '(clear.yaml is not encrypted|.env is private).*packed-secret' out.txt)"
+echo '  allow_warnings: [packed-secret]' >>site/manifest.yaml
 ends 0 ccm bundle create site -o site.ccm --key key
-is 2 "$(grep -cE 'clear.yaml is not encrypted|.env is private' out.txt)"
 applies site.ccm; has_text /srv/token lantern

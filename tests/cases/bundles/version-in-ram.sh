@@ -4,7 +4,7 @@
 mkdir -p site /data/bundles; manifest site/manifest.yaml <<<'- file: [/data/app.conf: {content: new}]'
 quietly ccm bundle keygen -s site.key -p site.pub
 ends 0 ccm bundle create site --key site.key -o site-2027-06.ccm --name site --counter 6; unwarned
-ends 0 ccm bundle create site --key site.key -o pump-17.ccm; unwarned
+ends 0 ccm bundle create site --key site.key -o pump-17.ccm --counter 1; unwarned
 applies pump-17.ccm --key site.pub; unwarned
 quietly mount -t tmpfs -o mode=755 none /var/lib
 applies pump-17.ccm --key site.pub; unwarned

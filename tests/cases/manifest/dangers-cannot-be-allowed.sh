@@ -1,5 +1,5 @@
-# A manifest allows every name. It removes the last key of an account, sets a password that stays locked, sets a way to log in that sshd ignores, and is packed with a clear secret.
-# Right: each warning or error of a lock-out or a leak still appears, without a name.
+# A manifest allows every name. It removes the last key of an account, sets a password that stays locked, and sets a way to log in that sshd ignores.
+# Right: each warning or error of a lock-out still appears, without a name.
 . "$LIB/slips.sh"
 need ssh-keygen
 mkdir site
@@ -18,7 +18,3 @@ for own in 'file: [/etc/ssh/sshd_config.d/90.conf: {content: "@"}]' 'line: [/etc
         site <<<"- ${own/@/$keyword yes}"; ends 4 ccm apply site; grep -q 'sshd ignores' out.txt || fail 'sshd is not named'; lacks sshd-first-value
     done
 done
-quietly ccm bundle keygen -s sign.key -p sign.pub
-echo 'data: {word: hush}' | install -m 600 /dev/stdin site/secrets.yaml
-echo '  secrets: [secrets.yaml]' >>site/manifest.yaml
-ends 0 ccm bundle create site -o site.ccm --key sign.key; warned 'whoever gets the bundle can read it'; unnamed

@@ -7,7 +7,7 @@ umask 022; mkdir -p site/tls roles/web; echo secret >site/tls/key
 manifest site/manifest.yaml <<<'- file: [/srv/tls: {ensure: directory, source: tls, recurse: true}]'
 manifest roles/web/manifest.yaml <<<'- file: [/srv/web: {ensure: present, content: web}]'
 quietly ccm bundle keygen -s key -p key.pub
-for program in ccm $released; do ends 0 $program bundle create site -o site.$program.ccm --key key; done
+for program in ccm $released; do ends 0 $program bundle create site -o site.$program.ccm --key key --counter 1; done
 cmp site.ccm.ccm site.$released.ccm || fail "the bundles differ"
 accepted() { ends 0 ccm bundle create site -o site.ccm --key key; ends 0 $released apply site.ccm --key key.pub; }
 chmod 600 site/tls/key; mkdir site/tls/empty

@@ -53,7 +53,7 @@ impl Case {
 const APPLY: &str = "ccm apply --no-report --no-read-env /etc/site.yaml";
 
 const BUNDLE: &str = "mkdir /srv/site; echo 'ccm: {resources: [{exec: {name: /bin/true}}]}' >/srv/site/manifest.yaml
-    ccm bundle keygen -s /srv/secret -p /srv/public; ccm bundle create /srv/site -o /srv/site.ccm --key /srv/secret";
+    ccm bundle keygen -s /srv/secret -p /srv/public; ccm bundle create /srv/site -o /srv/site.ccm --key /srv/secret --counter 1";
 
 const BUNDLE_AGAIN: &str =
     "ccm bundle create /srv/site -o /srv/site.ccm --key /srv/secret --counter 2";

@@ -54,10 +54,7 @@ impl Service<'_> {
     pub(super) fn report(&mut self) {
         let now = Instant::now();
         let is_due = self.reporting.next().is_some_and(|due| due <= now);
-        // A reload waits for the current run, so it must not hide that this run is overdue.
-        let is_overdue = self.workers.iter().any(|worker| worker.overdue.is_some());
-        let may_send = self.ending.is_none() || (is_overdue && !self.is_stopping());
-        if cfg!(feature = "nats") && is_due && may_send {
+        if cfg!(feature = "nats") && is_due && self.ending.is_none() {
             self.reporting.is_sending = true;
             self.reporting.due = None;
             self.start(Work::Report, Job::Report, self.status().encode());

@@ -59,6 +59,9 @@ pub(super) struct Service<'a> {
     reporting: fleet::Reporting,
     metrics: Metrics,
     ending: Option<Ending>,
+    /// A reload that waits for the end of a run. Fetches go on meanwhile, since only a newer
+    /// revision ends a command that hangs.
+    postponed: Option<End>,
 }
 
 struct Manifest {
@@ -70,6 +73,8 @@ struct Manifest {
     trying: Option<String>,
     /// Whether `ccm agent run` is waiting for the current run.
     is_awaited: bool,
+    /// Whether the manifest has changed since its last run began.
+    has_changed: bool,
     /// Until this time, a version that was refused is not downloaded again.
     retry_at: Option<Instant>,
     refusals: Backoff,
@@ -91,6 +96,12 @@ enum Work {
     Check(usize),
     Watch,
     Report,
+}
+
+impl Work {
+    fn is_run(self) -> bool {
+        matches!(self, Self::Apply(..) | Self::Check(_))
+    }
 }
 
 /// The restart schedule of the worker that watches NATS objects.
@@ -192,6 +203,7 @@ impl<'a> Service<'a> {
             reporting: fleet::Reporting::new(),
             metrics,
             ending: None,
+            postponed: None,
         }
     }
 
@@ -332,7 +344,10 @@ impl<'a> Service<'a> {
             },
             Occurrence::Stop => self.stop(),
             Occurrence::Reload => self.reload(),
-            Occurrence::Changed(number) => self.handle(Event::Announced(number)),
+            Occurrence::Changed(number) => {
+                self.manifests[number].has_changed = true;
+                self.handle(Event::Announced(number));
+            }
             Occurrence::Line(id, line) => match Notice::parse(&line) {
                 Some(notice) => self.follow_notice(notice),
                 None => self.object_changed(id, &line),
@@ -370,6 +385,7 @@ impl<'a> Service<'a> {
             } => {
                 self.has_old_facts |= gather;
                 let applied = &mut self.manifests[manifest];
+                applied.has_changed = false;
                 applied.trying.clone_from(&applied.view.stored);
                 applied.is_awaited = std::mem::take(&mut applied.view.is_requested);
                 applied.view.running = Some("apply");
@@ -392,7 +408,6 @@ impl<'a> Service<'a> {
     }
 
     fn start(&mut self, work: Work, job: Job, source: String) {
-        let is_run = matches!(work, Work::Apply(..) | Work::Check(_));
         let is_fetch = matches!(work, Work::Fetch(_));
         let order = Order {
             job,
@@ -410,8 +425,12 @@ impl<'a> Service<'a> {
                 | Work::Watch
                 | Work::Report => None,
             },
-            facts: self.facts.clone().filter(|_| is_run),
+            facts: self.facts.clone().filter(|_| work.is_run()),
             has_old_facts: self.has_old_facts,
+            manifests: (self.manifests.iter())
+                .map(|manifest| manifest.source.clone())
+                .collect_small(),
+            revision_waits: self.manifests.iter().any(|manifest| manifest.has_changed),
         };
         let started = order.encode().and_then(|input| {
             self.supervisor.start(&Task {
@@ -447,6 +466,7 @@ impl<'a> Service<'a> {
     /// Stops the agent once all workers have finished their current step.
     fn stop(&mut self) {
         let again = self.is_stopping();
+        self.postponed = None;
         self.end(
             End::Stopped,
             Some(if again { Duration::ZERO } else { LAST_STEP }),
@@ -488,12 +508,21 @@ impl<'a> Service<'a> {
                     "Using the new configuration",
                     &[("config", name)],
                 );
-                self.end(End::Reload(next), None);
+                self.postponed = Some(End::Reload(next));
+                self.reload_when_idle();
             }
             Err(error) => {
                 let pairs = [("error", problem_line(&error))];
                 self.log(Level::Error, "The old configuration stays in use", &pairs);
             }
+        }
+    }
+
+    /// Begins the postponed reload, unless a run or a round of health checks is in progress.
+    fn reload_when_idle(&mut self) {
+        let is_busy = self.workers.iter().any(|worker| worker.work.is_run());
+        if let Some(reload) = self.postponed.take_if(|_| !is_busy) {
+            self.end(reload, None);
         }
     }
 
@@ -504,10 +533,7 @@ impl<'a> Service<'a> {
         for worker in &self.workers {
             match worker.work {
                 Work::Fetch(_) | Work::Watch | Work::Report => self.supervisor.kill(worker.id),
-                Work::Apply(..) | Work::Check(_) if patience.is_some() => {
-                    self.supervisor.end(worker.id);
-                }
-                Work::Apply(..) | Work::Check(_) => {}
+                Work::Apply(..) | Work::Check(_) => self.supervisor.end(worker.id),
             }
         }
         self.ending = Some(Ending {
@@ -545,6 +571,7 @@ impl Manifest {
         }
         Self {
             name: hide_credentials(&source).into_owned(),
+            has_changed: view.stored != view.applied,
             view,
             source,
             trying: None,

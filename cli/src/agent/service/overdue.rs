@@ -1,7 +1,8 @@
 //! Notices a run, a round of health checks or a fetch that has lasted three intervals.
 //!
-//! Nothing is ended, since a large upgrade looks the same as a hang. But the last result no longer
-//! describes the machine, so the manifests that the work holds up are `waiting` until it ends.
+//! Nothing is ended here, since a large upgrade looks the same as a hang: a worker ends a command
+//! itself, for a newer revision. But the last result no longer describes the machine, so the
+//! manifests that the work holds up are `waiting` until it ends.
 
 use std::time::Instant;
 

@@ -46,6 +46,7 @@ impl Service<'_> {
         if let Some(samples) = &report.samples {
             self.metrics.merge(samples);
         }
+        self.reload_when_idle();
         match work {
             Work::Watch => self.watcher_ended(&report),
             Work::Report => self.reported(report.error),
@@ -143,6 +144,7 @@ impl Service<'_> {
                 // If no version is stored, a requested run cannot happen.
                 manifest.view.is_requested &= manifest.view.stored.is_some();
                 manifest.view.fetch_error = error;
+                manifest.has_changed |= outcome == Fetched::New;
                 had_failed
             }
             Target::Data => self.data_fetched(error),

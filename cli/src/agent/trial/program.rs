@@ -9,10 +9,9 @@ use ccm_core::agent::Config;
 use ccm_platform::cache::Cache;
 
 use super::notes::Open;
-use crate::agent::work::{context, data};
+use crate::agent::work::{context, data, guard};
 use crate::console::logger::{Console, Level};
 use crate::run::Setup;
-use crate::run::guard::Guard;
 use crate::run::load::Loader;
 use crate::run::options::Options;
 
@@ -38,7 +37,7 @@ pub(in crate::agent) fn require_accepted(
         let Some(kept) = cache.current(source) else {
             continue;
         };
-        let loader = Loader::new(Guard::for_check(None));
+        let loader = Loader::new(guard(config)?.only_for_data());
         let loaded = loader.load_kept(setup.host(), &quiet, &kept, source);
         // The other steps of a fresh start judge keys, secrets and data.
         if let Err(error) = loaded.and_then(|loaded| setup.accept(&loaded, &loader))

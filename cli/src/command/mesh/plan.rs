@@ -47,7 +47,7 @@ pub(super) struct Publisher<'a> {
 pub(super) struct Publication {
     pub(super) manifest: Source,
     pub(super) contents: Contents,
-    /// Warnings about the files, such as a secret key among them.
+    /// Warnings about the files that cannot be sent.
     pub(super) warnings: Vec<Error>,
 }
 

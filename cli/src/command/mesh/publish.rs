@@ -110,7 +110,7 @@ impl Publish {
         if !self.no_check
             && !Checker::new(&manifests, Some(&self.hiera), host, console)?
                 .passes(&nodes, &|node, check| {
-                    sites.require_files(node, check, host)
+                    Ok(sites.require_files(node, check, host)?.1)
                 })
         {
             return Ok(exit::FAILURE);
@@ -166,10 +166,7 @@ impl Publish {
             }
             Some(_) => {
                 let top = top_of(&manifest, directory, host, console)?;
-                if let Some(clear) = collection.add_secrets(&top, host)?.pop() {
-                    return Err(clear);
-                }
-                collection.into_contents(&top)?
+                collection.into_contents(&top, host, console)?
             }
         };
         Ok(Publication {

@@ -46,7 +46,9 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     let checker = Checker::new(&manifests, (!has_hiera).then_some(&[]), host, console)?;
     // Check all machines first, so that a mistake does not leave the mesh half updated.
     if !checker.passes(&nodes, &|node, check| {
-        sites.require_files(node, check, host)
+        let (collection, mut warnings) = sites.require_files(node, check, host)?;
+        warnings.extend(collection.secret_keys());
+        Ok(warnings)
     }) {
         return Ok(exit::FAILURE);
     }

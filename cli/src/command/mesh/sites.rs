@@ -69,15 +69,15 @@ impl<'a> Sites<'a> {
         Ok((collection, unsent))
     }
 
-    /// Requires that a machine gets the files that its check has used. Returns the warnings of the
-    /// collection.
+    /// Requires that a machine gets the files that its check has used. Returns the collection and
+    /// its warnings.
     #[cfg(any(feature = "nats", feature = "ssh"))]
     pub(super) fn require_files(
         &self,
         node: &str,
         check: &Check,
         host: &Linux,
-    ) -> Result<Vec<Error>> {
+    ) -> Result<(Collection, Vec<Error>)> {
         let (collection, mut unsent) = self.collect(node, host)?;
         let lacking = collection.lacking(check, &unsent, host)?;
         match lacking.iter().find(|error| error.lint().is_none()) {
@@ -85,7 +85,7 @@ impl<'a> Sites<'a> {
             // Each computed path has its folder, from which a machine's own facts may choose.
             _ => unsent.warnings.extend(lacking),
         }
-        Ok(unsent.warnings)
+        Ok((collection, unsent.warnings))
     }
 
     /// Returns an error for each file that a machine's check has used, and that its site lacks.
