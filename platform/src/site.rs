@@ -6,6 +6,7 @@ use std::hash::{DefaultHasher, Hasher};
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
 
+use ccm_core::host::Files;
 use ccm_core::remote::{Message, Origin, PIECE};
 use ccm_core::resource::submodule;
 use ccm_core::text::address::PARTLY_SENT;
@@ -279,6 +280,30 @@ impl Site {
         if !text.is_empty() {
             self.add_bytes(up + submodule::SENT_LIST, text.into());
         }
+    }
+
+    /// The sorted paths that were left out of the folders that are sent whole, as the target knows
+    /// them. `folder` is the absolute folder of the manifest.
+    ///
+    /// # Errors
+    /// If a folder cannot be read.
+    #[doc(hidden)]
+    pub fn left_out(&self, machine: &Linux, folder: &str, origin: &Origin) -> Result<Vec<String>> {
+        let is_whole =
+            |entry: &&Entry| matches!(entry.content, Content::Folder) && entry.mode != PARTLY_SENT;
+        let folders = self.entries.iter().filter(is_whole);
+        let (names, mut paths) = (folders.map(|entry| &*entry.name), Vec::new());
+        for sent in names.chain((!origin.is_alone).then_some(".")) {
+            let directory = path::join(&[folder, sent]);
+            for name in machine.list(&directory)? {
+                let name = relative(folder, &path::join(&[&directory, &name]));
+                if !self.has(&name) {
+                    paths.push(path::join(&["/", &origin.folder(), &name]));
+                }
+            }
+        }
+        paths.sort_unstable();
+        Ok(paths)
     }
 
     fn add_member(

@@ -267,6 +267,10 @@ fn mount(dice: &mut Dice) -> Value {
     if dice.below(4) == 0 {
         return json!({"name": "/srv/t/p", "ensure": "present", "options": dice.pick(&["ro", "sync"])});
     }
+    if dice.below(6) == 0 {
+        let device = dice.pick(&["none", "tmpfs"]);
+        return json!({"name": "/srv/t/p", "ensure": "present", "device": device});
+    }
     json!({
         "name": dice.pick(&["/srv/t/m", "/srv/t/d/m"]),
         "ensure": dice.ensure(),

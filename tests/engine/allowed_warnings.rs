@@ -128,6 +128,10 @@ const IN_CASES: &[(&str, &str)] = &[
     ("program-output", "root/warnings-of-a-command"),
     ("skipped-fact", "manifest/allowed-warnings"),
     ("skipped-role", "reboots/skipped-role-does-not-run-again"),
+    (
+        "unmounted-partition",
+        "root/partitions-that-are-not-mounted",
+    ),
     ("unsent-file", "bundles/glob-packs-its-matches"),
     ("unsigned-data", "bundles/keeps-bundle-that-allows-its-data"),
     ("version-in-ram", "bundles/version-in-ram"),

@@ -10,9 +10,6 @@ use ccm_platform::{Linux, root};
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
 
-/// Directories that hold parts of the system, and often have a partition of their own.
-const PARTS: [&str; 6] = ["/boot", "/efi", "/home", "/root", "/usr", "/var"];
-
 /// The file that makes SELinux label all files at the next boot.
 const RELABEL: &str = "/.autorelabel";
 
@@ -30,8 +27,7 @@ pub(crate) fn enter(directory: &str, console: &Console) -> Result<Option<u8>> {
 fn warn_of_unmounted(host: &Linux, console: &Console) {
     for entry in text("/etc/fstab", host).lines().filter_map(Entry::parse) {
         let point = &entry.point;
-        let is_part = PARTS.contains(&&**point) || point.starts_with("/boot/");
-        if is_part && entry.fstype != "tmpfs" && !host.is_mount_point(point).unwrap_or(false) {
+        if entry.is_system_partition() && !host.is_mount_point(point).unwrap_or(false) {
             let text = format!(
                 "{point} is in the fstab of this system and is not mounted: files written there \
                  will be hidden once {} is mounted at boot",

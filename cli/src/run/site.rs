@@ -191,6 +191,12 @@ impl Collection {
         Ok(errors)
     }
 
+    /// Notes in the origin what was left out, so that a `purge` on the target spares it.
+    pub(crate) fn note_left_out(&mut self, host: &Linux) -> Result<()> {
+        self.origin.left_out = self.site.left_out(host, &self.folder, &self.origin)?;
+        Ok(())
+    }
+
     /// Whether the site has a local file or folder. A part of a folder does not count.
     pub(crate) fn has(&self, file: &str) -> bool {
         self.name_of(file)

@@ -24,6 +24,7 @@ pub(super) fn make(
     event: &Event,
     deltas: &mut Deltas,
 ) -> Result<Taken> {
+    volatile::require_mounted(resource, &stage.session.known, &*stage.host)?;
     announce::prepare(resource, event, run, stage)?;
     let mut refresh = before(resource, run, stage)?;
     let reboot = Turn::begin(resource, &mut refresh, plan, run, stage.session);

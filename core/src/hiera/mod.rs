@@ -287,7 +287,7 @@ impl Document {
             rules::collect(document, asked, resolved);
             // The parser of manifests gives these warnings itself.
             if !is_manifest {
-                resolved.warnings.extend(document.ignored());
+                resolved.warnings.extend(document.second_document());
                 let slips = core::mem::take(&mut draft.of_yaml);
                 resolved
                     .warnings

@@ -118,6 +118,12 @@ pub trait Files {
         Ok(Vec::new())
     }
 
+    /// The paths that the sender of `--host` has left out of a sent `directory`, relative to it.
+    #[doc(hidden)]
+    fn list_unsent(&self, _directory: &str) -> Vec<String> {
+        Vec::new()
+    }
+
     /// The target of a symlink, as written in it.
     ///
     /// # Errors

@@ -173,9 +173,7 @@ impl Document {
         warnings: &mut Vec<Error>,
         faults: &mut Vec<Error>,
     ) -> Result<Self> {
-        if let Some(warning) = yaml.ignored() {
-            warnings.push(warning);
-        }
+        warnings.extend(yaml.second_document());
         // Resources and values of data raise their own slips. The others change nothing.
         let mut slips = yaml.slips()?;
         let resources = yaml.root().get("ccm").and_then(|ccm| ccm.get("resources"));

@@ -310,7 +310,7 @@ fn printed(
     list_slips::assign(slips, &template, &printed, env, inputs.host);
     let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;
-    warnings.extend(document.ignored());
+    warnings.extend(document.second_document());
     warnings.extend(document.slips()?);
     Items::printed(document.root(), &source)
 }

@@ -56,6 +56,9 @@ pub struct Origin {
     pub identity: String,
     /// Whether the file was sent without the rest of its folder.
     pub is_alone: bool,
+    /// The absolute paths on the sender's machine that were left out of the sent folders, sorted.
+    #[doc(hidden)]
+    pub left_out: Vec<String>,
 }
 
 impl Origin {
@@ -156,6 +159,8 @@ impl Request {
             out.text(&origin.shown);
             out.text(&origin.identity);
             out.number(origin.is_alone);
+            out.number(origin.left_out.len() as u64);
+            origin.left_out.iter().for_each(|path| out.text(path));
         }
         let terminal = self.terminal;
         out.number(terminal.columns.unwrap_or(0));
@@ -194,12 +199,16 @@ impl Request {
             });
         }
         if from.flag()? {
-            request.origin = Some(Origin {
+            let origin = request.origin.insert(Origin {
                 file: from.text()?,
                 shown: from.text()?,
                 identity: from.text()?,
                 is_alone: from.flag()?,
+                left_out: Vec::new(),
             });
+            for _ in 0..from.number()? {
+                origin.left_out.push(from.text()?);
+            }
         }
         request.terminal = Terminal {
             columns: from.columns()?,

@@ -104,8 +104,9 @@ impl Known {
         }
     }
 
-    /// Records whether the run refuses changes that cannot be undone.
-    pub(crate) fn set_reversible_only(&self, is_reversible_only: bool) {
+    /// Records whether the run is a trial, and whether it refuses changes that cannot be undone.
+    pub(crate) fn set_trial(&self, is_trial: bool, is_reversible_only: bool) {
+        self.packages.is_trial.set(is_trial);
         self.packages.is_reversible_only.set(is_reversible_only);
     }
 

@@ -20,6 +20,8 @@ use crate::value::Text;
 pub struct Writes {
     paths: Vec<(String, Extent)>,
     pub(crate) owned: Vec<Owned>,
+    /// The paths that `purge` must spare, although the resource does not write them.
+    pub(crate) spared: Vec<String>,
 }
 
 /// A path whose owner or group a resource sets, so that `recurse` on a parent directory leaves it

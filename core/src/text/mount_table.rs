@@ -66,6 +66,15 @@ impl Entry {
     pub(crate) fn has(&self, option: &str) -> bool {
         self.options.split(',').any(|given| given == option)
     }
+
+    /// Whether the entry is for a disk that holds a part of the system, such as `/boot`.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn is_system_partition(&self) -> bool {
+        const PARTS: [&str; 6] = ["/boot", "/efi", "/home", "/root", "/usr", "/var"];
+        (PARTS.contains(&&*self.point) || self.point.starts_with("/boot/"))
+            && self.fstype != "tmpfs"
+    }
 }
 
 impl<'a> Info<'a> {

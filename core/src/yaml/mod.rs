@@ -107,6 +107,11 @@ impl Document {
         Some(Error::invalid("only the first YAML document is read: remove the line ---").at(site))
     }
 
+    /// As [`Document::ignored`], for a file of resources or data, which would be applied in part.
+    pub(crate) fn second_document(&self) -> Option<Error> {
+        Some(self.ignored()?.named(crate::error::Lint::SecondDocument))
+    }
+
     /// All comments, in source order.
     #[must_use]
     pub fn comments(&self) -> &[Comment] {

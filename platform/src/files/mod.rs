@@ -205,6 +205,10 @@ impl Files for Linux {
         crate::bundle::list_ignored(self, site, directory)
     }
 
+    fn list_unsent(&self, directory: &str) -> Vec<String> {
+        crate::remote::received::left_out_of(directory)
+    }
+
     fn read_link(&self, path: &str) -> Result<String> {
         self.reach(path)?;
         let target =

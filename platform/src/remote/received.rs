@@ -8,7 +8,10 @@ use std::io::{Read, Seek};
 use std::os::fd::AsFd;
 use std::sync::OnceLock;
 
+use ccm_core::collect::CollectSmall;
 use ccm_core::remote::{Given, Origin, Request};
+use ccm_core::text::address::SENT;
+use ccm_core::text::path;
 
 /// The first argument of a process that runs a received request. The next argument is the site's
 /// folder.
@@ -48,6 +51,19 @@ pub fn request() -> Option<&'static Request> {
 pub fn site() -> Option<(&'static str, &'static Origin)> {
     let (request, folder) = RECEIVED.get()?;
     Some((folder, request.origin.as_ref()?))
+}
+
+/// See [`Files::list_unsent`](ccm_core::host::Files::list_unsent).
+pub(crate) fn left_out_of(directory: &str) -> Vec<String> {
+    let Some(((_, origin), (_, original))) = site().zip(directory.split_once(SENT)) else {
+        return Vec::new();
+    };
+    let top = [path::join(&["/", original]).trim_end_matches('/'), "/"].concat();
+    let first = origin.left_out.partition_point(|path| *path < top);
+    let paths = origin.left_out.iter().skip(first);
+    paths
+        .map_while(|path| Some(path.strip_prefix(&top)?.to_owned()))
+        .collect_small()
 }
 
 /// Looks up the file `name` among those that the sender included in the request.

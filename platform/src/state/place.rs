@@ -235,7 +235,12 @@ const REMOUNTED: &str = "/etc/ccm-state/remounted";
 const UNFINISHED: &str = "/etc/.ccm-state.new";
 /// The state entries that stay in RAM. Backups and packages would fill the flash, and the package
 /// lists themselves do not survive a reboot.
-const VOLATILE: [&str; 3] = ["backups", "downloaded-packages", "stale-package-lists"];
+const VOLATILE: [&str; 4] = [
+    "backups",
+    "downloaded-packages",
+    "package-lists-tried",
+    "stale-package-lists",
+];
 /// The directory with lists of the files that `sysupgrade` keeps.
 const KEEP_LISTS: &str = "/lib/upgrade/keep.d";
 /// Maximum number of symlinks and missing directories in a path.

@@ -10,7 +10,7 @@ empty_dnf() {
 }
 # rpm_of NAME VERSION [TAG...]: adds a package to /srv/main. It also has ./NAME/opt/NAME, if that exists.
 rpm_of() {
-    printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: MIT' 'BuildArch: noarch' "${@:3}" %description %files >p.spec
+    printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' "Summary: ${SUMMARY:-test}" 'License: MIT' 'BuildArch: noarch' "${@:3}" %description %files >p.spec
     [ ! -e "$1/opt/$1" ] || printf '%s\n' "/opt/$1" %install "cp -r $PWD/$1/opt %{buildroot}" >>p.spec
     quietly rpmbuild -bb --define '_rpmdir /srv/main' p.spec
 }

@@ -16,7 +16,7 @@ grep -q "uuid '12-ab'" /etc/config/fstab && grep -q "options 'noatime'" /etc/con
 busybox sh /etc/rc.local; mountpoint -q "/srv/it's \$here" || fail "not mounted at boot"
 mountpoint -q /opt/a/b || fail "a mount hides the one below it"
 echo '- mount: [/srv/usb: {ensure: present, device: UUID=34}]' | manifest other.yaml
-applies --noop other.yaml; grep -q 'noatime in /etc/config/fstab' out.txt || fail "options are dropped without a warning"
+applies other.yaml; grep -q "uuid '34'" /etc/config/fstab && grep -q "options 'noatime'" /etc/config/fstab || fail "the options are dropped"
 sed -i s/present/absent/ m.yaml
 applies; stable
 cmp before /etc/rc.local && ! grep -q usb /etc/config/fstab || fail "still mounted at boot"

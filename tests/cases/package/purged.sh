@@ -7,7 +7,7 @@ check() {
         for name in app plugin; do mkdir -p $name/{etc,DEBIAN}; touch $name/etc/$name.conf; echo /etc/$name.conf >$name/DEBIAN/conffiles; done
     fi
     pack main app 1; pack main plugin 1 Depends app; index main; add app
-    [ "$manager" != apt ] || add plugin
+    [ "$manager" != apt ] || { add plugin; quietly apt-mark auto plugin; }
     wants 'app: {ensure: purged}' 'unknown: {ensure: purged}'
     converges; ! has app && [ ! -e /etc/app.conf ] || fail "not purged"
     [ "$manager" = apt ] || return 0

@@ -2,6 +2,7 @@
 
 mod checks;
 mod effect;
+mod documents;
 mod keys;
 mod names;
 mod order;

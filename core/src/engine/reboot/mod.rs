@@ -23,9 +23,10 @@ use self::record::{Entry, Record, Wait};
 pub(super) use self::turn::{Ending, Turn, stops_after};
 use super::{Note, Run, Session, Stage};
 use crate::error::{Error, Result};
-use crate::host::{Files, Host, Stop};
+use crate::host::{Host, Stop};
 use crate::resource::RebootCommand;
 use crate::resource::system::boot;
+pub use crate::resource::system::boot::boot_id;
 use crate::value::{NameMap, NameSet};
 use crate::{need, parts};
 
@@ -121,15 +122,6 @@ impl Session {
         need!("reboots", None);
         self.reboots.due.take()
     }
-}
-
-/// The kernel's id of this boot. It is empty without /proc.
-#[must_use]
-pub fn boot_id(files: &dyn Files) -> String {
-    let id = files.read("/proc/sys/kernel/random/boot_id", 64);
-    String::from_utf8_lossy(&id.unwrap_or_default())
-        .trim()
-        .into()
 }
 
 /// Loads the record of the outermost manifest. Call it after loading the pending refreshes.

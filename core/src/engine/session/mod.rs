@@ -400,7 +400,7 @@ impl Session {
             (self.edits, self.exceptions) = Default::default();
         }
         self.known
-            .set_reversible_only(self.recorder.is_reversible_only());
+            .set_trial(self.recorder.is_trial(), self.recorder.is_reversible_only());
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
         if let Some(known) = Rc::get_mut(&mut self.known) {
             known.run = Default::default();

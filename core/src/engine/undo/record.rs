@@ -64,6 +64,10 @@ impl Names {
 }
 
 impl Recorder {
+    pub(in crate::engine) fn is_trial(&self) -> bool {
+        matches!(self.policy, Some(Policy::Trial | Policy::RiskyTrial))
+    }
+
     pub(in crate::engine) fn is_reversible_only(&self) -> bool {
         self.policy == Some(Policy::Trial)
     }

@@ -13,7 +13,7 @@ use super::optional::{leads_somewhere, optional, unless_refused};
 use super::{command, processes};
 use crate::collect::CollectSmall;
 use crate::error::Result;
-use crate::host::{Command, Host};
+use crate::host::{Command, Files, Host};
 use crate::text::path;
 
 /// What a run knows about the boot.
@@ -271,6 +271,15 @@ impl Status {
             age: Duration::from_secs(now.saturating_sub(started(stat)?)),
         })
     }
+}
+
+/// The kernel's id of this boot. It is empty without /proc.
+#[must_use]
+pub fn boot_id(files: &dyn Files) -> String {
+    let id = files.read("/proc/sys/kernel/random/boot_id", 64);
+    String::from_utf8_lossy(&id.unwrap_or_default())
+        .trim()
+        .into()
 }
 
 /// The seconds since the boot.

@@ -1,7 +1,8 @@
-//! The warning for a copy of paths that `.ccmignore` lists.
+//! Copies of a folder that has paths which `.ccmignore` lists.
 //!
-//! Bundles and `--host` leave these paths out. A folder or tarball still installs them, since
-//! `purge` would otherwise remove files that sites rely on.
+//! Bundles and `--host` leave these paths out, and over `--host`, `purge` spares them. A folder or
+//! tarball still installs them with a warning, since `purge` would otherwise remove files that
+//! sites rely on.
 
 use alloc::format;
 use alloc::string::String;
@@ -9,10 +10,17 @@ use alloc::string::String;
 use super::managed::with_parents;
 use super::real_path;
 use crate::host::Host;
-use crate::resource::{Common, Known};
+use crate::resource::{Common, Known, Writes};
 use crate::text::address::has_scheme;
 use crate::text::{folder, path};
 use crate::value::NameSet;
+
+/// Keeps `purge` from removing the paths in `target` that were left out of `source`.
+pub(crate) fn protect(source: &str, target: &str, host: &dyn Host, to: &mut Writes) {
+    for name in host.list_unsent(source) {
+        to.spared.push(path::join(&[target, &name]));
+    }
+}
 
 /// One warning for all ignored paths among `copied`, which are relative to the directory `source`.
 pub(crate) fn warning(

@@ -176,6 +176,9 @@ impl Managed {
                 .or_default(&path)
                 .push(Owned { path, owner, group });
         }
+        for path in &writes.spared {
+            self.add_path(path, Extent::File, real, host);
+        }
         for (path, extent) in writes.iter().filter(|(_, it)| *it != Extent::Foreign) {
             let spellings = self.add_path(path, extent, real, host);
             if matches!(extent, Extent::Unpacked | Extent::Unknown) {

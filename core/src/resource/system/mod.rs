@@ -20,7 +20,7 @@
 //! Sources of content:
 //!
 //! - `sources` validates them for `ccm check`; `download` has the settings of all downloads
-//! - `ignored` warns of copying what `.ccmignore` lists; [`submodule`] recognises a git submodule
+//! - `ignored` handles copies of what `.ccmignore` lists; [`submodule`] recognises a git submodule
 //!   that is not checked out
 //!
 //! Files that other programs edit too:

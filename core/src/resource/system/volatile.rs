@@ -2,13 +2,16 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::cell::LazyCell;
 
 use super::fstab::FSTAB;
 use super::real_path;
+use crate::collect::CollectSmall;
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::{Extent, Known, Ready};
-use crate::text::mount_table::Entry;
+use crate::text::mount_table::{Entry, Info};
 use crate::text::{lines, path};
 use crate::value::{NameMap, NameSet};
 
@@ -72,6 +75,60 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
          the symlink first, or use another path",
         top.trim_end_matches('/')
     ))
+}
+
+/// Refuses a resource that writes below a partition of an offline system that is not mounted, since
+/// the boot would hide what it writes.
+///
+/// The folder of an image builder has such an fstab too, and is split into partitions later. So the
+/// root must be a whole disk, and the mount point must be empty.
+pub(crate) fn require_mounted(resource: &Ready, known: &Known, host: &dyn Host) -> Result<()> {
+    if !host.is_offline() || resource.common.allowed.has(Lint::UnmountedPartition) {
+        return Ok(());
+    }
+    let find = |table: &[u8]| {
+        let entries = lines::split(table).filter_map(|line| Entry::parse(&lines::text(line)));
+        Ok(Partitions(
+            entries.filter(Entry::is_system_partition).collect_small(),
+        ))
+    };
+    // Ignore errors: a file that cannot be read is no evidence.
+    let Ok(partitions) = known.parsed(FSTAB, host, &find) else {
+        return Ok(());
+    };
+    let writes = LazyCell::new(|| resource.writes(known, host));
+    for Entry { device, point, .. } in &partitions.0 {
+        let is_below = |path: &str| {
+            path.strip_prefix(point)
+                .is_some_and(|rest| rest.starts_with('/'))
+        };
+        if host.list(point).is_ok_and(|names| names.is_empty())
+            && matches!(host.is_mount_point(point), Ok(false))
+            && writes.iter().any(|(path, _)| is_below(path))
+            && is_whole_disk(host)
+        {
+            let text = format!(
+                "{point} is not mounted, so the boot would hide what is written there: mount \
+                 {device} on that folder first"
+            );
+            return Err(Error::invalid(text).named(Lint::UnmountedPartition));
+        }
+    }
+    Ok(())
+}
+
+/// The entries of fstab for parts of the system.
+struct Partitions(Vec<Entry>);
+
+/// Whether the root directory is the top of a file system on a device.
+fn is_whole_disk(host: &dyn Host) -> bool {
+    let table = host
+        .read("/proc/self/mountinfo", 1 << 20)
+        .unwrap_or_default();
+    let table = String::from_utf8_lossy(&table);
+    let mut mounts = table.lines().filter_map(Info::parse);
+    let root = mounts.rfind(|mount| mount.entry.point == "/");
+    root.is_some_and(|mount| mount.root == "/" && mount.entry.device.starts_with("/dev/"))
 }
 
 /// Whether `/tmp` is in RAM after a boot: on OpenWrt, where `/var` leads there, or by the fstab.

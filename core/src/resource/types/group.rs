@@ -23,6 +23,7 @@ use crate::resource::{
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
+use crate::yaml::Node;
 
 properties! {
     /// Manages a group of users.
@@ -153,6 +154,7 @@ impl Resource for Group {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &*cx.common.name;
         let found = Tables::read(cx.known, host)?;
+        self.require_whole_removal(cx.common, &found)?;
         let mut wanted = found.clone();
         self.change(name, &mut wanted, cx.known, host)?;
         let exists = found.entry(File::Group, name).is_some();
@@ -261,6 +263,31 @@ impl Resource for Group {
 }
 
 impl Group {
+    /// Refuses `absent` beside a list of only some members, which reads like their removal. An
+    /// expression may also give `present`, and `defaults` serve other entries too.
+    fn require_whole_removal(&self, common: &Common, tables: &Tables) -> Result<()> {
+        let is_literal = || {
+            common.node("ensure").and_then(Node::text) == Some("absent")
+                && common.written("members").is_some()
+        };
+        let is_unclear = self.ensure == Ensure::Absent && !self.members.is_empty() && is_literal();
+        let Some(entry) = tables
+            .entry(File::Group, &common.name)
+            .filter(|_| is_unclear)
+        else {
+            return Ok(());
+        };
+        let is_listed = |user: &str| self.members.iter().any(|member| **member == *user);
+        let other = entry.list(MEMBERS).find(|user| !is_listed(user));
+        other.map_or(Ok(()), |other| {
+            let text = format!(
+                "`ensure: absent` would remove the whole group, also for {other}: if you mean \
+                 that, remove `members`. To remove one member, set `only_groups` on that user"
+            );
+            Err(Error::invalid(text).about("members"))
+        })
+    }
+
     fn change(
         &self,
         name: &str,

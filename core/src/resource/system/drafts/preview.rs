@@ -151,6 +151,7 @@ impl Files for Preview<'_> {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn disk_errors(&self) -> usize;
         fn storage(&self, directory: &str) -> Storage;
+        fn list_unsent(&self, directory: &str) -> Vec<String>;
         fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
         fn read_link(&self, path: &str) -> Result<String>;
         fn state_directory(&self) -> Option<String>;

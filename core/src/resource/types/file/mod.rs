@@ -34,7 +34,7 @@ use crate::resource::property::{
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
 use crate::resource::system::sweep::Sweep;
-use crate::resource::system::{real_path, submodule};
+use crate::resource::system::{ignored, real_path, submodule};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
@@ -413,6 +413,7 @@ impl Resource for File {
         let Some(Source(source)) = self.source.as_ref().filter(|_| self.is_tree()) else {
             return Ok(());
         };
+        ignored::protect(source, top, host, to);
         let mut empty = BTreeSet::new();
         empty.insert(Text::from("."));
         tree::list(self, host, &mut |below, source| {

@@ -50,7 +50,37 @@ impl Mount {
 
     /// The names and values of `fstype`, `options` and `pass`, the fstab fields that have defaults.
     pub(super) fn fields(&self) -> [(&'static str, String); 3] {
-        fields(&self.entry(""))
+        [
+            ("fstype", self.fstype.to_string()),
+            ("options", self.options.to_string()),
+            ("pass", self.pass.to_string()),
+        ]
+    }
+
+    /// The entry for `device`, with the omitted fields taken from the `old` entry. Another file
+    /// system inherits only what cannot keep it from being mounted.
+    pub(super) fn inheriting(
+        &self,
+        old: Option<&Entry>,
+        common: &Common,
+        is_same_device: &dyn Fn(&str, &str) -> bool,
+    ) -> Entry {
+        let mut new = self.entry(&common.name);
+        let Some(old) = old else { return new };
+        let is_same = (old.fstype == "auto" || live::may_be(&new.fstype, &old.fstype))
+            && is_same_device(&old.device, &new.device);
+        if !common.gives("fstype") && is_same {
+            new.fstype.clone_from(&old.fstype);
+        }
+        if !common.gives("options") && is_same {
+            new.options.clone_from(&old.options);
+        } else if !common.gives("options") {
+            new.options = options::universal(&old.options);
+        }
+        if !common.gives("pass") {
+            new.pass = old.pass;
+        }
+        new
     }
 
     /// Returns `old` with the fields that the manifest sets replaced.
@@ -73,13 +103,18 @@ impl Mount {
             return self.partial_boot(cx, host);
         }
         let path = &*cx.common.name;
-        let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(path));
-        let mut edits = Edits::default();
+        let (file, names) = (TextFile::at(FSTAB, host)?, names(cx, host)?);
+        let table: Rc<Fstab> = file.document(cx.known, host)?;
+        let (mut edits, mut wanted) = (Edits::default(), None);
+        if self.ensure != Ensure::Absent {
+            let old = self.predecessor(&table, &names, cx, host)?;
+            let is_same = |old: &str, new: &str| live::is_same_device(old, new, host);
+            wanted = Some(self.inheriting(old.as_ref(), cx.common, &is_same));
+        }
         if cx.known.layout(host)?.settings == Settings::Uci {
             openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
         }
-        let (file, names) = (TextFile::at(FSTAB, host)?, names(cx, host)?);
-        let table: Rc<Fstab> = file.document(cx.known, host)?;
+        let entry = wanted.clone().unwrap_or_else(|| self.entry(path));
         let is_right = table.is_right(&names, wanted.as_ref());
         let old = table.at(&names).pop();
         if !is_right {
@@ -89,8 +124,34 @@ impl Mount {
             };
             edits.revise(file, Revision::of(set));
         }
-        let wanted = self.entry(path);
+        let wanted = entry;
         Ok(Boot { old, wanted, edits })
+    }
+
+    /// The entry from which omitted fields are taken. On OpenWrt, the options of a section come
+    /// first, since the boot uses those.
+    fn predecessor(
+        &self,
+        table: &Fstab,
+        names: &[String],
+        cx: &Context<'_, Self>,
+        host: &dyn Host,
+    ) -> Result<Option<Entry>> {
+        let line = table.predecessor(names, self.device.as_deref());
+        if cx.known.layout(host)?.settings != Settings::Uci {
+            return Ok(line);
+        }
+        let section = openwrt::listed(&cx.common.name, cx.known, host)?;
+        let (Some(line), Some(section)) = (&line, &section) else {
+            return Ok(line.or(section));
+        };
+        let mut old = line.clone();
+        let flags = options::for_kernel;
+        if flags(section).next().is_some() && !flags(section).eq(flags(line)) {
+            old.device.clone_from(&section.device);
+            old.options = options::with_kernel_options(line, &section.options);
+        }
+        Ok(Some(old))
     }
 
     fn partial_boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
@@ -159,30 +220,27 @@ impl Mount {
             .collect_small()
     }
 
-    /// Warns if an omitted property resets a field of the existing entry to its default.
-    pub(super) fn lost_fields(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Vec<String> {
-        if !cx.common.gives("options")
-            && let Some(lost) = openwrt::lost_options(&cx.common.name, cx.known, host)
-        {
-            return [lost].into();
+    /// Warns of the options that another file system does not inherit.
+    pub(super) fn lost_options(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Option<String> {
+        if cx.common.gives("options") {
+            return None;
         }
-        let old = self.boot(cx, host).ok().and_then(|boot| boot.old);
-        let pairs = old.iter().flat_map(fields).zip(self.fields());
-        let lost = pairs.filter(|(old, new)| old != new && !cx.common.gives(old.0));
-        lost.map(|((key, old), (_, new))| {
-            let old = redacted(&old);
-            format!("{key} is not given, so the default {new} replaces {old} in {FSTAB}")
+        let table: Rc<Fstab> = TextFile::at(FSTAB, host)
+            .ok()?
+            .document(cx.known, host)
+            .ok()?;
+        let old = self.predecessor(&table, &names(cx, host).ok()?, cx, host);
+        let (old, wanted) = (old.ok()??, self.boot(cx, host).ok()?.wanted);
+        let lost = old.options.split(',').filter(|option| !wanted.has(option));
+        let lost: Vec<&str> = lost.collect_small();
+        (!lost.is_empty()).then(|| {
+            format!(
+                "the entry is for another file system now, so it loses {}: give `options` to \
+                 choose them",
+                redacted(&lost.join(","))
+            )
         })
-        .collect_small()
     }
-}
-
-fn fields(entry: &Entry) -> [(&'static str, String); 3] {
-    [
-        ("fstype", entry.fstype.clone()),
-        ("options", entry.options.clone()),
-        ("pass", entry.pass.to_string()),
-    ]
 }
 
 /// The paths under which fstab may list the mount point: as written, and with symlinks resolved.

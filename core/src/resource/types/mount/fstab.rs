@@ -53,6 +53,15 @@ impl Fstab {
         numbers.filter_map(|at| self.entry(at)).collect_small()
     }
 
+    /// The entry whose fields a new entry for `device` inherits: that of the device, or else the
+    /// last one. The fields of a damaged line cannot be trusted.
+    pub(super) fn predecessor(&self, names: &[String], device: Option<&str>) -> Option<Entry> {
+        let mut numbers = self.lines_of(names);
+        numbers.retain(|at| !has_shifted_fields(&lines::text(self.lines.get(*at))));
+        let entries = numbers.into_iter().filter_map(|at| self.entry(at));
+        entries.max_by_key(|entry| Some(&*entry.device) == device)
+    }
+
     /// Whether `wanted` is the only entry for the mount point, and comes before any nested mounts.
     /// For `None`, whether the mount point has no entry.
     pub(super) fn is_right(&self, names: &[String], wanted: Option<&Entry>) -> bool {

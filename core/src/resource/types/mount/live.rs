@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::options::is_bind;
 use crate::error::{Error, Result};
-use crate::host::{FileKind, Host, Special};
+use crate::host::{Command, FileKind, Host, Special};
 use crate::resource::Known;
 use crate::resource::system::fstab::MOUNTS;
 use crate::resource::system::optional::{leads_somewhere, target_optional};
@@ -105,10 +105,7 @@ pub(super) fn is_other(wanted: &Entry, live: &Entry, path: &str, host: &dyn Host
     if is_remote(device) && is_remote(&live.device) {
         return Ok(device.trim_end_matches('/') != live.device.trim_end_matches('/'));
     }
-    let device = match device.split_once('=') {
-        Some((tag, name)) => format!("/dev/disk/by-{}/{name}", tag.to_ascii_lowercase()),
-        None => device.into(),
-    };
+    let device = device_path(device);
     let is_disk = |path: &str| -> Result<bool> {
         let found = target_optional(path, host)?;
         Ok(found.is_some_and(|it| it.kind == FileKind::Special(Special::BlockDevice)))
@@ -118,6 +115,51 @@ pub(super) fn is_other(wanted: &Entry, live: &Entry, path: &str, host: &dyn Host
         && is_disk(&device)?
         && is_disk(&live.device)?
         && !host.is_same_inode(&device, &live.device))
+}
+
+/// The path of a device, which for a tag such as `LABEL=data` is a link of udev.
+fn device_path(device: &str) -> String {
+    match device.split_once('=') {
+        Some((tag, name)) if !tag.contains('/') => {
+            let (tag, name) = (tag.to_ascii_lowercase(), name.trim_matches('"'));
+            format!("/dev/disk/by-{tag}/{name}")
+        }
+        _ => device.into(),
+    }
+}
+
+/// Whether two spellings of a device differ only in their form.
+pub(super) fn is_same_name(one: &str, other: &str) -> bool {
+    device_path(one).trim_end_matches('/') == device_path(other).trim_end_matches('/')
+}
+
+/// Whether two names, such as a path and a label, are known to mean the same device.
+pub(super) fn is_same_device(one: &str, other: &str, host: &dyn Host) -> bool {
+    let node = |device: &str| {
+        let path = device_path(device);
+        // Other paths may be on a file server that is down.
+        if !path.starts_with("/dev/") {
+            return None;
+        }
+        if path == device || leads_somewhere(&path, host).ok()? {
+            return Some(path);
+        }
+        // A system without udev has no links.
+        let query = Command {
+            program: command::locate("findfs", host)?,
+            arguments: [device.replace('"', "")].into(),
+            environment: command::environment(host),
+            ..Command::default()
+        };
+        let output = host.ask(&query).ok().filter(|output| output.code == 0)?;
+        Some(String::from_utf8_lossy(&output.stdout).trim().into())
+    };
+    // The devices of an image's builder say nothing about its entries.
+    is_same_name(one, other)
+        || (!host.is_offline()
+            && node(one).is_some_and(|one| {
+                node(other).is_some_and(|other: String| host.is_same_inode(&one, &other))
+            }))
 }
 
 /// Whether the mount contradicts a flag in the options. Other options cannot be compared,
@@ -138,7 +180,7 @@ pub(super) fn flags_differ(wanted: &Entry, live: &Entry) -> bool {
 
 /// Whether the kernel may report the file system type `wanted` as `listed`, such as `nfs` as
 /// `nfs4`.
-fn may_be(wanted: &str, listed: &str) -> bool {
+pub(super) fn may_be(wanted: &str, listed: &str) -> bool {
     matches!(wanted, "auto" | "none")
         || listed == "autofs"
         || listed.starts_with("fuse")

@@ -60,11 +60,13 @@ properties! {
     /// disk also goes into `/etc/config/fstab`, which needs the package block-mount. Other file
     /// systems go into `/etc/rc.local` there.
     ///
-    /// With `device`, the whole entry is replaced, so repeat old options such as `nofail`.
-    /// Without `device`, only the given fields of an existing entry change, and `ro` for `/`
-    /// takes effect at the next boot. `options` replaces all old options except those that say
-    /// what is mounted, such as `subvol` and `bind`. To change only a UUID, use `line` with
-    /// `backrefs`.
+    /// An existing entry keeps the fields that you omit; write `options: defaults` to reset them.
+    /// If `device` or `fstype` names another file system, the entry keeps only `pass` and the
+    /// options that every file system knows, such as `nofail` and `noatime`. ccm can tell that a
+    /// label and a path mean the same disk only while that disk is attached.
+    ///
+    /// `options` replaces the old options. Without `device`, those that say what is mounted stay,
+    /// such as `subvol` and `bind`, and `ro` for `/` takes effect at the next boot.
     ///
     /// ## Format a disk
     ///
@@ -212,11 +214,11 @@ impl Resource for Mount {
         if !self.is_partial() {
             to.value(
                 format!("the boot entry of {path}"),
-                entry.as_ref().map(Entry::line).unwrap_or_default(),
+                entry.as_ref().map_or("", |entry| &entry.device),
             );
         }
         for (key, value) in self.fields() {
-            if !self.is_partial() || common.gives(key) {
+            if entry.is_none() || common.gives(key) {
                 let value = entry.as_ref().map(|_| value).unwrap_or_default();
                 to.value(format!("`{key}` of mount {path}"), value);
             }
@@ -241,8 +243,10 @@ impl Resource for Mount {
         _: Option<&dyn Files>,
     ) -> Option<Vec<u8>> {
         let names = [String::from(&*common.name)];
-        let wanted = (self.ensure != Ensure::Absent).then(|| self.entry(&common.name));
         let mut table = Fstab::parse(&Rc::new(old.into())).ok()?;
+        let before = table.predecessor(&names, self.device.as_deref());
+        let wanted = (self.ensure != Ensure::Absent)
+            .then(|| self.inheriting(before.as_ref(), common, &live::is_same_name));
         if self.is_partial() {
             let entry = table.at(&names).pop()?;
             table.amend(&entry, &self.amended(&entry, common));
@@ -374,7 +378,7 @@ impl Resource for Mount {
         if self.is_partial() {
             return self.lost_safeguards(cx, host);
         }
-        let mut warnings = self.lost_fields(cx, host);
+        let mut warnings = Vec::from_iter(self.lost_options(cx, host));
         warnings.extend(self.left_unformatted(host));
         if &*self.fstype == "swap" {
             warnings.push(
@@ -489,7 +493,9 @@ impl Mount {
     /// continue.
     fn for_remount(&self, entry: &Entry, live: &Entry, host: &dyn Host) -> Entry {
         let is_held = || host.is_writable_for_now(&live.point);
-        let mut entry = if !live.has("ro") && (self.is_root_entry(&live.point) || is_held()) {
+        let inherits_ro = live.point == "/" && entry.has("ro") && !self.entry("").has("ro");
+        let stays_writable = || self.is_root_entry(&live.point) || inherits_ro || is_held();
+        let mut entry = if !live.has("ro") && stays_writable() {
             options::writable(entry)
         } else {
             entry.clone()

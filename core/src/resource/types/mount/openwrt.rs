@@ -14,7 +14,7 @@ use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::Known;
 use crate::resource::system::entries;
-use crate::resource::system::fstab::{BLOCK, block_device, block_option, edit_script, redacted};
+use crate::resource::system::fstab::{BLOCK, block_device, block_option, edit_script};
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{Change, Selector, Setting, UciFile, Wanted};
 use crate::text::mount_table::{Entry, escaped};
@@ -86,16 +86,6 @@ pub(super) fn plan_options<'a>(
         },
     };
     UciFile::read("fstab", known, host)?.plan(change, edits)
-}
-
-/// Warns that omitting `options` resets the disk's existing mount options.
-pub(super) fn lost_options(path: &str, known: &Known, host: &dyn Host) -> Option<String> {
-    let config = UciFile::read("fstab", known, host).ok()?.config;
-    let section = config.find(Selector::ByOption("mount", "target", path))?;
-    let old = redacted(config.value(section, "options")?);
-    Some(format!(
-        "`options` is not given, so `defaults` replaces {old} in /etc/config/fstab"
-    ))
 }
 
 fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {

@@ -100,6 +100,36 @@ pub(super) fn replacing(old: &str, new: &str) -> String {
     all.join(",")
 }
 
+/// Those of `options` that every file system accepts, or `defaults` if there are none.
+pub(super) fn universal(options: &str) -> String {
+    const NAMES: &str = "defaults ro rw auto noauto nofail _netdev user users nouser owner group \
+        comment dev nodev suid nosuid exec noexec sync async dirsync atime noatime diratime \
+        nodiratime relatime norelatime strictatime nostrictatime lazytime nolazytime nosymfollow";
+    let is_universal = |option: &&str| {
+        // With a value, `user` is the login of a file server.
+        let name = option
+            .strip_prefix("comment=")
+            .map_or(*option, |_| "comment");
+        name.starts_with("x-") || NAMES.split(' ').any(|known| known == name)
+    };
+    let kept: Vec<&str> = options.split(',').filter(is_universal).collect_small();
+    if kept.is_empty() {
+        return "defaults".into();
+    }
+    kept.join(",")
+}
+
+/// The options of `entry`, with `new` in place of those that reach the kernel.
+pub(super) fn with_kernel_options(entry: &Entry, new: &str) -> String {
+    let stays = |option: &&str| {
+        for_kernel(entry)
+            .chain(new.split(','))
+            .all(|other| other != *option)
+    };
+    let kept = entry.options.split(',').filter(stays);
+    kept.chain([new]).collect_small::<Vec<_>>().join(",")
+}
+
 /// Returns a copy of `entry` with the option `rw` in place of `ro` and `defaults`.
 pub(super) fn writable(entry: &Entry) -> Entry {
     let options = entry.options.split(',').filter(|it| !MODES.contains(it));

@@ -212,9 +212,17 @@ pub(super) fn names_after(text: &str, before: &str) -> Vec<String> {
     names.collect_small()
 }
 
-/// Parses `zsh* zsh-common (5.9-4)`; stars and versions depend on the configuration of apt.
 pub(super) fn apt_removed(text: &str) -> Vec<&str> {
-    let lines = sections(text, "The following packages will be REMOVED");
+    apt_names(text, "The following packages will be REMOVED")
+}
+
+pub(super) fn apt_new(text: &str) -> Vec<&str> {
+    apt_names(text, "The following NEW packages")
+}
+
+/// Parses `zsh* zsh-common (5.9-4)`; stars and versions depend on the configuration of apt.
+fn apt_names<'a>(text: &'a str, heading: &str) -> Vec<&'a str> {
+    let lines = sections(text, heading);
     let words = lines.into_iter().flat_map(str::split_whitespace);
     let names = words.filter(|word| !word.starts_with('('));
     names.map(|name| name.trim_end_matches('*')).collect_small()

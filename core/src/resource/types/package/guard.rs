@@ -12,8 +12,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::answers::Found;
+use super::change::Change;
 use super::known::{Declared, Scope};
-use super::{call, names, source};
+use super::{call, dependants, names, source};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
@@ -85,9 +86,14 @@ pub(super) fn allow(
     )))
 }
 
-/// As [`allow`], for a dry run. A package that is yet to be installed may take the place of the
-/// removed one, so nothing is certain until all wanted packages are installed.
-pub(super) fn foresee(removed: &[String], scope: Scope<'_>, host: &dyn Host) -> Result<()> {
+/// The checks of a removal, for a dry run. A package that is yet to be installed may take the place
+/// of the removed one, so nothing is certain until all wanted packages are installed.
+pub(super) fn foresee(
+    removed: &[String],
+    changes: &[Change],
+    scope: Scope<'_>,
+    host: &dyn Host,
+) -> Result<()> {
     if removed.is_empty() {
         return Ok(());
     }
@@ -98,7 +104,8 @@ pub(super) fn foresee(removed: &[String], scope: Scope<'_>, host: &dyn Host) -> 
     {
         return Ok(());
     }
-    allow(removed, &all, scope, host)
+    allow(removed, &all, scope, host)?;
+    dependants::allow(removed, changes, &[], scope, host)
 }
 
 /// Whether the package of `declared` is in its declared state: absent, present or at the given

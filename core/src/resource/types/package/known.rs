@@ -41,8 +41,10 @@ pub struct Known {
     pub(super) made: RefCell<Vec<Step>>,
     /// The packages whose answers were set for their installation.
     pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
-    /// Whether the date of the lists was compared with the clock.
-    pub(super) has_checked_clock: AssertUnwindSafe<Cell<bool>>,
+    /// Whether this run has tried the daily fetch of the lists.
+    pub(super) has_tried_daily: AssertUnwindSafe<Cell<bool>>,
+    /// Whether the run is a trial.
+    pub(crate) is_trial: AssertUnwindSafe<Cell<bool>>,
     /// Whether the run refuses changes that cannot be undone.
     pub(crate) is_reversible_only: AssertUnwindSafe<Cell<bool>>,
     /// Whether a resource has used apt, other than in a dry run.

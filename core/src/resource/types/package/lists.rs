@@ -1,5 +1,8 @@
 //! Refreshes the repository package lists when needed. OpenWrt loses them at every boot, and a
 //! fresh Debian image has none.
+//!
+//! A fetch is *required* if the lists are missing, older than their sources, or older than the
+//! manifest allows. `daily` decides on the other fetches, which `latest` can do without.
 
 use alloc::format;
 use alloc::rc::Rc;
@@ -7,6 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::daily::{self, Attempt};
 use super::known::Scope;
 use super::{Manager, call};
 use crate::error::{Error, Result};
@@ -32,6 +36,32 @@ pub(super) struct Lists {
     pub(super) stamps: &'static [&'static str],
 }
 
+/// How new a resource needs the lists.
+#[derive(Clone, Copy, Default)]
+pub(super) struct MaxAge {
+    /// The age at which a fetch is required.
+    pub(super) limit: Option<Duration>,
+    /// Whether the resource wants the latest version.
+    pub(super) is_latest: bool,
+}
+
+impl MaxAge {
+    pub(super) fn of(limit: Duration) -> Self {
+        Self {
+            limit: Some(limit),
+            is_latest: false,
+        }
+    }
+}
+
+/// Why the lists are fetched.
+#[derive(Clone, Copy, PartialEq)]
+enum Need {
+    Required,
+    /// The daily fetch, with the time of the present lists.
+    Daily(Timestamp),
+}
+
 /// An attempt to fetch the lists.
 #[derive(Clone, Debug)]
 pub(super) struct Fetch {
@@ -48,62 +78,63 @@ pub(super) struct Fetch {
     may_succeed_now: bool,
 }
 
-/// Whether the package lists must be fetched: they are missing, older than their sources or than
-/// `limit`, or an earlier run failed to fetch them.
-pub(super) fn are_due(limit: Option<Duration>, scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
+/// Whether the package lists are to be fetched.
+pub(super) fn are_due(age: MaxAge, scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
+    Ok(need(age, scope, host)?.is_some())
+}
+
+fn need(max: MaxAge, scope: Scope<'_>, host: &dyn Host) -> Result<Option<Need>> {
+    let (limit, required) = (max.limit, Need::Required);
     let sources = source_times(scope.manager, host)?;
     if let Some(fetch) = latest(scope) {
-        return Ok(fetch.sources != sources || limit.is_some_and(|limit| limit < fetch.age));
+        let is_due = fetch.sources != sources || limit.is_some_and(|limit| limit < fetch.age);
+        return Ok(is_due.then_some(required));
     }
     let Some(lists) = &scope.manager.lists else {
         // The manager checks the age of its lists itself.
-        return Ok(limit.is_some());
+        return Ok(limit.map(|_| required));
     };
     if !leads_somewhere(&path::parent(lists.folders[0]), host)? {
-        return Ok(false);
+        return Ok(None);
     }
-    let Some(fetched) = lists.fetched(host)? else {
-        return Ok(true);
+    let Some(stamp) = lists.fetched(host)? else {
+        return Ok(Some(required));
     };
+    let attempt = Attempt::read(host)?;
+    let fetched = attempt.as_ref().map_or(stamp, |last| last.fetched(stamp));
     let age = u64::try_from(host.now().seconds.saturating_sub(fetched.seconds)).unwrap_or_default();
-    Ok(limit.is_some_and(|limit| age >= limit.as_secs())
-        || sources.iter().any(|changed| *changed > fetched)
-        || any(failure_mark(host), |mark| is_visible(mark, host))?)
-}
-
-/// A warning, once in a run, if the lists are dated after the clock and so never seem old. They are
-/// not fetched for that, since a device may be far from its mirror.
-pub(super) fn clock_warning(scope: Scope<'_>, host: &dyn Host) -> Option<String> {
-    let lists = scope.manager.lists.as_ref()?;
-    if latest(scope).is_some() || scope.known.has_checked_clock.replace(true) {
-        return None;
+    // A daily fetch dates the lists by a late clock, so the sources would seem newer in each run.
+    let is_newer =
+        |time: &Timestamp| *time > fetched && !(attempt.is_some() && daily::is_ahead(*time, host));
+    if limit.is_some_and(|limit| age >= limit.as_secs())
+        || sources.iter().any(is_newer)
+        || any(failure_mark(host), |mark| is_visible(mark, host))?
+    {
+        return Ok(Some(required));
     }
-    // Ignore errors: `are_due` has read the same files.
-    let fetched = lists.fetched(host).ok()??;
-    (fetched.seconds.saturating_sub(host.now().seconds) > 3600).then(|| {
-        "the package lists are dated after the clock, so they count as new, and upgrades may be \
-         missing: set the clock, or write `refresh: 0s`"
-            .into()
-    })
+    let is_ahead = daily::is_ahead(fetched, host);
+    let is_old = match limit {
+        Some(_) => is_ahead,
+        None => max.is_latest && (is_ahead || age >= DAY.as_secs()),
+    };
+    let is_due = is_old && daily::is_allowed(attempt.as_ref(), lists, scope, host);
+    Ok(is_due.then_some(Need::Daily(fetched)))
 }
 
 /// Whether the lists are up to date, so that a name missing from them is in no repository.
 pub(super) fn are_complete(scope: Scope<'_>, host: &dyn Host) -> Result<bool> {
-    Ok(!are_due(None, scope, host)? && latest(scope).is_none_or(|fetch| fetch.failure.is_none()))
+    Ok(!are_due(MaxAge::default(), scope, host)?
+        && latest(scope).is_none_or(|fetch| fetch.failure.is_none()))
 }
 
 /// Fetches the lists if they are due. Returns whether they were due.
-pub(super) fn refresh(
-    limit: Option<Duration>,
-    scope: Scope<'_>,
-    host: &mut dyn Host,
-) -> Result<bool> {
-    let is_due = are_due(limit, scope, host)?;
-    if is_due {
-        let age = limit.filter(|_| scope.manager.lists.is_none());
-        fetch(age.unwrap_or_default(), scope, host)?;
-    }
-    Ok(is_due)
+pub(super) fn refresh(max: MaxAge, scope: Scope<'_>, host: &mut dyn Host) -> Result<bool> {
+    let Some(need) = need(max, scope, host)? else {
+        return Ok(false);
+    };
+    let age = max.limit.filter(|_| scope.manager.lists.is_none());
+    fetch(need, age.unwrap_or_default(), scope, host)?;
+    Ok(true)
 }
 
 /// Whether `output` shows a failure to find or download a package.
@@ -114,9 +145,9 @@ pub(super) fn lacks_package(output: &Output) -> bool {
 /// Fetches the lists unless that cannot bring anything new. Returns whether it did.
 pub(super) fn renew(scope: Scope<'_>, host: &mut dyn Host) -> Result<bool> {
     let may_help = latest(scope).is_none_or(|it| it.may_succeed_now)
-        || are_due(Some(Duration::ZERO), scope, host)?;
+        || are_due(MaxAge::of(Duration::ZERO), scope, host)?;
     if may_help {
-        fetch(Duration::ZERO, scope, host)?;
+        fetch(Need::Required, Duration::ZERO, scope, host)?;
     }
     Ok(may_help)
 }
@@ -153,7 +184,7 @@ fn latest(scope: Scope<'_>) -> Option<Fetch> {
 
 /// Fetches the package lists. A failure is only a warning, since the package may be in a cache or
 /// on local media.
-fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
+fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let Scope { manager, known } = scope;
     let words = call::words(manager.update, &[], &age.as_secs().to_string());
     let output = call::run(&words, host);
@@ -163,17 +194,31 @@ fn fetch(age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     };
     let failure =
         failure.map(|why| format!("the package lists may be old: {}", hide_user_info(&why)));
-    let seem_new = any(&manager.lists, |it| Ok(it.fetched(host)?.is_some()))?;
+    known.warnings.borrow_mut().extend(failure.clone());
+    let sources = source_times(manager, host)?;
+    let stamp = manager.lists.as_ref().map(|lists| lists.fetched(host));
+    let stamp = stamp.transpose()?.flatten();
+    let unchanged = match need {
+        Need::Daily(before) => failure.as_ref().map(|_| before),
+        Need::Required => None,
+    };
+    if need != Need::Required || Attempt::read(host)?.is_some() {
+        known.has_tried_daily.set(true);
+        Attempt::record(stamp, unchanged, &sources, host);
+    }
+    // A failed daily fetch does not take the place of a required one.
+    if unchanged.is_some() {
+        return Ok(());
+    }
     // Ignore errors: without the failure marker, the next attempt is merely delayed.
     let _ = match failure_mark(host) {
         Some(mark) if failure.is_none() => host.remove(&mark),
-        Some(mark) if seem_new && !is_visible(&mark, host)? => host.write_state(&mark, b""),
+        Some(mark) if stamp.is_some() && !is_visible(&mark, host)? => host.write_state(&mark, b""),
         _ => Ok(()),
     };
-    known.warnings.borrow_mut().extend(failure.clone());
     known.fetch.replace(Some(Fetch {
         manager,
-        sources: source_times(manager, host)?,
+        sources,
         age,
         failure,
         output: output.ok().map(Rc::new),
@@ -264,6 +309,9 @@ fn modified(path: &str, host: &dyn Host) -> Result<Option<Timestamp>> {
 fn failure_mark(host: &dyn Host) -> Option<String> {
     Some(host.volatile_directory()? + "/stale-package-lists")
 }
+
+/// The usual maximum age of the lists, and the time between two daily fetches.
+pub(super) const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// What the managers print when they cannot find or download a package or a dependency.
 const LACKING: [&str; 17] = [

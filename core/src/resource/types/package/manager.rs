@@ -10,6 +10,7 @@ use core::cmp::Ordering;
 use super::answers::{self, Found, apk_list, apk_policy, dpkg_query, fields, repoquery, rpm_query};
 use super::call::Patience;
 use super::database::{self, Database};
+use super::dependants::Queries;
 use super::hold::{Holds, Record};
 use super::lists::Lists;
 use super::marks::Marks;
@@ -57,6 +58,8 @@ pub struct Manager {
     pub(super) recommends: Option<&'static str>,
     /// Simulates a removal. `None` if the manager never removes dependants.
     pub(super) simulate: Option<&'static str>,
+    /// Tells which dependants may be removed. `None` if the manager never removes any.
+    pub(super) dependants: Option<Queries>,
     /// The option that stops an installation before it removes anything.
     pub(super) no_remove: Option<&'static str>,
     /// The argument that keeps another package at its version during an installation.
@@ -169,6 +172,12 @@ const APT: Manager = Manager {
     search: None,
     recommends: Some("-oAPT::Install-Recommends="),
     simulate: Some("apt-get -s remove -q=1 -o APT::Cmd::Pattern-Only=true <name>"),
+    dependants: Some(Queries {
+        manual: "apt-mark showmanual <name>",
+        installed: "dpkg-query -s <name>",
+        offered: "apt-cache show --no-all-versions -o APT::Cmd::Pattern-Only=true <name>",
+        file: "dpkg-deb -f <name>",
+    }),
     no_remove: Some("--no-remove"),
     keep: Some("<name>=<version>"),
     removed: answers::apt_removed,
@@ -210,6 +219,13 @@ const APT: Manager = Manager {
     splits_version: false,
 };
 
+/// The format that makes rpm print the fields of a control file.
+macro_rules! rpm_control {
+    () => {
+        r"Package:%{NAME}\nVersion:%{EVR}\nDescription:%{SUMMARY}\nProvides:[%{PROVIDENEVRS},]\nConflicts:[%{CONFLICTNEVRS},][%{OBSOLETENEVRS},]\n"
+    };
+}
+
 const DNF: Manager = Manager {
     offer: Offer {
         name: "dnf",
@@ -242,6 +258,15 @@ const DNF: Manager = Manager {
     ),
     recommends: Some("--setopt=install_weak_deps="),
     simulate: Some("dnf --assumeno remove --setopt=clean_requirements_on_remove=0 <name>"),
+    dependants: Some(Queries {
+        manual: r"dnf -q repoquery --disablerepo=* --userinstalled --queryformat %{name}\n <name>",
+        installed: concat!("rpm -q <name> --queryformat ", rpm_control!()),
+        offered: r"dnf -q repoquery --latest-limit=1 --queryformat Package:%{name}\nVersion:%{evr}\nProvides:%{provides}\nConflicts:%{conflicts}\n%{obsoletes}\n <name>",
+        file: concat!(
+            "rpm -qp <name> --nosignature --queryformat ",
+            rpm_control!()
+        ),
+    }),
     no_remove: None,
     keep: Some("--exclude=<name>"),
     removed: answers::dnf_removed,
@@ -327,6 +352,7 @@ const APK: Manager = Manager {
     search: None,
     recommends: None,
     simulate: None,
+    dependants: None,
     no_remove: None,
     keep: None,
     removed: |text| answers::words_after(text, ") Purging "),
@@ -411,6 +437,7 @@ const OPKG: Manager = Manager {
     search: None,
     recommends: None,
     simulate: None,
+    dependants: None,
     no_remove: None,
     keep: None,
     removed: |text| answers::words_after(text, "Removing package "),

@@ -9,9 +9,10 @@
 //! - `archives` (apt), `feeds` (opkg) and `world` (apk) make a manager install the given files.
 //!   `recommended` tells whether dnf needs a mirror for them.
 //! - `guard` protects the other packages of the manifest, which are listed in `known`.
+//!   `dependants` protects those that were installed manually.
 //! - `replacement` downloads a package before the one that it replaces is removed.
-//! - `lists` fetches the lists of available packages. `marks` and `hold` tell the manager what to
-//!   keep.
+//! - `lists` fetches the lists of available packages, and `daily` limits the fetches for `latest`.
+//!   `marks` and `hold` tell the manager what to keep.
 //! - `upgrade` implements `*` and `autoremove`, within the `limits` of the manifests; `steps` reads
 //!   and shows what they do.
 //! - `preseed` reads the property `answers`, `questions` the files of debconf; `debconf` compares
@@ -21,10 +22,9 @@ use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::property::read::Block;
@@ -43,8 +43,10 @@ mod answers;
 mod archives;
 mod call;
 mod change;
+mod daily;
 mod database;
 mod debconf;
+mod dependants;
 mod ensure;
 mod feeds;
 mod guard;
@@ -83,6 +85,7 @@ use action::Verb;
 use change::Change;
 use debconf::Debconf;
 use known::Scope;
+use lists::MaxAge;
 use upgrade::Upgrade;
 
 properties! {
@@ -104,14 +107,26 @@ properties! {
     /// Consecutive packages share one transaction. So if one fails, later packages may change
     /// even with `fail_on_error`.
     ///
-    /// ccm refuses a change that would remove a package that the manifest wants, and warns of
-    /// other removals. The packages of later roles are not protected. With apt and apk,
-    /// `purged` also removes configuration files.
+    /// ccm refuses a change that would remove a package that the manifest wants. The packages of
+    /// later roles are not protected. With apt and apk, `purged` also removes configuration files.
+    ///
+    /// ccm also refuses to remove a manually installed package along with another one, such as a
+    /// program with its library. To allow that, declare it `absent` too. Metapackages may go, and
+    /// so may packages that conflict with a wanted one. ccm warns of each such removal.
     ///
     /// On OpenWrt, to replace `dnsmasq` by `dnsmasq-full`, list the removal first. ccm
     /// downloads the replacement beforehand, if both names start with the same word. If the
     /// download fails, ccm keeps a package that the uplink or login may need, such as
     /// `dnsmasq`.
+    ///
+    /// ## Stay up to date
+    ///
+    /// Without `refresh`, `latest` fetches lists that are older than 24 hours; dnf does that as it
+    /// is configured. Lists that are dated over an hour after the clock count as old, also with
+    /// `refresh` and for `"*"`.
+    ///
+    /// ccm tries these fetches once in 24 hours, and again after a boot. If one fails, ccm only
+    /// warns. There is none with `source`, in a trial, or on a read-only root without `--remount`.
     ///
     /// ## Warnings of packages
     ///
@@ -128,8 +143,7 @@ properties! {
     ///
     /// If no source at all can be reached and nothing is upgraded, the resource fails.
     ///
-    /// Write `refresh: 0s` if your site brings the repository, or if the machine has no reliable
-    /// clock. Lists that are dated after the clock count as new, and `latest` warns of them.
+    /// Write `refresh: 0s` if your site brings the repository.
     ///
     /// ccm skips an upgrade that would change a held or pinned package, or contradict another
     /// `package` resource. With apk, the resource fails instead.
@@ -168,7 +182,7 @@ properties! {
     pub struct Package {
         /// the wanted version
         ensure: Ensure = Ensure::Present,
-        /// before a change, fetch package lists that are older than this, such as 24h
+        /// before a change, fetch package lists that are older than this; 24h for latest
         refresh: Option<Time>,
         /// a .deb, .rpm, .apk or .ipk file to install, relative to the manifest
         source: Option<LocalPath<Text>>,
@@ -207,6 +221,26 @@ impl Behaviour for Package {
 
     fn sweep(&self, name: &str) -> Option<Sweep> {
         (name == ALL || self.autoremove).then_some(Sweep::Packages)
+    }
+
+    /// A later role may declare the dependants absent.
+    fn needs_later(
+        &self,
+        common: &Common,
+        known: &crate::resource::Known,
+        host: &dyn Host,
+    ) -> bool {
+        let provider = common.provider.as_deref();
+        let choose = || known.choice.of(Self::PROVIDERS, provider, Self::NAME, host);
+        self.ensure.removes()
+            && choose().is_ok_and(|manager| {
+                let scope = Scope {
+                    manager,
+                    known: &known.packages,
+                };
+                State::read(self, &common.name, scope, host)
+                    .is_ok_and(|seen| !self.dependants(&seen, scope, host).is_empty())
+            })
     }
 
     fn on_begin(resource: &Planned, resolve: &Resolve<'_>, known: &crate::resource::Known) {
@@ -380,13 +414,14 @@ impl Resource for Package {
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
         let seen = self.observe(cx, host)?;
+        let change = Change::of(self, &cx.common.name, &seen)?;
         // Only check the answers if the version stays: another version may have other choices.
-        if Change::of(self, &cx.common.name, &seen)?.is_none()
+        if change.is_none()
             && let Some(debconf) = self.debconf(&cx.common.name, cx.into())
         {
             debconf.check(host)?;
         }
-        guard::foresee(&seen.dependants, cx.into(), host)
+        guard::foresee(&seen.dependants, change.as_slice(), cx.into(), host)
     }
 
     fn undo(
@@ -458,7 +493,7 @@ impl Resource for Package {
         removal.or_else(|| seen.left_out.clone())
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn cautions(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
         let is_ignored = !self.answers.is_empty() && !cx.provider.has_debconf;
         let warning = || {
             format!(
@@ -466,13 +501,7 @@ impl Resource for Package {
                 cx.provider.offer.name
             )
         };
-        let mut warnings = Vec::from_iter(is_ignored.then(warning));
-        if self.ensure == Ensure::Latest && self.file().is_none() && !seen.is_outdated {
-            let text = lists::clock_warning(cx.into(), host);
-            warnings
-                .extend(text.and_then(|text| cx.common.allowed.warning(Lint::ListsAhead, &text)));
-        }
-        warnings
+        Vec::from_iter(is_ignored.then(warning))
     }
 
     fn deltas(
@@ -552,8 +581,19 @@ impl Package {
     }
 
     /// How old the lists of available packages may be.
-    fn max_age(&self) -> Option<Duration> {
-        self.refresh.as_ref().map(|refresh| refresh.time)
+    fn max_age(&self) -> MaxAge {
+        MaxAge {
+            limit: self.refresh.as_ref().map(|refresh| refresh.time),
+            is_latest: self.ensure == Ensure::Latest,
+        }
+    }
+
+    /// The other packages that would go with this one, if it is to be removed.
+    fn dependants(&self, seen: &State, scope: Scope<'_>, host: &dyn Host) -> Vec<String> {
+        if self.ensure.removes() && seen.installed().is_some() {
+            return guard::dependants(&seen.targets, scope, host);
+        }
+        Vec::new()
     }
 
     /// The path of the file to install.
@@ -565,8 +605,13 @@ impl Package {
     /// The state of a single package, as opposed to `*`.
     fn observe_one(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let mut seen = State::read(self, &cx.common.name, cx.into(), host)?;
-        if cx.occasion.noop && self.ensure.removes() && seen.installed().is_some() {
-            seen.dependants = guard::dependants(&seen.targets, cx.into(), host);
+        let dependants = self.dependants(&seen, cx.into(), host);
+        if !dependants.is_empty() {
+            let manifests = cx.known.run.manifests.borrow();
+            cx.known.packages.survey(&manifests, host);
+        }
+        if cx.occasion.noop {
+            seen.dependants = dependants;
         }
         let debconf = self.debconf(&cx.common.name, cx.into());
         if let Some(debconf) = debconf.filter(|_| seen.installed().is_some()) {

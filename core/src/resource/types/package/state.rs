@@ -8,6 +8,7 @@ use core::time::Duration;
 use super::answers::Found;
 use super::debconf::{Debconf, Mismatch};
 use super::known::Scope;
+use super::lists::MaxAge;
 use super::steps::Step;
 use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
 use crate::collect::CollectSmall;
@@ -208,7 +209,7 @@ impl State {
 
     /// The maximum age of the package lists. It is zero if they do not offer the wanted version
     /// yet.
-    fn max_age(&self, wanted: &Package) -> Option<Duration> {
+    fn max_age(&self, wanted: &Package) -> MaxAge {
         let version = wanted
             .ensure
             .version()
@@ -219,7 +220,7 @@ impl State {
                 .is_none_or(|it| (self.manager.compare)(it, version).is_lt())
         };
         if version.is_some_and(is_unknown) {
-            Some(Duration::ZERO)
+            MaxAge::of(Duration::ZERO)
         } else {
             wanted.max_age()
         }

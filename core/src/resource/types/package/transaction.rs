@@ -14,7 +14,10 @@ use super::change::Change;
 use super::known::{Declared, Scope};
 use super::recommended::is_any_missing;
 use super::source::Method;
-use super::{Package, State, call, debconf, feeds, guard, hold, lists, marks, replacement, world};
+use super::{
+    Package, State, answers, call, debconf, dependants, feeds, guard, hold, lists, marks,
+    replacement, world,
+};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
@@ -299,25 +302,18 @@ impl Transaction<'_> {
         Ok(online)
     }
 
-    /// Installs without removing a wanted package. The first attempt forbids removals; if it
+    /// Installs without removing a package that must stay. The first attempt forbids removals; if it
     /// aborts, its output lists them, so no separate simulation is needed.
     fn install_guarded(&self, host: &mut dyn Host) -> Result<Output> {
-        if let Some(option) = self
-            .scope
-            .manager
-            .no_remove
-            .filter(|_| self.has_wanted_others())
-        {
+        let no_remove = self.scope.manager.no_remove;
+        if let Some(option) = no_remove.filter(|_| self.is_guarded(host)) {
             let output = self.execute(option, host)?;
             if output.code == 0 || !call::says(&output, &["remove is disabled"]) {
                 return Ok(output);
             }
-            guard::allow(
-                &guard::removed(&output, &[], self.scope),
-                &self.others,
-                self.scope,
-                host,
-            )?;
+            let listing = String::from_utf8_lossy(&output.stdout);
+            let removed = guard::removed(&output, &[], self.scope);
+            self.allow(&removed, &answers::apt_new(&listing), host)?;
         }
         self.execute("", host)
     }
@@ -325,8 +321,10 @@ impl Transaction<'_> {
     fn remove(&self, host: &mut dyn Host) -> Result<Output> {
         if self.has_wanted_others() {
             marks::mark_wanted(self.scope, host)?;
+        }
+        if self.is_guarded(host) {
             let removed = guard::simulate(&self.arguments(), self.scope, host)?;
-            guard::allow(&removed, &self.others, self.scope, host)?;
+            self.allow(&removed, &[], host)?;
         }
         let mut output = self.execute("", host)?;
         // Retry while there is progress: opkg removes packages in the given order, and skips any
@@ -340,6 +338,18 @@ impl Transaction<'_> {
             output = self.execute("", host)?;
         }
         Ok(output)
+    }
+
+    /// Whether there can be a package that the transaction must not remove. Only of the
+    /// distribution's own manager does ccm know which packages were installed manually.
+    fn is_guarded(&self, host: &dyn Host) -> bool {
+        self.has_wanted_others() || self.scope.database(host).is_usual
+    }
+
+    /// Fails if one of the packages in `removed` must stay. See [`dependants::allow`].
+    fn allow(&self, removed: &[String], new: &[&str], host: &dyn Host) -> Result<()> {
+        guard::allow(removed, &self.others, self.scope, host)?;
+        dependants::allow(removed, &self.changes, new, self.scope, host)
     }
 
     fn has_wanted_others(&self) -> bool {

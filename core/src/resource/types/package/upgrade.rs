@@ -14,11 +14,11 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use super::action::Verb;
 use super::known::Scope;
 use super::limits::Limits;
+use super::lists::MaxAge;
 use super::marks::Marks;
 use super::steps::{self, Step};
 use super::{Ensure, Manager, Package, answers, archives, call, debconf, lists, marks, unreached};
@@ -93,12 +93,10 @@ pub(super) fn check(read: &Package, common: &Common, block: &Block<'_>) -> Resul
 }
 
 /// How old the lists may be for an upgrade of all packages. dnf has a limit of its own.
-fn max_age(wanted: &Package, manager: &Manager) -> Option<Duration> {
-    let usual = manager
-        .lists
-        .as_ref()
-        .map(|_| Duration::from_secs(24 * 3600));
-    wanted.max_age().or(usual)
+fn max_age(wanted: &Package, manager: &Manager) -> MaxAge {
+    let mut age = wanted.max_age();
+    age.limit = age.limit.or(manager.lists.as_ref().map(|_| lists::DAY));
+    age
 }
 
 impl<'a> Upgrade<'a> {

@@ -190,6 +190,7 @@ impl Resource for Scaffold {
             to.add(path::join(&[target, name]), Extent::Subdirectory);
         }
         if self.ensure == Ensure::Present && self.source.is_rendered() {
+            ignored::protect(self.source.directory(), target, host, to);
             let below = self.source.directories().iter().map(|name| &**name);
             for name in below.chain([""]) {
                 let [source, target] =
