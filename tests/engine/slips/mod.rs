@@ -1,8 +1,8 @@
 //! Each kind of slip has a wrong site, and the nearest right one. `site` has what they demand.
 
 mod checks;
-mod effect;
 mod documents;
+mod effect;
 mod keys;
 mod names;
 mod order;
