@@ -241,11 +241,13 @@ fn a_level_whose_fact_is_a_list_is_a_mistake_and_its_remedy_works() {
 }
 
 #[test]
-fn a_second_document_gives_one_warning_in_each_kind_of_file() {
+fn a_second_document_gives_one_error_in_each_kind_of_file() {
     let folder = site("", &[TRUE]);
     folder.file("two.yaml", "data: {a: 1}\n---\ndata: {b: 2}\n");
     for flag in ["--hiera", "--facts"] {
-        let said = warnings(&folder, &[flag, "two.yaml"]);
+        let ended = ccm(&folder, &["apply", "m.yaml", "--noop", flag, "two.yaml"]);
+        let said = ended.stderr;
+        assert_eq!(ended.code, 1, "{said}");
         assert_eq!(said.matches("only the first YAML").count(), 1, "{said}");
     }
 }

@@ -179,7 +179,6 @@ const SYSTEM: &[(&str, Entry)] = &[
     ("/run/up", Entry::Directory),
     ("/srv/t", Entry::Directory),
     ("/sys/module", Entry::Directory),
-    ("/usr/sbin/cron", Entry::File("")),
     ("/var/packages", Entry::Directory),
     ("/var/ticks", Entry::Directory),
 ];

@@ -88,7 +88,8 @@ impl InMemory {
     }
 
     pub(crate) fn install_sshd(&mut self) {
-        self.host.now_answers("/usr/sbin/sshd *", Reply::exits(0));
+        let host = std::mem::take(&mut self.host);
+        self.host = host.with_command("/usr/sbin/sshd *", Reply::exits(0));
     }
 
     /// From now on, the program `flaky` works as `tick` does.

@@ -28,7 +28,8 @@ file /d/a present, parents: true ! file /d absent, force: true
 file /d directory, source: other, recurse: true ! file /d/a present, content: b, parents: true
 file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true
 file /d directory, source: other, recurse: true ! file /d/a absent
-file /d directory, source: other, recurse: true ! file /d/a present, content: a, parents: true, mode: '0600'
+file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true, mode: '0600'
+file /d directory, source: other, recurse: true ! file /d/a present, content: a, parents: true, mode: '0755'
 file /d directory, source: other, recurse: true, owner: root ! file /d/a present, content: a, parents: true, owner: '1000'
 file /d directory, source: other, recurse: true ! line /d/a absent, line: a
 file /d directory, source: other, recurse: true = file /d directory, source: other, recurse: true
@@ -218,7 +219,7 @@ fn what_only_a_running_system_has_is_compared_too() {
                 "mount /m present, device: a",
                 "mount /m present, options: ro",
             ],
-            1,
+            0,
         ),
         (
             ["mount /m present, options: ro", "mount /m present, pass: 2"],

@@ -258,9 +258,10 @@ fn a_second_run_in_one_session_starts_afresh() {
         told.lines[2..].to_vec()
     };
     assert_eq!(
-        last(&[CHANGES, FAILS, RELOAD]),
+        last(&[CHANGES, STAYS, RELOAD]),
         ["exec#/bin/reload refreshed"]
     );
+    assert_eq!(last(&[CHANGES, FAILS, NEEDY]), ["exec#/bin/true unmet"]);
     let second = last(&[CHANGES, STAYS, RELOAD, NEEDY]);
     assert_eq!(
         second,

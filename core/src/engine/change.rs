@@ -74,12 +74,6 @@ pub(super) fn make(
     for text in mesh::finish(resource, tunnel, run.mode.noop, &mut taken, deltas, host)? {
         change.warn(&text);
     }
-    // A dry run still sees a symlink that an earlier resource would remove.
-    if !run.mode.noop
-        && let Some(text) = volatile::lost_write(resource, &known, host)
-    {
-        change.warn(&text);
-    }
     if taken.would.is_none() {
         if let Some(text) = change.session.missed_change(resource, run.mode.noop)
             && let Some(text) = resource.common.allowed.warning(Lint::OutsideChange, &text)

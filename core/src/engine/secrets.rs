@@ -96,9 +96,13 @@ impl Event {
         let names = [&site, managed, &path::parent(managed)];
         let outputs = self.health.iter_mut().map(|checked| &mut checked.output);
         for text in self.errors.iter_mut().chain(outputs) {
-            *text = private
-                .hide_except(&own.hide_except(text, &names), &names)
-                .into_owned();
+            // A template that is secret as a whole also holds the name of its bucket.
+            let address = text
+                .split_once("reading kv://")
+                .map_or("", |(_, rest)| rest);
+            let bucket = address.split('/').next().unwrap_or_default();
+            let shown = own.hide_except(text, &[&names[..], &[bucket]].concat());
+            *text = private.hide_except(&shown, &names).into_owned();
         }
     }
 }

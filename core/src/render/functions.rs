@@ -204,7 +204,7 @@ impl Env<'_> {
     fn file(&self, path: &str, fuel: &Fuel) -> Result<Value> {
         let text = self.read(path, fuel)?;
         // A private file of the machine may give a public part, such as a serial number.
-        if self.caller.is_in_content && (path::is_local(path) || self.caller.is_only_call()) {
+        if self.caller.is_in_content && (path::is_local(path) || self.caller.is_one_call()) {
             self.note_template(&self.locate(path));
         }
         if self.caller.is_in_content && conflict_marker(&text).is_some() {

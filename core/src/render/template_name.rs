@@ -143,8 +143,13 @@ impl Caller<'_> {
     }
 
     /// Whether the content is one call of a function.
-    pub(super) fn is_only_call(&self) -> bool {
-        self.code == self.content && without_texts(self.code).matches('(').count() == 1
+    fn is_only_call(&self) -> bool {
+        self.code == self.content && self.is_one_call()
+    }
+
+    /// Whether the code calls only one function.
+    pub(super) fn is_one_call(&self) -> bool {
+        without_texts(self.code).matches('(').count() == 1
     }
 
     /// Whether the result of the only call is the whole file, so that nothing else can end its line.

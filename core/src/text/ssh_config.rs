@@ -10,6 +10,7 @@
 //! comment in a block. In a client file, a new setting is appended if the last block is `Host *` or
 //! is not indented.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -66,8 +67,27 @@ impl Setting {
 
     /// Whether two lines differ only in their spelling.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
-        let value = |setting: &Self| current_name(&setting.values.join(" "));
-        self.keyword == other.keyword && value(self) == value(other)
+        self.keyword == other.keyword && self.value() == other.value()
+    }
+
+    /// The value in one spelling. A time such as `5m` is in seconds.
+    fn value(&self) -> String {
+        let value = current_name(&self.values.join(" "));
+        let seconds = [('s', 1), ('m', 60), ('h', 3600), ('d', 86400)]
+            .iter()
+            .find_map(|(unit, size)| {
+                value
+                    .strip_suffix(*unit)?
+                    .parse::<u32>()
+                    .ok()?
+                    .checked_mul(*size)
+            });
+        match (&*self.keyword, &*value, seconds) {
+            ("clientaliveinterval" | "logingracetime", _, Some(seconds)) => format!("{seconds}"),
+            ("allowtcpforwarding" | "allowstreamlocalforwarding", "all", _)
+            | ("compression", "delayed", _) => "yes".into(),
+            _ => value,
+        }
     }
 }
 

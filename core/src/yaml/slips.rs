@@ -94,7 +94,7 @@ impl Slips {
         if tag.starts_with("!vault") {
             self.add(Slip::Vault, span);
         } else if tag == "!unsafe" {
-            let has_code = text.contains("{{") || text.contains("${");
+            let has_code = ["{{", "${", "%{"].iter().any(|start| text.contains(start));
             if !has_code || !names_variable(text) {
                 return has_code;
             }

@@ -1,5 +1,5 @@
 # A bundle copies a folder with a key. 0.4.0, under a strict umask, has left the key 0644 in a directory with 0700.
-# Right: the directory is opened only as far as the umask allows, and never without a warning.
+# Right: the directory stays closed, whatever the umask.
 . "$LIB/slips.sh"
 install -d /srv/app; install -d -m 700 /srv/app/tls; echo secret | install -m 644 /dev/stdin /srv/app/tls/key
 umask 077; mkdir -p site/app/tls; echo secret >site/app/tls/key
@@ -7,8 +7,6 @@ manifest site/manifest.yaml <<<'- file: [/srv/app: {ensure: directory, source: a
 quietly ccm bundle keygen -s key -p key.pub; quietly ccm bundle create site -o site.ccm --key key; tar czf site.tgz site
 for archive in site.tgz 'site.ccm --key key.pub'; do
     chmod 700 /srv/app/tls; chmod 644 /srv/app/tls/key
-    umask 077; applies $archive; has_modes 700 /srv/app/tls; lacks opens
-    umask 027; warns 'opens /srv/app/tls to other users, from 0700 to 0750' $archive; has_modes 750 /srv/app/tls
-    stable $archive; lacks opens
-    umask 077; stable $archive
+    umask 077; applies $archive; has_modes 700 /srv/app/tls
+    umask 027; stable $archive; has_modes 700 /srv/app/tls
 done

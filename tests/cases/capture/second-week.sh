@@ -12,7 +12,7 @@ second_week() {
     put /srv/app/.env 644 PORT=80 "$1"
     ends 0 ccm capture -o nas /srv/app
     put /srv/app/.env 644 PORT=8080 "$2"
-    put /etc/cron.d/ping 644 '0 3 * * * root curl -u ann:secret localhost'
+    put /etc/cron.d/ping 644 '0 3 * * * root notify ann:secret localhost'
     cat /srv/app/.env /etc/cron.d/ping >wanted.txt
 
     runs '^(ccm capture|cp) '

@@ -17,8 +17,8 @@ keeps() {
 }
 hostname old
 mkdir -p /etc/choria/ccm disk
-keeps '- hostname: {name: new}'
-keeps '- hostname: {name: newer}' '- apply: {name: child.yaml}'
+keeps '- exec: {name: hostname new}'
+keeps '- exec: {name: hostname newer}' '- apply: {name: child.yaml}'
 keeps '- file: {name: /etc/debian_version, ensure: present, content: "99.9"}'
 keeps '- file: {name: /etc/choria/ccm/facts.yaml, ensure: present, content: "site: ulm"}'
 keeps '- exec: {name: ip address add 127.0.0.9/32 dev lo}'

@@ -1,22 +1,24 @@
-# A .ccmignore keeps private files out of a web root. Bundles obey it, but a folder or a tarball installs them.
-# Right: the run that copies them warns once, also under `strict`. Nothing else warns.
+# A .ccmignore keeps private files out of a web root. Bundles obey it, but a folder or a tarball has them.
+# Right: a run that would copy them fails, unless that is allowed. Nothing else fails.
 # Tier: slow
 . "$LIB/packing.sh"
 umask 022; mkdir -p site/www/{docs,cache} site/hosts/a
 echo text | tee site/www/{index.html,dump.sql,docs/{schema.sql,draft},cache/page} >/dev/null
 printf '*.sql\n/www/cache/\n' >site/.ccmignore; printf '!schema.sql\ndraft\n' >site/www/docs/.ccmignore
-# copies WARNINGS ARGUMENTS: a first run must give that many warnings.
+# copies REFUSALS ARGUMENTS: a first run is refused (1), or succeeds without a warning (0).
 copies() {
-    rm -rf /srv/www; applies "${@:2}"
-    [ "$(grep -c level=WARN out.txt)" = "$1" ] && [ "$(grep -c 'cache/page and 2 more, which .ccmignore' out.txt)" = "$1" ] || fail "${*:2}: $(cat out.txt)"
+    rm -rf /srv/www
+    if [ "$1" = 1 ]; then refuses 4 'cache/page and 2 more, which .ccmignore' "${@:2}"; else applies "${@:2}"; fi
+    exits 1 grep level=WARN out.txt || fail "${*:2}: $(cat out.txt)"
 }
 for copy in 'file: [/srv/www: {ensure: directory, recurse: true' 'scaffold: [/srv/www: {ensure: present'; do
-    manifest site/manifest.yaml <<<"- $copy, source: www}]"; echo '  strict: true' >>site/manifest.yaml
+    manifest site/manifest.yaml <<<"- $copy, source: www}]"
     manifest site/hosts/a/manifest.yaml <<<"- $copy, source: ../../www}]"
     manifest m.yaml <<<'- apply: [site: {}]'
     tar czf site.tgz site
-    for source in site.tgz site site/hosts/a m.yaml; do copies 1 $source; has_text /srv/www/dump.sql text; done
-    stable site; exits 1 grep level=WARN out.txt || fail "a run that copies nothing warns"
+    for source in site.tgz site site/hosts/a m.yaml; do copies 1 $source; [ ! -e /srv/www/dump.sql ] || fail "$source copies it"; done
+    (cat site/manifest.yaml; echo '  allow_warnings: [ignored-file]') >site/allowed.yaml
+    copies 0 site/allowed.yaml; has_text /srv/www/dump.sql text; stable site
     copies 1 --noop site; copies 1 --undoable site
     ends 0 ccm check site; exits 1 grep ccmignore out.txt || fail "the check warns, although the site may travel as a bundle"
     packs; install -Dm644 key.pub /etc/choria/ccm/keys/site.pub; copies 0 site.ccm; rm -r /etc/choria/ccm/keys

@@ -1,18 +1,16 @@
-# An overlay from a git checkout or a FAT stick has paths that are private on the machine. The copy opens them.
-# Right: the dry run and the run name each of them, `strict` goes on, and --diff shows each changed mode.
+# An overlay from a git checkout or a FAT stick has paths that are private on the machine.
+# Right: they stay private until the copy gets a `mode`, and --diff shows each changed mode.
 . "$LIB/slips.sh"
 umask 022; mkdir -p {overlay,/srv/box}/{etc,root,many}; touch {overlay,/srv/box}/{etc/{key,tool,closed},many/{10..40}}
 echo old >/srv/box/etc/shadow; echo new >overlay/etc/shadow
 chmod 700 /srv/box/root; chmod 640 /srv/box/etc/shadow; chmod 600 /srv/box/etc/key overlay/etc/closed; chmod 755 overlay/{etc/tool,many/*}
-manifest <<<'- file: [/srv/box: {ensure: directory, source: overlay, recurse: true}]'; echo '  strict: true' >>m.yaml
+manifest <<<'- file: [/srv/box: {ensure: directory, source: overlay, recurse: true}]'
 for flag in --noop ''; do
     applies --diff $flag m.yaml
-    for path in etc/shadow etc/key root; do has "opens /srv/box/$path to other users"; done
-    [ "$(grep -c 'opens /' out.txt)" = 3 ] || fail "not three warnings"
-    for change in 'etc/shadow from 0640 to 0644' 'etc/closed from 0644 to 0600' 'many/40 from 0644 to 0755' 'root from 0700 to 0755'; do
+    for change in 'etc/closed from 0644 to 0600' 'many/40 from 0644 to 0755'; do
         has "change mode of /srv/box/$change"
     done
 done
-has_modes '644 644 755' /srv/box/{etc/{shadow,key},root}
+has_modes '640 600 700' /srv/box/{etc/{shadow,key},root}
 silent
-chmod 600 /srv/box/etc/key; sed -i 's/recurse: true/&, mode: "0644"/' m.yaml; silent
+sed -i 's/recurse: true/&, mode: "0644"/' m.yaml; silent; has_modes '644 644 755' /srv/box/{etc/{shadow,key},root}

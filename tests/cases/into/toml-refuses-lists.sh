@@ -10,7 +10,7 @@ done
 sets "names: \"['a', 'b']\", port: [2]"; silent; has_text /srv/app.toml $'names = [\'a\', \'b\']\nport = 2'
 sets 'port: 0644'; warns 'written as a string'
 sets 'new: [1]'; warns 'not a TOML array'
-sets 'new: []'; warns 'removes the key'
+sets 'new: []'; refuses 4 'would remove the key'
 
 # Another spelling of a name would define it twice.
 printf '%s\n' '"q" = 1' 'auth.token = 1' 'inline = {a = 1}' "[p.'x.y']" 'a = 1' '[[list]]' 'a = 1' '[[list]]' 'a = 1' '[debug]' 'a = 1' | tee before >/srv/app.toml

@@ -18,7 +18,7 @@ is_denied() { exits 255 "$1" && grep -q 'Permission denied' login.txt || fail "$
 echo 'PasswordAuthentication yes' >$cloud
 off="- line: [$main: {line: PasswordAuthentication no}]"
 printf '%s\n' "$off" "- exec: [sh -c 'kill -HUP \$(cat /run/sshd.pid)': {refreshonly: true, subscribe: ['line#*']}]" | manifest
-ends 4 ccm apply --host box --confirm-within 10m m.yaml; has 50-cloud-init.conf; has confirmed
+ends 4 ccm apply --host box --confirm-within 10m m.yaml; has 50-cloud-init.conf; has 'is kept'
 grep -qx 'PasswordAuthentication no' $main || fail "the trial is undone"
 refuses 4 50-cloud-init.conf; by_password || fail "the run fails, but sshd refuses passwords: $(cat login.txt)"
 printf '%s\n' "$off" "- file: [$cloud: {ensure: absent}]" | manifest; applies; is_denied by_password

@@ -16,4 +16,5 @@ for entry in 'tool: {ensure: latest}' 'tool: {ensure: latest, refresh: 1h}' '"*"
     is_quiet "the second run of $entry"
 done
 stop_serving; late_clock; stable; warned 'lists may be old'
-allows '[lists-ahead]'; stable; unwarned
+# The name of a retired warning is still known.
+echo '  allow_warnings: [lists-ahead]' >>m.yaml; stable; unwarned

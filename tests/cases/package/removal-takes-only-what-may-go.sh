@@ -21,5 +21,9 @@ check() {
     for entry in 'link: {}' "heir: {source: ${fork/fork/heir}}"; do
         add uplink; wants "$entry"; applies; has heir && ! has uplink || fail "$entry has not replaced uplink"
     done
+
+    # A metapackage stands for what it brings.
+    deb main old-name 1-1 'Depends: successor' 'Section: metapackages'; deb main successor 1-1 'Conflicts: uplink'; index main; add uplink
+    wants 'old-name: {}'; applies; has successor && ! has uplink || fail "the successor has not replaced uplink"
 }
 with apt dnf

@@ -52,5 +52,5 @@ rejects() { manifest <<<"- $2"; (follow) >said.txt && fail "accepted: $2"; grep 
 watch; commands=('ccm apply m.yaml')
 rejects 'not stable' 'exec: [/bin/true: {}]'
 rejects 'the dry run has changed' 'exec: [/bin/true: {pure: true, unless: touch /srv/litter}]'
-rejects 'the whole group' 'group: [nosuch: {ensure: absent, members: [bob]}]'
+rejects 'unknown-warning' 'file: [/etc/motd: {ensure: present, allow_warnings: [no-such-name]}]'
 changed_only 'added /srv/litter'

@@ -12,7 +12,7 @@ END
 applies; has_text <(ls /srv/d) $'kept\nv2'
 
 # A role that is skipped only while the purge runs keeps its file.
-hostname before; echo before >/etc/hostname; echo edited >/srv/d/v2
+hostname before; echo before >/etc/hostname; echo '127.0.1.1 before' >/etc/hosts; echo edited >/srv/d/v2
 manifest <<'END'
 - hostname: [after: {}]
 - exec: [touch /srv/pause: {}]

@@ -71,7 +71,9 @@ fn words_fail_if_a_file_of_grub_replaces_their_variable() {
 #[test]
 fn a_job_without_cron_fails_on_a_booted_system() {
     const JOB: &str = "- cron: {name: job, schedule: '@daily', command: x}";
-    let with = |resources: &str| site(resources).file("/etc/cron.d/.keep", "");
+    let container = |resources: &str| site(resources).file("/etc/cron.d/.keep", "");
+    let with = |resources: &str| container(resources).file("/proc/1/comm", "init\n");
+    container(JOB).warns("no cron daemon");
     with(JOB).fails("no cron daemon");
     with(JOB).allowing("missing-cron").runs();
     with(JOB).on(|host| host.offline()).warns("no cron daemon");
@@ -150,4 +152,80 @@ fn a_new_protocol_fails_if_an_interface_uses_it() {
     with("option proto pppoe").fails("network restart");
     with("option proto dhcp").warns("network restart");
     with("option proto pppoe\noption disabled 1").warns("network restart");
+}
+
+#[test]
+fn an_absent_module_fails_while_the_list_of_a_package_loads_it() {
+    let with = |more: &str| {
+        site(&format!("- module: {{name: usb, ensure: absent}}\n{more}"))
+            .file("/usr/lib/modules-load.d/a.conf", "usb\n")
+            .file("/etc/modules-load.d/b.conf", "")
+    };
+    with("").fails("loads the module at boot");
+    with("").allowing("loaded-at-boot").runs();
+    with("- file: {name: /etc/modules-load.d/a.conf, content: ''}").runs();
+}
+
+#[test]
+fn a_parameter_fails_in_a_file_that_the_boot_does_not_read() {
+    let with = |name: &str| {
+        site(&format!(
+            "- sysctl: {{name: vm.swappiness, value: '1', file: /etc/sysctl.d/{name}}}"
+        ))
+        .file("/proc/sys/vm/swappiness", "1\n")
+        .file("/etc/sysctl.d/README", "")
+    };
+    with("90-swap").fails("does not read");
+    with("90-swap").allowing("unread-drop-in").runs();
+    with("90-swap.conf").runs();
+}
+
+#[test]
+fn a_variable_fails_if_a_later_line_sets_it_again() {
+    let with = |later: &str, more: &str| {
+        site(&format!(
+            "- line: {{name: /etc/default/a, line: OPT=new, pattern: ^OPT=, {more}}}"
+        ))
+        .file("/etc/default/a", &format!("OPT=old\n{later}\n"))
+    };
+    let file = "OPT=old\nOPT=older\n";
+    with("OPT=older", "")
+        .fails("again")
+        .has("/etc/default/a", file);
+    with("OPT=older", "matches: last").runs();
+    with("OPT=\"$OPT more\"", "").warns("also matches");
+}
+
+#[test]
+fn a_setting_of_sshd_passes_if_it_is_in_effect_or_the_site_overrides_it() {
+    let with = |resources: &str| {
+        site(resources)
+            .file(MAIN, "Include sshd_config.d/*.conf\n")
+            .file("/etc/ssh/sshd_config.d/a.conf", "LoginGraceTime 2m\n")
+    };
+    let time = |value: &str| format!("- line: {{name: {MAIN}, line: LoginGraceTime {value}}}");
+    with(&time("120")).runs();
+    with(&time("2")).fails("[sshd-first-value]");
+    with(
+        "- file: {name: /etc/ssh/sshd_config, content: \"Include sshd_config.d/*.conf\\nX11Forwarding yes\"}\n\
+         - line: {name: /etc/ssh/sshd_config.d/a.conf, line: X11Forwarding no}",
+    )
+    .runs();
+}
+
+#[test]
+fn a_comment_mark_in_a_value_is_quoted_unless_it_is_meant() {
+    for (path, value, line) in [
+        ("/a/.gitconfig", "ab#cd", "k = \"ab#cd\""),
+        ("/a/mysql/ssl.cnf", "ab#cd", "k = \"ab#cd\""),
+        ("/a/my.cnf", "100 # tuned", "k = 100 # tuned"),
+    ] {
+        let values = format!("{{s: {{k: '{value}'}}}}");
+        site(&format!(
+            "- file: {{name: {path}, into: ini, values: {values}}}"
+        ))
+        .file(path, "[s]\nk = 1\n")
+        .runs()
+        .has(path, &format!("[s]\n{line}\n"));
+    }
 }

@@ -220,6 +220,16 @@ impl Ensure {
                 }
             }
             to.insert("content", root::outside(|| text(file, host))?);
+            // As with --source, a new file is as private as the original.
+            let original = root::outside(|| host.stat_target(file))?;
+            if let Some(original) = original.filter(|it| it.kind == FileKind::Regular)
+                && 0o004 & !original.mode & !host.umask() != 0
+                && host
+                    .stat(&absolute(&self.name)?)
+                    .is_ok_and(|it| it.is_none())
+            {
+                default(to, "mode", &format!("{:04o}", original.mode & 0o777));
+            }
         }
         if let Some(text) = flags.value("values") {
             let source = Source::private("--values", text);

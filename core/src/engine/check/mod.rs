@@ -31,7 +31,7 @@ use crate::resource::property::read::Reading;
 use crate::resource::{Planned, Ready, offer};
 use crate::span::Span;
 use crate::text::address::has_scheme;
-use crate::value::{NameMap, NameSet};
+use crate::value::{NameMap, NameSet, Text};
 use crate::yaml::{self, Limits};
 use fault::Fault;
 use listing::{Listener, NoListener};
@@ -236,6 +236,8 @@ struct Walk<'a> {
     is_certain: bool,
     /// Whether an earlier resource is a command that may run.
     follows_command: bool,
+    /// The name that an earlier `hostname` gives the machine.
+    new_name: Option<Text>,
     /// The number of resources in the manifests so far.
     size: usize,
     /// Whether an earlier walk has found the run to be within the limit of resources.
@@ -272,6 +274,7 @@ impl<'a> Walk<'a> {
             conflicts: Conflicts::default(),
             is_certain: true,
             follows_command: false,
+            new_name: None,
             size: 0,
             is_counted: false,
             callers: Vec::new(),
@@ -523,8 +526,12 @@ impl<'a> Walk<'a> {
     /// Checks a resource that may run. `is_sure` says that its `control` is known to let it run.
     fn managed(&mut self, resource: &Planned, is_sure: bool, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
+        let names = self.new_name.clone().map(|name| [name.clone(), name]);
+        if resource.kind.behaviour.renames && self.target.is_local {
+            self.new_name = Some(common.name.clone());
+        }
         let ready = env.observe(|| {
-            let ready = slips::resolve(resource, env);
+            let (ready, _) = slips::resolve_renamed(resource, names, env);
             self.excuse_locked_files(env);
             ready
         });

@@ -171,7 +171,7 @@ impl<'a> Renderer<'a> {
     }
 
     /// Notes the read of a value, in case it is a secret.
-    fn noted(&self, value: Val<'a>) -> Val<'a> {
+    pub(super) fn noted(&self, value: Val<'a>) -> Val<'a> {
         match (self.functions.secret_reads(), &value) {
             (Some(reads), Val::Text(Bytes::Lent(text))) => reads.note_text(text),
             (Some(reads), Val::Text(Bytes::Own(text))) => reads.note_copy(text),

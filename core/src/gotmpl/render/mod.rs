@@ -186,9 +186,12 @@ impl<'a> Renderer<'a> {
         if let Val::Map(Dict::Lent(map)) = self.dot
             && let Some(Value::Text(text)) = map.field(&field.name)
         {
+            if let Some(reads) = self.functions.secret_reads() {
+                reads.note_text(text.as_bytes());
+            }
             return self.write(text.as_bytes());
         }
-        let value = self.field(&self.dot, field, false)?;
+        let value = self.noted(self.field(&self.dot, field, false)?);
         self.print(&value, field.span)
     }
 

@@ -13,6 +13,7 @@ use super::system::managed::with_parents;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Lint;
 use crate::host::Files;
+use crate::resource::system::privacy;
 use crate::text::path;
 use crate::value::NameMap;
 
@@ -69,14 +70,21 @@ struct Desired {
     resource: usize,
     /// See [`Setting::spares_sticky`].
     spares_sticky: bool,
+    /// See [`Setting::spares_private`].
+    spares_private: bool,
 }
 
 impl Desired {
     /// Whether the resource changes nothing if it finds the value of `other`.
     fn accepts(&self, other: &Self) -> bool {
         let is_sticky = |mode: u32| mode & STICKY != 0;
+        let is_kept = |found: u32| {
+            let own = self.value.parse();
+            own.is_ok_and(|own| privacy::unopened_bits(own, found, false) == found)
+        };
         self.value == other.value
             || (self.spares_sticky && other.value.parse().is_ok_and(is_sticky))
+            || (self.spares_private && other.value.parse().is_ok_and(is_kept))
     }
 }
 
@@ -285,10 +293,13 @@ impl Conflicts {
             value,
             resource: own,
             spares_sticky: setting.spares_sticky,
+            spares_private: setting.spares_private,
         };
         let conflict = match self.values.get(&key) {
             // Keep the earlier value, which may be the stricter of the two.
-            Some(old) if new.spares_sticky && new.accepts(old) => return None,
+            Some(old) if (new.spares_sticky || new.spares_private) && new.accepts(old) => {
+                return None;
+            }
             Some(old) if !old.accepts(&new) => Some(disagreement(setting, old.resource)),
             _ => None,
         };
@@ -307,6 +318,7 @@ impl Conflicts {
             path: String::new(),
             name: format!("{}\n{item}", list.name),
             spares_sticky: false,
+            spares_private: false,
         };
         let found = self.value(&setting, format!("{is_member}"), own);
         if !is_member {

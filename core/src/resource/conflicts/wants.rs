@@ -57,6 +57,8 @@ pub(crate) struct Copied {
     pub(crate) owner: Option<Text>,
     pub(crate) group: Option<Text>,
     pub(crate) mode: u32,
+    /// Whether the mode comes from the source, so that a private file stays private.
+    pub(crate) spares_private: bool,
 }
 
 /// Identifies a setting that can have only one value at a time.
@@ -68,6 +70,8 @@ pub(super) struct Setting {
     pub(super) name: String,
     /// Whether the value is a mode that is not given to a sticky directory.
     pub(super) spares_sticky: bool,
+    /// Whether the value is the mode of a file that is not opened if it is private.
+    pub(super) spares_private: bool,
 }
 
 /// How a resource changes the content of a file.
@@ -103,7 +107,12 @@ impl Wants {
         }
         let accounts = [file.owner.as_deref(), file.group.as_deref()];
         self.exists(&file.path, true);
-        self.attributes(&file.path, accounts, Some(file.mode));
+        self.attributes(&file.path, accounts, None);
+        let setting = Setting {
+            spares_private: file.spares_private,
+            ..setting(&file.path, MODE)
+        };
+        self.0.push(Want::Value(setting, format!("{}", file.mode)));
         self.content(&file.path, Edit::Whole);
     }
 
@@ -263,6 +272,7 @@ fn setting(path: &str, name: impl Into<String>) -> Setting {
         path: path.into(),
         name: name.into(),
         spares_sticky: false,
+        spares_private: false,
     }
 }
 

@@ -17,6 +17,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
+use super::system::{default_validate, volatile};
 use super::{Known, Ready, sshd};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
@@ -25,11 +26,14 @@ use crate::parts;
 mod cloud_init;
 pub(crate) mod netifd;
 mod ram;
+mod sudo;
 
 /// A resource that may have no effect.
 #[derive(Debug)]
 pub(crate) struct Watch {
     sshd: Option<sshd::Settings>,
+    /// What the resource has lost at its turn.
+    lost: Option<Error>,
 }
 
 /// When a resource is examined.
@@ -51,6 +55,8 @@ pub(crate) struct Review {
     ram: RefCell<Option<ram::Changes>>,
     cloud_init: RefCell<Option<cloud_init::Files>>,
     new_homes: RefCell<Vec<NewHome>>,
+    /// The last file of sshd that was written, and whether sshd accepted its files before the first.
+    sshd: RefCell<Option<(String, bool)>>,
 }
 
 /// A finding, with the number of the resource that has caused it.
@@ -82,7 +88,9 @@ impl Watch {
             .then(|| sshd::Settings::of(resource, known, host))
             .flatten();
         let is_watched = (resource.kind.behaviour.is_watched)(resource, known, host);
-        (is_watched || sshd.is_some()).then_some(Self { sshd })
+        let lost = volatile::lost_write(resource, known, host);
+        (is_watched || sshd.is_some() || lost.is_some() || sudo::is_drop_in(resource))
+            .then_some(Self { sshd, lost })
     }
 
     /// The findings that the resource does not allow.
@@ -96,7 +104,14 @@ impl Watch {
         let mut findings = (resource.kind.behaviour.findings)(resource, known, host);
         if let Some(settings) = self.sshd.as_ref().filter(|_| parts::WRITES_FILES) {
             findings.append(&mut settings.findings(resource, moment, known, host));
+            if moment == Moment::End {
+                findings.extend(known.run.review.broken_sshd(resource, known, host));
+            }
         }
+        findings.extend(sudo::unread(resource, host));
+        // A dry run still sees a symlink that an earlier resource would remove.
+        let is_real = !matches!(moment, Moment::Dry { .. });
+        findings.extend(self.lost.iter().filter(|_| is_real).map(Error::copy));
         findings.retain(|finding| !resource.common.allowed.hides(finding));
         findings
     }
@@ -132,6 +147,23 @@ impl Review {
             is_cause |= files.note_change(resource, number, known, host);
         }
         is_cause
+    }
+
+    /// Notes that a file of sshd is about to be written.
+    pub(super) fn note_sshd(&self, path: &str, is_accepted: &dyn Fn() -> bool) {
+        let was_accepted = self.sshd.take().map_or_else(is_accepted, |(_, old)| old);
+        self.sshd.replace(Some((path.into(), was_accepted)));
+    }
+
+    /// The finding that the run has left sshd with files that do not fit together. It is one of the
+    /// resource that has written the last of them.
+    fn broken_sshd(&self, resource: &Ready, known: &Known, host: &dyn Host) -> Option<Error> {
+        let writes = resource.writes(known, host);
+        let is_own = |(path, _): &mut (String, bool)| writes.files().any(|file| file == path);
+        let (_, was_accepted) = self.sshd.borrow_mut().take_if(is_own)?;
+        let line = was_accepted.then(|| default_validate::rejected_line(host))??;
+        let text = format!("sshd now rejects {line}, and will not start: `sshd -t` says why");
+        Some(Error::invalid(text).with_severity(Severity::FailsResource))
     }
 
     pub(super) fn add_home(&self, home: NewHome) {

@@ -204,9 +204,7 @@ fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -> Option<St
 /// The values of each line with a keyword, in the order in which sshd reads them. `enters_blocks`
 /// adds the lines below a `Match`.
 pub(super) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Vec<String>> {
-    let settings = search::all(MAIN, enters_blocks, host)
-        .into_iter()
-        .map(|entry| entry.setting);
+    let settings = search::settings(MAIN, enters_blocks, host).into_iter();
     let found = settings.filter(|setting| setting.keyword == keyword);
     found.map(|setting| setting.values).collect_small()
 }

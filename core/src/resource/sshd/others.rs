@@ -39,8 +39,7 @@ impl Entry {
             && (any(&removes) || (any(&|resource| purges(resource, path)) && !any(&spares)))
     }
 
-    /// Whether the run writes the whole file of the line, or a drop-in that sets the keyword even
-    /// earlier.
+    /// Whether the run writes the line, or a drop-in that sets the keyword even earlier.
     pub(super) fn is_decided_by_site(&self, known: &Known, host: &dyn Host) -> bool {
         let (path, directory) = (&*self.path, path::parent(&self.path));
         let is_earlier = |file: &str| {
@@ -56,7 +55,10 @@ impl Entry {
             let (wants, writes) = (wants_of(resource, host), resource.writes(known, host));
             let earlier = writes.files().filter(|file| is_earlier(file));
             let mut contents = earlier.filter_map(|file| resource.edited(file, b"", Some(host)));
-            wants.is_whole(path) || contents.any(|content| has_keyword(&content))
+            let own = || resource.edited(path, b"", Some(host));
+            wants.is_whole(path)
+                || (wants.edits(path) && own().is_some_and(|own| has_line(&own, &self.line)))
+                || contents.any(|content| has_keyword(&content))
         };
         let is_near = |target: &str| is_within(path, target) || is_earlier(target);
         any_resource(&is_near, &decides, known, host)

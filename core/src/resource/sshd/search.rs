@@ -57,11 +57,12 @@ pub(crate) fn before(path: &str, line: LineAt<'_, '_>, end: usize, host: &dyn Ho
 }
 
 /// All settings of the file `main`, with those of its included files.
-pub(super) fn all(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Entry> {
+pub(super) fn settings(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Setting> {
     let mut search = Search::new("", host);
     search.enters_blocks = enters_blocks;
     search.file(main);
-    search.entries
+    let entries = search.entries.into_iter();
+    entries.map(|entry| entry.setting).collect_small()
 }
 
 /// Whether the file `main` has settings, but no `Include` that leads to `path`.
@@ -76,15 +77,6 @@ pub(super) fn reaches(path: &str, main: &str, host: &dyn Host) -> bool {
     let mut search = Search::new(path, host);
     search.enters_blocks = true;
     search.file(main)
-}
-
-/// All settings of the file `main` and of those that it includes.
-pub(super) fn settings(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Setting> {
-    let mut search = Search::new("", host);
-    search.enters_blocks = enters_blocks;
-    search.file(main);
-    let entries = search.entries.into_iter();
-    entries.map(|entry| entry.setting).collect_small()
 }
 
 /// Those of the `earlier` settings that sshd prefers to `wanted`, the strongest first.

@@ -89,6 +89,9 @@ impl Target<'_> {
         let Some((checker, program)) = self.checker(host) else {
             return write(None, host);
         };
+        if checker.program == "sshd" {
+            (known.run.review).note_sshd(self.name, &|| rejected_line(host).is_none());
+        }
         // The lines that earlier resources have added to a draft are not new.
         let draft = known.drafts.document(self.path, host);
         let draft = draft.map(|document| document.to_bytes());
@@ -143,14 +146,7 @@ impl Checker {
         draft: Option<&[u8]>,
         host: &dyn Host,
     ) -> Result<()> {
-        let arguments = self.arguments.iter().copied().chain([new]);
-        let command = Command {
-            program: program.into(),
-            arguments: arguments.map(String::from).collect_small(),
-            environment: environment(host),
-            timeout: Some(TIMEOUT),
-            ..Command::default()
-        };
+        let command = command(program, &[self.arguments, &[new]].concat(), host);
         // The output is redacted only after it is parsed: a line of the file may be a part of its path.
         let secrets = secrets_of(new, target.path, target.is_hidden(host), host);
         host.hide_in_log(&secrets.clone().unwrap_or_default());
@@ -193,6 +189,33 @@ impl Checker {
             .or_else(|| after_word(after))
             .or_else(|| after_word(before))
             .filter(|_| !has(self.warnings))
+    }
+}
+
+/// The first line of its whole configuration that sshd rejects, as `FILE line N`. Its message is left
+/// out, since it may quote a secret.
+pub(crate) fn rejected_line(host: &dyn Host) -> Option<String> {
+    let [checker, _] = &CHECKERS;
+    let output = host.ask(&command(&locate(checker.program, host)?, &["-t"], host));
+    let output = output.ok().filter(|output| output.code != 0)?;
+    String::from_utf8_lossy(&output.stderr)
+        .lines()
+        .find_map(|message| {
+            let file = message
+                .split([' ', ':'])
+                .next()
+                .filter(|file| path::is_absolute(file))?;
+            Some(format!("{file} line {}", checker.line_of(message, file)?))
+        })
+}
+
+fn command(program: &str, arguments: &[&str], host: &dyn Host) -> Command {
+    Command {
+        program: program.into(),
+        arguments: arguments.iter().copied().map(String::from).collect_small(),
+        environment: environment(host),
+        timeout: Some(TIMEOUT),
+        ..Command::default()
     }
 }
 

@@ -1,14 +1,14 @@
 //! Copies of a folder that has paths which `.ccmignore` lists.
 //!
 //! Bundles and `--host` leave these paths out, and over `--host`, `purge` spares them. A folder or
-//! tarball still installs them with a warning, since `purge` would otherwise remove files that
-//! sites rely on.
+//! tarball refuses them. It cannot leave them out, since sites rely on such copies.
 
 use alloc::format;
 use alloc::string::String;
 
 use super::managed::with_parents;
 use super::real_path;
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::{Common, Known, Writes};
 use crate::text::address::has_scheme;
@@ -22,8 +22,26 @@ pub(crate) fn protect(source: &str, target: &str, host: &dyn Host, to: &mut Writ
     }
 }
 
-/// One warning for all ignored paths among `copied`, which are relative to the directory `source`.
-pub(crate) fn warning(
+/// Refuses ignored paths among `copied`, which are relative to the directory `source`.
+pub(crate) fn refuse(
+    common: &Common,
+    source: &str,
+    copied: &mut dyn Iterator<Item = &str>,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<()> {
+    if common.allowed.has(Lint::IgnoredFile) {
+        return Ok(());
+    }
+    let refusal = |text| {
+        Err(Error::invalid(text)
+            .named(Lint::IgnoredFile)
+            .about("source"))
+    };
+    describe(common, source, copied, known, host).map_or(Ok(()), refusal)
+}
+
+fn describe(
     common: &Common,
     source: &str,
     copied: &mut dyn Iterator<Item = &str>,
@@ -48,7 +66,7 @@ pub(crate) fn warning(
         count => format!(" and {count} more"),
     };
     Some(format!(
-        "the copy includes {first}{more}, which .ccmignore lists: only bundles and --host leave \
+        "the copy would include {first}{more}, which .ccmignore lists: only bundles and --host leave \
          such paths out, so move private files out of the source"
     ))
 }

@@ -20,7 +20,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::render::Env;
 use crate::resource::property::Mode;
-use crate::resource::{Deltas, Known, Planned};
+use crate::resource::{Common, Deltas, Known, Planned};
 use crate::text::path;
 use crate::value::Text;
 
@@ -80,7 +80,7 @@ impl Privacy {
         if let Some(bits) = self.mode_of_private_source(known, host) {
             (mode.bits, mode.reason) = (bits, Some("its source is private"));
         }
-        if self.is_secret && !is_exempt(path, host) {
+        if self.is_secret && !is_exempt(path, host) && !is_closed_above(path, known, host) {
             mode.bits &= if has_group { 0o750 } else { 0o700 };
             mode.reason = Some("it holds a secret");
         }
@@ -147,14 +147,18 @@ impl NewMode {
 
 /// `mode` without what it would add for the group and others, if the path `found` is private.
 pub(crate) fn unopened(mode: u32, found: &Stat) -> u32 {
-    let is_directory = found.kind == FileKind::Directory;
-    let denied = if is_directory { 0o055 } else { 0o044 } & !found.mode;
+    unopened_bits(mode, found.mode, found.kind == FileKind::Directory)
+}
+
+/// As [`unopened`], for a path with the mode `found`.
+pub(crate) fn unopened_bits(mode: u32, found: u32, is_directory: bool) -> u32 {
+    let denied = if is_directory { 0o055 } else { 0o044 } & !found;
     if denied & 0o007 == 0 || denied & mode == 0 {
         return mode;
     }
     // Whoever can read a file may also run it.
     let running = if is_directory { 0 } else { 0o011 };
-    mode & (0o7700 | found.mode | (found.mode >> 2 & running))
+    mode & (0o7700 | found | (found >> 2 & running))
 }
 
 /// Gives `wanted` the mode for a new path. If that replaces a symlink to a private path, it is as
@@ -202,25 +206,36 @@ fn is_exempt(path: &str, host: &dyn Host) -> bool {
 /// Whether a resource of the run gives `path` a mode, or closes a directory above it.
 fn is_decided(path: &str, known: &Known, host: &dyn Host) -> bool {
     let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
-    let decides = |resource: &Planned| {
-        let (common, name) = (&resource.common, &*resource.common.name);
-        let Some(mode) = common.node("mode").filter(|_| &*common.ensure != "absent") else {
-            return false;
-        };
-        let closes = |mode: Mode| mode.of_directory() & 0o001 == 0;
-        let is_above = || {
-            with_parents(&real)
-                .chain(with_parents(path))
-                .any(|up| up == name)
-        };
+    let names_it = |common: &Common, _: Option<Mode>| {
+        let name = &*common.name;
         name == path
             || name == real
             || (common.gives("follow") && real_path::of(name, host).is_ok_and(|own| own == real))
-            || (is_above() && mode.text().and_then(Mode::parse).is_some_and(closes))
+    };
+    any_mode(known, &names_it) || is_closed_above(path, known, host)
+}
+
+/// Whether a resource of the run closes a directory above `path`.
+fn is_closed_above(path: &str, known: &Known, host: &dyn Host) -> bool {
+    let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
+    any_mode(known, &|common, mode| {
+        let mut above = with_parents(&real).chain(with_parents(path));
+        mode.is_some_and(|mode| mode.of_directory() & 0o001 == 0)
+            && &*common.ensure == "directory"
+            && above.any(|up| up == &*common.name)
+    })
+}
+
+/// Whether a `file` of the run with a `mode` passes `test`, which gets that mode if it is literal.
+fn any_mode(known: &Known, test: &dyn Fn(&Common, Option<Mode>) -> bool) -> bool {
+    let passes = |resource: &Planned| {
+        let common = &resource.common;
+        let mode = common.node("mode").filter(|_| &*common.ensure != "absent");
+        mode.is_some_and(|mode| test(common, mode.text().and_then(Mode::parse)))
     };
     let manifests = known.run.manifests.borrow();
     let mut all = manifests.all().flat_map(|manifest| &manifest.resources);
-    all.any(|resource| resource.kind.behaviour.is_file && decides(resource))
+    all.any(|resource| resource.kind.behaviour.is_file && passes(resource))
 }
 
 /// The mode of a new file that is not private.

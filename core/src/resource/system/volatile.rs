@@ -10,6 +10,7 @@ use super::real_path;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::Host;
+use crate::resource::review::finding;
 use crate::resource::{Extent, Known, Ready};
 use crate::text::mount_table::{Entry, Info};
 use crate::text::{lines, path};
@@ -18,9 +19,9 @@ use crate::value::{NameMap, NameSet};
 /// The directories whose contents every system replaces at boot.
 pub(crate) const VOLATILE: [&str; 4] = ["/dev/", "/proc/", "/run/", "/sys/"];
 
-/// The warning for a resource that has written through a symlink into a volatile directory of an
+/// The finding for a resource that has written through a symlink into a volatile directory of an
 /// offline system. A path that names such a directory itself is meant to be temporary.
-pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Option<String> {
+pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Error> {
     let (behaviour, common) = (&resource.kind.behaviour, &resource.common);
     let is_removal = || &*common.ensure == "absent" && !behaviour.is_part;
     if !host.is_offline() || behaviour.lists_volatile_paths || is_removal() {
@@ -70,11 +71,15 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // A resource also lists paths that it has not needed to write.
         top.filter(|_| matches!(host.stat(path), Ok(Some(_))))
     })?;
-    Some(format!(
+    let text = format!(
         "a symlink leads into {}, which is emptied at boot: what is written there is lost. Remove \
          the symlink first, or use another path",
         top.trim_end_matches('/')
-    ))
+    );
+    // An empty directory loses nothing, and `/var/run` is known to be temporary.
+    let is_empty = &*common.ensure == "directory" && !common.gives("source");
+    let is_harmful = !is_empty && !common.name.starts_with("/var/run/");
+    Some(finding(Lint::LostWrite, text, is_harmful))
 }
 
 /// Refuses a resource that writes below a partition of an offline system that is not mounted, since

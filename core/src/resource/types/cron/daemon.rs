@@ -109,16 +109,23 @@ impl Daemon {
     }
 }
 
-/// The finding for a job without a daemon. The builder of an image may install one later.
+/// The finding for a job without a daemon. The builder of an image or a container may install one
+/// later.
 pub(super) fn not_installed(host: &dyn Host) -> Error {
     let id = host.read("/etc/machine-id", 64);
     let is_image = id.is_ok_and(|id| matches!(id.trim_ascii(), b"" | b"uninitialized"));
     let text = "no cron daemon is installed, so nothing runs the job: install one with `package`";
-    finding(
-        Lint::MissingCron,
-        text.into(),
-        !is_image && !host.is_in_chroot(),
-    )
+    let is_booted = !is_image && !host.is_in_chroot() && has_init(host);
+    finding(Lint::MissingCron, text.into(), is_booted)
+}
+
+/// Whether an init system has started this system.
+fn has_init(host: &dyn Host) -> bool {
+    let first = host.read("/proc/1/comm", 64).unwrap_or_default();
+    matches!(
+        first.trim_ascii(),
+        b"init" | b"openrc-init" | b"procd" | b"runit"
+    ) || is_visible("/run/systemd/system", host).unwrap_or(false)
 }
 
 /// Reads a program's binary. Returns no bytes if it is execute-only, in which case callers assume

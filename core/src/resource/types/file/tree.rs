@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 
 use super::keep::Keep;
 use super::{File, Source};
-use crate::collect::{CollectSmall, ExtendSmall};
+use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat};
 use crate::resource::conflicts::STICKY;
@@ -70,8 +70,10 @@ pub(super) fn compare(
         .filter(|step| matches!(step.operation, Operation::Copy { .. } | Operation::Link(_)))
         .filter_map(|step| Some(step.path.strip_prefix(top)?.trim_start_matches('/')));
     let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
+    if may_write {
+        ignored::refuse(common, source, &mut copied, known, host)?;
+    }
     let mut warnings = Vec::new();
-    warnings.extend_small(ignored::warning(common, source, &mut copied, known, host));
     for step in &written {
         let path = &step.path;
         if let Operation::Copy { source, .. } = &step.operation {

@@ -87,6 +87,7 @@ fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut Wants) -> Resul
                 owner,
                 group,
                 mode,
+                spares_private: file.mode.is_none(),
             });
         }
         to.exists(&path, true);

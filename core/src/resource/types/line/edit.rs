@@ -134,6 +134,21 @@ impl Edit<'_> {
             .find(|at| !is_comment(file.get(*at)))
     }
 
+    /// The [`Edit::rival`], if it assigns another value to the same variable further down. An
+    /// indented line may have a condition.
+    pub(super) fn overriding(&self, file: &Lines) -> Option<usize> {
+        let (at, line) = (self.rival(file)?, self.line?);
+        let (other, (name, _)) = (lines::text(file.get(at)), line.split_once('=')?);
+        let value = other.strip_prefix(name)?.strip_prefix('=')?;
+        let variable = name.trim_start_matches("export ");
+        let is_last = file.equal(self.line?).iter().all(|own| *own < at);
+        (at > self.position(file)?
+            && is_last
+            && !name.starts_with([' ', '\t'])
+            && !value.contains(variable))
+        .then_some(at)
+    }
+
     /// The index of the first wanted line after the edit. The lines above it do not change.
     pub(super) fn position(&self, file: &Lines) -> Option<usize> {
         let patched = self.patches(file).ok()?.into_iter().map(|(at, _)| at);

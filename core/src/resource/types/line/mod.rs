@@ -27,6 +27,7 @@ use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::things::{Detail, Things};
+use crate::resource::types::file::is_of_shell;
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Privacy, Resource, Wants,
     Writes, member, sshd,
@@ -255,7 +256,11 @@ impl Resource for Line {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         self.note_match(cx.common, cx.known);
-        Ok(match self.lines(cx, host)? {
+        let lines = self.lines(cx, host)?;
+        if let Some(lines) = &lines {
+            self.require_last(cx, lines)?;
+        }
+        Ok(match lines {
             None => State::Missing,
             Some(lines) if self.edit_in(cx)?.patches(&lines)?.is_empty() => State::Right,
             Some(_) => State::Wrong,
@@ -483,6 +488,21 @@ impl Line {
     pub(crate) fn file_of_sshd<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
         let path = self.path.as_deref().unwrap_or(&common.name);
         (self.reader(path) == Some(Reader::Server)).then_some(path)
+    }
+
+    /// Refuses a variable of the shell that a later line with the same `pattern` would set again.
+    fn require_last(&self, cx: &Context<'_, Self>, lines: &Lines) -> Result<()> {
+        let path = self.path(cx);
+        if self.ensure != Ensure::Present || self.choice != Choice::Active || !is_of_shell(path) {
+            return Ok(());
+        }
+        self.edit_in(cx)?.overriding(lines).map_or(Ok(()), |at| {
+            let text = format!(
+                "{path}:{} sets the variable again: choose with `matches: last` or `all`",
+                at + 1
+            );
+            Err(Error::invalid(text).about("pattern"))
+        })
     }
 
     fn reader(&self, path: &str) -> Option<Reader> {

@@ -7,18 +7,20 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
+use crate::resource::review::finding;
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::{command, entries, next_boot, sysupgrade};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
+    member,
 };
 use crate::value::Text;
 
@@ -71,6 +73,20 @@ impl Behaviour for Module {
         let name = name.replace('-', "_");
         to.system_entry("module", &name, &file.unwrap_or_default(), self.ensure);
     }
+
+    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Absent && self.persist
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let list = |places| lists_with_module(places, &common.name, known, host);
+        let lists = known.layout(host).and_then(|it| list(it.packaged_modules));
+        let lists = lists.unwrap_or_default();
+        let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
+        let remedy = "override it with an empty file of that name in /etc/modules-load.d";
+        let text = |path| format!("{path} loads the module at boot: {remedy}");
+        (packaged.map(|path| finding(Lint::LoadedAtBoot, text(path), true))).collect_small()
+    }
 }
 
 impl Resource for Module {
@@ -99,7 +115,7 @@ impl Resource for Module {
                 sysupgrade::list(cx.known, host, to)?;
                 [own_list(&cx.common.name, places, host)?].into()
             }
-            Ensure::Absent => lists_with_module(places, cx, host)?,
+            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.known, host)?,
         };
         paths.iter().try_for_each(|path| to.followed(path, host))
     }
@@ -190,18 +206,7 @@ impl Resource for Module {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
-        if self.ensure == Ensure::Present || !self.persist {
-            return next_boot::unless_persistent(self.persist, &cx.common.name, host);
-        }
-        // Errors are ignored: an unreadable file only means that a warning is missed.
-        let layout = cx.known.layout(host);
-        let lists = layout.and_then(|it| lists_with_module(it.packaged_modules, cx, host));
-        let lists = lists.unwrap_or_default();
-        let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
-        let remedy = "override it with an empty file of that name in /etc/modules-load.d";
-        packaged
-            .map(|path| format!("{path} loads the module at boot: {remedy}"))
-            .collect_small()
+        next_boot::unless_persistent(self.persist, &cx.common.name, host)
     }
 
     fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
@@ -263,7 +268,7 @@ impl Module {
                 let is_listed = line_in(&own, first_name, name, cx.known, host)?.is_some();
                 Vec::from_iter((!is_listed).then_some(own))
             }
-            Ensure::Absent => lists_with_module(places, cx, host)?,
+            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.known, host)?,
         };
         let line = (self.ensure == Ensure::Present).then_some(name);
         let edit =
@@ -278,7 +283,8 @@ impl Module {
 /// The files that load the module at boot.
 fn lists_with_module(
     places: &[BootFiles],
-    cx: &Context<'_, Module>,
+    name: &str,
+    known: &Known,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
     let mut lists = Vec::new();
@@ -287,7 +293,7 @@ fn lists_with_module(
             let is_file = host
                 .stat_target(&path)?
                 .is_some_and(|it| it.kind == FileKind::Regular);
-            if is_file && line_in(&path, first_name, &cx.common.name, cx.known, host)?.is_some() {
+            if is_file && line_in(&path, first_name, name, known, host)?.is_some() {
                 lists.push(path);
             }
         }

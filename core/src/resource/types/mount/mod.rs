@@ -28,8 +28,8 @@ use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::{command, real_path};
 use crate::resource::things::{Detail, Mark, Noun, Things, key, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Undo,
-    Wants, Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Privacy, Resource,
+    Undo, Wants, Writes, member,
 };
 use crate::text::mount_table::Entry;
 use crate::value::Text;
@@ -306,6 +306,7 @@ impl Resource for Mount {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
+        self.foresee(cx, to, host)?;
         let real = live::mount_point(&cx.common.name, cx.known, host)?;
         let boot = self.boot(cx, host)?;
         let mounted = live::mounted_at(&real, cx.known, host)?;
@@ -353,6 +354,19 @@ impl Resource for Mount {
                 .push("/ becomes read-only at the next boot".into());
         }
         Ok(done)
+    }
+
+    fn foresee(&self, cx: &Context<'_, Self>, to: &State, host: &dyn Host) -> Result<()> {
+        let is_password =
+            |option: &&str| option.starts_with("pass") || option.starts_with("secret=");
+        let is_secret = |option: &str| host.private_values().found_in(option).next().is_some();
+        let mut privacy = Privacy::default();
+        privacy.is_secret = to.file
+            && self.ensure != Ensure::Absent
+            && self.options.split(',').filter(is_password).any(is_secret);
+        (privacy.require_closed(FSTAB, cx.known, host)).map_err(|error| {
+            error.with_hint("or use the option `credentials=` with a private file")
+        })
     }
 
     fn undo(&self, cx: &Context<'_, Self>, _: &State, to: &State, host: &dyn Host) -> Result<Undo> {

@@ -141,9 +141,12 @@ fn wanted_packages(
         controls.extend(describe(queries.offered, &offered, scope, host)?);
     }
     if !new.is_empty() {
-        // The provider that the manager has chosen for a virtual name is wanted too.
+        // What a metapackage brings is wanted too, and so is the provider of a virtual name.
+        let has_metapackage = controls.iter().any(|control| control.is_metapackage);
+        let provides =
+            |new: &Control| relations(&new.provides).any(|[it, ..]| offered.contains(&it));
         let mut providers = describe(queries.offered, new, scope, host)?;
-        providers.retain(|new| relations(&new.provides).any(|[name, ..]| offered.contains(&name)));
+        providers.retain(|new| has_metapackage || provides(new));
         controls.append(&mut providers);
     }
     Ok(controls)
@@ -191,12 +194,12 @@ fn parse(text: &str) -> Vec<Control> {
     all
 }
 
-/// Whether a package's summary calls it a metapackage. rpm has no other sign of one.
+/// Whether a package's summary says that it only brings others. rpm has no other sign of that.
 fn says_metapackage(summary: &str) -> bool {
     let summary = summary.to_ascii_lowercase().replace('-', " ");
     let summary = summary.replace("meta package", "metapackage");
     let mut words = summary.split(|letter: char| !letter.is_ascii_alphabetic());
-    words.any(|word| word == "metapackage")
+    words.any(|word| matches!(word, "metapackage" | "transitional"))
 }
 
 impl Control {

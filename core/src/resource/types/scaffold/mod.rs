@@ -258,28 +258,20 @@ impl Resource for Scaffold {
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        let (source, mut copied) = (
-            self.source.directory(),
-            seen.0.wrong.iter().map(|name| &**name),
-        );
-        let warning = ignored::warning(cx.common, source, &mut copied, cx.known, host);
         let stable = seen.0.stable.iter().map(String::as_str);
-        let exposed = (self.secret_files(&cx.common.name, stable))
-            .filter_map(|(path, privacy)| privacy.warning(&path, cx.known, host));
-        warning.into_iter().chain(exposed).collect_small()
+        (self.secret_files(&cx.common.name, stable))
+            .filter_map(|(path, privacy)| privacy.warning(&path, cx.known, host))
+            .collect_small()
     }
 
     fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
-        if !self
-            .source
-            .origins()
-            .values()
-            .any(|origin| origin.privacy.is_secret)
-        {
+        if self.ensure == Ensure::Absent {
             return Ok(());
         }
         let State(found) = self.observe(cx, host)?;
         let wrong = found.wrong.iter().map(String::as_str);
+        let source = self.source.directory();
+        ignored::refuse(cx.common, source, &mut wrong.clone(), cx.known, host)?;
         (self.secret_files(&cx.common.name, wrong))
             .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.known, host))
     }

@@ -26,6 +26,8 @@ pub struct Known {
     pub(super) was_remarked: Cell<bool>,
     /// Whether the boot has yet to reach the current service.
     pub(crate) is_ahead: Cell<bool>,
+    /// Whether the current service is that of sshd, and systemd has refreshed it.
+    pub(super) has_changed_ssh: Cell<bool>,
     /// The warnings from the check of the current service.
     pub(super) checked: RefCell<Vec<String>>,
     /// Whether a dry run has skipped a change, so that a configuration check may see outdated

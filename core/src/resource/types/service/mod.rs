@@ -15,7 +15,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
@@ -192,6 +192,14 @@ impl Behaviour for Service {
     const LISTS_VOLATILE_PATHS: bool = true;
     const RESTARTS: bool = true;
 
+    fn is_watched(&self, _: &Common, known: &crate::resource::Known, _: &dyn Host) -> bool {
+        known.services.has_changed_ssh.take()
+    }
+
+    fn findings(&self, _: &Common, _: &crate::resource::Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(ssh::finding(host))
+    }
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         let own = key(&["service", common.name.trim_end_matches(".service")]);
         let runs = self.ensure == Some(Ensure::Running);
@@ -327,6 +335,8 @@ impl Resource for Service {
         let done = done.map_err(|error| action::suggest_unmasking(error, &cx.common.name));
         let mut done = done.map_err(|it| secrets::hide_in(it, cx, host))?;
         done.warnings = secrets::hide(done.warnings, cx, host);
+        let is_ssh = ssh::is_service(&cx.common.name) && cx.provider.offer.name == "systemd";
+        (cx.known.services.has_changed_ssh).set(is_ssh && cx.occasion.refresh);
         let written = preset::edits(self, cx, host)?.write(cx.known, host)?;
         done.warnings.extend(written.warnings);
         Ok(done)

@@ -23,6 +23,8 @@ use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 pub(super) struct Boot {
     pub(super) edits: Edits<'static>,
     pub(super) warnings: Vec<String>,
+    /// Whether the boot does not read the resource's file.
+    pub(super) is_unread: bool,
 }
 
 /// The state for planning the boot file edits of one kernel parameter.
@@ -98,7 +100,6 @@ impl Parameter<'_> {
     }
 
     /// Plans edits so that no file read after `own`, the resource's file, overrides the value.
-    /// Warns if `own` is not read at boot.
     fn override_later(&mut self, own: &str) -> Result<()> {
         let (cx, host) = (self.cx, self.host);
         let last = cx.known.layout(host)?.last_parameters;
@@ -115,9 +116,7 @@ impl Parameter<'_> {
             {
                 return self.set(last);
             }
-            self.boot
-                .warnings
-                .push(format!("this system does not read {own} at boot"));
+            self.boot.is_unread = true;
             return Ok(());
         };
         for path in order.iter().skip(at).filter(|path| !is_own(path)) {

@@ -5,16 +5,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::{Attributes, Content, Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
+use crate::resource::review::finding;
 use crate::resource::system::{next_boot, settings};
 use crate::resource::things::{Detail, Noun, Things, key, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, Details, Difference, Done, Known, Occasion, Offer, Resource, Wants,
+    Writes, member,
 };
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 use crate::text::path;
@@ -67,6 +68,27 @@ pub struct Wrong {
 }
 
 impl Behaviour for Sysctl {
+    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Present && self.persist && common.gives("file")
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let cx = Context {
+            common,
+            provider: &Self::PROVIDERS[0],
+            occasion: Occasion::default(),
+            known,
+        };
+        let is_unread = boot::plan(self, &cx, host).is_ok_and(|boot| boot.is_unread);
+        let text = || {
+            format!(
+                "this system does not read {} at boot: omit `file`",
+                &*self.file
+            )
+        };
+        Vec::from_iter(is_unread.then(|| finding(Lint::UnreadDropIn, text(), true)))
+    }
+
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         let (file, name) = (path_key(&self.file), kernel_parameter::path(&common.name));
         // `absent` only removes the line from its own `file`.

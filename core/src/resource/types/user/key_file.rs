@@ -159,6 +159,12 @@ impl User {
         self.authorized_keys.iter().flat_map(key::lines)
     }
 
+    /// Whether `authorized_keys` has more than comments.
+    pub(super) fn has_keys(&self) -> bool {
+        self.key_lines()
+            .any(|line| !line.trim_start().starts_with('#'))
+    }
+
     /// Returns a message if one of the wanted keys is truncated or not of its stated type.
     pub(super) fn damaged_key(&self) -> Option<String> {
         let is_damaged = |item| {

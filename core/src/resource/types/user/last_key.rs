@@ -40,7 +40,7 @@ impl User {
 
     /// Whether `only_keys` has no keys, although the author has not written `[]`.
     pub(super) fn drops_keys(&self, common: &Common) -> bool {
-        self.only_keys && !has_empty_key_list(common) && self.key_lines().next().is_none()
+        self.only_keys && !has_empty_key_list(common) && !self.has_keys()
     }
 }
 
@@ -104,7 +104,7 @@ pub(super) fn any_on(
 pub(super) fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
     let is_set = |key| resource.common.node(key).is_some();
     let has_key = match resource.own::<User>() {
-        Some(user) => user.key_lines().next().is_some(),
+        Some(user) => user.has_keys(),
         // A `file` that sets only the mode or owner gives none.
         None => ["content", "source", "line", "target"]
             .into_iter()
@@ -125,8 +125,7 @@ pub(super) fn gives_key(
     cx: &Context<'_, User>,
     host: &dyn Host,
 ) -> bool {
-    let gives_none =
-        |user: &User| user.key_lines().next().is_none() || resource.common.name == cx.common.name;
+    let gives_none = |user: &User| !user.has_keys() || resource.common.name == cx.common.name;
     if &*resource.common.ensure == "absent" || resource.own().is_some_and(gives_none) {
         return false;
     }

@@ -11,16 +11,15 @@ use core::cell::RefCell;
 
 use super::key::Key;
 use super::last_key::{Side, any_on, gives_key, has_empty_key_list, will_give_key};
-use super::login::{Login, is_real_shell};
+use super::login::{Login, is_real_shell, is_refused_by_dropbear};
 use super::new_home::may_be_filled;
 use super::password::password_of;
 use super::ssh_server::{Account, Servers, lacks_pam};
 use super::{Ensure, State, User};
 use crate::error::{Error, LackKind, Result};
-use crate::host::Host;
+use crate::host::{FileKind, Host};
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::managed::with_parents;
-use crate::resource::system::optional::leads_somewhere;
 use crate::resource::system::{real_path, text_file};
 use crate::resource::{Common, Context, Extent, Known, Ready, sshd};
 use crate::text::passwd::{NAME, SHELL};
@@ -100,11 +99,12 @@ impl User {
         Ok(())
     }
 
-    /// The account's new shell, if it does not exist.
+    /// The account's new shell, if a login cannot start it.
     fn missing_shell(&self, name: &str, found: &Tables, host: &dyn Host) -> Option<&str> {
         let shell = self.shell.as_deref()?;
         let is_new = shell_of(name, found) != shell && is_real_shell(shell);
-        (is_new && !leads_somewhere(shell, host).ok()?).then_some(shell)
+        let is_refused = || is_refused_by_dropbear(shell, host).unwrap_or(false);
+        (is_new && (!is_program(shell, host) || is_refused())).then_some(shell)
     }
 
     /// Whether the password gets a lock that makes sshd refuse keys too.
@@ -152,19 +152,24 @@ impl Guard<'_> {
             }
             Threat::MissingShell => {
                 let shell = user.missing_shell(name, &seen.found, host)?;
-                (!self.is_coming(shell)).then(|| {
+                let (problem, remedy, needed) = if is_program(shell, host) {
+                    ("is not in /etc/shells", "add it with `line`", "/etc/shells")
+                } else {
+                    let remedy = "correct its path, or install it first";
+                    ("does not exist as a program", remedy, shell)
+                };
+                (!self.is_coming(shell) && !self.is_coming(needed)).then(|| {
                     let text = format!(
-                        "the shell {shell} does not exist, so {name} could not log in: correct \
-                         its path, or install it first"
+                        "the shell {shell} {problem}, so {name} could not log in: {remedy}"
                     );
                     let error = Error::invalid(text).about("shell");
-                    error.lacking(LackKind::Path, shell)
+                    error.lacking(LackKind::Path, needed)
                 })
             }
             Threat::Lock => {
                 let uses_keys = || {
                     self.is_remote_login()
-                        || user.key_lines().next().is_some()
+                        || user.has_keys()
                         || self.has_key(name, &seen.found, &[])
                 };
                 let is_posed = user.locks_keys(name, &seen.found, host)
@@ -215,7 +220,7 @@ impl Guard<'_> {
                     tables,
                     has_key: self.has_key(name, tables, emptied),
                 })
-                && (shell.is_empty() || self.is_there(shell) || self.is_coming(shell))
+                && (shell.is_empty() || is_program(shell, self.host) || self.is_coming(shell))
         };
         if servers.has_other_keys() || !can_log_in(self.name(), &seen.found, &[]) {
             return false;
@@ -224,7 +229,7 @@ impl Guard<'_> {
         if threat == Threat::NoKey {
             emptied.extend(seen.key_files.iter().map(|file| self.real(&file.path)));
         }
-        let closed = self.close_in_dry_run(&mut emptied);
+        let closed = self.close_pending(&mut emptied);
         let mut names = (seen.wanted.entries(File::Passwd)).map(|entry| entry.text(NAME));
         !names.any(|name| !closed.contains(name) && can_log_in(name, &seen.wanted, &emptied))
             && !self.is_pending(&|other| {
@@ -232,27 +237,24 @@ impl Guard<'_> {
             })
     }
 
-    /// What the earlier resources would have closed in a real run. Adds the key files to `emptied`,
-    /// and returns the accounts that are closed altogether.
-    fn close_in_dry_run(&self, emptied: &mut Vec<String>) -> NameSet {
-        let Self { cx, host, .. } = *self;
+    /// What the pending resources are going to close. Adds the key files to `emptied`, and returns
+    /// the accounts that are closed altogether.
+    fn close_pending(&self, emptied: &mut Vec<String>) -> NameSet {
         let found = RefCell::new((NameSet::default(), emptied));
         let note = |other: &Ready| {
             let (closed, emptied) = &mut *found.borrow_mut();
             let (name, user) = (&*other.common.name, other.own::<User>()?);
             if user.ensure == Ensure::Absent || user.has_no_shell() {
                 closed.add(name);
-            } else if user.only_keys && user.key_lines().next().is_none() {
+            } else if user.only_keys && !user.has_keys() {
                 emptied.extend(self.key_paths(name, &self.seen.found));
             }
             Some(())
         };
-        if cx.occasion.noop {
-            any_on(Side::Earlier, cx, host, &|other| {
-                note(other);
-                false
-            });
-        }
+        self.is_pending(&|other| {
+            note(other);
+            false
+        });
         found.into_inner().0
     }
 
@@ -276,7 +278,7 @@ impl Guard<'_> {
             writes.files().any(|file| paths.contains(&self.real(file)))
         };
         let is_closed = |user: &User| {
-            let is_missing = |shell: &str| !self.is_there(shell) && !self.is_coming(shell);
+            let is_missing = |shell: &str| !is_program(shell, self.host) && !self.is_coming(shell);
             let old = password_of(&other.common.name, &self.seen.found);
             user.has_no_shell()
                 || user.shell.as_deref().is_some_and(is_missing)
@@ -302,10 +304,6 @@ impl Guard<'_> {
                     has_key: false,
                 })
         })
-    }
-
-    fn is_there(&self, shell: &str) -> bool {
-        leads_somewhere(shell, self.host).unwrap_or(true)
     }
 
     /// Whether a resource is going to write a shell, or is the package of its name. A manifest that
@@ -347,6 +345,13 @@ impl Guard<'_> {
     fn real(&self, path: &str) -> String {
         real_path::of(path, self.host).unwrap_or_else(|_| path::clean(path))
     }
+}
+
+/// Whether a path is a file that can be run. An error is no evidence against that.
+fn is_program(path: &str, host: &dyn Host) -> bool {
+    host.stat_target(path).map_or(true, |found| {
+        found.is_some_and(|file| file.kind == FileKind::Regular && file.mode & 0o111 != 0)
+    })
 }
 
 fn shell_of<'a>(name: &str, tables: &'a Tables) -> &'a str {

@@ -191,13 +191,17 @@ impl User {
                 "the shell {shell} does not exist, so the user cannot log in"
             )));
         }
-        if !leads_somewhere(DROPBEAR, host)? || leads_somewhere(OPENSSH, host)? {
-            return Ok(None);
-        }
-        Ok((!is_listed(shell, host)?).then(|| {
+        Ok(is_refused_by_dropbear(shell, host)?.then(|| {
             format!("the shell {shell} is not in /etc/shells, so Dropbear refuses the user")
         }))
     }
+}
+
+/// Whether Dropbear is the only ssh server, and lets nobody in who has this shell.
+pub(super) fn is_refused_by_dropbear(shell: &str, host: &dyn Host) -> Result<bool> {
+    Ok(leads_somewhere(DROPBEAR, host)?
+        && !leads_somewhere(OPENSSH, host)?
+        && !is_listed(shell, host)?)
 }
 
 /// Whether a shell is named, and is not `nologin` or `false`, which are meant to prevent a login.

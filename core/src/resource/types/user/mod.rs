@@ -101,8 +101,8 @@ properties! {
     ///   gives none.
     /// - All keys stay behind in the old `home`, since ccm moves no files, and no other resource
     ///   is a command, or writes in or above the new one.
-    /// - The new `shell` does not exist, and no later resource writes it or is the package of its
-    ///   name.
+    /// - The new `shell` is no program, and no later resource writes it or is the package of its
+    ///   name. With Dropbear, it must also be in `/etc/shells`.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
     ///
     /// For the account of `--host`, the resource then fails. Except for `home`, it does not fail if

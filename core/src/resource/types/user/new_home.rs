@@ -19,7 +19,7 @@ impl User {
     pub(super) fn moves_without_keys(&self, common: &Common, host: &dyn Host) -> bool {
         let old_home = || host.home(host.user(&common.name).ok()??);
         self.ensure == Ensure::Present
-            && self.key_lines().next().is_none()
+            && !self.has_keys()
             && !(self.only_keys && has_empty_key_list(common))
             && (self.home.as_deref()).is_some_and(|new| old_home().is_some_and(|old| old != new))
     }
@@ -53,7 +53,7 @@ impl User {
                 && will_give_key(other, cx.known, host)
         };
         let lists_key = |other: &Ready| {
-            let has_keys = |user: &User| user.key_lines().next().is_some();
+            let has_keys = |user: &User| user.has_keys();
             other.common.name == cx.common.name && other.own().is_some_and(has_keys)
         };
         let gets_key = any_on(Side::Later, cx, host, &|other| {

@@ -99,7 +99,7 @@ impl Program {
             // The files in these directories are named after other programs, so the file name says
             // nothing.
             _ if is_in("/supervisor /fail2ban/ /uwsgi /sysctl.") => Self::Literal,
-            "cnf" if !name.contains("ssl") => Self::MySql,
+            "cnf" if is_in("/mysql/ /my.cnf") || !file.contains("ssl") => Self::MySql,
             "ini" if file.contains("php") || name == ".user.ini" => Self::Php,
             _ if name.starts_with("php.ini") => Self::Php,
             "sh" => Self::Shell,
@@ -112,6 +112,11 @@ impl Program {
             _ => Self::Other,
         }
     }
+}
+
+/// Whether the path of a file shows that it is a list of variables for the shell.
+pub(crate) fn is_of_shell(file: &str) -> bool {
+    Program::of(file) == Program::Shell && !path::name(file).ends_with(".sh")
 }
 
 /// Whether a space-separated list contains `word`.

@@ -35,6 +35,7 @@ mod toml_names;
 mod wanted;
 mod warnings;
 
+pub(crate) use dialect::is_of_shell;
 pub(super) use wanted::check;
 pub(super) use warnings::claims;
 

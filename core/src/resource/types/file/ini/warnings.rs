@@ -174,10 +174,7 @@ impl Editor<'_> {
         }
         for key in &section.keys {
             let problem = match key.values[..] {
-                [] if key.is_empty_list && !self.removes => {
-                    self.warnings.push(format!("{} {TOML_EMPTY}", key.name));
-                    continue;
-                }
+                [] if key.is_empty_list && !self.removes => TOML_EMPTY,
                 [] => continue,
                 _ if key.found.is_empty() && !toml::is_key(&key.name) => TOML_NAME,
                 [None] => "needs a value in TOML: write an empty table as the text '{}'",
@@ -318,7 +315,7 @@ pub(super) fn is_php_special(name: &[u8]) -> bool {
 }
 
 const TOML_NAME: &str = "is not a valid name in TOML: include quotes in it, as in '\"a b\"'";
-const TOML_EMPTY: &str = "is an empty list, which removes the key: write null for that, or the \
+const TOML_EMPTY: &str = "is an empty list, which would remove the key: write null for that, or the \
      text '[]' for a TOML array";
 const TOML_LIST: &str = "is a list, which gives a line for each item and not a TOML array: write \
      the array as text, as in '[\"a\", \"b\"]'";

@@ -155,6 +155,7 @@ pub(super) fn spell<'v>(
         Syntax::Keyfile => read_keyfile(value),
         Syntax::Literal => Bare::Typed,
         Syntax::Toml => return toml::spell(value, example),
+        Syntax::Git if is_cut_by_git(value) => Bare::Misread,
         Syntax::Git => return imitate(value, quote.filter(|it| *it == '"'), false),
         Syntax::Variable => {
             let is_likely = file.has_quotes || !key.contains(char::is_lowercase);
@@ -193,6 +194,12 @@ pub(super) fn spell<'v>(
     }
 }
 
+/// Whether git would cut a value at a comment mark that is not meant as one, as in `#ff0000`.
+fn is_cut_by_git(value: &str) -> bool {
+    let before = value.split_once(['#', ';']).map(|(before, _)| before);
+    !value.contains('"') && before.is_some_and(|before| !before.ends_with(' '))
+}
+
 /// Quotes or escapes `value` for `syntax`, using the character `quote` if possible.
 fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
     let escaped = match syntax {
@@ -204,8 +211,10 @@ fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
             return format!("\"{}\"", Escaping::SYSTEMD.apply(value));
         }
         Syntax::Toml => return toml::quoted(value),
+        // git reads escapes alike with and without quotes.
+        Syntax::Git => return format!("\"{value}\""),
         Syntax::Php => Escaping::PHP.apply(value),
-        Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Git | Syntax::Unknown => {
+        Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Unknown => {
             Escaping::SHELL.apply(value)
         }
     };

@@ -3,10 +3,20 @@
 use super::is_remark;
 use crate::resource::types::file::ini::read::closing;
 
-/// Whether the bare value would lose its end. A comment after a quoted value is meant as one.
+/// Whether the bare value would lose its end. A comment after a quoted value, or after a number
+/// such as `16M`, is meant as one.
 pub(super) fn is_cut(value: &str) -> bool {
     if let [quote @ (b'"' | b'\''), rest @ ..] = value.as_bytes()
         && closing(rest, *quote).is_some_and(|at| is_remark(&value[at + 2..], "#"))
+    {
+        return false;
+    }
+    if let Some((number, _)) = value.split_once(" # ")
+        && (number
+            .trim_end()
+            .trim_end_matches(['K', 'M', 'G'])
+            .parse::<u64>())
+        .is_ok()
     {
         return false;
     }

@@ -9,18 +9,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{INIT, dependents, order, value};
-use crate::error::Result;
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::system::optional::leads_somewhere;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::inits::ALL_INITS;
 use crate::resource::types::service::unit::Unit;
-use crate::resource::{Done, offer};
+use crate::resource::{Done, offer, review};
 
 /// Whether `unit` is sshd, and its socket is active. A failed socket counts if sshd requires it,
 /// since an ordinary restart would then leave no server.
 pub(in crate::resource::types::service) fn has_socket(unit: &Unit, host: &dyn Host) -> bool {
-    if unit.init.offer.name != INIT.offer.name || !matches!(&*unit.name, "ssh" | SERVICE) {
+    if unit.init.offer.name != INIT.offer.name || !is_service(&unit.name) {
         return false;
     }
     let shown = unit.printed(SHOW, host);
@@ -75,14 +75,23 @@ pub(super) fn refresh(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Do
     command.uninterruptible = true;
     let output = host.run(&command)?;
     unit.judge(Verb::Restart, output, host)?;
-    let mut done = Done::default();
-    let settings = unit.printed("/usr/sbin/sshd -T", host);
-    done.warnings
-        .extend(ignored_setting(&settings, &unit.printed(SHOW, host)));
-    Ok(done)
+    Ok(Done::default())
 }
 
-/// A warning if the socket does not listen where sshd is configured to. `settings` is the output of
+/// Whether a name is that of sshd's unit.
+pub(in crate::resource::types::service) fn is_service(name: &str) -> bool {
+    matches!(name, "ssh" | SERVICE)
+}
+
+/// The finding that the socket ignores a setting of sshd.
+pub(in crate::resource::types::service) fn finding(host: &dyn Host) -> Option<Error> {
+    let unit = Unit::find(SERVICE, &INIT, host).ok()?;
+    let settings = has_socket(&unit, host).then(|| unit.printed("/usr/sbin/sshd -T", host))?;
+    let text = ignored_setting(&settings, &unit.printed(SHOW, host))?;
+    Some(review::finding(Lint::SshSocket, text, true))
+}
+
+/// A message if the socket does not listen where sshd is configured to. `settings` is the output of
 /// `sshd -T`, and `socket` that of [`SHOW`].
 fn ignored_setting(settings: &str, socket: &str) -> Option<String> {
     let is_any = |address: &str| matches!(address, "0.0.0.0" | "[::]");

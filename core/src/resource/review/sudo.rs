@@ -1,0 +1,47 @@
+//! Finds a drop-in that sudo skips, because of its name or its owner.
+
+use alloc::format;
+
+use super::finding;
+use crate::error::{Error, Lint};
+use crate::host::{FileKind, Host};
+use crate::resource::Ready;
+use crate::resource::system::text_file;
+use crate::text::{lines, path};
+
+/// Whether a resource writes a file among the drop-ins of sudo.
+pub(super) fn is_drop_in(resource: &Ready) -> bool {
+    let common = &resource.common;
+    let name = common.name.strip_prefix("/etc/sudoers.d/");
+    name.is_some_and(|name| !name.contains('/'))
+        && resource.kind.is_path
+        && &*common.ensure == "present"
+}
+
+/// The finding for such a file, if sudo skips it.
+pub(super) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
+    let file = is_drop_in(resource).then_some(&*resource.common.name)?;
+    let found = host.stat_target(file).ok()??;
+    let name = path::name(file);
+    let ending = name.rsplit_once('.').map(|(_, ending)| ending);
+    let is_parked = |ending: &str| PARKED.split(' ').any(|known| known == ending);
+    if found.kind != FileKind::Regular || name.starts_with('.') || ending.is_some_and(is_parked) {
+        return None;
+    }
+    let main = text_file::read("/etc/sudoers", host).ok()?;
+    let is_named = lines::split(&main).any(|line| lines::text(line).contains(name));
+    let remedy = if ending.is_some() && !is_named {
+        "has a dot in its name: rename it"
+    } else if found.uid != 0 && host.current().0 == 0 {
+        "does not belong to root: remove `owner`"
+    } else if found.mode & 0o002 != 0 {
+        "can be written by everybody: write `mode: \"0440\"`"
+    } else {
+        return None;
+    };
+    let text = format!("sudo does not read {file}, because it {remedy}");
+    Some(finding(Lint::UnreadDropIn, text, true))
+}
+
+/// The endings of files that are not meant to be read.
+const PARKED: &str = "bak disabled example md new off old orig sample tmp txt";
