@@ -26,7 +26,8 @@ pub(crate) fn waits_for_its_files(machine: &mut impl Machine, site: &Site) -> Ve
         events.any(|event| event["name"] == "serve" && event["refreshed"] == true)
     };
     for wrap in WRAPPINGS {
-        for mode in [Mode::Dry, Mode::Undoable, Mode::Plain] {
+        // A dry run cannot know that no command creates the directory of the key.
+        for mode in [Mode::Undoable, Mode::Plain] {
             if is_refreshed(machine.first(&wrap(&broken), mode)) {
                 return Err("the subscriber is refreshed without its key".into());
             }

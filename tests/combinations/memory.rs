@@ -89,6 +89,7 @@ impl InMemory {
 
     pub(crate) fn install_sshd(&mut self) {
         let host = std::mem::take(&mut self.host);
+        let host = host.with_attributes("/bin/sh", 0, 0, 0o755);
         self.host = host.with_command("/usr/sbin/sshd *", Reply::exits(0));
     }
 

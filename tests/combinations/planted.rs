@@ -46,9 +46,17 @@ pub(crate) fn fail_as_in_the_run(machine: &mut impl Machine, site: &Site) -> Res
 fn failures(machine: &mut impl Machine, site: &Site, mode: Mode) -> Vec<String> {
     let run = machine.first(site, mode);
     let all = site.all().into_iter().enumerate();
-    all.filter(|(at, resource)| resource.kind != "apply" && run.has(*at, "failed"))
-        .map(|(_, resource)| resource.id())
-        .collect()
+    // After a failure only an empty directory is removed, and a dry run has emptied none.
+    let is_spared = |at: usize| {
+        run.events[at]["error"]
+            .to_string()
+            .contains("is not removed, since")
+    };
+    all.filter(|(at, resource)| {
+        resource.kind != "apply" && run.has(*at, "failed") && !is_spared(*at)
+    })
+    .map(|(_, resource)| resource.id())
+    .collect()
 }
 
 /// Inserts two chains, each in its order, and two mistakes.

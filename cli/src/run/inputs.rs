@@ -142,7 +142,11 @@ pub(crate) fn map_of(source: &Source, console: &Console) -> Result<(Map, Vec<Cha
     let (value, numbers) = if source.text().trim_start().starts_with(['{', '[']) {
         (json::read(source)?, Vec::new())
     } else {
-        let document = read_yaml(source, console)?;
+        let document = yaml::read(source, &Limits::default())?;
+        document.ignored().map_or(Ok(()), Err)?;
+        for warning in &document.slips_in_facts()? {
+            problem::warn(console, warning);
+        }
         (document.root().to_value(), document.changed_facts())
     };
     match value {

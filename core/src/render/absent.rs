@@ -260,7 +260,7 @@ impl Env<'_> {
     pub(super) fn require_gathered_path(&self, path: &str, has_default: bool) -> Result<()> {
         let placed = |error: Error| error.at(Source::anonymous(path).at(Span::new(0, path.len())));
         let mut names = path.split(['.', '|']);
-        let mut value = (names.next() == Some("facts")).then(|| self.world.facts());
+        let mut value = (names.next() == Some("facts")).then(|| self.facts());
         while let (Some(Value::Map(map)), Some(name)) = (value, names.next()) {
             // In a level, a default would choose the data of other machines.
             self.require_gathered(map, name, has_default && !self.is_level, &placed)?;

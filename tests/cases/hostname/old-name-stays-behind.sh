@@ -2,10 +2,10 @@
 # Right: the line 127.0.1.1 and later resources get the new name. Only the run that renames warns, and only if the old name stays in /etc/hosts or was read.
 # Tier: slow
 . "$LIB/slips.sh"
-# site RESOURCE...: a strict manifest for a machine that Debian's installer has named.
+# site RESOURCE...: a manifest for a machine that Debian's installer has named.
 site() {
     hostname debian; echo debian >/etc/hostname; printf '127.0.0.1\tlocalhost\n127.0.1.1\tdebian # not shed\n' >/etc/hosts
-    printf -- '- %s\n' "$@" | manifest; echo "  strict: true" >>m.yaml
+    printf -- '- %s\n' "$@" | manifest
 }
 rename='hostname: [shed: {}]' hosts="line: [/etc/hosts: {pattern: '^127\.0\.1\.1\s', line: 127.0.1.1 shed}]"
 prints() { echo "file: [/srv/out: {ensure: present, content: \"{{ $1 }}\"}]"; }
@@ -14,7 +14,7 @@ site "$rename"; cp /etc/hosts before
 applies --noop --diff m.yaml; lacks 'old name'; has +127.0.1.1; cmp -s before /etc/hosts || fail "the dry run has changed /etc/hosts"
 applies --undoable m.yaml; lacks 'old name'; has_text /etc/hosts "$(sed s/debian/shed/ before)"; stable
 ends 0 ccm undo; cmp -s before /etc/hosts || fail "the undo leaves the new name"
-site "$rename" "$(prints Facts.host.info.fqdn)"; echo '127.0.1.1 debian.lan debian debian2' >/etc/hosts
+site "$rename" "$(prints Facts.host.info.fqdn)"; echo '127.0.1.1 debian.lan debian debian2' >/etc/hosts; echo '  strict: true' >>m.yaml
 silent; has_text /etc/hosts '127.0.1.1 shed.lan shed debian2'; has_text /srv/out shed.lan; stable
 site "$rename"; echo '192.0.2.7 debian' >/etc/hosts; warns 'only the old name'; has_text /etc/hosts '192.0.2.7 debian'
 site "$rename" 'line: [/etc/hosts: {line: 192.0.2.5 nas}]'; warns 'only the old name'

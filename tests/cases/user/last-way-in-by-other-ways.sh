@@ -6,6 +6,6 @@ keeps_login() { manifest; refuses 4 'the last way in'; logs_in || fail "locked o
 echo '# no keys yet' >keys.pub
 keeps_login <<<"- user: [root: {only_keys: true, authorized_keys: [\"{{ file('keys.pub') }}\"]}]"
 keeps_login <<<'- user: [root: {shell: /usr/bin}]'
-keeps_login <<<'- user: [root: {shell: /etc/hostname}]'
+keeps_login <<<'- user: [root: {shell: /etc/passwd}]'
 manifest <<<"- user: [ann: {authorized_keys: ['$(cat ~/.ssh/id_ed25519.pub)']}]"; applies
 keeps_login <<<'- user: [root: {shell: /bin/no-shell}, ann: {ensure: absent}]'

@@ -123,6 +123,9 @@ fn acts(host: &Memory) -> Vec<String> {
 fn changed(manager: &Manager, version: &str, ensure: &str) -> (String, String) {
     let text = format!("package: {{name: zsh, ensure: {ensure}}}");
     let mut host = machine(manager, version);
+    if manager.status == APT.status {
+        host = host.with_command("apt-get -s remove * zsh", Reply::says("Remv zsh [5.9-4]\n"));
+    }
     let would = noop(&text, &mut host).expect("nothing to do");
     assert!(acts(&host).is_empty(), "{:?}", host.calls());
     assert_eq!(

@@ -158,7 +158,7 @@ impl Guard<'_> {
                     let remedy = "correct its path, or install it first";
                     ("does not exist as a program", remedy, shell)
                 };
-                (!self.is_coming(shell) && !self.is_coming(needed)).then(|| {
+                (!self.will_start(shell)).then(|| {
                     let text = format!(
                         "the shell {shell} {problem}, so {name} could not log in: {remedy}"
                     );
@@ -220,7 +220,7 @@ impl Guard<'_> {
                     tables,
                     has_key: self.has_key(name, tables, emptied),
                 })
-                && (shell.is_empty() || is_program(shell, self.host) || self.is_coming(shell))
+                && (shell.is_empty() || self.will_start(shell))
         };
         if servers.has_other_keys() || !can_log_in(self.name(), &seen.found, &[]) {
             return false;
@@ -278,10 +278,12 @@ impl Guard<'_> {
             writes.files().any(|file| paths.contains(&self.real(file)))
         };
         let is_closed = |user: &User| {
-            let is_missing = |shell: &str| !is_program(shell, self.host) && !self.is_coming(shell);
             let old = password_of(&other.common.name, &self.seen.found);
             user.has_no_shell()
-                || user.shell.as_deref().is_some_and(is_missing)
+                || user
+                    .shell
+                    .as_deref()
+                    .is_some_and(|shell| !self.will_start(shell))
                 || (user.wanted_field(&old).starts_with('!') && lacks_pam(self.host))
         };
         other.own().is_some_and(is_closed)
@@ -304,6 +306,15 @@ impl Guard<'_> {
                     has_key: false,
                 })
         })
+    }
+
+    /// Whether a login can start a shell after the run. Its package adds it to `/etc/shells`.
+    fn will_start(&self, shell: &str) -> bool {
+        let is_listed = || {
+            !is_refused_by_dropbear(shell, self.host).unwrap_or(false)
+                || self.is_coming("/etc/shells")
+        };
+        (is_program(shell, self.host) && is_listed()) || self.is_coming(shell)
     }
 
     /// Whether a resource is going to write a shell, or is the package of its name. A manifest that
