@@ -95,8 +95,9 @@ pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
     let slips = &env.world().slips;
     if slips.len() > 0 && ready.as_ref().is_ok_and(is_destructive) {
         // What a template prints does not decide which files a `scaffold` removes.
-        let is_content =
-            |slip: &Slip| resource.kind.name == "scaffold" && slip.usage == Some(Usage::Printed);
+        let is_content = |slip: &Slip| {
+            resource.kind.behaviour.renders_files && slip.usage == Some(Usage::Printed)
+        };
         slips.amend(0, &|slip| {
             if !is_content(slip) {
                 refuse_missing_value(slip);

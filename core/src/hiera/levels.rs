@@ -67,9 +67,10 @@ impl Resolved {
         let (reason, looks_misspelt) = if let Some(kind) = collection {
             (hierarchy::not_one_name(kind), true)
         } else if let Some(other) = names().find(|other| other.eq_ignore_ascii_case(meant)) {
-            let cause = match other == meant {
-                true => "a quote is not opened",
-                false => "names are case-sensitive",
+            let cause = if other == meant {
+                "a quote is not opened"
+            } else {
+                "names are case-sensitive"
             };
             let text = format!("its value is {name}, so the override {other} is not used: {cause}");
             if let Some(values) = hierarchy.overrides.get(other) {

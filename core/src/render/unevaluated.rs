@@ -108,7 +108,7 @@ fn foreign_code(text: &str, delimiters: (&str, &str), env: &Env<'_>) -> Option<R
     let mut from = 0;
     for code in code_ranges(text, delimiters)?
         .into_iter()
-        .chain([text.len()..text.len()])
+        .chain(Some(text.len()..text.len()))
     {
         let plain = text.get(from..code.start)?;
         if let Some(found) = copied_code(plain, other, env) {

@@ -26,6 +26,9 @@ pub(crate) trait Behaviour: Resource {
     const IS_PART: bool = false;
     /// Whether users expect `file#DIRECTORY/*` to follow the resource, which is of another type.
     const PASSES_FOR_FILE: bool = false;
+
+    /// Whether the resource renders a directory of templates.
+    const RENDERS_FILES: bool = false;
     /// Whether the only files that the resource creates are a home directory and keys.
     const HAS_HOME: bool = false;
     /// Whether the type lists paths on purpose that a boot empties, such as a mount point, or
@@ -138,6 +141,7 @@ pub(crate) struct BehaviourTable {
     pub(crate) is_file: bool,
     pub(crate) is_part: bool,
     pub(crate) passes_for_file: bool,
+    pub(crate) renders_files: bool,
     pub(crate) has_home: bool,
     pub(crate) lists_volatile_paths: bool,
     pub(crate) restarts: bool,
@@ -168,6 +172,7 @@ impl BehaviourTable {
             is_file: R::IS_FILE,
             is_part: R::IS_PART,
             passes_for_file: R::PASSES_FOR_FILE,
+            renders_files: R::RENDERS_FILES,
             has_home: R::HAS_HOME,
             lists_volatile_paths: R::LISTS_VOLATILE_PATHS,
             restarts: R::RESTARTS,

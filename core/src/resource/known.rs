@@ -138,7 +138,6 @@ impl Known {
 
     /// The facts `hostname` and `fqdn` as they are now, if this run has renamed the machine.
     pub(crate) fn new_names(&self, host: &dyn Host) -> Option<[Text; 2]> {
-        crate::need!("hostname", None);
         self.run.rename.names(host)
     }
 

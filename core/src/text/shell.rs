@@ -57,6 +57,15 @@ pub(crate) const MISUNDERSTOOD: &str = "/bin/sh has not understood the command, 
     be wrong: check its quotes, use bash -c for &>, [[, ==, source and pipefail, and put an \
     expression into `control`";
 
+/// Whether the path of a file shows that it is a list of variables for the shell.
+pub(crate) fn is_of_variables(file: &str) -> bool {
+    const FOLDERS: &str = "/etc/default/ /etc/sysconfig/ /etc/conf.d/ /etc/rc.conf";
+    const NAMES: &str = "os-release lsb-release locale.conf vconsole.conf machine-info \
+                         mkinitcpio.conf initramfs.conf make.conf .profile .bashrc";
+    FOLDERS.split(' ').any(|folder| file.contains(folder))
+        || NAMES.split(' ').any(|name| name == super::path::name(file))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

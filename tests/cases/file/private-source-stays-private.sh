@@ -1,6 +1,6 @@
 # The user copies and renders private files without `mode`, and replaces symlinks to private files. The site also travels as a tarball.
 # Right: no copy is more open than its source or the file that it replaces, and the diff shows no key.
-mkdir -p site/tree site/copy; cd site
+mkdir -p site/tree site/copy; cd site || exit
 echo BEGIN-KEY | tee key key.templ tree/key tree/private.sh >/dev/null; chmod 600 key key.templ tree/key; chmod 700 tree/private.sh
 echo text | tee plain tree/plain tree/run tree/old.sh tree/linked copy/linked >/dev/null; chmod 755 tree/run
 manifest manifest.yaml <<'END'

@@ -3,7 +3,7 @@
 # Tier: slow
 . "$LIB/secret-data.sh"
 . "$LIB/ssh.sh"
-mkdir site; cd site; (umask 077; echo key >key); echo text >plain
+mkdir site; cd site || exit; (umask 077; echo key >key); echo text >plain
 with_secrets <<'END'
 - file:
     - /srv/secret: {content: "{{ Data.password }}"}

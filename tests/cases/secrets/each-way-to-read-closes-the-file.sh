@@ -3,12 +3,12 @@
 (umask 077; echo 'data: {password: correct-horse, pin: 471108, short: ab, db: {login: admin}, users: [{name: ann, hash: sesame-1}], tokens: [token-one]}' >secrets.yaml)
 mkdir -p jet go role /srv/closed /srv/open
 n=0; for code in 'Data.password' 'upper(Data.db.login)' 'Data.pin' 'json(Data.db)' 'Data.db | json' 'toJSON(Data.db)' 'lookup("data.password")' \
-    'range Data.tokens ]][[ . ]][[ end' 'range _, u := Data.users ]][[ u.hash ]][[ end'; do echo "[[ $code ]]" >jet/closed$((++n)); done
-for code in 'Data.user' 'Data.db.host' 'len(Data.tokens)' 'render("_partials/head", .)'; do echo "[[ $code ]] admin" >jet/open$((++n)); done
+    'range Data.tokens ]][[ . ]][[ end' 'range _, u := Data.users ]][[ u.hash ]][[ end'; do n=$((n + 1)); echo "[[ $code ]]" >jet/closed$n; done
+for code in 'Data.user' 'Data.db.host' 'len(Data.tokens)' 'render("_partials/head", .)'; do n=$((n + 1)); echo "[[ $code ]] admin" >jet/open$n; done
 mkdir jet/_partials; echo '[[ Data.user ]]' >jet/_partials/head
 for code in '.Data.password | b64enc' 'index .Data "password"' 'get .Data "password"' '.Data.pin' 'toJson .Data.db' 'join "," .Data.tokens' 'print .Data.db' \
-    'range $k, $v := .Data.db }}{{ $v }}{{ end' 'range .Data.tokens }}{{ . }}{{ end' '(pick .Data "password").password'; do echo "{{ $code }}" >go/closed$((++n)); done
-for code in '.Data.user' 'index .Data "user"' 'get .Data.db "host"' 'hasKey .Data "password"'; do echo "{{ $code }}" >go/open$((++n)); done
+    'range $k, $v := .Data.db }}{{ $v }}{{ end' 'range .Data.tokens }}{{ . }}{{ end' '(pick .Data "password").password'; do n=$((n + 1)); echo "{{ $code }}" >go/closed$n; done
+for code in '.Data.user' 'index .Data "user"' 'get .Data.db "host"' 'hasKey .Data "password"'; do n=$((n + 1)); echo "{{ $code }}" >go/open$n; done
 echo '{{ Data.password }}' >one.templ
 manifest role/manifest.yaml <<'END'
 - file:

@@ -75,7 +75,6 @@ use state::Bytes;
 pub use crate::resource::property::Mode;
 pub use crate::resource::system::validate::Validate;
 pub use decide::{Action, Change};
-pub(crate) use ini::is_of_shell;
 pub use source::Source;
 pub use state::State;
 pub use values::Values;

@@ -104,6 +104,7 @@ impl Rename {
 
     /// The new name, and the full name that goes with it.
     pub(crate) fn names(&self, host: &dyn Host) -> Option<[Text; 2]> {
+        crate::need!("hostname", None);
         let (new, replaced) = self.0.borrow().clone()?;
         let mut file = text_file::read(HOSTS, host).unwrap_or_default();
         // A dry run has not edited the file.

@@ -27,13 +27,12 @@ use crate::resource::system::paths::is_anchored;
 use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::things::{Detail, Things};
-use crate::resource::types::file::is_of_shell;
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Privacy, Resource, Wants,
     Writes, member, sshd,
 };
-use crate::text::path;
 use crate::text::ssh_config::{self, Reader, Setting};
+use crate::text::{path, shell};
 use crate::value::Text;
 
 mod backrefs;
@@ -493,7 +492,10 @@ impl Line {
     /// Refuses a variable of the shell that a later line with the same `pattern` would set again.
     fn require_last(&self, cx: &Context<'_, Self>, lines: &Lines) -> Result<()> {
         let path = self.path(cx);
-        if self.ensure != Ensure::Present || self.choice != Choice::Active || !is_of_shell(path) {
+        if self.ensure != Ensure::Present
+            || self.choice != Choice::Active
+            || !shell::is_of_variables(path)
+        {
             return Ok(());
         }
         self.edit_in(cx)?.overriding(lines).map_or(Ok(()), |at| {

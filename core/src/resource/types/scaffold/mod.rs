@@ -111,6 +111,7 @@ keywords! {
 
 impl Behaviour for Scaffold {
     const PASSES_FOR_FILE: bool = true;
+    const RENDERS_FILES: bool = true;
 
     fn is_destructive(&self) -> bool {
         self.purge || !self.post.is_empty()

@@ -3,8 +3,8 @@
 use alloc::string::String;
 
 use super::read::comment;
-use crate::text::path;
 use crate::text::ssh_config::Reader;
+use crate::text::{path, shell};
 
 /// The syntax rules that are inferred from a file's path, because its content does not reveal them.
 #[derive(Clone, Copy)]
@@ -95,7 +95,7 @@ impl Program {
             _ if is_in("/systemd/") || is_one_of(ending, UNITS) => Self::Systemd,
             _ if is_in("/NetworkManager/") || ending == "nmconnection" => Self::NetworkManager,
             "desktop" => Self::Literal,
-            _ if is_in(SHELL_FOLDERS) || is_one_of(name, SHELL_FILES) => Self::Shell,
+            _ if shell::is_of_variables(file) => Self::Shell,
             // The files in these directories are named after other programs, so the file name says
             // nothing.
             _ if is_in("/supervisor /fail2ban/ /uwsgi /sysctl.") => Self::Literal,
@@ -114,11 +114,6 @@ impl Program {
     }
 }
 
-/// Whether the path of a file shows that it is a list of variables for the shell.
-pub(crate) fn is_of_shell(file: &str) -> bool {
-    Program::of(file) == Program::Shell && !path::name(file).ends_with(".sh")
-}
-
 /// Whether a space-separated list contains `word`.
 pub(super) fn is_one_of(word: &str, list: &str) -> bool {
     list.split(' ').any(|known| known == word)
@@ -126,6 +121,3 @@ pub(super) fn is_one_of(word: &str, list: &str) -> bool {
 
 const UNITS: &str =
     "service socket timer mount automount path target slice network netdev link container";
-const SHELL_FOLDERS: &str = "/etc/default/ /etc/sysconfig/ /etc/conf.d/ /etc/rc.conf";
-const SHELL_FILES: &str = "os-release lsb-release locale.conf vconsole.conf machine-info \
-                           mkinitcpio.conf initramfs.conf make.conf .profile .bashrc";

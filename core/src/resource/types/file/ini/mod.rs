@@ -35,7 +35,6 @@ mod toml_names;
 mod wanted;
 mod warnings;
 
-pub(crate) use dialect::is_of_shell;
 pub(super) use wanted::check;
 pub(super) use warnings::claims;
 
