@@ -192,6 +192,7 @@ impl Collection {
     }
 
     /// Notes in the origin what was left out, so that a `purge` on the target spares it.
+    #[cfg(feature = "ssh")]
     pub(crate) fn note_left_out(&mut self, host: &Linux) -> Result<()> {
         self.origin.left_out = self.site.left_out(host, &self.folder, &self.origin)?;
         Ok(())

@@ -30,4 +30,5 @@ done
 manifest site/manifest.yaml <<<'- file: [/srv/www: {ensure: directory, recurse: true, source: "{{ Data.from ?? \"www\" }}"}]'; copies 1 site
 need busybox; busybox_system disk; mkdir disk/srv; copies 1 --root disk site
 cd site/hosts/a || exit; copies 1 manifest.yaml; cd /case || exit
+rm -r site/www/{dump.sql,cache,docs/draft}; touch site/www/a.pyc; echo '*.pyc' >site/.ccmignore; copies 0 site
 echo '[' >site/.ccmignore; copies 0 site

@@ -5,7 +5,7 @@ need sudo; sshd_files; echo 'Subsystem sftp /usr/lib/openssh/sftp-server' >>/etc
 drop_in='- file: [/etc/ssh/sshd_config.d/sftp.conf: {content: "Subsystem sftp internal-sftp\n"}]'
 manifest <<<"$drop_in"; ccm apply m.yaml >out.txt 2>&1; code=$?
 # Newer versions of sshd take the first definition.
-/usr/sbin/sshd -t 2>/dev/null || { [ $code = 4 ] && grep -q 'sshd now rejects /etc/ssh/sshd_config line 5' out.txt; } || fail "exit $code: $(cat out.txt)"
+/usr/sbin/sshd -t 2>/dev/null || { [ $code = 4 ] && grep -q 'sshd rejects /etc/ssh/sshd_config line 5' out.txt; } || fail "exit $code: $(cat out.txt)"
 rm /etc/ssh/sshd_config.d/sftp.conf
 printf '%s\n' "$drop_in" '- line: [/etc/ssh/sshd_config: {ensure: absent, pattern: ^Subsystem}]' | manifest
 applies; quietly /usr/sbin/sshd -t
@@ -16,3 +16,4 @@ may_sudo() { runuser -u ann -- sudo -n true 2>/dev/null; }
 rule ann.conf; refuses 4 'has a dot'; rule own 'owner: ann'; refuses 4 'does not belong to root'
 rule ann.disabled; applies; exits 1 may_sudo || fail "sudo reads one of the files"
 rule ann; applies; may_sudo || fail "sudo refuses ann"
+echo '@include /etc/sudoers.d/ann.conf' >/etc/sudoers.d/ann; rule ann.conf; applies; may_sudo || fail "sudo does not read an included file"

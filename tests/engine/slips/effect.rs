@@ -163,6 +163,7 @@ fn an_absent_module_fails_while_the_list_of_a_package_loads_it() {
     };
     with("").fails("loads the module at boot");
     with("").allowing("loaded-at-boot").runs();
+    (with("").file("/etc/modprobe.d/a.conf", "blacklist usb\n")).runs();
     with("- file: {name: /etc/modules-load.d/a.conf, content: ''}").runs();
 }
 
@@ -178,6 +179,10 @@ fn a_parameter_fails_in_a_file_that_the_boot_does_not_read() {
     with("90-swap").fails("does not read");
     with("90-swap").allowing("unread-drop-in").runs();
     with("90-swap.conf").runs();
+    site("- sysctl: {name: vm.swappiness, value: '1', file: /etc/ufw/sysctl.conf}")
+        .file("/proc/sys/vm/swappiness", "1\n")
+        .file("/etc/ufw/sysctl.conf", "")
+        .warns("does not read");
 }
 
 #[test]
@@ -188,10 +193,10 @@ fn a_variable_fails_if_a_later_line_sets_it_again() {
         ))
         .file("/etc/default/a", &format!("OPT=old\n{later}\n"))
     };
-    let file = "OPT=old\nOPT=older\n";
-    with("OPT=older", "")
-        .fails("again")
-        .has("/etc/default/a", file);
+    with("OPT=older", "").fails("again");
+    with("OPT=\"$OPT more\"\nOPT=older", "").fails("again");
+    with("OPT=older\nOPT=\"new\" # same", "").warns("also matches");
+    with("if false; then\nOPT=older\nfi", "").warns("also matches");
     with("OPT=older", "matches: last").runs();
     with("OPT=\"$OPT more\"", "").warns("also matches");
 }
@@ -217,7 +222,7 @@ fn a_setting_of_sshd_passes_if_it_is_in_effect_or_the_site_overrides_it() {
 fn a_comment_mark_in_a_value_is_quoted_unless_it_is_meant() {
     for (path, value, line) in [
         ("/a/.gitconfig", "ab#cd", "k = \"ab#cd\""),
-        ("/a/mysql/ssl.cnf", "ab#cd", "k = \"ab#cd\""),
+        ("/home/ssl/.my.cnf", "ab#cd", "k = \"ab#cd\""),
         ("/a/my.cnf", "100 # tuned", "k = 100 # tuned"),
     ] {
         let values = format!("{{s: {{k: '{value}'}}}}");

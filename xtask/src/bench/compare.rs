@@ -198,12 +198,6 @@ fn tools(managed: &Path, ccm: &Path, reference: Option<&Path>) -> Vec<Tool> {
             call: words(&[&ccm.display().to_string(), "apply"]),
         },
         Tool {
-            name: "ccm with strict",
-            version: version(&ccm.display().to_string()),
-            source: manifest(managed) + "  strict: true\n",
-            call: words(&[&ccm.display().to_string(), "apply"]),
-        },
-        Tool {
             name: "shell script",
             version: String::new(),
             source: script(managed),

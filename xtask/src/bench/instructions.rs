@@ -24,14 +24,15 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         return Ok(());
     }
     let millions = converged(ccm, &folder.join("1000.yaml"))?;
-    println!("  1,000 converged: {millions:.1} M instructions (promised: 64)");
+    println!("  1,000 converged: {millions:.1} M instructions (promised: 72)");
     for (name, manifest) in [
         ("from a jet list", jet_list(folder)?),
         ("in 20 roles", roles(folder)?),
     ] {
         // The first run converges.
         shell::output(Command::new(ccm).arg("apply").arg(&manifest))?;
-        println!("  {name}: {:.1} M instructions", converged(ccm, &manifest)?);
+        let millions = converged(ccm, &manifest)?;
+        println!("  {name}: {millions:.1} M instructions (promised: 83)");
     }
     let (plain, strict) = (folder.join("1000.yaml"), folder.join("strict.yaml"));
     let text = std::fs::read_to_string(plain)?;

@@ -220,9 +220,10 @@ impl Ensure {
                 }
             }
             to.insert("content", root::outside(|| text(file, host))?);
-            // As with --source, a new file is as private as the original.
+            // As with --source, a new file is as private as the original. mktemp closes any file.
             let original = root::outside(|| host.stat_target(file))?;
             if let Some(original) = original.filter(|it| it.kind == FileKind::Regular)
+                && !std::path::Path::new(file).starts_with(std::env::temp_dir())
                 && 0o004 & !original.mode & !host.umask() != 0
                 && host
                     .stat(&absolute(&self.name)?)

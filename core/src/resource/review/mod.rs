@@ -162,7 +162,9 @@ impl Review {
         let is_own = |(path, _): &mut (String, bool)| writes.files().any(|file| file == path);
         let (_, was_accepted) = self.sshd.borrow_mut().take_if(is_own)?;
         let line = was_accepted.then(|| default_validate::rejected_line(host))??;
-        let text = format!("sshd now rejects {line}, and will not start: `sshd -t` says why");
+        let text = format!(
+            "after the changes of this run, sshd rejects {line}, and will not start: `sshd -t` says why"
+        );
         Some(Error::invalid(text).with_severity(Severity::FailsResource))
     }
 

@@ -12,7 +12,7 @@ use crate::text::{lines, path};
 /// Whether a resource writes a file among the drop-ins of sudo.
 pub(super) fn is_drop_in(resource: &Ready) -> bool {
     let common = &resource.common;
-    let name = common.name.strip_prefix("/etc/sudoers.d/");
+    let name = common.name.strip_prefix(FOLDER);
     name.is_some_and(|name| !name.contains('/'))
         && resource.kind.is_path
         && &*common.ensure == "present"
@@ -28,9 +28,23 @@ pub(super) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
     if found.kind != FileKind::Regular || name.starts_with('.') || ending.is_some_and(is_parked) {
         return None;
     }
-    let main = text_file::read("/etc/sudoers", host).ok()?;
-    let is_named = lines::split(&main).any(|line| lines::text(line).contains(name));
-    let remedy = if ending.is_some() && !is_named {
+    host.stat_target(MAIN).ok()??;
+    // Another file may include it, or be a link to it.
+    let leads_here = |other: &str| {
+        let text = text_file::read(other, host).unwrap_or_default();
+        let includes = |line: &str| line.contains("include") && line.contains(name);
+        other != file
+            && (host.is_same_inode(other, file)
+                || lines::split(&text).any(|line| includes(&lines::text(line))))
+    };
+    let is_named = || {
+        let others = host.list(FOLDER).unwrap_or_default();
+        leads_here(MAIN)
+            || others
+                .iter()
+                .any(|it| leads_here(&path::join(&[FOLDER, it])))
+    };
+    let remedy = if ending.is_some() && !is_named() {
         "has a dot in its name: rename it"
     } else if found.uid != 0 && host.current().0 == 0 {
         "does not belong to root: remove `owner`"
@@ -43,5 +57,7 @@ pub(super) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
     Some(finding(Lint::UnreadDropIn, text, true))
 }
 
+const MAIN: &str = "/etc/sudoers";
+const FOLDER: &str = "/etc/sudoers.d/";
 /// The endings of files that are not meant to be read.
 const PARKED: &str = "bak disabled example md new off old orig sample tmp txt";

@@ -15,6 +15,9 @@ use crate::text::address::has_scheme;
 use crate::text::{folder, path};
 use crate::value::NameSet;
 
+/// The endings of files that editors and other tools leave behind. They are copied all the same.
+const LITTER: [&str; 4] = ["~", ".swp", ".pyc", ".DS_Store"];
+
 /// Keeps `purge` from removing the paths in `target` that were left out of `source`.
 pub(crate) fn protect(source: &str, target: &str, host: &dyn Host, to: &mut Writes) {
     for name in host.list_unsent(source) {
@@ -59,7 +62,9 @@ fn describe(
     {
         listed.insert(name.into());
     }
-    let mut ignored = copied.filter(|name| with_parents(name).any(|above| listed.contains(above)));
+    let is_listed = |name: &str| with_parents(name).any(|above| listed.contains(above));
+    let is_litter = |name: &str| LITTER.iter().any(|end| name.ends_with(end));
+    let mut ignored = copied.filter(|name| is_listed(name) && !is_litter(name));
     let first = ignored.next()?;
     let more = match ignored.count() {
         0 => String::new(),
@@ -67,7 +72,7 @@ fn describe(
     };
     Some(format!(
         "the copy would include {first}{more}, which .ccmignore lists: only bundles and --host leave \
-         such paths out, so move private files out of the source"
+         such paths out, so move them out of the source, or allow the copy"
     ))
 }
 

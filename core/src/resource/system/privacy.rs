@@ -13,15 +13,14 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::diff::is_in_private_directory;
-use super::managed::with_parents;
 use super::real_path;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::render::Env;
 use crate::resource::property::Mode;
-use crate::resource::{Common, Deltas, Known, Planned};
-use crate::text::path;
+use crate::resource::{Deltas, Known, Planned};
+use crate::text::{folder, path};
 use crate::value::Text;
 
 /// What the content of a file is made of, as far as that decides its mode.
@@ -80,7 +79,7 @@ impl Privacy {
         if let Some(bits) = self.mode_of_private_source(known, host) {
             (mode.bits, mode.reason) = (bits, Some("its source is private"));
         }
-        if self.is_secret && !is_exempt(path, host) && !is_closed_above(path, known, host) {
+        if self.is_secret && !is_exempt(path, host) {
             mode.bits &= if has_group { 0o750 } else { 0o700 };
             mode.reason = Some("it holds a secret");
         }
@@ -205,37 +204,25 @@ fn is_exempt(path: &str, host: &dyn Host) -> bool {
 
 /// Whether a resource of the run gives `path` a mode, or closes a directory above it.
 fn is_decided(path: &str, known: &Known, host: &dyn Host) -> bool {
-    let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
-    let names_it = |common: &Common, _: Option<Mode>| {
-        let name = &*common.name;
+    let real_of = |path: &str| real_path::of(path, host).unwrap_or_else(|_| path.into());
+    let real = real_of(path);
+    let decides = |resource: &Planned| {
+        let (common, name) = (&resource.common, &*resource.common.name);
+        let Some(mode) = common.node("mode").filter(|_| &*common.ensure != "absent") else {
+            return false;
+        };
+        let closes = |mode: Mode| mode.of_directory() & 0o001 == 0;
+        let is_above = || folder::is_in(&real, &real_of(name));
         name == path
             || name == real
-            || (common.gives("follow") && real_path::of(name, host).is_ok_and(|own| own == real))
-    };
-    any_mode(known, &names_it) || is_closed_above(path, known, host)
-}
-
-/// Whether a resource of the run closes a directory above `path`.
-fn is_closed_above(path: &str, known: &Known, host: &dyn Host) -> bool {
-    let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
-    any_mode(known, &|common, mode| {
-        let mut above = with_parents(&real).chain(with_parents(path));
-        mode.is_some_and(|mode| mode.of_directory() & 0o001 == 0)
-            && &*common.ensure == "directory"
-            && above.any(|up| up == &*common.name)
-    })
-}
-
-/// Whether a `file` of the run with a `mode` passes `test`, which gets that mode if it is literal.
-fn any_mode(known: &Known, test: &dyn Fn(&Common, Option<Mode>) -> bool) -> bool {
-    let passes = |resource: &Planned| {
-        let common = &resource.common;
-        let mode = common.node("mode").filter(|_| &*common.ensure != "absent");
-        mode.is_some_and(|mode| test(common, mode.text().and_then(Mode::parse)))
+            || (common.gives("follow") && real_of(name) == real)
+            || (&*common.ensure == "directory"
+                && mode.text().and_then(Mode::parse).is_some_and(closes)
+                && is_above())
     };
     let manifests = known.run.manifests.borrow();
     let mut all = manifests.all().flat_map(|manifest| &manifest.resources);
-    all.any(|resource| resource.kind.behaviour.is_file && passes(resource))
+    all.any(|resource| resource.kind.behaviour.is_file && decides(resource))
 }
 
 /// The mode of a new file that is not private.

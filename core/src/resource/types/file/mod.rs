@@ -132,7 +132,7 @@ properties! {
     ///   `group`. If a daemon of another user reads the file, give it that `group` or `owner`.
     /// - Such a value is not written into an existing file that everybody can read: the resource
     ///   fails until a `file` gives that path a `mode`. If the file has the value already, ccm warns.
-    /// - Both rules are off on FAT, and below a directory that is or gets closed to other users.
+    /// - Both rules are off on FAT, and below a directory that other users cannot enter.
     /// - A new file keeps the mode of a source or template that is more private than its manifest.
     /// - A file that replaces a symlink is as private as the target of that symlink.
     ///

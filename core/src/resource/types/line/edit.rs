@@ -134,19 +134,23 @@ impl Edit<'_> {
             .find(|at| !is_comment(file.get(*at)))
     }
 
-    /// The [`Edit::rival`], if it assigns another value to the same variable further down. An
-    /// indented line may have a condition.
+    /// The last line that matches, if it gives the variable of the wanted line another value. An
+    /// indented line, or one below an `if`, may not run.
     pub(super) fn overriding(&self, file: &Lines) -> Option<usize> {
-        let (at, line) = (self.rival(file)?, self.line?);
-        let (other, (name, _)) = (lines::text(file.get(at)), line.split_once('=')?);
+        self.rival(file)?;
+        let (name, wanted) = self.line?.split_once('=')?;
+        let own = *file.equal(self.line?).last()?;
+        let matching = file.matching(self.pattern?);
+        let at = *matching.iter().rfind(|at| !is_comment(file.get(**at)))?;
+        let other = lines::text(file.get(at));
         let value = other.strip_prefix(name)?.strip_prefix('=')?;
-        let variable = name.trim_start_matches("export ");
-        let is_last = file.equal(self.line?).iter().all(|own| *own < at);
-        (at > self.position(file)?
-            && is_last
-            && !name.starts_with([' ', '\t'])
-            && !value.contains(variable))
-        .then_some(at)
+        let plain = |value: &str| {
+            let value = value.split(" #").next().unwrap_or(value);
+            String::from(value.trim().trim_matches(['"', '\'']))
+        };
+        let has_condition = (own..at).any(|at| file.get(at).starts_with(b"if "));
+        let is_sure = !name.starts_with([' ', '\t']) && !has_condition && !value.contains('$');
+        (at > own && is_sure && plain(value) != plain(wanted)).then_some(at)
     }
 
     /// The index of the first wanted line after the edit. The lines above it do not change.

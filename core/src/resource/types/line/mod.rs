@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
-use crate::error::{Error, LackKind, Result};
+use crate::error::{Error, LackKind, Result, Severity};
 use crate::host::{Check, Files, Host};
 use crate::render::Env;
 use crate::resource::behaviour::{Behaviour, Resolve};
@@ -150,6 +150,30 @@ impl Behaviour for Line {
     const IS_PART: bool = true;
     const PASSES_FOR_FILE: bool = true;
 
+    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Present
+            && self.choice == Choice::Active
+            && self.pattern.is_some()
+            && shell::is_of_variables(self.path.as_deref().unwrap_or(&common.name))
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let cx = Context::after_run(common, known);
+        let find = || {
+            self.edit_in(&cx)
+                .ok()?
+                .overriding(&*self.lines(&cx, host).ok()??)
+        };
+        Vec::from_iter(find().map(|at| {
+            let text = format!(
+                "{}:{} sets the variable again: choose with `matches: last` or `all`",
+                self.path(&cx),
+                at + 1
+            );
+            Error::invalid(text).with_severity(Severity::FailsResource)
+        }))
+    }
+
     fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
         things::list(self, common, detail, to);
     }
@@ -255,11 +279,7 @@ impl Resource for Line {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         self.note_match(cx.common, cx.known);
-        let lines = self.lines(cx, host)?;
-        if let Some(lines) = &lines {
-            self.require_last(cx, lines)?;
-        }
-        Ok(match lines {
+        Ok(match self.lines(cx, host)? {
             None => State::Missing,
             Some(lines) if self.edit_in(cx)?.patches(&lines)?.is_empty() => State::Right,
             Some(_) => State::Wrong,
@@ -487,24 +507,6 @@ impl Line {
     pub(crate) fn file_of_sshd<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
         let path = self.path.as_deref().unwrap_or(&common.name);
         (self.reader(path) == Some(Reader::Server)).then_some(path)
-    }
-
-    /// Refuses a variable of the shell that a later line with the same `pattern` would set again.
-    fn require_last(&self, cx: &Context<'_, Self>, lines: &Lines) -> Result<()> {
-        let path = self.path(cx);
-        if self.ensure != Ensure::Present
-            || self.choice != Choice::Active
-            || !shell::is_of_variables(path)
-        {
-            return Ok(());
-        }
-        self.edit_in(cx)?.overriding(lines).map_or(Ok(()), |at| {
-            let text = format!(
-                "{path}:{} sets the variable again: choose with `matches: last` or `all`",
-                at + 1
-            );
-            Err(Error::invalid(text).about("pattern"))
-        })
     }
 
     fn reader(&self, path: &str) -> Option<Reader> {

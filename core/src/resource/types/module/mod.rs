@@ -14,7 +14,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::review::finding;
 use crate::resource::system::layout::BootFiles;
-use crate::resource::system::text_file::{Edits, TextFile};
+use crate::resource::system::text_file::{self, Edits, TextFile};
 use crate::resource::system::{command, entries, next_boot, sysupgrade};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::{Step, Undo};
@@ -22,6 +22,7 @@ use crate::resource::{
     Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
     member,
 };
+use crate::text::lines;
 use crate::value::Text;
 
 mod kernel;
@@ -81,7 +82,8 @@ impl Behaviour for Module {
     fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
         let list = |places| lists_with_module(places, &common.name, known, host);
         let lists = known.layout(host).and_then(|it| list(it.packaged_modules));
-        let lists = lists.unwrap_or_default();
+        let mut lists = lists.unwrap_or_default();
+        lists.retain(|_| !is_blacklisted(&common.name, host));
         let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
         let remedy = "override it with an empty file of that name in /etc/modules-load.d";
         let text = |path| format!("{path} loads the module at boot: {remedy}");
@@ -299,6 +301,19 @@ fn lists_with_module(
         }
     }
     Ok(lists)
+}
+
+/// Whether the administrator keeps a module from loading at boot.
+fn is_blacklisted(name: &str, host: &dyn Host) -> bool {
+    let name = name.replace('-', "_");
+    let bars = |line: &[u8]| {
+        let line = lines::text(line).replace('-', "_");
+        let mut words = line.split_whitespace();
+        matches!(words.next(), Some("blacklist" | "install")) && words.next() == Some(&name)
+    };
+    let paths = BootFiles::Folders(&["/etc/modprobe.d"], ".conf").paths(None, host);
+    let read = |path: &String| text_file::read(path, host).unwrap_or_default();
+    (paths.iter().flatten()).any(|path| lines::split(&read(path)).any(bars))
 }
 
 /// The file in which to list a new module. Uses the first location in `places` that exists, or else

@@ -358,12 +358,16 @@ impl Resource for Mount {
 
     fn foresee(&self, cx: &Context<'_, Self>, to: &State, host: &dyn Host) -> Result<()> {
         let is_password =
-            |option: &&str| option.starts_with("pass") || option.starts_with("secret=");
-        let is_secret = |option: &str| host.private_values().found_in(option).next().is_some();
+            |option: &str| option.starts_with("pass") || option.starts_with("secret=");
         let mut privacy = Privacy::default();
         privacy.is_secret = to.file
             && self.ensure != Ensure::Absent
-            && self.options.split(',').filter(is_password).any(is_secret);
+            && self.options.split(',').any(is_password)
+            && host
+                .private_values()
+                .found_in(&self.options)
+                .next()
+                .is_some();
         (privacy.require_closed(FSTAB, cx.known, host)).map_err(|error| {
             error.with_hint("or use the option `credentials=` with a private file")
         })

@@ -14,8 +14,8 @@ use crate::resource::review::finding;
 use crate::resource::system::{next_boot, settings};
 use crate::resource::things::{Detail, Noun, Things, key, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Known, Occasion, Offer, Resource, Wants,
-    Writes, member,
+    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
+    member,
 };
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 use crate::text::path;
@@ -73,12 +73,7 @@ impl Behaviour for Sysctl {
     }
 
     fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let cx = Context {
-            common,
-            provider: &Self::PROVIDERS[0],
-            occasion: Occasion::default(),
-            known,
-        };
+        let cx = Context::after_run(common, known);
         let is_unread = boot::plan(self, &cx, host).is_ok_and(|boot| boot.is_unread);
         let text = || {
             format!(
@@ -86,7 +81,9 @@ impl Behaviour for Sysctl {
                 &*self.file
             )
         };
-        Vec::from_iter(is_unread.then(|| finding(Lint::UnreadDropIn, text(), true)))
+        // Another program may load a file of its own, as ufw does.
+        let is_for_boot = self.file.starts_with("/etc/sysctl");
+        Vec::from_iter(is_unread.then(|| finding(Lint::UnreadDropIn, text(), is_for_boot)))
     }
 
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {

@@ -99,7 +99,12 @@ impl Program {
             // The files in these directories are named after other programs, so the file name says
             // nothing.
             _ if is_in("/supervisor /fail2ban/ /uwsgi /sysctl.") => Self::Literal,
-            "cnf" if is_in("/mysql/ /my.cnf") || !file.contains("ssl") => Self::MySql,
+            "cnf"
+                if !name.contains("openssl")
+                    && (is_in("/mysql/ my.cnf") || !is_in("ssl /pki/")) =>
+            {
+                Self::MySql
+            }
             "ini" if file.contains("php") || name == ".user.ini" => Self::Php,
             _ if name.starts_with("php.ini") => Self::Php,
             "sh" => Self::Shell,

@@ -181,6 +181,7 @@ pub(super) fn spell<'v>(
         Bare::Unclear => Some(AS_TEXT),
         Bare::Misread if syntax == Syntax::Shell && shell::names_variable(value) => Some(AS_TEXT),
         Bare::Misread if syntax == Syntax::Php && value.contains("${") => Some(AS_TEXT),
+        Bare::Misread if syntax == Syntax::MySql && value.contains(" # ") => Some(AS_TEXT),
         Bare::Plain | Bare::Typed | Bare::Misread => None,
     };
     Spelled {
@@ -196,8 +197,9 @@ pub(super) fn spell<'v>(
 
 /// Whether git would cut a value at a comment mark that is not meant as one, as in `#ff0000`.
 fn is_cut_by_git(value: &str) -> bool {
-    let before = value.split_once(['#', ';']).map(|(before, _)| before);
-    !value.contains('"') && before.is_some_and(|before| !before.ends_with(' '))
+    let is_inside =
+        |(before, after): (&str, &str)| !before.ends_with([' ', '\t']) && !after.starts_with(' ');
+    !value.contains('"') && value.split_once(['#', ';']).is_some_and(is_inside)
 }
 
 /// Quotes or escapes `value` for `syntax`, using the character `quote` if possible.

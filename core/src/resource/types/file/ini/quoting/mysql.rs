@@ -14,7 +14,7 @@ pub(super) fn is_cut(value: &str) -> bool {
     if let Some((number, _)) = value.split_once(" # ")
         && (number
             .trim_end()
-            .trim_end_matches(['K', 'M', 'G'])
+            .trim_end_matches(['K', 'M', 'G', 'k', 'm', 'g'])
             .parse::<u64>())
         .is_ok()
     {
