@@ -1,4 +1,4 @@
-//! Decides which [edits](crate::resource::edits) a subscription to their path follows.
+//! Decides which [edits] a subscription to their path follows.
 //!
 //! It does not follow an edit that has its own subscriber, such as a reload beside a restart, nor
 //! the edit of a seed, whose subscriber is meant for the new file. A wildcard that misses such an
