@@ -13,9 +13,9 @@ pub(crate) fn keeps_a_way_in(machine: &mut InMemory, site: &Site) -> Verdict {
     let mut dice = Dice::new(site.seed);
     let mut flat = site.clone();
     flat.resources = site.all().into_iter().cloned().collect();
-    // Other users could be a way in, and a command could fill a new home.
+    // Other users could be a way in. A dry run does not know what the other types bring.
     let is_neutral = |resource: &Resource| {
-        !["apply", "user", "exec"].contains(&resource.kind)
+        !["apply", "user", "exec", "archive", "module", "package"].contains(&resource.kind)
             && !["require", "subscribe", "post"]
                 .iter()
                 .any(|key| resource.properties.contains_key(*key))

@@ -63,8 +63,8 @@ sysctl vm.swappiness present, value: 1 ! sysctl vm/swappiness present, value: 2
 sysctl vm.swappiness present, value: 1 ! sysctl vm.swappiness absent
 sysctl vm.swappiness present, value: 1 = sysctl vm.swappiness absent, file: /etc/x
 sysctl vm.swappiness present, value: 1 ! file /etc/sysctl.d/99-ccm.conf absent
-sysctl a.b present, value: 1, file: /etc/sysctl.d/x.conf ! file /etc/sysctl.d/x.conf present, content: "a.b = 2\n"
-sysctl a.b present, value: 1, file: /etc/sysctl.d/x.conf = file /etc/sysctl.d/x.conf present, content: "a.b = 1"
+sysctl a.b present, value: 1, file: /etc/x ! file /etc/x present, content: "a.b = 2\n"
+sysctl a.b present, value: 1, file: /etc/x = file /etc/x present, content: "a.b = 1"
 sysctl a.b present, value: 1 ! file /etc/sysctl.conf present, content: "a.b=2\n"
 sysctl a.b present, value: 1 ! file /etc/sysctl.d/99-site.conf present, content: "a.b=2\n", parents: true
 sysctl a.b present, value: 1 = file /etc/sysctl.d/10-site.conf present, content: "a.b=2\n", parents: true

@@ -110,17 +110,20 @@ fn manifests() -> Vec<Shape> {
                 )
             })
         }),
-        run("changed links before wildcards that miss them", 200, |n| {
-            let link = |at| format!("    - link: {{name: /etc/l{at}, target: /x}}\n");
-            let subscriber = |at| {
-                format!(
-                    "    - exec: {{name: r{at}, command: /bin/true, refreshonly: true, subscribe: ['file#/etc/*.conf', 'file#/etc/*l{at}']}}\n"
-                )
-            };
-            "    - file: {name: /etc/x.conf, ensure: absent}\n".to_owned()
-                + &lines(n, link)
-                + &lines(n, subscriber)
-        }),
+        run(
+            "changed links before wildcards that follow them",
+            200,
+            |n| {
+                let link =
+                    |at| format!("    - link: {{name: /etc/d{at}/l, parents: true, target: /x}}\n");
+                let subscriber = |at| {
+                    format!(
+                        "    - exec: {{name: r{at}, command: /bin/true, refreshonly: true, subscribe: ['file#/etc/d{at}/*']}}\n"
+                    )
+                };
+                lines(n, link) + &lines(n, subscriber)
+            },
+        ),
         run("aliases", 100, |n| {
             lines(n, |at| {
                 let require = if at == 0 {

@@ -50,7 +50,7 @@ use crate::error::{Error, HieraFault, Kind, Result, Severity};
 use crate::host::Host;
 use crate::render::{Env, Flaws, Slip};
 use crate::span::{Site, Source, Span};
-use crate::value::{Map, Text, Value, json, merge};
+use crate::value::{Map, NameSet, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
 
 pub use checks::Check;
@@ -249,12 +249,16 @@ impl Document {
         }
         let base_key = base.map(|_| data_key);
         let names = self.merge_levels(&mut draft, env, &hierarchy, base_key, postpone)?;
+        let mut used = NameSet::default();
+        for section in &draft.sections {
+            used.add(&section.name);
+        }
         for (name, section) in root
             .get("overrides")
             .and_then(Part::members)
             .unwrap_or_default()
         {
-            if draft.sections.iter().all(|used| *used.name != **name) {
+            if !used.contains(name) {
                 draft.search(name, section).report_unused();
                 for (key, _) in section.members().unwrap_or_default() {
                     draft.keys_of_overrides.add(key);

@@ -125,6 +125,9 @@ fn changed(manager: &Manager, version: &str, ensure: &str) -> (String, String) {
     let mut host = machine(manager, version);
     if manager.status == APT.status {
         host = host.with_command("apt-get -s remove * zsh", Reply::says("Remv zsh [5.9-4]\n"));
+    } else if manager.status == DNF.status {
+        let table = Reply::says("Removing:\n zsh x86_64 5.8-1.el9 @base 7 M\n");
+        host = host.with_command("dnf --assumeno remove * zsh", table);
     }
     let would = noop(&text, &mut host).expect("nothing to do");
     assert!(acts(&host).is_empty(), "{:?}", host.calls());
