@@ -403,7 +403,9 @@ impl Document {
             }
         }
         let Self::Yaml(document) = self else { return };
-        let overrides = document.root().get("overrides");
+        // Only a number can have a key that differs from what was typed.
+        let is_number = name.starts_with(|first| matches!(first, '0'..='9' | '+' | '-' | '.'));
+        let overrides = document.root().get("overrides").filter(|_| is_number);
         for entry in overrides.and_then(|it| it.entries()).unwrap_or_default() {
             if document.raw(entry.span) == name
                 && let Some(slip) = mistakes::key_mistake(entry, document.source())

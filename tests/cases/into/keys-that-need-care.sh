@@ -15,7 +15,7 @@ done
 manifest <<'M'
 - file:
     - defaults: {ensure: present, into: ini}
-    - /srv/gitconfig: {values: {client: {cut: "hunter#2", whole: '"a#b"'}}}
+    - /srv/gitconfig: {values: {client: {cut: "hunter #2", whole: '"a#b"', whole-too: "a#b"}}}
     - /srv/b.ini: {values: {cut: "hunter #2", whole: "a#b"}}
     - /srv/b.service: {values: {whole: "a #b"}}
 M

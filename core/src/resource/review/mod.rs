@@ -155,6 +155,11 @@ impl Review {
         self.sshd.replace(Some((path.into(), was_accepted)));
     }
 
+    /// Notes that a file of sshd has a check of its own, which replaces the default ones.
+    pub(super) fn excuse_sshd(&self, path: &str) {
+        self.sshd.replace(Some((path.into(), false)));
+    }
+
     /// The finding that the run has left sshd with files that do not fit together. It is one of the
     /// resource that has written the last of them.
     fn broken_sshd(&self, resource: &Ready, known: &Known, host: &dyn Host) -> Option<Error> {

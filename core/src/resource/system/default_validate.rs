@@ -81,6 +81,9 @@ impl Target<'_> {
         host: &mut dyn Host,
     ) -> Result<T> {
         if let Some(own) = own {
+            if sshd::reads(self.name, host) {
+                known.run.review.excuse_sshd(self.name);
+            }
             let is_private = self.is_hidden(host);
             let check =
                 |host: &mut dyn Host, new: &str| own.check(new, self.path, is_private, host);

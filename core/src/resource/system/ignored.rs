@@ -16,7 +16,16 @@ use crate::text::{folder, path};
 use crate::value::NameSet;
 
 /// The endings of files that editors and other tools leave behind. They are copied all the same.
-const LITTER: [&str; 4] = ["~", ".swp", ".pyc", ".DS_Store"];
+/// `.git` is the file of a submodule, and matches nothing in a repository.
+const LITTER: [&str; 7] = [
+    "~",
+    ".swp",
+    ".pyc",
+    ".DS_Store",
+    ".git",
+    ".gitignore",
+    ".gitkeep",
+];
 
 /// Keeps `purge` from removing the paths in `target` that were left out of `source`.
 pub(crate) fn protect(source: &str, target: &str, host: &dyn Host, to: &mut Writes) {

@@ -238,23 +238,31 @@ impl Guard<'_> {
     }
 
     /// What the pending resources are going to close. Adds the key files to `emptied`, and returns
-    /// the accounts that are closed altogether.
+    /// the accounts that are closed altogether. A later accident is left to its own guard.
     fn close_pending(&self, emptied: &mut Vec<String>) -> NameSet {
         let found = RefCell::new((NameSet::default(), emptied));
-        let note = |other: &Ready| {
+        let note = |other: &Ready, is_earlier: bool| {
             let (closed, emptied) = &mut *found.borrow_mut();
             let (name, user) = (&*other.common.name, other.own::<User>()?);
             if user.ensure == Ensure::Absent || user.has_no_shell() {
                 closed.add(name);
-            } else if user.only_keys && !user.has_keys() {
+            } else if user.only_keys
+                && !user.has_keys()
+                && (is_earlier || has_empty_key_list(&other.common))
+            {
                 emptied.extend(self.key_paths(name, &self.seen.found));
             }
             Some(())
         };
-        self.is_pending(&|other| {
-            note(other);
-            false
-        });
+        for side in [Side::Earlier, Side::Later] {
+            let is_earlier = side == Side::Earlier;
+            if !is_earlier || self.cx.occasion.noop {
+                any_on(side, self.cx, self.host, &|other| {
+                    note(other, is_earlier);
+                    false
+                });
+            }
+        }
         found.into_inner().0
     }
 
