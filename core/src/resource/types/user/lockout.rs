@@ -238,7 +238,7 @@ impl Guard<'_> {
     }
 
     /// What the pending resources are going to close. Adds the key files to `emptied`, and returns
-    /// the accounts that are closed altogether. A later accident is left to its own guard.
+    /// the accounts that are closed altogether. A later `only_keys` is left to its own guard.
     fn close_pending(&self, emptied: &mut Vec<String>) -> NameSet {
         let found = RefCell::new((NameSet::default(), emptied));
         let note = |other: &Ready, is_earlier: bool| {
@@ -246,10 +246,7 @@ impl Guard<'_> {
             let (name, user) = (&*other.common.name, other.own::<User>()?);
             if user.ensure == Ensure::Absent || user.has_no_shell() {
                 closed.add(name);
-            } else if user.only_keys
-                && !user.has_keys()
-                && (is_earlier || has_empty_key_list(&other.common))
-            {
+            } else if is_earlier && user.only_keys && !user.has_keys() {
                 emptied.extend(self.key_paths(name, &self.seen.found));
             }
             Some(())
