@@ -1,4 +1,4 @@
-//! Tells a worker whether a newer revision waits for the end of its run.
+//! Lets a worker check whether a newer revision has arrived during its run.
 //!
 //! The worker compares the files itself, and does not ask the agent. So a file that was written again
 //! with the same content is not news, and a run that has outlived its agent is covered too.

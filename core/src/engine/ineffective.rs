@@ -25,7 +25,7 @@ pub(super) struct Watched {
     reported: Vec<(Reported, Option<Watch>)>,
 }
 
-/// Notes a resource that has had its turn.
+/// Records a resource after it has run, so that it can be judged.
 ///
 /// # Errors
 /// When the later roles have too many resources.

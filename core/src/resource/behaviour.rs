@@ -104,7 +104,7 @@ pub(crate) trait Behaviour: Resource {
     }
 
     /// Why the resource has no effect: see [`super::review`]. A real run asks after its last
-    /// resource. Errors are ignored, since an unreadable file is no evidence.
+    /// resource. A file that cannot be read gives no finding.
     fn findings(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> Vec<Error> {
         Vec::new()
     }

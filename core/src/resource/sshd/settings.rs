@@ -17,7 +17,7 @@ pub(crate) struct Config {
 }
 
 impl Config {
-    /// `None` if there is no main file.
+    /// Reads `sshd_config` and the files that it includes. `None` if it does not exist.
     pub(crate) fn read(host: &dyn Host) -> Option<Self> {
         host.stat_target(MAIN).ok()??;
         Some(Self {

@@ -134,7 +134,7 @@ impl Privacy {
 }
 
 impl NewMode {
-    /// Says why the file is closed. `name` tells it from the other files of its resource.
+    /// Reports why the file is private. `name` identifies it if the resource has several files.
     pub(crate) fn explain(self, name: &str, deltas: &mut Deltas) {
         if let Some(reason) = self.reason {
             let of = if name.is_empty() { "" } else { " of " };
@@ -155,7 +155,7 @@ pub(crate) fn unopened_bits(mode: u32, found: u32, is_directory: bool) -> u32 {
     if denied & 0o007 == 0 || denied & mode == 0 {
         return mode;
     }
-    // Whoever can read a file may also run it.
+    // Allow x for those who can already read the file.
     let running = if is_directory { 0 } else { 0o011 };
     mode & (0o7700 | found | (found >> 2 & running))
 }

@@ -97,7 +97,7 @@ pub(crate) fn require_mounted(resource: &Ready, known: &Known, host: &dyn Host) 
             entries.filter(Entry::is_system_partition).collect_small(),
         ))
     };
-    // Ignore errors: a file that cannot be read is no evidence.
+    // Refuse nothing if fstab cannot be read.
     let Ok(partitions) = known.parsed(FSTAB, host, &find) else {
         return Ok(());
     };
@@ -138,7 +138,7 @@ fn is_whole_disk(host: &dyn Host) -> bool {
 
 /// Whether `/tmp` is in RAM after a boot: on OpenWrt, where `/var` leads there, or by the fstab.
 fn is_tmp_volatile(host: &dyn Host) -> bool {
-    // Ignore errors: the result only decides about a warning.
+    // Treat an unreadable fstab as empty.
     let table = host.read(FSTAB, 1 << 20).unwrap_or_default();
     let mut mounts = lines::split(&table).filter_map(|line| Entry::parse(&lines::text(line)));
     real("/var", host) == "/tmp" || mounts.any(|it| it.point == "/tmp" && it.fstype == "tmpfs")

@@ -102,7 +102,7 @@ impl Rename {
         }
     }
 
-    /// The new name, and the full name that goes with it.
+    /// The new host name and its fully qualified form.
     pub(crate) fn names(&self, host: &dyn Host) -> Option<[Text; 2]> {
         crate::need!("hostname", None);
         let (new, replaced) = self.0.borrow().clone()?;

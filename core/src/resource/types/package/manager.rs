@@ -58,7 +58,7 @@ pub struct Manager {
     pub(super) recommends: Option<&'static str>,
     /// Simulates a removal. `None` if the manager never removes dependants.
     pub(super) simulate: Option<&'static str>,
-    /// Tells which dependants may be removed. `None` if the manager never removes any.
+    /// Queries about dependent packages. `None` if the manager never removes any.
     pub(super) dependants: Option<Queries>,
     /// The option that stops an installation before it removes anything.
     pub(super) no_remove: Option<&'static str>,

@@ -113,7 +113,7 @@ impl User {
         !old.starts_with('!') && self.wanted_field(&old).starts_with('!') && lacks_pam(host)
     }
 
-    /// Whether the resource says in so many words that no key is to log in.
+    /// Whether the resource explicitly disables logins with a key.
     fn closes_on_purpose(&self, common: &Common) -> bool {
         (self.only_keys && has_empty_key_list(common)) || self.has_no_shell()
     }
@@ -363,7 +363,7 @@ impl Guard<'_> {
     }
 }
 
-/// Whether a path is a file that can be run. An error is no evidence against that.
+/// Whether a path is an executable file. True if that cannot be checked.
 fn is_program(path: &str, host: &dyn Host) -> bool {
     host.stat_target(path).map_or(true, |found| {
         found.is_some_and(|file| file.kind == FileKind::Regular && file.mode & 0o111 != 0)

@@ -197,7 +197,7 @@ impl User {
     }
 }
 
-/// Whether Dropbear is the only ssh server, and lets nobody in who has this shell.
+/// Whether Dropbear is the only ssh server, and refuses users with this shell.
 pub(super) fn is_refused_by_dropbear(shell: &str, host: &dyn Host) -> Result<bool> {
     Ok(leads_somewhere(DROPBEAR, host)?
         && !leads_somewhere(OPENSSH, host)?
