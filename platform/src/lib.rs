@@ -82,6 +82,8 @@ pub use net::nats::{fleet, registry};
 #[cfg(feature = "tls")]
 pub use net::tls;
 pub use os::clock::{now, random_number, time_since_boot};
+#[doc(hidden)]
+pub use os::entropy;
 pub use os::signals::{Progress, Signals};
 pub use os::stream;
 #[doc(hidden)]

@@ -158,6 +158,9 @@ impl Console {
 }
 
 fn show(console: &Console, quiet: Duration, progress: Option<Progress>) {
+    if let Some(warning) = ccm_platform::entropy::warning() {
+        console.diagnose(Level::Warn, warning, &[]);
+    }
     if console.out.has_status_line() {
         if let Some(line) = console.activity.status(progress) {
             console.out.status(&line);

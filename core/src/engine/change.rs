@@ -49,12 +49,19 @@ pub(super) fn make(
     }
     let step = StepContext {
         occasion: Occasion {
-            refresh: matches!(refresh, Refresh::Yes(_)),
+            refresh: matches!(refresh, Refresh::Yes { .. }),
             noop: run.mode.noop,
             noop_guards: run.mode.noop_guards,
             diff: run.mode.diff,
             has_later: change.session.has_later,
             is_in_dry_child: change.session.is_in_dry_child(),
+        },
+        causes: match &refresh {
+            Refresh::Yes {
+                causes,
+                has_others: false,
+            } => Some(causes),
+            _ => None,
         },
         details,
         shows_private: change.session.shows_private,
@@ -92,7 +99,7 @@ pub(super) fn make(
     if !run.mode.noop && !matches!(refresh, Refresh::Later(_)) {
         after(resource, stage);
     }
-    if let (true, Refresh::Yes(causes)) = (taken.refreshed, refresh) {
+    if let (true, Refresh::Yes { causes, .. }) = (taken.refreshed, refresh) {
         deltas.explain(causes);
     }
     ineffective::note_turn(resource, &taken, event, run, stage)?;

@@ -8,7 +8,7 @@ use super::event::Properties;
 use super::{Event, Note, Run, Stage, Tally, ineffective, pending};
 use crate::error::Error;
 use crate::resource::known::FollowUp;
-use crate::resource::review::netifd;
+use crate::resource::review::{fw4, netifd};
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
 
@@ -79,7 +79,7 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         && let Some(Properties::Resolved(resource)) = &event.properties
     {
         ineffective::note_event(resource, event, run, stage);
-        if netifd::can_reload(resource) {
+        if netifd::can_reload(resource) || fw4::can_reload(resource) {
             stage.session.reloader = Some(Reported::new(resource, event, run));
         }
     }
@@ -106,13 +106,13 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
     }
 }
 
-/// Gives the last warnings of the review, and puts changed peers of WireGuard to use.
+/// Gives the last warnings of the review, and completes the reloads on OpenWrt.
 pub(super) fn review(tally: &mut Tally, stage: &mut Stage<'_>) {
     let (known, reloader) = (&stage.session.known, stage.session.reloader.take());
     for text in known.run.review.warnings(&*stage.host) {
         stage.observer.note(&Note::Fault(&Error::invalid(text)));
     }
-    let renewed = (known.run.review).renew_peers(reloader.is_some(), known, &mut *stage.host);
+    let renewed = (known.run.review).complete_reloads(reloader.is_some(), known, &mut *stage.host);
     match (renewed, reloader) {
         (Ok(()), _) => {}
         (Err(error), Some(reloader)) => reloader.fail_action(error, tally, stage),

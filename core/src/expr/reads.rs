@@ -195,9 +195,13 @@ fn written(path: &str, next: Option<&Token>, variable: &str) -> Option<Read> {
     let is_plain = |name: &&str| {
         !name.is_empty() && name.chars().all(|letter| is_word(letter) || letter == '-')
     };
+    let is_variable = |root: &str| {
+        let root = if root == "env" { "environ" } else { root };
+        root.eq_ignore_ascii_case(variable)
+    };
     let mut names = names.into_iter().take_while(is_plain);
     match names.next() {
-        Some(root) => root.eq_ignore_ascii_case(variable).then(|| Read {
+        Some(root) => is_variable(root).then(|| Read {
             path: names.map(String::from).collect_small(),
             certainty: Certainty::Certain,
         }),

@@ -149,14 +149,23 @@ impl Env<'_> {
         if self.variables.is_some() {
             roots[0].1 = self.facts();
         }
-        let (found, nodes) = match self.entry {
+        let find = |path| match self.entry {
             Some(entry) => {
                 let [facts, data, environ] = roots;
                 let (item, key) = (("item", entry.item()), ("key", entry.key()));
-                lookup::find_counted(&[facts, data, environ, item, key], path)?
+                lookup::find_counted(&[facts, data, environ, item, key], path)
             }
-            None => lookup::find_counted(&roots, path)?,
+            None => lookup::find_counted(&roots, path),
         };
+        let (found, nodes) = find(path)?;
+        // A modifier such as `@tostr` makes a new text of all members of its input.
+        if let (Some(reads), Some((input, _))) = (self.secret_reads(), path.split_once('@'))
+            && let Ok((Some(input), _)) = find(input.trim_end_matches(['|', '.']))
+        {
+            found
+                .iter()
+                .for_each(|found| reads.note_copies(&input, found));
+        }
         // Charge two fuel steps for each visited node. The node count also bounds the size of the
         // result.
         let nodes = nodes as u64;

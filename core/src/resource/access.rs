@@ -25,7 +25,7 @@ struct Program {
     commands: &'static str,
 }
 
-const PROGRAMS: [Program; 14] = [
+const PROGRAMS: [Program; 15] = [
     Program {
         files: "ssh/sshd_config,ssh/sshd_config.d/*.conf",
         services: "ssh,sshd",
@@ -60,8 +60,7 @@ const PROGRAMS: [Program; 14] = [
         commands: "networkctl reload,netplan apply",
     },
     Program {
-        files: "NetworkManager/system-connections/*,NetworkManager/*.conf,\
-                sysconfig/network-scripts/ifcfg-*",
+        files: "NetworkManager/*.conf,sysconfig/network-scripts/ifcfg-*",
         services: "NetworkManager,networkmanager,network",
         commands: "nmcli* up,nmcli* reapply,nmcli* connect ,nmcli g* reload,ifup",
     },
@@ -101,10 +100,17 @@ const PROGRAMS: [Program; 14] = [
         services: "firewalld",
         commands: "firewall-cmd*-reload,firewall-cmd*-to-permanent,firewall-cmd*--set-default-zone",
     },
+    Program {
+        files: "NetworkManager/system-connections/*",
+        services: "NetworkManager,networkmanager,network",
+        commands: "nmcli* up,nmcli* reapply,nmcli* connect ,ifup",
+    },
 ];
 /// The bit for the first row of `PROGRAMS`: sshd's configuration files, which sshd loads regardless
 /// of their mode and owner.
 pub(super) const SSHD_CONFIG: Programs = 1;
+/// NetworkManager's profiles. A reload of its service does not read them.
+const PROFILES: Programs = 1 << 14;
 const SSH: Programs = 0b111;
 const FIREWALLS: Programs = 0b11_1111 << 8;
 /// The programs that have a file in OpenWrt's `/etc/config`.
@@ -186,6 +192,9 @@ impl Effect {
             let ensure = resource.own::<Service>().and_then(|it| it.ensure);
             match (before.acts(), before.ran_untouched) {
                 (true, _) if ensure == Some(Ensure::Stopped) => {}
+                (true, _) if before.reloads && before.has_run() => {
+                    (effect.reads, effect.is_trusted) = (own & !PROFILES, true);
+                }
                 (true, _) => (effect.reads, effect.is_trusted) = (own, true),
                 (false, Some(false)) => effect.enables = own & !SSH,
                 (false, ran) => effect.disables = ran.is_some() && own & !FIREWALLS != 0,
@@ -310,7 +319,13 @@ fn named_by(command: &str, counts: &dyn Fn(&str) -> bool) -> Programs {
 
 /// The programs that load their files because of `command`.
 pub(super) fn read_by(command: &str) -> Programs {
-    all(&|it| has_part(command, it.commands)) | named_by(command, &|_| has_part(command, RELOADS))
+    let unread = if has_part(command, "reload,HUP") {
+        PROFILES
+    } else {
+        0
+    };
+    let reloaded = named_by(command, &|_| has_part(command, RELOADS)) & !unread;
+    all(&|it| has_part(command, it.commands)) | reloaded
 }
 
 /// The programs that `command` starts. A service that already runs is left out, since it loads no
@@ -433,6 +448,9 @@ mod tests {
             ("systemctl reload nginx", sshd, false),
             ("sed -i s/a/b/ /etc/ssh/sshd_config", sshd, false),
             ("nmcli con up lan", profile, true),
+            ("systemctl restart NetworkManager", profile, true),
+            ("systemctl reload NetworkManager", profile, false),
+            ("nmcli general reload", profile, false),
             ("nmcli connection modify lan ipv4.dns ''", profile, false),
             ("uci commit network", "config/network", false),
             ("/etc/init.d/firewall reload", "config/network", false),

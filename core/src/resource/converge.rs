@@ -30,6 +30,8 @@ pub struct Ask<'a> {
 /// The options, shared state and callbacks for running one resource.
 pub(crate) struct StepContext<'a> {
     pub(crate) occasion: Occasion,
+    /// See [`Context::causes`].
+    pub(crate) causes: Option<&'a [String]>,
     /// Whether the details of the state are needed.
     pub(crate) details: bool,
     /// Whether a diff shows the content of private files.

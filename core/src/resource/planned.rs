@@ -166,6 +166,7 @@ impl<R: Resource> DynReady for R {
             provider,
             occasion: step.occasion,
             known: step.known,
+            causes: step.causes,
         };
         converge::observe_and_run(self, cx, step, host)
     }
@@ -177,6 +178,7 @@ impl<R: Resource> DynReady for R {
             provider,
             occasion: Occasion::default(),
             known,
+            causes: None,
         };
         Ok(self.details(&cx, &self.observe(&cx, host)?, host))
     }
@@ -196,6 +198,7 @@ impl<R: Resource> DynReady for R {
             provider: choose(common.provider.as_deref()).or_else(|_| choose(None))?,
             occasion: Occasion::default(),
             known,
+            causes: None,
         };
         Resource::writes(self, &cx, host, to)
     }
@@ -520,6 +523,7 @@ impl Ready {
             occasion,
             details: ask.details,
             known: ask.known,
+            causes: None,
             deltas: &mut Deltas::default(),
             listener: &mut ask,
         };

@@ -24,6 +24,8 @@ pub struct Undo {
     pub(crate) repeat: Option<Step>,
     /// Whether the change runs a command, even one whose `undo` is `true`.
     pub(crate) is_command: bool,
+    /// The calls of nmcli to repeat once the old profiles are restored.
+    pub(crate) activations: Vec<String>,
     /// Whether the change only sets the mode or the owner of a file.
     pub(crate) keeps_content: bool,
     /// Whether the change will add a [`Step::Accounts`] while it is made.

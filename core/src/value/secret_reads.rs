@@ -43,6 +43,17 @@ impl SecretReads {
         for text in items.iter().filter(|item| is_new_text(item)) {
             self.add(text);
         }
+        self.add_copies(result);
+    }
+
+    /// Makes secrets of the copies of secrets in a new value, such as a map that was parsed.
+    fn add_copies(&self, result: &Value) {
+        visit(result, &mut |member| {
+            if is_new_text(member) && self.has_copy(member.as_text().unwrap_or_default().as_bytes())
+            {
+                self.add(member);
+            }
+        });
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -69,8 +80,19 @@ impl SecretReads {
 
     /// As [`SecretReads::note_text`], for a text that a language has copied.
     pub(crate) fn note_copy(&self, copy: &[u8]) {
-        let texts = self.texts.borrow();
-        self.count_if(texts.values().any(|text| text.as_bytes() == copy));
+        self.count_if(self.has_copy(copy));
+    }
+
+    /// Notes a value that was made from `input` by copying: as one text, or member by member.
+    pub(crate) fn note_copies(&self, input: &Value, result: &Value) {
+        match result {
+            Value::Text(_) => self.note_all(input),
+            _ => self.add_copies(result),
+        }
+    }
+
+    fn has_copy(&self, copy: &[u8]) -> bool {
+        (self.texts.borrow().values()).any(|text| text.as_bytes() == copy)
     }
 
     /// Notes that code uses a value with all its members.

@@ -102,15 +102,17 @@ fn parse(text: &str) -> Vec<Processor<'_>> {
         .map(|(key, value)| (key.trim(), value.trim()))
         .collect_small();
     let is_heading = |(key, _): &Entry<'_>| NUMBER.contains(key);
-    let (preface, body) =
-        entries.split_at(entries.iter().position(is_heading).unwrap_or(entries.len()));
+    // An old ARM kernel numbers no processor if it has only one.
+    let only = || entries.iter().position(|(key, _)| *key == "Processor");
+    let first = entries.iter().position(is_heading).or_else(only);
+    let (preface, body) = entries.split_at(first.unwrap_or(entries.len()));
     let valid = body.split(is_malformed).next().unwrap_or_default();
     // Old ARM kernels print one name for all following processors.
     let mut common_name = Section(preface).get(&["Processor"]);
     let sections = valid.chunk_by(|_, next| !is_heading(next)).map(Section);
     sections
         .map(|section| {
-            let processor = section.processor(common_name);
+            let processor = section.processor(common_name.or(section.get(&["Processor"])));
             common_name = section.get(&["Processor"]).or(common_name);
             processor
         })
@@ -147,7 +149,7 @@ impl<'a> Section<'_, 'a> {
     fn processor(&self, common_name: Option<&'a str>) -> Processor<'a> {
         let text = |keys: &[&str]| self.get(keys).unwrap_or_default();
         let number = |keys: &[&str]| self.entry(keys).and_then(number_in).unwrap_or(0);
-        let name = self.get(&["model name", "Model Name", "cpu", "uarch"]);
+        let name = self.get(&["model name", "Model Name", "cpu", "uarch", "cpu model"]);
         // Some vendors name their chip after the lines of its core.
         let is_renamed = matches!(
             self.entry(&["CPU part", "model name"]),
@@ -199,7 +201,7 @@ impl<'a> Section<'_, 'a> {
 
 /// Splits an ISA string such as `rv64imac_zicsr` into its extensions: single letters, then words.
 fn risc_v_flags(isa: &str) -> Vec<&str> {
-    let Some(rest) = isa.strip_prefix("rv64") else {
+    let Some(rest) = isa.strip_prefix("rv64").or(isa.strip_prefix("rv32")) else {
         return Vec::new();
     };
     let (letters, words) = rest.split_once('_').unwrap_or((rest, ""));
@@ -346,6 +348,15 @@ mod tests {
         assert_eq!(parse(&format!("{core}model name: S905"))[0].name, "S905");
         let found = parse("Processor: a\nprocessor: 0\nProcessor: b\nprocessor: 1\n");
         assert_eq!((found[0].name, found[1].name), ("a", "b"));
+    }
+
+    #[test]
+    fn small_boards_have_a_named_processor() {
+        let arm = parse("Processor: ARM926EJ-S rev 5 (v5l)\nBogoMIPS: 226.09\n");
+        assert_eq!((arm.len(), arm[0].name), (1, "ARM926EJ-S rev 5 (v5l)"));
+        let mips = parse("system type: MT7621\nprocessor: 0\ncpu model: MIPS 1004Kc V2.15\n");
+        assert_eq!(mips[0].name, "MIPS 1004Kc V2.15");
+        assert_eq!(risc_v_flags("rv32im"), ["i", "m"]);
     }
 
     #[test]

@@ -16,7 +16,7 @@ use rustls::{CertificateError, RootCertStore};
 use super::time::Clock;
 use super::verifier::{Trusted, Verifier, is_of_authority};
 use crate::environment;
-use crate::os::clock;
+use crate::os::{clock, entropy};
 
 /// The certificate and key files for a connection. Defaults come from the environment and the
 /// system.
@@ -110,6 +110,12 @@ impl Files {
         }
         Ok(roots)
     }
+}
+
+/// Waits until the kernel has the random numbers for a handshake, so that the wait can be reported.
+pub(crate) fn await_entropy() {
+    // The handshake reports an error.
+    entropy::during(|| _ = provider().secure_random.fill(&mut [0]));
 }
 
 /// The cryptography of every connection. rustls marks this function as deprecated because ring has

@@ -2,7 +2,9 @@
 //! netlink, signals, streams, clocks and the system log.
 
 pub(crate) mod clock;
+pub mod entropy;
 pub(crate) mod errno;
+pub(crate) mod kernel;
 pub(crate) mod netlink;
 pub(crate) mod newer;
 pub(crate) mod signals;

@@ -13,7 +13,6 @@ use std::time::{Duration, Instant};
 use nix::fcntl::OFlag;
 use nix::pty::{PtyMaster, posix_openpt, ptsname_r, unlockpt};
 use nix::spawn::{PosixSpawnFileActions, PosixSpawnFlags, posix_spawn};
-use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::sys::signal::{Signal, killpg};
 use nix::sys::stat::Mode;
 use nix::sys::termios::{LocalFlags, tcgetattr};
@@ -21,6 +20,7 @@ use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
 
 use super::start::attributes;
+use crate::os::kernel::unnamed_file;
 use crate::os::signals::Signals;
 use crate::os::terminal::Terminal;
 use crate::read_up_to;
@@ -43,7 +43,7 @@ impl Filter<'_> {
     /// Runs the program and returns its standard output. If the program fails, the error contains
     /// its standard error.
     pub(crate) fn run(&self, answers: &mut Answers) -> io::Result<Vec<u8>> {
-        let file = || memfd_create(c"ccm-filter", MFdFlags::MFD_CLOEXEC).map(File::from);
+        let file = || unnamed_file(c"ccm-filter").map_err(io::Error::other);
         let mut streams = [file()?, file()?, file()?];
         streams[0].write_all(self.input)?;
         streams[0].rewind()?;

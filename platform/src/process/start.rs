@@ -14,9 +14,10 @@ use ccm_core::error::Cause;
 use ccm_core::host::Command;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
-use nix::fcntl::OFlag;
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::spawn::{PosixSpawnAttr, PosixSpawnFileActions, PosixSpawnFlags, posix_spawn};
 use nix::sys::signal::{SigSet, Signal};
+use nix::sys::stat::Mode;
 use nix::unistd::{Pid, chdir, fchdir};
 
 use super::family::Family;
@@ -76,6 +77,21 @@ pub(super) fn start(program: &str, command: &Command) -> Result<Started> {
         }),
         Err(errno) => Err(unstartable(program, directory, errno)),
     }
+}
+
+/// Lets `cat` discard the further output of the processes that a command has left running. A closed
+/// pipe would end them at their next write, as it does with the services that OpenRC starts in the
+/// background. `cat` ends with the last of them.
+pub(super) fn drain(pipe: &PipeReader) -> nix::Result<()> {
+    let program = super::find("cat", None).ok_or(Errno::ENOENT)?;
+    fcntl(pipe, FcntlArg::F_SETFL(OFlag::empty()))?;
+    let mut actions = PosixSpawnFileActions::init()?;
+    actions.add_dup2(pipe.as_raw_fd(), 0)?;
+    actions.add_open(1, "/dev/null", OFlag::O_WRONLY, Mode::empty())?;
+    actions.add_dup2(1, 2)?;
+    let attributes = attributes(PosixSpawnFlags::POSIX_SPAWN_SETPGROUP)?;
+    let spawn = || posix_spawn(&*program, &actions, &attributes, &[c"cat"], &[c""; 0]);
+    Family::start(|| in_directory("/", spawn)).map(drop)
 }
 
 /// Builds the spawn attributes: a new process group or session, this process's original signal

@@ -15,7 +15,7 @@ use nix::sys::signal::{SigSet, Signal};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
 
 use super::family::Family;
-use super::start::Started;
+use super::start::{Started, drain};
 use super::tail::{Lines, Sink, Tail};
 use crate::os::errno::fault;
 use crate::os::signals::Signals;
@@ -123,6 +123,12 @@ impl<'a> Watch<'a> {
         let end = self.wait(buffer)?;
         let linger = Instant::now() + LINGER;
         self.read_rest(linger, buffer)?;
+        if matches!(end, End::Exit(_)) {
+            for pipe in self.stdout.pipe.iter().chain(&self.stderr.pipe) {
+                // A system without `cat` or /dev closes the pipe.
+                let _ = drain(pipe);
+            }
+        }
         let (stdout, out_dropped) = self.stdout.finish(Some(linger));
         let (stderr, err_dropped) = self.stderr.finish(Some(linger));
         Ok((

@@ -14,13 +14,13 @@ use ccm_core::remote::{Message, VERSION};
 use ccm_core::text::address::{PARTLY_SENT, SENT};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
-use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::sys::socket::{getsockopt, sockopt::PeerCredentials};
 
 use super::pipe::{Pipe, exchange};
 use super::received;
 use super::relay::{self, HEARTBEAT};
-use crate::os::errno::{fault, io_fault};
+use crate::os::errno::io_fault;
+use crate::os::kernel::unnamed_file;
 use crate::os::signals::Signals;
 use crate::unpack::PrivateFolder;
 
@@ -142,11 +142,9 @@ impl Call {
     fn new(id: u64) -> Result<Self> {
         let listener = address(id).and_then(|it| UnixListener::bind_addr(&it));
         let listener = listener.and_then(|it| it.set_nonblocking(true).map(|()| it));
-        let request = memfd_create(c"ccm-request", MFdFlags::MFD_CLOEXEC)
-            .map_err(|errno| fault("create", "a file in memory", errno))?;
         Ok(Self {
             listener: listener.map_err(|error| io_fault("create", "a socket", &error))?,
-            request: request.into(),
+            request: unnamed_file(c"ccm-request")?,
             site: None,
             folder: None,
             patience: PATIENCE,

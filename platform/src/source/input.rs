@@ -227,7 +227,12 @@ impl<'a> Input<'a> {
             Woken::Ready => Ok(()),
             Woken::Stopped => Err(Error::other(CANCELLED)),
             Woken::TimedOut => {
-                let text = format!("no data received for {:?}", self.patience);
+                let mut text = format!("no data received for {:?}", self.patience);
+                text.extend(
+                    crate::os::entropy::reason()
+                        .iter()
+                        .flat_map(|reason| [": ", reason]),
+                );
                 Err(Error::new(ErrorKind::TimedOut, text))
             }
         }

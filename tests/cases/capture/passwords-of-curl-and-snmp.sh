@@ -4,6 +4,7 @@
 count=0
 for line in 'curl -u ann:hunter x' 'a=$(/usr/bin/curl -fsSu "ann:hunter" x)' 'curl -uann:hunter x' "curl x --user 'ann:\$hunter'" \
     $'curl -s \\\n  -u \\\n  ann:hunter x' 'test: ["CMD", "curl", "-u", "ann:hunter"]' 'CURL_OPTIONS="-u ann:hunter"' \
+    'curl -u hunter: x' 'curl -u "Ann Lee:hunter" x' 'curl -d "a | b" -u ann:hunter x' \
     'curl --proxy-user "$name:hunter" x' 'curl -u "ann:${1:-hunter}" x'; do
     put /srv/app/$((++count)).sh 755 "$line"
 done

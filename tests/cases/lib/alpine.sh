@@ -50,3 +50,4 @@ with_commit() {
     printf '%s\n' '- apply: [site.yaml: {}]' '- exec: [lbu commit -d: {refreshonly: true, subscribe: ["apply#*"]}]' | manifest
     applies; [ -s /run/saved ] || fail "setup: lbu has not run"
 }
+is_started() { grep -qx started "/run/rc/$1"; }

@@ -53,3 +53,4 @@ admins() {
     } | manifest
 }
 is_let_in() { grep -qxF -- "$1" /run/used/set; }
+answers() { grep -qxF -- "$1" /run/used/names; }

@@ -52,3 +52,18 @@ open_trial() {
 }
 # changes SERVICE FILE: a manifest that changes the file of that service.
 changes() { changed=/etc/$2; printf '%s\n' "- file: [/etc/$2: {content: new}]" "- service: [$1: {subscribe: ['file#/etc/$2']}]" | manifest; }
+
+# connected: a client stays connected. Dropbear serves it in a second process of the same name.
+connected() { exec 7<>/dev/tcp/127.0.0.1/2222; read -r -t 10 _ <&7 || fail "setup: no connection"; }
+has_server() { [ -n "$(ss -Hltn sport = 2222)" ]; }
+
+# loader NAME TOOL: a script without a daemon, which loads /etc/NAME.conf. The program NAME is installed.
+loader() {
+    program "/usr/sbin/$1" <<<'exit 0'; program "/usr/sbin/$2" <<<'for file; do :; done; cp "$file" /run/loaded'
+    echo old | tee "/etc/$1.conf" >/run/loaded
+    program "/etc/init.d/S35$1" <<END
+case \$1 in start | restart) $2 /etc/$1.conf ;; stop) : >/run/loaded ;; *) exit 1 ;; esac
+END
+}
+# boots_with FILE: at the next boot, the service starts with the old content of that file.
+boots_with() { one_boot "grep -qx old /run/$1.first"; }

@@ -77,20 +77,23 @@ impl<'a> Turn<'a> {
             && session
                 .pending
                 .is_due(&resource.common, &NameSet::default());
-        let has_refresh = matches!(refresh, Refresh::Yes(_));
+        let has_refresh = matches!(refresh, Refresh::Yes { .. });
         let cause = match refresh {
-            Refresh::Yes(causes) if !causes.is_empty() => {
+            Refresh::Yes { causes, .. } if !causes.is_empty() => {
                 format!("a change of {}", causes.join(", "))
             }
             _ if is_left || before.wait != Wait::No => {
-                *refresh = Refresh::Yes([].into());
+                *refresh = Refresh::Yes {
+                    causes: [].into(),
+                    has_others: true,
+                };
                 "an earlier change of what it subscribes to".into()
             }
-            Refresh::Yes(_) if is_settled => {
+            Refresh::Yes { .. } if is_settled => {
                 *refresh = Refresh::No;
                 conditions(&resource.common)
             }
-            Refresh::Yes(_) | Refresh::No | Refresh::Later(_) => conditions(&resource.common),
+            Refresh::Yes { .. } | Refresh::No | Refresh::Later(_) => conditions(&resource.common),
         };
         Some(Self {
             resource,

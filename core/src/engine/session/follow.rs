@@ -23,8 +23,12 @@ use crate::value::{NameSet, Text};
 pub(in crate::engine) enum Refresh {
     /// No refresh is needed.
     No,
-    /// These resources have changed in this run, or an earlier run has left the refresh pending.
-    Yes(Vec<String>),
+    Yes {
+        /// The resources that have changed in this run.
+        causes: Vec<String>,
+        /// Whether an earlier run has left a refresh pending, or no cause is known.
+        has_others: bool,
+    },
     /// A subscribed resource failed. It may still have changed, so pending refreshes are kept for a
     /// later run. If a refresh is due all the same, this names the unwritten file that postpones it.
     Later(Option<String>),
@@ -283,9 +287,10 @@ impl Session {
                 causes.push(hide_credentials(edits::as_written(reference.as_str())).into_owned());
             }
         }
-        let is_due = changed || self.pending.is_due(&subscriber.common, &failed);
-        Ok(match (is_due, unwritten) {
-            (true, None) => Refresh::Yes(causes),
+        let is_pending = self.pending.is_due(&subscriber.common, &failed);
+        let has_others = is_pending || causes.is_empty();
+        Ok(match (changed || is_pending, unwritten) {
+            (true, None) => Refresh::Yes { causes, has_others },
             (true, Some(title)) => Refresh::Later(Some(title.clone())),
             (false, _) if failed.is_empty() => Refresh::No,
             (false, _) => Refresh::Later(None),

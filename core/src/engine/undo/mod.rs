@@ -94,6 +94,8 @@ pub struct Change {
     acts: bool,
     /// Whether the change is a refresh that subscribes only to files which the run has created.
     has_new_files: bool,
+    /// The calls of nmcli to repeat for the restored profiles.
+    activations: Vec<String>,
     /// The effect of the resource's command on `/etc`.
     etc: Etc,
     /// The paths that the resource's command has changed, and whose old versions could not be
@@ -209,6 +211,7 @@ impl Changes {
                     resource: resource.into(),
                     irreversible: entry.text("irreversible").map(String::from),
                     acts: entry.flag("acts") == Some(true),
+                    activations: entry.texts("activations"),
                     has_new_files: entry.flag("new_files") == Some(true),
                     ..Change::default()
                 });

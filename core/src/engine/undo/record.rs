@@ -141,6 +141,9 @@ impl Recorder {
             if let Some(reason) = irreversible {
                 entry.insert("irreversible", reason);
             }
+            if !undo.activations.is_empty() {
+                entry.insert("activations", texts(&undo.activations));
+            }
             let (acts, has_step) = (undo.acts(), undo.step.is_some());
             if is_trial && acts && !core::mem::replace(&mut self.has_servers, true) {
                 entry.insert("servers", texts(&access::running_servers(host)));

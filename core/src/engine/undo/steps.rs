@@ -9,11 +9,11 @@ use super::{Change, Changes, Etc, Preserve};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
-use crate::resource::review::netifd;
+use crate::resource::review::{fw4, netifd};
 use crate::resource::rollback::Passes;
 use crate::resource::system::command;
 use crate::resource::undo::Step;
-use crate::resource::{Known, access};
+use crate::resource::{Known, access, profiles};
 use crate::value::NameSet;
 
 /// The result of an undo.
@@ -49,6 +49,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     passes.is_network_saved = network.is_some_and(|it| it.gap().is_none());
     let tunnel = changes.save_tunnel(machine.host());
     let netifd = netifd::Loaded::watch(&Known::default(), machine.host());
+    let fw4 = fw4::Loaded::watch(&Known::default(), machine.host());
     let mut errors = backwards(changes, &mut passes, machine);
     let host = machine.host();
     let mut warnings = Vec::new();
@@ -76,6 +77,12 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     }
     if let Some(netifd) = netifd {
         errors.extend(renew_peers(netifd, reloads, changes, host).err());
+    }
+    if let Some(fw4) = fw4 {
+        errors.extend(complete_firewall(fw4, changes, host).err());
+    }
+    if !options.has_booted {
+        errors.extend(activate_profiles(changes, host));
     }
     match network {
         Some(network) if changes.acts() => {
@@ -136,9 +143,7 @@ fn backwards(changes: &Changes, passes: &mut Passes, machine: &mut dyn Rollback)
         errors.extend(restored.err().map(|error| change.blame(error)));
         change.restore(&mut |at| machine.restore(at), &mut errors);
     }
-    let paths = changes.all.iter().flat_map(|change| &change.paths);
-    let paths = paths.map(|(path, _)| &**path);
-    errors.extend(passes.turn(paths, machine.host()).err());
+    errors.extend(passes.turn(paths(changes), machine.host()).err());
     errors
 }
 
@@ -158,6 +163,34 @@ fn renew_peers(
         netifd.note_step(step, host);
     }
     netifd.renew_peers(host)
+}
+
+/// Removes the run's entries from OpenWrt's firewall, if a command of the undo has only reloaded it.
+fn complete_firewall(mut fw4: fw4::Loaded, changes: &Changes, host: &mut dyn Host) -> Result<()> {
+    for step in changes.all.iter().flat_map(|change| &change.steps) {
+        if let Step::Refresh(command) = step {
+            fw4.note_command(&command.line(), host);
+        }
+    }
+    fw4.finish(host)
+}
+
+/// Connects NetworkManager with the restored profiles that the run has activated.
+fn activate_profiles(changes: &Changes, host: &mut dyn Host) -> Vec<Error> {
+    let restored: Vec<&str> = paths(changes).collect_small();
+    let mut errors = Vec::new();
+    for change in &changes.all {
+        for activation in &change.activations {
+            let repeated = profiles::repeat(activation, &restored, host);
+            errors.extend(repeated.err().map(|error| change.blame(error)));
+        }
+    }
+    errors
+}
+
+fn paths(changes: &Changes) -> impl Iterator<Item = &str> {
+    let all = changes.all.iter().flat_map(|change| &change.paths);
+    all.map(|(path, _)| &**path)
 }
 
 /// The second pass. Running it again retries the failed steps.
@@ -218,6 +251,11 @@ impl Forwards<'_> {
         host: &mut dyn Host,
     ) -> Result<()> {
         let change = &self.changes.all[at];
+        if matches!(step, Step::Refresh(command) if profiles::activates_unread(&command.line()))
+            && paths(self.changes).any(profiles::is_profile)
+        {
+            profiles::reload(host);
+        }
         let writes = matches!(step, Step::Refresh(_)) && change.etc != Etc::Same;
         let Some(preserve) = self.options.preserve.filter(|_| writes) else {
             return self.passes.forwards(at, step, host);

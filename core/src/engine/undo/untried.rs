@@ -15,7 +15,7 @@ use crate::host::Host;
 use crate::resource::access::{self, Effect, Programs};
 use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::{Step, Undo};
-use crate::resource::{Ready, Writes};
+use crate::resource::{Ready, Writes, profiles};
 use crate::value::{NameMap, NameSet};
 
 /// The changes of a trial or of its dry run, in their order.
@@ -172,7 +172,12 @@ impl Uses {
                 } else {
                     ""
                 };
-                format!("{path}{place} changes, but nothing reloads the program that reads it")
+                let how = if profiles::is_profile(path) {
+                    ", as `nmcli connection up NAME` does"
+                } else {
+                    ""
+                };
+                format!("{path}{place} changes, but nothing reloads the program that reads it{how}")
             })
             .collect_small();
         for Use {

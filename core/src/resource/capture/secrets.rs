@@ -422,6 +422,8 @@ fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
 fn curl_passwords(text: &str) -> Vec<&str> {
     let (mut passwords, mut is_curl, mut is_login) = (Vec::new(), false, false);
     for line in text.lines() {
+        // The quotes since the name of curl. An operator within them is text.
+        let mut quotes = 0;
         for word in line.split_whitespace().filter(|word| *word != "\\") {
             // The flag may be quoted, as in a list or in `CURL_OPTIONS="-u ann:secret"`.
             let flag = match word.split_once('=') {
@@ -429,11 +431,19 @@ fn curl_passwords(text: &str) -> Vec<&str> {
                 _ => word,
             };
             let attached = after_login_flag(flag.trim_start_matches(QUOTES));
+            quotes = if is_curl {
+                quotes + word.matches(QUOTES).count()
+            } else {
+                0
+            };
             is_curl |= word.contains("curl") || word.contains("CURL");
-            is_curl &= !matches!(word, "|" | "||" | "&&" | ";");
+            is_curl &= quotes % 2 == 1 || !matches!(word, "|" | "||" | "&&" | ";");
             let login = if is_login { Some(word) } else { attached };
             passwords.extend(login.filter(|_| is_curl).and_then(password_of_login));
-            is_login = attached.is_some_and(|rest| rest.trim_matches(['"', '\'', ',']).is_empty());
+            // A quoted name may have several words.
+            let goes_on = login.is_some_and(|login| !login.contains(':')) && quotes % 2 == 1;
+            is_login = goes_on
+                || attached.is_some_and(|rest| rest.trim_matches(['"', '\'', ',']).is_empty());
         }
         is_curl &= line.trim_end().ends_with(['\\', ',']);
     }
@@ -450,12 +460,18 @@ fn after_login_flag(word: &str) -> Option<&str> {
     flags.strip_prefix(['u', 'U'])
 }
 
-/// The password in `NAME:PASSWORD`, unless a shell takes it from a variable or a command.
+/// The password in `NAME:PASSWORD`, or the key in `KEY:`, unless a shell takes it from a variable or
+/// a command.
 fn password_of_login(login: &str) -> Option<&str> {
     let (name, rest) = login.split_once(':')?;
     let is_literal = name.matches('\'').count() == 1 && !name.contains('"');
-    let is_computed = rest.trim_start_matches('"').starts_with(['$', '`']) && !rest.contains(":-");
-    let password = rest.trim_end_matches([',', ';', ']']).trim_matches(QUOTES);
+    let has_password = !rest.trim_matches([',', ';', ']', '"', '\'']).is_empty();
+    let secret = if has_password { rest } else { name };
+    let is_computed =
+        secret.trim_start_matches('"').starts_with(['$', '`']) && !secret.contains(":-");
+    let password = secret
+        .trim_end_matches([',', ';', ']'])
+        .trim_matches(QUOTES);
     (!password.is_empty() && (is_literal || !is_computed)).then_some(password)
 }
 

@@ -9,7 +9,8 @@
 //! state before the first change, so a run without changes reads nothing for it:
 //!
 //! - `netifd`: what a reload of OpenWrt's network does not reach
-//! - `ram`: changes to a system that lives in RAM
+//! - `fw4`: what a reload of OpenWrt's firewall does not remove
+//! - `ram`: changes to a system that lives in RAM, and with `lbu` what Alpine saves of them
 //! - `cloud_init`: the files that cloud-init writes at each boot
 
 use alloc::format;
@@ -18,12 +19,15 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::system::{default_validate, volatile};
-use super::{Known, Ready, sshd};
+use super::{Known, Ready, access, profiles, sshd};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::parts;
+use crate::value::{NameMap, NameSet};
 
 mod cloud_init;
+pub(crate) mod fw4;
+mod lbu;
 pub(crate) mod netifd;
 mod ram;
 mod sudo;
@@ -52,9 +56,16 @@ pub(crate) enum Moment {
 pub(crate) struct Review {
     has_begun: Cell<bool>,
     netifd: RefCell<Option<netifd::Loaded>>,
+    fw4: RefCell<Option<fw4::Loaded>>,
+    /// The profiles that NetworkManager is assumed to have read.
+    profiles: RefCell<profiles::Stored>,
     ram: RefCell<Option<ram::Changes>>,
     cloud_init: RefCell<Option<cloud_init::Files>>,
     new_homes: RefCell<Vec<NewHome>>,
+    /// The homes that the run has created.
+    pub(super) created_homes: RefCell<NameSet>,
+    /// The accounts whose new home must get a key from a later resource, with the error otherwise.
+    pub(super) keyless: RefCell<NameMap<(Vec<String>, Error)>>,
     /// The last file of sshd that was written, and whether sshd accepted its files before the first.
     sshd: RefCell<Option<(String, bool)>>,
 }
@@ -122,6 +133,8 @@ impl Review {
     pub(crate) fn begin(&self, known: &Known, host: &mut dyn Host) {
         if !self.has_begun.replace(true) {
             self.netifd.replace(netifd::Loaded::watch(known, host));
+            self.fw4.replace(fw4::Loaded::watch(known, host));
+            self.profiles.replace(profiles::Stored::read(host));
             self.ram.replace(ram::Changes::watch(host));
             self.cloud_init.replace(cloud_init::Files::watch(host));
         }
@@ -140,6 +153,11 @@ impl Review {
         if let Some(netifd) = &mut *self.netifd.borrow_mut() {
             is_cause |= netifd.note_change(resource, number, host);
         }
+        if let (Some(fw4), Some(line)) =
+            (&mut *self.fw4.borrow_mut(), access::command_line(resource))
+        {
+            fw4.note_command(line, host);
+        }
         if let Some(ram) = &mut *self.ram.borrow_mut() {
             is_cause |= ram.note_change(resource, number, known, host);
         }
@@ -147,6 +165,23 @@ impl Review {
             is_cause |= files.note_change(resource, number, known, host);
         }
         is_cause
+    }
+
+    /// Prepares for a command line. `refreshers` are the references that may have caused its refresh,
+    /// also in an earlier run.
+    pub(crate) fn before_command(&self, line: &str, refreshers: &[&str], host: &mut dyn Host) {
+        if profiles::activates_unread(line) {
+            let now = profiles::Stored::read(host);
+            let has_changed = self.has_begun.get() && *self.profiles.borrow() != now;
+            if has_changed
+                || refreshers
+                    .iter()
+                    .any(|name| name.contains(profiles::DIRECTORY))
+            {
+                profiles::reload(host);
+            }
+            self.profiles.replace(now);
+        }
     }
 
     /// Notes that a file of sshd is about to be written.
@@ -182,7 +217,12 @@ impl Review {
         let netifd = self.netifd.borrow();
         let netifd = netifd.as_ref().filter(|_| is_complete);
         let mut findings = netifd.map_or_else(Vec::new, |netifd| netifd.findings(host));
-        findings.extend(self.ram.take().and_then(|ram| ram.finding(host)));
+        findings.extend(
+            self.ram
+                .take()
+                .into_iter()
+                .flat_map(|ram| ram.findings(host)),
+        );
         findings.extend(self.cloud_init.take().and_then(|files| files.finding(host)));
         findings
     }
@@ -200,9 +240,9 @@ impl Review {
         warnings
     }
 
-    /// See [`netifd::Loaded::renew_peers`]. With `may_resume`, a run without changes finishes what
-    /// an earlier run has left.
-    pub(crate) fn renew_peers(
+    /// Does what the reloads on OpenWrt have left undone. With `may_resume`, a run without changes
+    /// finishes that for an earlier run.
+    pub(crate) fn complete_reloads(
         &self,
         may_resume: bool,
         known: &Known,
@@ -214,7 +254,8 @@ impl Review {
                 .flatten()
         };
         let netifd = self.netifd.take().or_else(resume);
-        netifd.map_or(Ok(()), |netifd| netifd.renew_peers(host))
+        let renewed = netifd.map_or(Ok(()), |netifd| netifd.renew_peers(host));
+        (self.fw4.take().map_or(Ok(()), |fw4| fw4.finish(host))).and(renewed)
     }
 }
 

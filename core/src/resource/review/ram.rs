@@ -7,14 +7,16 @@
 //! Alpine `lbu commit` may follow by hand.
 
 use alloc::format;
+use alloc::vec::Vec;
 
-use super::{Caused, finding};
-use crate::error::Lint;
+use super::{Caused, finding, lbu};
+use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host, Storage};
 use crate::resource::access::command_line;
+use crate::resource::system::layout::{Layout, Settings};
 use crate::resource::system::optional::exists;
 use crate::resource::system::volatile::VOLATILE;
-use crate::resource::system::{acting, boot};
+use crate::resource::system::{acting, boot, real_path};
 use crate::resource::{Extent, Known, Ready};
 use crate::text::path;
 
@@ -25,6 +27,8 @@ pub(super) struct Changes {
     storage: Storage,
     /// The number of the first resource whose change is unsaved.
     unsaved: Option<usize>,
+    /// The changes that no commit of lbu saves.
+    left_out: Vec<Caused>,
 }
 
 impl Changes {
@@ -39,17 +43,26 @@ impl Changes {
         (is_lost && !host.is_offline()).then_some(Self {
             storage,
             unsaved: None,
+            left_out: Vec::new(),
         })
     }
 
-    /// Returns whether this is the first unsaved change.
+    /// Returns whether a finding may name the resource.
     pub(super) fn note_change(
         &mut self,
         resource: &Ready,
         number: usize,
         known: &Known,
-        host: &dyn Host,
+        host: &mut dyn Host,
     ) -> bool {
+        let is_command = command_line(resource).is_some();
+        let left_out = (self.storage == Storage::Ram && !is_command)
+            .then(|| self.tell_lbu(resource, known, host))
+            .flatten();
+        let left_out = left_out.filter(|finding| !resource.common.allowed.hides(finding));
+        let is_left_out = left_out.is_some();
+        self.left_out
+            .extend(left_out.map(|finding| (number, finding)));
         if let Some(line) = command_line(resource) {
             self.unsaved.take_if(|_| {
                 acting::commands(line)
@@ -69,7 +82,51 @@ impl Changes {
                 || paths.any(|(path, extent)| self.is_lost(path, extent, host));
             self.unsaved = is_lost.then_some(number);
         }
-        self.unsaved == Some(number)
+        is_left_out || self.unsaved == Some(number)
+    }
+
+    /// Lists the paths of a changed resource for lbu. Returns the finding if a commit loses some.
+    fn tell_lbu(&self, resource: &Ready, known: &Known, host: &mut dyn Host) -> Option<Error> {
+        let (mut lists, mut unpacked) = (lbu::Lists::read(host), None);
+        let is_new_home = |path: &str| known.run.review.created_homes.borrow().contains(path);
+        let is_archive = resource.common.gives("url");
+        let writes = resource.writes(known, host);
+        for (path, extent) in writes.iter() {
+            let parent = real_path::of(&path::parent(path), host).unwrap_or_default();
+            let real = path::join(&[&parent, path::name(path)]);
+            let Ok(Some(found)) = host.stat(&real) else {
+                continue;
+            };
+            if !self.is_lost(&real, extent, host) || !lists.loses(&real, found.kind) {
+                continue;
+            }
+            match extent {
+                Extent::Unpacked => unpacked = Some(real),
+                Extent::File if !is_archive && found.kind != FileKind::Directory => {
+                    lists.add(&real)
+                }
+                Extent::Directory if is_new_home(path) => lists.add(&real),
+                _ => {}
+            }
+        }
+        if resource
+            .deltas
+            .0
+            .iter()
+            .any(|delta| delta.action == "remove")
+        {
+            lists.prune(host);
+        }
+        if let Err(error) = lists.write(host) {
+            let text = format!("`lbu commit` will not save this change: {error}");
+            return Some(finding(Lint::ChangesInRam, text, true));
+        }
+        let path = unpacked?;
+        let text = format!(
+            "`lbu commit` does not save {path}, so the next boot loses the unpacked files: run \
+             `lbu include {path}`, or apply the site at each boot"
+        );
+        Some(finding(Lint::ChangesInRam, text, false))
     }
 
     fn is_lost(&self, path: &str, extent: Extent, host: &dyn Host) -> bool {
@@ -78,13 +135,20 @@ impl Changes {
             Extent::File | Extent::Foreign => path::parent(path),
             _ => path.into(),
         };
-        let mut temporary = VOLATILE.iter().chain(&["/tmp/"]);
+        let mut temporary = VOLATILE.iter().chain(&["/tmp/", "/var/tmp/"]);
         !temporary.any(|top| path.starts_with(top)) && host.storage(&directory) == self.storage
     }
 
-    pub(super) fn finding(&self, host: &dyn Host) -> Option<Caused> {
+    pub(super) fn findings(mut self, host: &dyn Host) -> Vec<Caused> {
+        self.left_out.extend(self.finding(host));
+        self.left_out
+    }
+
+    fn finding(&self, host: &dyn Host) -> Option<Caused> {
+        let is_openwrt = || Layout::of(host).is_ok_and(|layout| layout.settings == Settings::Uci);
         let remedy = match self.storage {
-            Storage::Ram => "save them with `lbu commit`",
+            Storage::Ram => "save them with `lbu commit -d`",
+            _ if is_openwrt() => "the flash is full or damaged, or this is the failsafe mode",
             Storage::OverlayOnRam | Storage::Disk => {
                 "switch the overlay off, boot, and run ccm again"
             }

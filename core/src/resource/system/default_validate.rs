@@ -1,4 +1,4 @@
-//! The default `validate` of files whose errors lock users out, such as those of sshd and sudo.
+//! The default `validate` of files whose errors lock users out, those of sshd, sudo and dnsmasq.
 //!
 //! These programs also reject right parts of a configuration: a setting before its partner, a
 //! missing include, or the first of two repairs. So only an error that names a new or changed line
@@ -19,7 +19,7 @@ use super::validate::{TIMEOUT, Validate, secrets_of};
 use crate::collect::CollectSmall;
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Command, Host};
-use crate::resource::{Known, sshd};
+use crate::resource::{Known, Planned, sshd};
 use crate::text::{lines, path};
 
 /// A program that can check a file of its configuration.
@@ -35,7 +35,7 @@ struct Checker {
     without_path: &'static [&'static str],
 }
 
-const CHECKERS: [Checker; 2] = [
+const CHECKERS: [Checker; 3] = [
     Checker {
         program: "sshd",
         arguments: &["-t", "-f"],
@@ -53,6 +53,14 @@ const CHECKERS: [Checker; 2] = [
         arguments: &["-c", "-f"],
         reads: is_of_sudo,
         warnings: &["Warning:", "but not defined", ": unused ", ": cycle in "],
+        without_path: &[],
+    },
+    Checker {
+        program: "dnsmasq",
+        arguments: &["--test", "-C"],
+        reads: is_of_dnsmasq,
+        // A later resource may install a build with that feature.
+        warnings: &["recompile with", "compiled with"],
         without_path: &[],
     },
 ];
@@ -101,7 +109,8 @@ impl Target<'_> {
         let has_run = Cell::new(false);
         let check = |host: &mut dyn Host, new: &str| {
             has_run.set(true);
-            checker.check(&program, self, new, draft.as_deref(), host)
+            let may_clash = || loses_lines(self.name, known);
+            checker.check(&program, self, new, draft.as_deref(), &may_clash, host)
         };
         match write(Some(&check), host) {
             // A file that is mounted in a read-only directory can have no new file beside it.
@@ -120,7 +129,9 @@ impl Target<'_> {
             return Ok(());
         }
         let content = text_file::read(source, host)?;
-        let check = |host: &mut dyn Host, new: &str| checker.check(&program, self, new, None, host);
+        let check = |host: &mut dyn Host, new: &str| {
+            checker.check(&program, self, new, None, &|| false, host)
+        };
         host.journal().inspect(|it| it.pass_over(self.path));
         host.check_content(self.path, &content, &Attributes::of_mode(0o600), &check)
     }
@@ -140,13 +151,15 @@ impl Target<'_> {
 }
 
 impl Checker {
-    /// Runs `program` on the file `new`, which is to replace the `draft`, or else the target.
+    /// Runs `program` on the file `new`, which is to replace the `draft`, or else the target. If
+    /// the file `may_clash`, a new definition may come before the removal of the old one.
     fn check(
         &self,
         program: &str,
         target: Target<'_>,
         new: &str,
         draft: Option<&[u8]>,
+        may_clash: &dyn Fn() -> bool,
         host: &dyn Host,
     ) -> Result<()> {
         let command = command(program, &[self.arguments, &[new]].concat(), host);
@@ -162,7 +175,9 @@ impl Checker {
         let stored = text_file::read(target.path, host).unwrap_or_default();
         let is_new = |number| is_new_line(number, &content, draft.unwrap_or(&stored));
         let output = String::from_utf8_lossy(&output);
-        let mut errors = (output.lines()).filter_map(|text| Some((self.line_of(text, new)?, text)));
+        let counts = |text: &&str| !(text.contains("already defined") && may_clash());
+        let mut errors = (output.lines().filter(counts))
+            .filter_map(|text| Some((self.line_of(text, new)?, text)));
         let Some((number, message)) = errors.find(|(number, _)| is_new(*number)) else {
             return Ok(());
         };
@@ -198,7 +213,7 @@ impl Checker {
 /// The first line of its whole configuration that sshd rejects, as `FILE line N`. Its message is left
 /// out, since it may quote a secret.
 pub(crate) fn rejected_line(host: &dyn Host) -> Option<String> {
-    let [checker, _] = &CHECKERS;
+    let [checker, ..] = &CHECKERS;
     let output = host.ask(&command(&locate(checker.program, host)?, &["-t"], host));
     let output = output.ok().filter(|output| output.code != 0)?;
     String::from_utf8_lossy(&output.stderr)
@@ -264,6 +279,40 @@ fn is_of_sudo(file: &str, host: &dyn Host) -> bool {
     file == MAIN
         || (is_drop_in && directory == "/etc/sudoers.d")
         || lines::split(&text_file::read(MAIN, host).unwrap_or_default()).any(includes)
+}
+
+/// Whether `file` is dnsmasq's main file, or a drop-in of Debian or OpenWrt.
+fn is_of_dnsmasq(file: &str, host: &dyn Host) -> bool {
+    let directory = path::parent(file);
+    let is_confdir = |line: &[u8]| {
+        let line = lines::text(line);
+        let mut words = line
+            .split([' ', '\t', '"', '\'', ','])
+            .filter(|word| !word.is_empty());
+        words.nth(1) == Some("confdir")
+            && words
+                .next()
+                .is_some_and(|named| path::clean(named) == directory)
+    };
+    file.ends_with(".conf")
+        && (file == "/etc/dnsmasq.conf"
+            || matches!(&*directory, "/etc/dnsmasq.d" | "/tmp/dnsmasq.d")
+            || lines::split(&text_file::read("/etc/config/dhcp", host).unwrap_or_default())
+                .any(is_confdir))
+}
+
+/// Whether a resource of the run removes lines from a file.
+fn loses_lines(file: &str, known: &Known) -> bool {
+    let removes = |Planned { common, .. }: &Planned| {
+        let path = common.node("path").and_then(|path| path.text());
+        path.unwrap_or(&common.name) == file
+            && (&*common.ensure == "absent" || common.gives("purge"))
+    };
+    let manifests = known.run.manifests.borrow();
+    manifests
+        .all()
+        .flat_map(|manifest| &manifest.resources)
+        .any(removes)
 }
 
 #[cfg(test)]

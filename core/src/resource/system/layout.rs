@@ -49,6 +49,8 @@ pub(crate) struct Layout {
     pub(crate) downloads_first: bool,
     /// Why ccm refuses to upgrade all packages, if it does.
     pub(crate) upgrade_refusal: Option<&'static str>,
+    /// Whether SysV init runs its links in the order of their numbers, and reads no headers.
+    pub(crate) has_plain_runlevels: bool,
     /// Each OpenRC runlevel other than `default`, with the services that belong in it.
     pub(crate) runlevels: &'static [(&'static str, &'static str)],
 }
@@ -215,6 +217,7 @@ static LAYOUTS: [Layout; 5] = [
 /// Yocto without systemd. Each product has its own `ID`.
 static YOCTO: Layout = Layout {
     sign: Some("/etc/init.d/populate-volatile.sh"),
+    has_plain_runlevels: true,
     parameters: &[SYSCTL_CONF],
     last_parameters: "/etc/sysctl.conf",
     ..OTHER
@@ -261,5 +264,6 @@ const OTHER: Layout = Layout {
     module_packages: None,
     downloads_first: false,
     upgrade_refusal: None,
+    has_plain_runlevels: false,
     runlevels: &[],
 };

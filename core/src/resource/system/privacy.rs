@@ -95,8 +95,16 @@ impl Privacy {
     /// from the umask of a checkout.
     fn mode_of_private_source(&self, known: &Known, host: &dyn Host) -> Option<u32> {
         let (files, usual) = (self.files.as_ref()?, mode_of_manifest(known, host));
-        let modes = files.iter().filter_map(|file| host.stat_target(file).ok()?);
-        let private = modes.filter(|source| usual & 0o044 & !source.mode != 0);
+        let mode_if_private = |file: &Text| {
+            let source = host.stat_target(file).ok()??;
+            let usual = if usual != USUAL && is_far_from_site(file, known, host) {
+                USUAL
+            } else {
+                usual
+            };
+            (usual & 0o044 & !source.mode != 0).then_some(source)
+        };
+        let private = files.iter().filter_map(mode_if_private);
         private.fold(None, |bits, source| {
             Some(bits.unwrap_or(0o777) & source.mode)
         })
@@ -196,6 +204,22 @@ pub(crate) fn mode_of_manifest(known: &Known, host: &dyn Host) -> u32 {
         })
     });
     found.map_or_else(|| USUAL & !host.umask(), |found| found.mode)
+}
+
+/// Whether a file cannot have come with the checkout of a running manifest.
+fn is_far_from_site(file: &str, known: &Known, host: &dyn Host) -> bool {
+    let manifests = known.run.manifests.borrow();
+    let files = manifests
+        .running
+        .iter()
+        .filter_map(|manifest| manifest.world.slips.manifest.as_ref());
+    let mut directories = files.map(|(_, directory)| &**directory).peekable();
+    let is_near = |directory: &str| {
+        let directory = path::resolve(&host.working_directory().unwrap_or_default(), directory);
+        let above = path::parent(&directory);
+        folder::is_in(file, if above == "/" { &directory } else { &above })
+    };
+    path::is_absolute(file) && directories.peek().is_some() && !directories.any(is_near)
 }
 
 fn is_exempt(path: &str, host: &dyn Host) -> bool {

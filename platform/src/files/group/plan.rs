@@ -6,7 +6,6 @@ use std::os::fd::AsFd;
 
 use ccm_core::host::{Operation, PathChange};
 use nix::sys::sysinfo::sysinfo;
-use nix::sys::utsname::uname;
 use rustix::fs::ioctl_getflags;
 
 use super::{Branch, Group};
@@ -28,7 +27,7 @@ pub(super) fn may_group(changes: &[PathChange]) -> bool {
 pub(super) fn first_group<'a>(machine: &Linux, changes: &'a [PathChange]) -> Option<Group<'a>> {
     let first = open(machine, &changes.first()?.path)?;
     let system = fstatfs(first.directory.as_fd()).ok()?;
-    let reports_errors = match (system.magic, is_linux_5_8()) {
+    let reports_errors = match (system.magic, crate::os::kernel::is_at_least([5, 8])) {
         // An overlay does not pass on the errors of its upper layer. An old one may not even
         // flush that layer.
         (OVERLAY, true) if has_suitable_upper_layer(split(first.path).0) => false,
@@ -146,14 +145,6 @@ impl Inherited {
 }
 
 /// Whether the kernel is at least Linux 5.8, whose `syncfs` reports failed writes.
-fn is_linux_5_8() -> bool {
-    uname().is_ok_and(|names| {
-        let release = names.release().to_string_lossy();
-        let numbers = release.split('.').map(|part| part.parse().unwrap_or(0_u32));
-        numbers.ge([5, 8])
-    })
-}
-
 /// Fewer changes are flushed singly, because `syncfs` also waits for other programs.
 const MANY: usize = 16;
 /// A group of fewer changes would save no flushes.

@@ -17,6 +17,7 @@ use super::runs::{Run, State, directory};
 use crate::files::overlay;
 use crate::os::clock::random;
 use crate::os::errno::io_fault;
+use crate::os::kernel;
 use crate::os::wide::fstatfs;
 
 /// Writes the reserve of a run that has just begun, unless its journal can reserve space itself. The
@@ -53,7 +54,10 @@ pub(super) fn grow(old: u64, new: u64) -> io::Result<()> {
 /// Frees the reserved space.
 pub fn release() {
     // Ignore errors: most runs have no reserve.
-    let _ = fs::remove_file(path());
+    // An earlier release may have left one in the `workdir` of an old kernel.
+    for path in in_workdir().into_iter().chain([in_state()]) {
+        let _ = fs::remove_file(path);
+    }
 }
 
 fn fill(mut file: &File, journal: u64) -> io::Result<()> {
@@ -71,14 +75,20 @@ fn fill(mut file: &File, journal: u64) -> io::Result<()> {
 
 /// An overlay that is full at boot is mounted read-only, so nothing in it could be removed. But the
 /// kernel first empties `work` in its `workdir`, and thereby releases a reserve that is there.
-/// Linux does so since 4.8.
+/// Before 4.8, Linux mounts the overlay read-only if it finds a file there.
 fn path() -> String {
-    let directory = directory().unwrap_or_default();
-    let real = fs::canonicalize(&directory).unwrap_or_default();
-    match overlay::upper(&real) {
-        Some(upper) if geteuid().is_root() => upper.work + "/work/ccm-reserve",
-        _ => directory + "/reserve",
-    }
+    let in_workdir = kernel::is_at_least([4, 8]).then(in_workdir);
+    in_workdir.flatten().unwrap_or_else(in_state)
+}
+
+fn in_workdir() -> Option<String> {
+    let real = fs::canonicalize(directory().ok()?).ok()?;
+    let upper = overlay::upper(&real).filter(|_| geteuid().is_root())?;
+    Some(upper.work + "/work/ccm-reserve")
+}
+
+fn in_state() -> String {
+    directory().unwrap_or_default() + "/reserve"
 }
 
 /// Two erase blocks of NOR flash, in bytes. One is not enough.

@@ -46,6 +46,7 @@ impl TlsConnector {
         host: &str,
     ) -> Result<ClientConnection, Box<dyn std::error::Error + Send + Sync>> {
         let name = ServerName::try_from(host.trim_matches(['[', ']']))?;
+        crate::net::tls::await_entropy();
         Ok(ClientConnection::new(self.0.clone()?, name.to_owned())?)
     }
 }

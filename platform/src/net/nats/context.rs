@@ -144,7 +144,10 @@ fn secure(context: &Context, options: &mut Options) {
     let mut files = tls::Files::from_environment();
     files.authorities = file(&context.ca).or(files.authorities);
     files.identity = own.or(files.identity);
-    options.tls = Tls::new(mode, move || files.config().map_err(std::io::Error::other));
+    options.tls = Tls::new(mode, move || {
+        tls::await_entropy();
+        files.config().map_err(std::io::Error::other)
+    });
 }
 
 /// Replaces a leading `~` by the home directory, and `$NAME` and `${NAME}` by variables. Unknown

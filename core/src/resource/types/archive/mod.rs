@@ -158,6 +158,17 @@ impl Behaviour for Archive {
         ) && matches!(record::exists(&common.name, known, host), Ok(false))
     }
 
+    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        !self.findings(common, known, host).is_empty()
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<crate::Error> {
+        Vec::from_iter(
+            owner::finding(self, &common.name, known, host)
+                .filter(|_| self.ensure == Ensure::Present),
+        )
+    }
+
     fn unpacked_file(&self) -> Option<&str> {
         self.creates.as_deref()
     }

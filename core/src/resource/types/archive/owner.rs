@@ -6,9 +6,10 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::Archive;
-use crate::error::Result;
+use super::{Archive, record};
+use crate::error::{Error, Result, Severity};
 use crate::host::{FileKind, Host, Owners, Unpack};
+use crate::resource::Known;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
 use crate::text::path;
@@ -65,6 +66,30 @@ pub(super) fn pass_on(wanted: &Archive, name: &str, host: &mut dyn Host) -> Resu
         host.set_attributes(&top, &new)?;
     }
     Ok(None)
+}
+
+/// The finding that the unpacked files keep their old owner, since no archive is left to list them.
+pub(super) fn finding(
+    wanted: &Archive,
+    name: &str,
+    known: &Known,
+    host: &dyn Host,
+) -> Option<Error> {
+    let creates = wanted.creates.as_deref()?;
+    record::has_other_owner(wanted, name, known, host)
+        .ok()
+        .filter(|has| *has)?;
+    let (found, new) = (
+        host.stat_target(creates).ok()??,
+        wanted.attributes(host).ok()?,
+    );
+    let differs =
+        new.uid.is_some_and(|uid| uid != found.uid) || new.gid.is_some_and(|gid| gid != found.gid);
+    let text = format!(
+        "the unpacked files keep their old owner, since `cleanup` has left no list of them: give \
+         their directory its owner with `file` and `recurse`, or remove {creates}"
+    );
+    differs.then(|| Error::invalid(text).with_severity(Severity::FailsResource))
 }
 
 /// Whether the path `below` is taken to have come with the archive. The empty name is `top` itself.

@@ -27,6 +27,8 @@ use crate::value::NameMap;
 struct Record<'a> {
     /// The hash of the address, which can contain a secret.
     address: &'a str,
+    /// With `cleanup`, the hash of `owner` and `group`. It follows the address after a colon.
+    owner: &'a str,
     /// The SHA-256 of the archive.
     digest: &'a str,
     /// The hash of `extract_parent`, `creates` and `strip`, which say where the archive was
@@ -40,8 +42,11 @@ struct Record<'a> {
 impl<'a> Record<'a> {
     fn parse(line: &'a str) -> Option<Self> {
         let mut fields = line.splitn(5, ' ');
+        let first = fields.next()?;
+        let (address, owner) = first.split_once(':').unwrap_or((first, ""));
         Some(Self {
-            address: fields.next()?,
+            address,
+            owner,
             digest: fields.next()?,
             place: fields.next()?,
             main: fields.next()?,
@@ -132,6 +137,30 @@ pub(super) fn is_outdated(
     Ok(!is_unpacked || is_other(elsewhere)?)
 }
 
+/// Whether an archive that `cleanup` has removed was unpacked for another owner or group.
+pub(super) fn has_other_owner(
+    wanted: &Archive,
+    name: &str,
+    known: &Known,
+    host: &dyn Host,
+) -> Result<bool> {
+    let Some(file) = file(host).filter(|_| wanted.cleanup) else {
+        return Ok(false);
+    };
+    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
+    let own = find(
+        &records.by_place_and_name,
+        &[&place_hash(wanted), name].concat(),
+    );
+    Ok(own.is_some_and(|own| !own.owner.is_empty() && own.owner != owner_hash(wanted)))
+}
+
+fn owner_hash(wanted: &Archive) -> String {
+    let [owner, group] =
+        [&wanted.owner, &wanted.group].map(|name| name.as_deref().unwrap_or_default());
+    hash(&format!("{owner}:{group}"))
+}
+
 /// Whether there is a record of the archive `name`.
 pub(super) fn exists(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
     Ok(latest_place(name, known, host)?.is_some())
@@ -190,7 +219,9 @@ fn add(wanted: &Archive, name: &str, main: Option<&str>, host: &mut dyn Host) ->
     };
     let main = main.map(hash).unwrap_or_default();
     let (address, place) = (address_hash(wanted), place_hash(wanted));
-    let new = format!("{address} {digest} {place} {main} {name}\n");
+    let owner = wanted.cleanup.then(|| format!(":{}", owner_hash(wanted)));
+    let owner = owner.unwrap_or_default();
+    let new = format!("{address}{owner} {digest} {place} {main} {name}\n");
     let old = stored(&file, host)?;
     let is_other = |it: Record<'_>| it.name != name || it.place != place;
     let others = old

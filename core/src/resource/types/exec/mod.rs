@@ -298,6 +298,11 @@ impl Resource for Exec {
             // The command runs after the end of the run.
             return self.foresee(cx, action, host).map(|()| Done::default());
         }
+        if *action != Action::AskGuard {
+            let refreshers = Vec::from_iter(cx.refreshers().filter(|_| cx.occasion.refresh));
+            let line = self.command.or(&cx.common.name);
+            cx.known.run.review.before_command(line, &refreshers, host);
+        }
         let done = carry_out(self, cx.common, *action, *cx.provider, cx.known, host);
         done.map_err(|error| act::with_timeout_hint(error, self, cx.common))
     }

@@ -11,6 +11,7 @@ use super::{Action, Exec, Shell, empty_directory};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Output};
+use crate::resource::profiles;
 use crate::resource::system::real_path;
 use crate::resource::undo::{self, Step, Undo};
 use crate::text::path;
@@ -87,6 +88,7 @@ pub(super) fn plan(
     });
     let mut undo = Undo {
         is_command: true,
+        activations: activations(wanted, name),
         ..Undo::default()
     };
     let (step, is_lost) = match (&wanted.undo, refresh.transpose()?) {
@@ -103,6 +105,15 @@ pub(super) fn plan(
     undo.step = Some(step);
     undo.doubt = is_lost.then_some("the command needs a file from the tarball, which is not kept");
     Ok(undo)
+}
+
+/// The profiles of NetworkManager that must be in use after the undo: those that `undo` activates,
+/// or else those of the command. Without `undo`, the whole refresh is repeated.
+fn activations(wanted: &Exec, name: &str) -> Vec<String> {
+    match wanted.undo.as_deref() {
+        Some(line) if line.trim() == "true" => profiles::activations(wanted.command.or(name)),
+        line => profiles::activations(line.unwrap_or_default()),
+    }
 }
 
 /// Resolves a directory to its real path. An undo may start in any directory, and symlinks may lead

@@ -154,19 +154,24 @@ pub(super) fn apk_list(name: &str, text: &str) -> Vec<Found> {
     })
 }
 
-/// Parses `apk policy`, which lists each version followed by its repositories. Tagged repositories
-/// (`@edge`) are skipped, since they are used only for `name@edge`.
-pub(super) fn apk_policy(_: &str, text: &str) -> Vec<Found> {
-    let mut offers = Vec::new();
+/// Parses `apk policy`, which lists each version followed by its repositories. A tagged repository
+/// (`@edge`) is used only for `name@edge`, and then wins over the others.
+pub(super) fn apk_policy(name: &str, text: &str) -> Vec<Found> {
+    let (_, tag) = super::names::split_tag(name);
+    let (mut offers, mut tagged) = (Vec::new(), Vec::new());
     let mut version = "";
     for line in text.lines() {
-        match line.strip_prefix("    ") {
-            Some(source) if !source.starts_with('@') => offers.push(found(version, "", "")),
+        match line
+            .strip_prefix("    ")
+            .and_then(|source| source.split(' ').next())
+        {
+            Some(word) if !word.starts_with('@') => offers.push(found(version, "", "")),
+            Some(word) if word == tag => tagged.push(found(version, "", "")),
             Some(_) => {}
             None => version = line.trim().trim_end_matches(':'),
         }
     }
-    offers
+    if tagged.is_empty() { offers } else { tagged }
 }
 
 /// Parses `Version: 5.9-4`, followed by lines such as `Architecture: amd64`. apt-cache prints

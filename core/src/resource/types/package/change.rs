@@ -59,6 +59,11 @@ impl Change {
         let version = wanted.ensure.version().or(seen.available.as_deref());
         let arguments = match wanted.file() {
             Some(path) => Vec::from([source::argument(path)]),
+            // Without its tag, `apk add` would move a package to the main repositories.
+            None if verb.installs() && Some(line) != seen.manager.repair => {
+                let tagged = [seen.real_name(name), &seen.tag].concat();
+                call::words(argument, &[&tagged], version.unwrap_or_default())
+            }
             None => call::words(
                 argument,
                 &targets(wanted, name, seen),
@@ -128,7 +133,7 @@ fn targets<'a>(wanted: &'a Package, name: &'a str, seen: &'a State) -> Vec<&'a s
     // Also remove the virtual name, since apk's `world` file lists the name that was used to
     // install the package.
     if seen.is_provided && seen.manager.marks == Some(Marks::World) {
-        targets.push(name);
+        targets.push(super::names::without_tag(name));
     }
     targets
 }

@@ -181,7 +181,7 @@ impl Snapshot {
     }
 
     pub(super) fn query(&self, query: &Query, name: &str, host: &dyn Host) -> Result<Vec<Found>> {
-        let output = self.ask_once(query.line, &[name], host)?;
+        let output = self.ask_once(query.line, &[super::names::without_tag(name)], host)?;
         match output.code {
             0 => Ok((query.read)(name, &String::from_utf8_lossy(&output.stdout))),
             code if code == query.none => Ok(Vec::new()),

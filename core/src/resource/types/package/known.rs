@@ -235,7 +235,7 @@ impl Known {
 }
 
 fn without_architecture(name: &str) -> &str {
-    name.split(':').next().unwrap_or(name)
+    name.split([':', '@']).next().unwrap_or(name)
 }
 
 /// A package manager together with the run's shared package state.
@@ -299,7 +299,7 @@ impl Scope<'_> {
     pub(super) fn original(self, name: &str) -> Option<Vec<Found>> {
         let original = self.known.original.borrow();
         let mut ours = original.iter().filter(|it| it.manager == self.manager);
-        let versions = ours.find_map(|it| it.get(name))?;
+        let versions = ours.find_map(|it| it.get(super::names::without_tag(name)))?;
         (!self.known.entries.borrow().get(name)?.is_reported).then_some(versions)
     }
 }

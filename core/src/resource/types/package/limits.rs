@@ -51,7 +51,7 @@ impl Limits {
             }
         };
         for declared in scope.declared_anywhere() {
-            let (name, wanted) = (&declared.common.name, &declared.wanted);
+            let (name, wanted) = (names::without_tag(&declared.common.name), &declared.wanted);
             if wanted.ensure.removes() {
                 // Read the old state now, so that the package's resource can report a removal by
                 // the upgrade.

@@ -12,7 +12,7 @@ use core::time::Duration;
 
 use super::daily::{self, Attempt};
 use super::known::Scope;
-use super::{Manager, call};
+use super::{Manager, call, world};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output, Timestamp};
 use crate::resource::system::command;
@@ -187,7 +187,7 @@ fn latest(scope: Scope<'_>) -> Option<Fetch> {
 fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let Scope { manager, known } = scope;
     let words = call::words(manager.update, &[], &age.as_secs().to_string());
-    let output = call::run(&words, host);
+    let output = world::keeping_files(scope, host, &|host| call::run(&words, host));
     let failure = match &output {
         Ok(output) => failure_in(output, &words),
         Err(error) => Some(error.to_string()),
@@ -270,10 +270,20 @@ impl Lists {
         let Some(folder) = find(self.folders, has_lists)? else {
             return Ok(None);
         };
-        if self.stamps.is_empty() {
-            return Ok(times(&[folder], host)?.into_iter().max());
-        }
         let mut latest = None;
+        if self.name.is_empty() {
+            return Ok(times(&[folder], host)?.into_iter().max());
+        } else if self.stamps.is_empty() {
+            // Packages are stored there too.
+            for name in host
+                .list(folder)?
+                .iter()
+                .filter(|name| name.contains(self.name))
+            {
+                latest = latest.max(modified(&path::join(&[folder, name]), host)?);
+            }
+            return Ok(latest);
+        }
         for path in self.stamps.iter().chain([folder]) {
             latest = latest.max(modified(path, host)?);
         }

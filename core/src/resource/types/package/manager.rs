@@ -330,7 +330,7 @@ const APK: Manager = Manager {
         journal: None,
     },
     lists: Some(Lists {
-        folders: &["/var/cache/apk"],
+        folders: &["/etc/apk/cache", "/var/cache/apk"],
         name: "APKINDEX",
         sources: &["/etc/apk/repositories", "/etc/apk/repositories.d"],
         stamps: &[],

@@ -54,7 +54,18 @@ pub(super) fn is_dependency(
 
 /// The entry for `name` in the record of manually or automatically installed packages, if any.
 pub(super) fn entry(name: &str, scope: Scope<'_>, host: &dyn Host) -> Result<Option<String>> {
-    Ok(entries(&scope.database(host), host)?.and_then(|all| all.get(name).cloned()))
+    Ok(entries(&scope.database(host), host)?
+        .and_then(|all| all.get(names::without_tag(name)).cloned()))
+}
+
+/// The tag that apk's `world` file gives a package, such as `@edge`; empty if there is none.
+pub(super) fn tag(name: &str, scope: Scope<'_>, host: &dyn Host) -> Result<String> {
+    if scope.manager.marks != Some(Marks::World) {
+        return Ok(String::new());
+    }
+    let entry = entry(name, scope, host)?.unwrap_or_default();
+    let (_, tag) = names::split_tag(&entry);
+    Ok(tag.split(['=', '<', '>', '~']).next().unwrap_or(tag).into())
 }
 
 /// The name at the start of an entry of `world`. In apk's messages, `]` ends the entry.

@@ -125,7 +125,7 @@ properties! {
     /// is configured. Lists that are dated over an hour after the clock count as old, also with
     /// `refresh` and for `"*"`.
     ///
-    /// ccm tries these fetches once in 24 hours, and again after a boot. If one fails, ccm only
+    /// ccm tries such a fetch once in 24 hours, and again after a boot. If it fails, ccm only
     /// warns. There is none with `source`, in a trial, or on a read-only root without `--remount`.
     ///
     /// ## Warnings of packages
@@ -150,6 +150,11 @@ properties! {
     ///
     /// `autoremove` keeps the running kernel and the manifest's packages. To run it alone, use
     /// `"*"` with `ensure: present`.
+    ///
+    /// ## Tagged repositories
+    ///
+    /// With apk, a name such as `tool@testing` takes a package from the repository with that tag.
+    /// A name without a tag keeps the one that /etc/apk/world has.
     ///
     /// ## Install a file
     ///
@@ -212,7 +217,7 @@ impl Behaviour for Package {
     }
 
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let name = &*common.name;
+        let name = names::without_tag(&common.name);
         if name != ALL {
             let own = key(&["package", name]);
             to.entry(Noun::The("package"), &own, "", !self.ensure.removes());
@@ -313,7 +318,7 @@ impl Resource for Package {
     }
 
     fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let name = &*common.name;
+        let name = names::without_tag(&common.name);
         if name == ALL {
             return;
         }

@@ -18,7 +18,8 @@ use crate::host::Host;
 /// installed packages, and `zsh-` removes zsh.
 pub(super) fn check(name: &str) -> Result<(), String> {
     let plain = |letter: u8| letter.is_ascii_alphanumeric() || b"._+:~-".contains(&letter);
-    if !name.bytes().all(plain) {
+    let (own, tag) = split_tag(name);
+    if !own.bytes().chain(tag.bytes().skip(1)).all(plain) || own.is_empty() || tag == "@" {
         let hint = if name.contains('/') {
             "; to install a file, give the package's own name, and the path in `source`"
         } else if name.contains([' ', ',']) {
@@ -32,12 +33,21 @@ pub(super) fn check(name: &str) -> Result<(), String> {
             "package name {name:?} can only have letters, digits and ._+:~-{hint}"
         ));
     }
-    if name.starts_with(['-', '+', '~', ':']) || name.ends_with('-') {
+    if name.starts_with(['-', '+', '~', ':']) || own.ends_with('-') {
         return Err(format!(
             "package name {name} must start with a letter or digit, and cannot end with -"
         ));
     }
     Ok(())
+}
+
+/// Splits apk's `tool@testing` into the package and `@testing`, the tag of its repository.
+pub(super) fn split_tag(name: &str) -> (&str, &str) {
+    name.split_at(name.find('@').unwrap_or(name.len()))
+}
+
+pub(super) fn without_tag(name: &str) -> &str {
+    split_tag(name).0
 }
 
 /// The installed packages that a name resolves to.
@@ -55,7 +65,7 @@ pub(super) fn resolve(
     scope: Scope<'_>,
     host: &dyn Host,
 ) -> Result<Meaning> {
-    let database = scope.database(host);
+    let (name, database) = (without_tag(name), scope.database(host));
     let mut versions = database.versions(name, scope.known, host)?;
     choose_architecture(name, &mut versions, scope, host)?;
     let mut providers = Vec::new();

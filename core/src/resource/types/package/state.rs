@@ -24,6 +24,8 @@ pub struct State {
     pub(super) found: Option<Found>,
     /// The names to give to the manager: that of the resource, or those of its providers.
     pub(super) targets: Vec<String>,
+    /// The tag of apk's repository, such as `@edge`, from the name or else from `world`.
+    pub(super) tag: String,
     /// Whether the name is only provided by other packages.
     pub(super) is_provided: bool,
     /// The newest available version, or that of `source`. It is only read if the decision needs it.
@@ -60,6 +62,7 @@ impl State {
             manager,
             found: None,
             targets: Vec::new(),
+            tag: String::new(),
             is_provided: false,
             available: None,
             is_dependency: false,
@@ -109,6 +112,16 @@ impl State {
         host: &dyn Host,
     ) -> Result<Self> {
         let (manager, removes) = (scope.manager, wanted.ensure.removes());
+        let (name, tag) = names::split_tag(name);
+        let listed_tag = marks::tag(name, scope, host)?;
+        if !tag.is_empty() && manager.marks != Some(marks::Marks::World) {
+            let text = format!(
+                "only apk has tags such as {tag}, and not {}",
+                manager.offer.name
+            );
+            return Err(Error::invalid(text));
+        }
+        let lacks_tag = !tag.is_empty() && tag != listed_tag && wanted.file().is_none();
         let meaning = names::resolve(name, removes, scope, host)?;
         let mut versions = meaning.versions;
         if wanted.file().is_some() && meaning.needs_lists {
@@ -136,10 +149,17 @@ impl State {
         let mut seen = Self {
             is_dependency: !removes
                 && may_mark
-                && any(installed, |it| marks::is_dependency(name, it, scope, host))?,
+                && any(installed, |it| {
+                    Ok(lacks_tag || marks::is_dependency(name, it, scope, host)?)
+                })?,
             is_held: any(installed, |it| hold::is_held(it, scope, host))?,
             found,
             targets,
+            tag: if tag.is_empty() {
+                listed_tag
+            } else {
+                tag.into()
+            },
             is_provided,
             available,
             ..Self::empty(manager)
@@ -155,9 +175,11 @@ impl State {
             let needs_available = seen.needs_available(&wanted.ensure);
             if needs_available {
                 let query = hold::available(manager, seen.is_held);
-                let offered = scope
-                    .database(host)
-                    .query(&query, seen.real_name(name), host)?;
+                let offered = scope.database(host).query(
+                    &query,
+                    &[seen.real_name(name), &seen.tag].concat(),
+                    host,
+                )?;
                 seen.available = newest(offered, manager).map(|found| found.version);
             }
             seen.is_outdated = (needs_available || meaning.needs_lists)
@@ -189,7 +211,7 @@ impl State {
     /// The name of the providing package if `name` is virtual, otherwise `name` itself.
     pub(super) fn real_name<'a>(&'a self, name: &'a str) -> &'a str {
         let provider = self.found.as_ref().filter(|_| self.is_provided);
-        provider.map_or(name, |found| &found.name)
+        provider.map_or(names::without_tag(name), |found| &found.name)
     }
 
     /// Whether `version` is installed, fully or in part.

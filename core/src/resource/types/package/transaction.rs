@@ -205,7 +205,7 @@ impl Transaction<'_> {
         let others = self.others.iter();
         let others = others.filter(|it| !needs_file || it.wanted.file().is_some());
         let named = others.filter(|it| {
-            let name = it.common.name.split(':').next().unwrap_or_default();
+            let name = it.common.name.split([':', '@']).next().unwrap_or_default();
             words.contains(name)
         });
         let changes: Vec<Change> = named

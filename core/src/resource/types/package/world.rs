@@ -12,7 +12,8 @@ use super::known::Scope;
 use super::{call, database, guard, marks};
 use crate::collect::CollectSmall;
 use crate::error::Result;
-use crate::host::{Attributes, Content, Host};
+use crate::host::{Attributes, Content, Host, Output};
+use crate::resource::system::{command, text_file};
 
 /// If the `reason` for a failure blames entries of other packages that are not installed, removes
 /// all such entries. Returns them for [`put_back`], or `None` if nothing changed.
@@ -89,4 +90,26 @@ pub(super) fn release(changes: &[Change], host: &mut dyn Host) -> Result<()> {
         return Err(call::failed("release", &names.join(", "), line, &output));
     }
     Ok(())
+}
+
+/// Runs `update`, which in apk 2.14 empties the cache's list of the packages that came from files.
+/// The next boot of a diskless system would lack them.
+pub(super) fn keeping_files(
+    scope: Scope<'_>,
+    host: &mut dyn Host,
+    update: &dyn Fn(&mut dyn Host) -> Result<Output>,
+) -> Result<Output> {
+    const LIST: &str = "/etc/apk/cache/installed";
+    let read = |host: &dyn Host| text_file::read(LIST, host).unwrap_or_default();
+    let old = (scope.manager.marks == Some(marks::Marks::World)).then(|| read(host));
+    let output = update(host);
+    if let Some(old) = old.filter(|old| !old.is_empty() && *old != read(host))
+        && host
+            .write(LIST, Content::Bytes(&old), &Attributes::default())
+            .is_err()
+    {
+        // The card is read-only, except while apk runs. Each transaction writes the list anew.
+        command::run(&["apk", "add", "--no-network"], host)?;
+    }
+    output
 }

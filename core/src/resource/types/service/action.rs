@@ -5,15 +5,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::all::Reported;
-use super::init::{Answer, Boots};
+use super::init::{Answer, Boots, Report};
 use super::inits::systemd;
-use super::later::{self, Step};
+use super::later::{self, Started, Step};
 use super::state::{State, observe};
 use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::review::fw4;
 use crate::resource::system::related::Related;
 use crate::resource::{Context, Done, Occasion};
 
@@ -23,6 +24,8 @@ pub struct Action {
     pub(super) run: Option<Verb>,
     pub(super) enable: Option<Boot>,
     pub(super) mask: Option<bool>,
+    /// Whether the refresh is that of a script which may be a job.
+    pub(super) may_be_job: bool,
 }
 
 /// A change of whether the service starts at boot.
@@ -93,7 +96,16 @@ impl Action {
 
 /// Decides what to change.
 pub(super) fn decide(wanted: &Service, seen: &State, occasion: Occasion) -> Option<Action> {
-    let run = verb(wanted, seen.runs.answer, occasion.refresh);
+    let may_be_job = occasion.refresh && seen.runs == Report::UNPROVEN && wanted.ensure.is_none();
+    let runs = if may_be_job {
+        Answer::Yes
+    } else {
+        seen.runs.answer
+    };
+    let run = match verb(wanted, runs, occasion.refresh) {
+        Some(Verb::Reload) if seen.needs_restart => Some(Verb::Restart),
+        run => run,
+    };
     let enable = wanted.enable.and_then(|enable| match seen.boots.answer {
         Answer::Unknown | Answer::Always => None,
         Answer::Outdated if enable => Some(Boot::Reenable),
@@ -106,7 +118,12 @@ pub(super) fn decide(wanted: &Service, seen: &State, occasion: Occasion) -> Opti
     let mask = wanted
         .mask
         .filter(|mask| *mask != seen.is_masked() || is_temporary);
-    let action = Action { run, enable, mask };
+    let action = Action {
+        run,
+        enable,
+        mask,
+        may_be_job,
+    };
     (run.is_some() || enable.is_some() || mask.is_some()).then_some(action)
 }
 
@@ -154,7 +171,7 @@ pub(super) fn carry_out(
         change_boot(&unit, action.enable.take(), host)?;
     }
     let done = match action.run {
-        Some(verb) => change_run(&unit, verb, cx, host),
+        Some(verb) => change_run(&unit, verb, action.may_be_job, cx, host),
         None => Ok(Done::default()),
     };
     // Enable the service even if its start has failed: it may start at the next boot.
@@ -203,6 +220,7 @@ fn change_boot(unit: &Unit, boot: Option<Boot>, host: &mut dyn Host) -> Result<(
 fn change_run(
     unit: &Unit,
     verb: Verb,
+    may_be_job: bool,
     cx: &Context<'_, Service>,
     host: &mut dyn Host,
 ) -> Result<Done> {
@@ -228,16 +246,24 @@ fn change_run(
     later.update_latest(unit);
     let checked = cx.known.services.checked.take();
     done.warnings.retain(|warning| !checked.contains(warning));
-    if rules.is_job(unit, host)? {
+    if unit.name == fw4::SERVICE && unit.init.offer.name == "procd" {
+        fw4::note_load(verb != Verb::Reload, host);
+    }
+    if rules.is_job(unit, host)? || (may_be_job && unit.runs(host)? == Report::UNPROVEN) {
         mark::set(unit, verb, host)?;
     } else if verb != Verb::Stop {
-        let (since, process) = (host.monotonic(), rules.process(unit, host)?);
+        let since = host.monotonic();
+        let started = Started {
+            process: rules.process(unit, host)?,
+            respawns: rules.respawns(unit, host)?,
+            was_left_alone: true,
+        };
         let may_respawn = verb == Verb::Reload && rules.may_respawn_after_reload();
         later.add(
             unit,
             Step::Check {
                 since,
-                process,
+                started,
                 may_respawn,
             },
         );

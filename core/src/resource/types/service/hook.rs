@@ -19,6 +19,7 @@ use crate::host::{Attributes, Content, Host};
 use crate::resource::offer;
 use crate::resource::system::command;
 use crate::resource::system::inittab::{self, ARGUMENTS, INITTAB, starts_services};
+use crate::resource::system::layout::Layout;
 use crate::resource::system::managed::HOOK_WANTS as WANTS;
 use crate::resource::system::optional::{exists, is_visible, leads_somewhere};
 use crate::resource::system::paths::make_parents;
@@ -35,6 +36,8 @@ const UNIT_LINK: &str = "/etc/systemd/system/sysinit.target.wants/ccm-undo.servi
 const MADE_WANTS: &str = "# The directory of its link is removed with it.\n";
 const SCRIPT: &str = "/etc/init.d/ccm-undo";
 const PROCD_LINK: &str = "/etc/rc.d/S09ccm-undo";
+/// Yocto has mounted its disks at number 37, and starts the network after this runlevel.
+const YOCTO_LINK: &str = "/etc/rcS.d/S38ccm-undo";
 const OPENRC_LINK: &str = "/etc/runlevels/boot/ccm-undo";
 /// The OpenRC link on Debian, which runs early services in `sysinit` and never enters the `boot`
 /// runlevel.
@@ -69,6 +72,7 @@ impl Hook {
         "/etc/systemd/system",
         "/etc/init.d",
         "/etc/rc.d",
+        "/etc/rcS.d",
         "/etc/runlevels/boot",
         "/etc/runlevels/sysinit",
         "/etc/sv",
@@ -103,7 +107,11 @@ impl Hook {
             Ok("procd") => Kind::Procd,
             Ok("runit") => Kind::Runit,
             _ if is_busybox => Kind::BusyBox,
-            Ok(_) if host.find("update-rc.d").is_some() => Kind::SysV,
+            Ok(_)
+                if host.find("update-rc.d").is_some() || Layout::of(host)?.has_plain_runlevels =>
+            {
+                Kind::SysV
+            }
             _ => return Err(Error::invalid("no supported init system was found")),
         };
         let (program, state) = (program.into(), state.into());
@@ -285,6 +293,9 @@ impl Hook {
                      [ \"$1\" = start ] || exit 0\n{mount}\nexec {run}\n"
                 );
                 write(SCRIPT, &script, 0o755, host)?;
+                if Layout::of(host)?.has_plain_runlevels {
+                    return links::make(YOCTO_LINK, "../init.d/ccm-undo", host);
+                }
                 // Register the script, since a parallel boot runs only scripts that `insserv` has
                 // listed.
                 command::run(&["update-rc.d", NAME, "defaults"], host)?;
@@ -326,12 +337,19 @@ impl Hook {
             host.remove(UNIT)?;
         }
         if exists(SCRIPT, host)? {
-            let is_sysv = text_of(SCRIPT, host)?.contains("INIT INFO");
+            let is_sysv =
+                text_of(SCRIPT, host)?.contains("INIT INFO") && host.find("update-rc.d").is_some();
             let unlist = ["update-rc.d", "-f", NAME, "remove"];
             if is_sysv {
                 command::run(&unlist, host)?;
             }
-            for path in [PROCD_LINK, OPENRC_LINK, OPENRC_EARLY_LINK, SCRIPT] {
+            for path in [
+                PROCD_LINK,
+                YOCTO_LINK,
+                OPENRC_LINK,
+                OPENRC_EARLY_LINK,
+                SCRIPT,
+            ] {
                 host.remove(path)?;
             }
             if is_sysv {

@@ -130,6 +130,8 @@ impl Report {
     pub(super) const OFFLINE: Self = Self::new("not booted", Answer::Unknown);
     /// The report for a service whose process exited without being stopped.
     pub(super) const DEAD: Self = Self::new("dead", Answer::No);
+    /// The report for an enabled script without a process, which may be a job or a dead daemon.
+    pub(super) const UNPROVEN: Self = Self::new("no process", Answer::No);
     /// The answer for a service that has ended with an error.
     pub(super) const FAILED: Self = Self::new("failed", Answer::No);
 

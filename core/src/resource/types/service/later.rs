@@ -61,7 +61,7 @@ pub(super) enum Step {
     /// Check that the daemon still runs.
     Check {
         since: Duration,
-        process: Option<u32>,
+        started: Started,
         /// Whether the daemon may die once: see [`await_respawn`].
         may_respawn: bool,
     },
@@ -69,6 +69,15 @@ pub(super) enum Step {
     Act(Verb),
     /// Do nothing: the init system starts the service after ccm exits.
     Queued,
+}
+
+/// A daemon right after its start or refresh.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Started {
+    pub(super) process: Option<u32>,
+    pub(super) respawns: Option<u32>,
+    /// Whether no command has run since, which may have stopped or restarted it on purpose.
+    pub(super) was_left_alone: bool,
 }
 
 /// The [`Later`] of a run.
@@ -206,7 +215,7 @@ impl FollowUp {
             }
             Step::Check {
                 since,
-                process,
+                mut started,
                 may_respawn,
             } => {
                 host.sleep(
@@ -218,8 +227,8 @@ impl FollowUp {
                     script: unit.script.clone(),
                     ..self.unit.clone()
                 };
-                let was_left_alone = later.commands == self.commands;
-                check(unit, process, was_left_alone, may_respawn, host).map_err(|it| {
+                started.was_left_alone = later.commands == self.commands;
+                check(unit, started, may_respawn, host).map_err(|it| {
                     super::secrets::redact(it, &unit.name, &unit.related, known, host)
                 })
             }
@@ -227,15 +236,14 @@ impl FollowUp {
     }
 }
 
-/// Checks that a daemon has survived its start. If `was_left_alone` is false, a later command may
-/// have stopped, restarted or removed the daemon on purpose, so only a crash is an error.
-fn check(
-    unit: &Unit,
-    process: Option<u32>,
-    was_left_alone: bool,
-    may_respawn: bool,
-    host: &dyn Host,
-) -> Result<()> {
+/// Checks that a daemon has survived its start. Unless it was left alone, only a crash is an error.
+fn check(unit: &Unit, started: Started, may_respawn: bool, host: &dyn Host) -> Result<()> {
+    let (rules, was_left_alone) = (unit.init.rules, started.was_left_alone);
+    let is_new = |process: Option<u32>| process.is_some() && process != started.process;
+    // The reload has replaced the process after all, and the new one gets its own probation.
+    if may_respawn && started.process.is_some() && rules.process(unit, host).is_ok_and(is_new) {
+        host.sleep(PROBATION);
+    }
     let report = match unit.runs(host) {
         Err(_) if !was_left_alone => return Ok(()),
         report => report?,
@@ -243,11 +251,8 @@ fn check(
     if may_respawn && report.answer == Answer::Failing && await_respawn(unit, host)? {
         return Ok(());
     }
-    let first = process.filter(|_| was_left_alone);
     let word = match report.answer {
-        Answer::Yes | Answer::Soon if unit.init.rules.has_respawned(unit, first, host)? => {
-            "respawning"
-        }
+        Answer::Yes | Answer::Soon if rules.has_respawned(unit, started, host)? => "respawning",
         Answer::Crashed | Answer::Failing => report.word,
         Answer::No | Answer::Partly if was_left_alone => report.word,
         _ if matches!(report, Report::DEAD | Report::FAILED) => report.word,

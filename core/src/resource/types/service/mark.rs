@@ -33,6 +33,11 @@ pub(super) fn has_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
     Ok(read(unit, host)? == Some(HAS_RUN))
 }
 
+/// Whether ccm has treated `unit` as a job in this boot.
+pub(super) fn exists(unit: &Unit, host: &dyn Host) -> Result<bool> {
+    Ok(read(unit, host)?.is_some())
+}
+
 /// Records that a job was started or stopped.
 pub(super) fn set(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
     write(

@@ -97,6 +97,10 @@ properties! {
     /// `systemctl daemon-reload` by itself. If a run fails before the restart, the next run
     /// does the restart.
     ///
+    /// On OpenWrt, ccm restarts two services where a reload would keep old settings: `dnsmasq`
+    /// after any change but that of a file in /etc/config, and `firewall` once a set has lost an
+    /// entry or a file of /etc/nftables.d has changed.
+    ///
     /// While `ssh.socket` is active, any refresh of `ssh` restarts the socket and the service.
     /// Running units that depend on either, such as a tunnel, run afterwards too.
     ///
@@ -112,6 +116,9 @@ properties! {
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.
     ///
+    /// A restart counts from the end of the old process. If a script has tried its start before
+    /// that end, ccm starts it again.
+    ///
     /// On OpenWrt, a valid reload can end a daemon once. ccm then waits for procd to start it
     /// again, and fails only if it dies a second time.
     ///
@@ -125,7 +132,8 @@ properties! {
     ///
     /// Some jobs look like dead daemons and need `ensure: unmanaged`: units that end without
     /// `Type=oneshot`, units that `ExecCondition` skips, and SysV jobs that have the name of an
-    /// installed program.
+    /// installed program, except tools such as iptables and sysctl. `subscribe` still restarts
+    /// such a script if it is enabled.
     ///
     /// ## During the boot
     ///
@@ -307,6 +315,9 @@ impl Resource for Service {
         {
             seen.runs.answer = Answer::Yes;
         }
+        seen.needs_restart = cx.occasion.refresh
+            && self.on_change == OnChange::Reload
+            && cx.provider.rules.needs_restart(cx, host);
         seen.lacks_preset = !preset::edits(self, cx, host)?.is_empty();
         if seen.runs.answer != Answer::Unknown {
             later::of(cx.known).note_online(name, cx.provider);
@@ -406,7 +417,14 @@ impl Resource for Service {
         if run.is_none() && enable.is_none() && mask.is_none() {
             return "Would have changed".into();
         }
-        Action { run, enable, mask }.would().into()
+        Action {
+            run,
+            enable,
+            mask,
+            may_be_job: false,
+        }
+        .would()
+        .into()
     }
 
     fn may_create(_: &str, _: &str) -> bool {
@@ -421,13 +439,24 @@ impl Resource for Service {
         seen.remark()
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let is_first = host.is_offline()
             && self.ensure.is_some()
             && !cx.known.services.was_remarked.replace(true);
         let text = "this system is not running: services are only enabled and disabled";
         let mut warnings = cx.known.services.checked.borrow().clone();
         warnings.extend(is_first.then(|| text.into()));
+        // ccm may misjudge a plain script, unlike a service that its init system tracks.
+        let is_skipped = cx.occasion.refresh
+            && cx.provider.offer.name == "sysv"
+            && seen.runs.answer == Answer::No
+            && self.ensure.is_none()
+            && self.enable != Some(false)
+            && self
+                .decide(cx, seen)
+                .is_none_or(|action| action.run.is_none());
+        warnings
+            .extend(is_skipped.then(|| "the service does not run, so it is not refreshed".into()));
         warnings
     }
 

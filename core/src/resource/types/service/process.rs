@@ -2,15 +2,25 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use core::time::Duration;
 
 use super::init::{Answer, Question, Report, Sign};
 use super::script::{Script, Status};
-use super::unit::Unit;
+use super::unit::{POLL_INTERVAL, Unit, has_passed};
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::system::optional::{exists, leads_somewhere, unless_refused};
+use crate::resource::system::optional::{any, exists, filter, leads_somewhere, unless_refused};
 use crate::resource::system::processes::{self, has_name, is_running};
+use crate::resource::system::real_path;
 use crate::text::path;
+
+/// How long a daemon may need to end after a restart command has returned.
+pub(super) const END_TIMEOUT: Duration = Duration::from_secs(15);
+/// Binaries that start another program in their place, or leave its number in the pid file.
+const LAUNCHERS: [&str; 16] = [
+    "busybox", "chpst", "chroot", "chrt", "daemon", "ionice", "nice", "nohup", "runuser",
+    "setpriv", "setsid", "stdbuf", "su", "sudo", "taskset", "unshare",
+];
 
 /// The process id in a pid file.
 pub(super) fn recorded(pid_file: &str, host: &dyn Host) -> Result<Option<u32>> {
@@ -43,14 +53,101 @@ fn is_absent(program: &str, host: &dyn Host) -> Result<bool> {
 /// is one, and otherwise the process name.
 pub(super) fn runs_unaided(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Report> {
     match in_pid_file(&unit.name, script, host)? {
-        Some(pid) if is_alive(pid, host)? => Ok(Report::new("running", Answer::Yes)),
+        Some(pid) if is_alive(pid, host)? && !is_foreign(pid, script, host)? => {
+            Ok(Report::new("running", Answer::Yes))
+        }
         Some(_) => Ok(Report::DEAD),
+        None if needs_pid_file(script) => Ok(Report::new("not running", Answer::No)),
         None => {
             let mut processes = unit.clone();
-            processes.name = script.processes.join(" ");
+            processes.name = names(unit, script).join(" ");
             processes.ask(&BY_NAME, host)
         }
     }
+}
+
+/// Whether the script is that of an ssh server with a pid file. A session has the name of its
+/// server, and outlives it.
+pub(super) fn needs_pid_file(script: &Script) -> bool {
+    is_ssh_server(script) && !script.pid_files.is_empty()
+}
+
+fn is_ssh_server(script: &Script) -> bool {
+    (script.processes.iter()).any(|name| matches!(&**name, "dropbear" | "sshd"))
+}
+
+/// The names that the daemon may have. `syslog` also starts `klogd`, but stands for `syslogd`.
+fn names<'a>(unit: &Unit, script: &'a Script) -> &'a [String] {
+    let mut all = script.processes.iter();
+    let main = all.find(|name| name.strip_suffix('d') == Some(&unit.name));
+    main.map_or(&script.processes, core::slice::from_ref)
+}
+
+/// Whether another program has taken the number in a stale pid file. That is only known if the
+/// script starts binaries: the process of a wrapper has another name.
+fn is_foreign(pid: u32, script: &Script, host: &dyn Host) -> Result<bool> {
+    let pid = pid.to_string();
+    if script.programs.is_empty() || any(&script.processes, |name| has_name(&pid, name, host))? {
+        return Ok(false);
+    }
+    let Ok(running) = host.read_link(&format!("/proc/{pid}/exe")) else {
+        return Ok(false);
+    };
+    // An upgrade may have replaced the binary, or the target of its link.
+    if running.ends_with(" (deleted)") {
+        return Ok(false);
+    }
+    let is_other_binary = |program: &String| {
+        let found = host
+            .find(program)
+            .and_then(|path| real_path::of(&path, host).ok());
+        found.is_some_and(|real| {
+            real != running && !LAUNCHERS.contains(&path::name(program)) && is_binary(&real, host)
+        })
+    };
+    Ok(script.programs.iter().all(is_other_binary))
+}
+
+fn is_binary(path: &str, host: &dyn Host) -> bool {
+    host.read_start(path, 4)
+        .is_ok_and(|start| start == b"\x7fELF")
+}
+
+/// The living process of a script's daemon, from its pid file or else by its name.
+pub(super) fn living(unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
+    let script = unit.read_script(host)?;
+    if let Some(pid) = in_pid_file(&unit.name, &script, host)? {
+        return Ok((is_alive(pid, host)? && !is_foreign(pid, &script, host)?).then_some(pid));
+    }
+    if is_ssh_server(&script) || !script.has_daemon() {
+        return Ok(None);
+    }
+    // The script of an agent names the program that performs this run.
+    let is_own = |name: &String| has_name("self", name, host);
+    let is_daemon = |pid: &String| {
+        any(names(unit, &script), |name| {
+            Ok(has_name(pid, name, host)? && !is_own(name)?)
+        })
+    };
+    let found = filter(processes::list(host).unwrap_or_default(), is_daemon)?;
+    Ok(found.iter().filter_map(|pid| pid.parse().ok()).min())
+}
+
+/// Waits while the process `old` lives and the service has no other one, at most for `limit`. A
+/// restart command may return before the old daemon has ended, and a script may also keep it.
+pub(super) fn await_end(unit: &Unit, old: u32, limit: Duration, host: &dyn Host) -> Result<()> {
+    let began = host.monotonic();
+    while is_alive(old, host)?
+        && unit
+            .init
+            .rules
+            .process(unit, host)?
+            .is_none_or(|now| now == old)
+        && !has_passed(limit, began, host)
+    {
+        host.sleep(POLL_INTERVAL);
+    }
+    Ok(())
 }
 
 /// The process id in the pid file of a script-based service.

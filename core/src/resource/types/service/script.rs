@@ -23,8 +23,8 @@ pub(super) struct Script {
     /// Whether the script supports `status`. Scripts that do not may print their usage instead, or
     /// even start something.
     pub(super) knows_status: bool,
-    /// Whether the script names a program after a word such as `--exec` or `killall`.
-    names_program: bool,
+    /// The programs, or their paths, after a word such as `--exec` or `killall`.
+    pub(super) programs: Vec<String>,
     /// All words outside of comments, each between spaces.
     words: String,
     variables: Variables,
@@ -67,7 +67,7 @@ impl Script {
         let mut statuses = Vec::new();
         let mut pid_files = Vec::new();
         let mut processes = Vec::from([service.to_string()]);
-        let (mut all_words, mut names_program) = (String::from(" "), false);
+        let (mut all_words, mut programs) = (String::from(" "), Vec::new());
         for line in text
             .lines()
             .filter(|line| !line.trim_start().starts_with('#'))
@@ -97,7 +97,9 @@ impl Script {
                     && !RUNNERS.contains(&program);
                 // Ignore options in `test` commands, where `-x`, `-a` and `-n` are operators.
                 let is_test = || words.iter().any(|word| word == "[" || word == "test");
-                names_program |= is_program && !(pair[0].starts_with('-') && is_test());
+                if is_program && !(pair[0].starts_with('-') && is_test()) {
+                    programs.push(pair[1].clone());
+                }
                 if is_program && !processes.iter().any(|known| known == program) {
                     processes.push(program.to_string());
                 }
@@ -111,9 +113,8 @@ impl Script {
             pid_files,
             processes,
             status: only,
-            // A Debian script may delegate all commands, including `status`, to `init-d-script`.
-            knows_status: text.contains("status") || text.contains("init-d-script"),
-            names_program,
+            knows_status: knows_status(text),
+            programs,
             words: all_words,
             variables,
         })
@@ -147,8 +148,31 @@ impl Script {
 
     /// Whether the script leaves a process running, and says how to find it.
     pub(super) fn names_daemon(&self) -> bool {
-        !self.pid_files.is_empty() || (self.names_program && self.has_daemon())
+        !self.pid_files.is_empty() || (!self.programs.is_empty() && self.has_daemon())
     }
+}
+
+/// Whether `status` is an action of a script, and not only the name of a variable or a function.
+fn knows_status(text: &str) -> bool {
+    let code = || {
+        text.lines()
+            .filter(|line| !line.trim_start().starts_with('#'))
+    };
+    let has_label = |action| code().flat_map(labels).any(|label| label == action);
+    let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
+    // A Debian script may delegate all actions to `init-d-script`.
+    text.contains("init-d-script")
+        || has_label("status")
+        || has(&["= status", "= \"status\"", "= 'status'"])
+        || (!has_label("start") && has(&["status()", "status ()"]))
+}
+
+/// The labels of `case` in a line, as in `start | "stop") …`.
+fn labels(line: &str) -> impl Iterator<Item = &str> {
+    let branches = line.split(";;").flat_map(|part| part.split(" in "));
+    let patterns = branches.filter_map(|branch| Some(branch.split_once(')')?.0));
+    let labels = patterns.flat_map(|pattern| pattern.split('|'));
+    labels.map(|label| label.trim_matches([' ', '\t', '(', '"', '\'', '*']))
 }
 
 type Variables = NameMap<String>;
@@ -223,6 +247,22 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
         let script = Script::read(text, "dcron", &|_| Ok(String::new())).unwrap();
         assert_eq!(script.pid_files[0], "/var/run/crond.pid");
         assert_eq!(script.processes, ["dcron", "crond"]);
+    }
+
+    #[test]
+    fn only_an_action_counts_as_status() {
+        for (text, knows) in [
+            ("start) up ;;\n\tstatus)\n", true),
+            ("start|stop|'status') \"$1\" ;;", true),
+            ("case $1 in status | check) ask ;; start) up ;; esac", true),
+            ("status () { ask; }\n\"$1\"", true),
+            ("start) up; status=$?; exit $status ;;", false),
+            ("status() { echo OK; }\nstart) up; status ;;", false),
+            ("start) x=$(prog status) ;;\n# status)", false),
+            ("prog_status=1\nstatus-all) ask ;;", false),
+        ] {
+            assert_eq!(knows_status(text), knows, "{text}");
+        }
     }
 
     #[test]

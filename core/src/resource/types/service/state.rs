@@ -22,6 +22,8 @@ pub struct State {
     /// Whether a systemd preset must be written, so that an image's first boot does not override
     /// `enable`.
     pub(super) lacks_preset: bool,
+    /// Whether a refresh is due that a reload would leave incomplete.
+    pub(super) needs_restart: bool,
 }
 
 impl State {
@@ -32,6 +34,7 @@ impl State {
             runs: Report::MISSING,
             boots: Report::MISSING,
             lacks_preset: false,
+            needs_restart: false,
         }
     }
 
@@ -145,6 +148,7 @@ pub(super) fn observe(
         runs,
         boots,
         lacks_preset: false,
+        needs_restart: false,
     })
 }
 
@@ -209,8 +213,13 @@ fn not_reached(
         }),
         None => Ok(String::new()),
     };
+    let advice = if report == Report::UNPROVEN {
+        ": if its script leaves no process, write `ensure: unmanaged`"
+    } else {
+        ""
+    };
     Error::invalid(format!(
-        "failed to reach desired state: service is {found} ({}), expected {expected}",
+        "failed to reach desired state: service is {found} ({}), expected {expected}{advice}",
         report.word
     ))
     .with_output(explanation.unwrap_or_default())

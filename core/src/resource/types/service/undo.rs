@@ -59,7 +59,7 @@ impl Before {
             },
             was_enabled: action.enable.map(|boot| boot != Boot::Enable),
             was_masked: action.mask.map(|_| seen.is_masked()),
-            reloads: wanted.on_change == OnChange::Reload,
+            reloads: wanted.on_change == OnChange::Reload && !seen.needs_restart,
             is_new_link: seen.runs.answer == Answer::Unwatched && is_turned_on,
             triggers: Vec::new(),
         }
@@ -87,6 +87,7 @@ impl Before {
             run: Some(Verb::Restart),
             enable: None,
             mask: None,
+            may_be_job: false,
         };
         (seen.runs.answer == Answer::Yes).then(|| Self::of(wanted, &common.name, &seen, restart))
     }
@@ -94,6 +95,11 @@ impl Before {
     /// Whether the change starts, stops or refreshes the service.
     pub(crate) fn acts(&self) -> bool {
         self.ran.is_some()
+    }
+
+    /// Whether the service was running before a change that acts.
+    pub(crate) fn has_run(&self) -> bool {
+        self.ran == Some(true)
     }
 
     /// Whether the change enables, disables, masks or unmasks the service.

@@ -89,11 +89,20 @@ impl User {
             let Some(error) = guard.error(threat) else {
                 continue;
             };
-            if guard.is_remote_login() && !guard.is_handed_over(threat) {
-                return Err(error.doing("refusing to lock --host out"));
+            let what = if guard.is_remote_login() && !guard.is_handed_over(threat) {
+                "lock --host out"
+            } else if guard.is_last_way_in(threat) {
+                "close the last way in over ssh"
+            } else {
+                continue;
+            };
+            if threat != Threat::NewHome || !may_be_filled(seen, cx, host) {
+                return Err(error.doing(format!("refusing to {what}")));
             }
-            if guard.is_last_way_in(threat) {
-                return Err(error.doing("refusing to close the last way in over ssh"));
+            if !cx.occasion.noop {
+                let paths = guard.key_paths(guard.name(), &seen.wanted);
+                let mut keyless = cx.known.run.review.keyless.borrow_mut();
+                keyless.insert(cx.common.name.clone(), (paths, error));
             }
         }
         Ok(())
@@ -148,7 +157,7 @@ impl Guard<'_> {
             }
             Threat::NewHome => {
                 let text = user.new_home_warning(cx, seen, host)?;
-                (!may_be_filled(seen, cx, host)).then(|| Error::invalid(text).about("home"))
+                Some(Error::invalid(text).about("home"))
             }
             Threat::MissingShell => {
                 let shell = user.missing_shell(name, &seen.found, host)?;

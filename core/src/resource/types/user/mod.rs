@@ -195,11 +195,15 @@ impl Behaviour for User {
         things::list(self, &common.name, detail, to);
     }
 
-    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
-        self.ensure == Ensure::Present && !self.authorized_keys.is_empty()
+    fn is_watched(&self, common: &Common, known: &Known, _: &dyn Host) -> bool {
+        (self.ensure == Ensure::Present && !self.authorized_keys.is_empty())
+            || known.run.review.keyless.borrow().contains_key(&common.name)
     }
 
-    fn findings(&self, common: &Common, _: &Known, host: &dyn Host) -> Vec<Error> {
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        if self.authorized_keys.is_empty() {
+            return Vec::from_iter(new_home::finding(&common.name, known, host));
+        }
         Vec::from_iter(unread_keys::examine(self, &common.name, host))
     }
 
@@ -542,9 +546,14 @@ impl User {
         let mut done = self
             .keep_keys(&login, cx.known, host)?
             .write(cx.known, host)?;
+        let is_early = !state.exists && self.is_early_home(login.home, cx.known);
+        if state.is_homeless || is_early {
+            let mut created = cx.known.run.review.created_homes.borrow_mut();
+            created.add(&path::clean(login.home));
+        }
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
-        } else if !state.exists && self.is_early_home(login.home, cx.known) {
+        } else if is_early {
             home::take_early(login.home, &login.owner, cx.known, host)?;
         } else if !state.exists {
             self.review_home(cx.common, &state.wanted, cx.known);

@@ -7,11 +7,12 @@ use super::home::{SKELETON, home_of};
 use super::last_key::{Side, any_on, has_empty_key_list, has_key, will_give_key};
 use super::login::Login;
 use super::{Ensure, State, User};
+use crate::error::{Error, Severity};
 use crate::host::Host;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::manifests::Manifest;
 use crate::resource::system::real_path;
-use crate::resource::{Common, Context, Planned, Ready};
+use crate::resource::{Common, Context, Known, Planned, Ready};
 use crate::text::path;
 
 impl User {
@@ -99,4 +100,12 @@ pub(super) fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Hos
             let mut resources = manifest.resources.iter();
             resources.any(|resource| may_fill_from(manifest, resource))
         })
+}
+
+/// The finding that no later resource has put a key into the new home of a login that must stay open.
+pub(super) fn finding(name: &str, known: &Known, host: &dyn Host) -> Option<Error> {
+    let keyless = known.run.review.keyless.borrow();
+    let (paths, error) = keyless.get(name)?;
+    let is_closed = !paths.iter().any(|path| has_key(path, host));
+    is_closed.then(|| error.copy().with_severity(Severity::FailsResource))
 }

@@ -12,12 +12,13 @@ use core::panic::RefUnwindSafe;
 
 use super::action::Verb;
 use super::init::{Init, Report};
+use super::later::Started;
 use super::unit::Unit;
 use super::{Service, check, own};
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Done;
 use crate::resource::system::processes::is_running;
+use crate::resource::{Context, Done};
 
 mod openrc;
 pub(super) mod procd;
@@ -88,10 +89,19 @@ pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
     /// The PID of the main process of `unit`, if known.
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>>;
 
-    /// Whether the init system has restarted `unit` after its process exited. `first` is the PID
-    /// right after the start, or `None` if another command may have restarted the service.
-    fn has_respawned(&self, _unit: &Unit, _first: Option<u32>, _host: &dyn Host) -> Result<bool> {
+    /// How often the init system has restarted `unit` since its start, if it counts that.
+    fn respawns(&self, _unit: &Unit, _host: &dyn Host) -> Result<Option<u32>> {
+        Ok(None)
+    }
+
+    /// Whether the process of `unit` has exited since ccm has started it, and was restarted.
+    fn has_respawned(&self, _unit: &Unit, _started: Started, _host: &dyn Host) -> Result<bool> {
         Ok(false)
+    }
+
+    /// Whether a reload would leave the service with a part of its old configuration.
+    fn needs_restart(&self, _cx: &Context<'_, Service>, _host: &dyn Host) -> bool {
+        false
     }
 
     /// Whether a valid reload can end the daemon once, so that it runs only after a respawn.

@@ -16,6 +16,7 @@ use crate::resource::types::service::init::Answer::{
 };
 use crate::resource::types::service::init::Sign::{Code, Holds};
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
+use crate::resource::types::service::later::Started;
 use crate::resource::types::service::unit::{Unit, text_of};
 use crate::resource::types::service::{Service, links, process};
 
@@ -152,9 +153,14 @@ impl Rules for OpenRc {
         child(unit, host)?.map_or_else(|| process::of_script(unit, host), |pid| Ok(Some(pid)))
     }
 
-    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> Result<bool> {
-        let respawns = supervised(unit, "start_count", host)?;
-        Ok(respawns.is_some_and(|count| count > 0) && child(unit, host)? != first)
+    fn respawns(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
+        supervised(unit, "start_count", host)
+    }
+
+    /// A reload keeps the count of earlier crashes, and a restart by a later command resets it.
+    fn has_respawned(&self, unit: &Unit, started: Started, host: &dyn Host) -> Result<bool> {
+        let now = self.respawns(unit, host)?;
+        Ok(now.is_some_and(|count| count > 0) && now != started.respawns)
     }
 }
 

@@ -9,13 +9,15 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::Rules;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Offer;
+use crate::resource::review::fw4;
 use crate::resource::system::optional::{filter, link_optional, list_optional};
+use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::all::{Layout, Overview};
 use crate::resource::types::service::init::Answer::{
     Ended, Failing, No, Outdated, Partly, Unknown, Yes,
@@ -26,7 +28,8 @@ use crate::resource::types::service::links::make;
 use crate::resource::types::service::log;
 use crate::resource::types::service::script::Script;
 use crate::resource::types::service::unit::{Unit, order};
-use crate::resource::types::service::{Service, mark, process};
+use crate::resource::types::service::{Service, check, mark, process};
+use crate::resource::{Context, Done, Offer};
 use crate::text::path;
 use crate::value::{Map, Value, json};
 
@@ -62,6 +65,7 @@ pub(super) const INIT: Init = Init {
 };
 
 const LINKS: &str = "/etc/rc.d";
+const PID: &str = "\"pid\": ";
 const INACTIVE: Report = Report::new("inactive", No);
 /// The service is started but has no instance, which is normal if it only applies settings.
 const ACTIVE: Report = Report::new("active", Yes);
@@ -156,8 +160,38 @@ impl Rules for Procd {
     }
 
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
-        let listed = process::after("\"pid\": ", &unit.printed(INIT.runs.line, host));
+        let listed = process::after(PID, &unit.printed(INIT.runs.line, host));
         listed.map_or_else(|| process::of_script(unit, host), |pid| Ok(Some(pid)))
+    }
+
+    /// procd answers before the old process has ended. It kills that process after `term_timeout`.
+    fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
+        let is_refresh = matches!(verb, Verb::Restart | Verb::Reload);
+        let before = is_refresh.then(|| unit.printed(INIT.runs.line, host));
+        let before = before.unwrap_or_default();
+        let output = unit.act(verb, host)?;
+        if let Some(old) = process::after(PID, &before)
+            && (verb == Verb::Restart || replaces_process(unit, &before, host)?)
+        {
+            let seconds = process::after("\"term_timeout\": ", &before).unwrap_or(5);
+            process::await_end(unit, old, Duration::from_secs(u64::from(seconds) + 2), host)?;
+        }
+        Ok(Done {
+            warnings: check::warnings(&output, unit.allowed),
+            ..Done::default()
+        })
+    }
+
+    fn needs_restart(&self, cx: &Context<'_, Service>, host: &dyn Host) -> bool {
+        match &*cx.common.name {
+            // Its jail keeps a file that was replaced, and a reload never reads dnsmasq.conf.
+            "dnsmasq" => cx.refreshers().any(|name| {
+                let is_config = |(_, path): (&str, &str)| path.starts_with("/etc/config/");
+                !name.starts_with("uci#") && !name.split_once('#').is_some_and(is_config)
+            }),
+            fw4::SERVICE => fw4::keeps_removed(host),
+            _ => false,
+        }
     }
 
     /// dnsmasq's script restarts the daemon and then sends HUP, which ends it while it starts.
@@ -182,6 +216,15 @@ impl Rules for Procd {
         left.iter()
             .try_for_each(|link| host.remove(&format!("{LINKS}/{link}")))
     }
+}
+
+/// Whether a reload has made procd replace the process. procd does not say so, but it does that if
+/// its entry differs from the one `before`, or if a file has changed that the script lets it watch.
+fn replaces_process(unit: &Unit, before: &str, host: &dyn Host) -> Result<bool> {
+    let script = unit.read_script(host)?;
+    let sends_signal = script.has("reload_signal") || script.has("reload_service");
+    Ok((script.has("procd_set_param file") && !sends_signal)
+        || (!script.has("reload_signal") && unit.printed(INIT.runs.line, host) != before))
 }
 
 /// Derives a service's state from its entry in the `ubus` output.

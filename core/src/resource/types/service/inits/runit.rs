@@ -17,6 +17,7 @@ use crate::resource::types::service::init::Answer::{
 };
 use crate::resource::types::service::init::Sign::{Holds, Word};
 use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::later::Started;
 use crate::resource::types::service::unit::{POLL_INTERVAL, Unit, has_passed, text_of};
 use crate::resource::types::service::{Service, links, own, process};
 use crate::resource::{Done, Offer};
@@ -73,6 +74,9 @@ const NOT_WATCHED: &str = "not watched yet";
 /// How long to wait for a daemon to stop. This matches systemd's default.
 const STOP_TIMEOUT: Duration = Duration::from_secs(90);
 
+/// How long to wait for the new process. runit pauses for a second after one that was short-lived.
+const RESPAWN_TIMEOUT: Duration = Duration::from_secs(3);
+
 #[derive(Debug)]
 struct Runit;
 
@@ -120,8 +124,8 @@ impl Rules for Runit {
         ))
     }
 
-    fn has_respawned(&self, unit: &Unit, first: Option<u32>, host: &dyn Host) -> Result<bool> {
-        Ok(first.is_some() && self.process(unit, host)? != first)
+    fn has_respawned(&self, unit: &Unit, started: Started, host: &dyn Host) -> Result<bool> {
+        Ok(started.was_left_alone && self.process(unit, host)? != started.process)
     }
 
     fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
@@ -131,9 +135,10 @@ impl Rules for Runit {
 
     /// Runs `sv`, and waits longer if the old process is still ending: `sv` gives up after seven
     /// seconds. A longer timeout for `sv` would also delay the error for a daemon that does not
-    /// start.
+    /// start. In the second of the daemon's start, `sv restart` returns with the old process.
     fn act(&self, unit: &Unit, mut verb: Verb, host: &mut dyn Host) -> Result<Done> {
-        let began = host.monotonic();
+        let old = (verb == Verb::Restart).then(|| self.process(unit, host));
+        let (old, began) = (old.transpose()?.flatten(), host.monotonic());
         let mut output = unit.try_run(&unit.line(verb), host)?;
         if output.code != 0 && is_ending(&String::from_utf8_lossy(&output.stdout)) {
             while is_ending(&unit.printed(INIT.runs.line, host)) {
@@ -147,7 +152,15 @@ impl Rules for Runit {
             }
             output = unit.try_run(&unit.line(verb), host)?;
         }
-        unit.judge(verb, output, host).map(|_| Done::default())
+        unit.judge(verb, output, host)?;
+        if let Some(old) = old {
+            process::await_end(unit, old, process::END_TIMEOUT, host)?;
+            let began = host.monotonic();
+            while self.process(unit, host)?.is_none() && !has_passed(RESPAWN_TIMEOUT, began, host) {
+                host.sleep(POLL_INTERVAL);
+            }
+        }
+        Ok(Done::default())
     }
 
     fn words(&self, verb: Verb) -> &'static str {

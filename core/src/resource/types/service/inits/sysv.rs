@@ -8,13 +8,14 @@ use super::Rules;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Output};
+use crate::resource::system::layout::Layout;
 use crate::resource::system::optional::list_optional;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::{Unit, is_started_in, order};
-use crate::resource::types::service::{Service, check, log, mark, process};
+use crate::resource::types::service::{Service, check, links, log, mark, process};
 use crate::resource::{Done, Offer};
 use crate::text::path;
 
@@ -60,6 +61,19 @@ const RUNLEVELS: [&str; 5] = [
 /// The directories with links that only stop services.
 const OTHER_RUNLEVELS: [&str; 3] = ["/etc/rc0.d", "/etc/rc1.d", "/etc/rc6.d"];
 
+/// Programs that never stay running, so that a script of their name is a job.
+const TOOLS: [&str; 9] = [
+    "arptables",
+    "ebtables",
+    "hwclock",
+    "ip6tables",
+    "ipset",
+    "iptables",
+    "seedrng",
+    "sntp",
+    "sysctl",
+];
+
 #[derive(Debug)]
 struct SysV;
 
@@ -67,25 +81,36 @@ impl Rules for SysV {
     /// Runs the script's `status` command only if the pid file is inconclusive.
     fn runs(&self, unit: &Unit, _: Option<Report>, host: &dyn Host) -> Result<Report> {
         let script = unit.read_script(host)?;
-        if script.knows_status {
+        let is_without_server =
+            process::needs_pid_file(&script) && process::of_script(unit, host)?.is_none();
+        if script.knows_status && !is_without_server {
             let proven = script
                 .status
                 .map_or(Ok(None), |status| process::proven(&status, host))?;
             return unit.ask_runs(proven, host);
         }
         let report = process::runs_unaided(unit, &script, host)?;
-        if report.answer == No && report != Report::DEAD && self.is_job(unit, host)? {
-            return mark::state(unit, &script, host);
+        if report.answer != No || report == Report::DEAD {
+            Ok(report)
+        } else if self.is_job(unit, host)? {
+            mark::state(unit, &script, host)
+        } else if !script.names_daemon() && unit.boots(host)?.answer == Yes {
+            Ok(Report::UNPROVEN)
+        } else {
+            Ok(report)
         }
-        Ok(report)
     }
 
-    /// Whether the service is a one-shot job. It is not if a program of the same name exists, since
-    /// that program may daemonize itself.
+    /// Whether the service is a one-shot job. A program of the same name may daemonize itself, so
+    /// such a script counts only once a refresh has left no process.
     fn is_job(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
         let script = unit.read_script(host)?;
-        let has_program = host.find(&unit.name).is_some() || script.has_program(&unit.name);
-        Ok(!script.knows_status && !script.has_daemon() && !has_program)
+        if script.knows_status || script.names_daemon() {
+            return Ok(false);
+        }
+        let has_program = !TOOLS.contains(&&*unit.name)
+            && (host.find(&unit.name).is_some() || script.has_program(&unit.name));
+        Ok((!script.has_daemon() && !has_program) || mark::exists(unit, host)?)
     }
 
     fn turn(&self, unit: &Unit, _: &dyn Host) -> Result<Option<String>> {
@@ -97,9 +122,18 @@ impl Rules for SysV {
     }
 
     /// Also checks that a reload was understood: a script without `reload` may exit with 0,
-    /// silently or after printing its usage.
+    /// silently or after printing its usage. A restart is completed if it has found the old daemon.
     fn act(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<Done> {
-        let output = unit.act(verb, host)?;
+        let is_refresh = matches!(verb, Verb::Restart | Verb::Reload);
+        let old = is_refresh.then(|| process::living(unit, host));
+        let old = old.transpose()?.flatten();
+        let output = unit.try_run(&unit.line(verb), host)?;
+        let output = match old {
+            Some(old) if is_overtaken(unit, old, verb, &output, host)? => {
+                unit.act(Verb::Start, host)?
+            }
+            _ => unit.judge(verb, output, host)?,
+        };
         if verb == Verb::Reload && !has_reloaded(&unit.script_text(host)?, &output) {
             return Err(Error::invalid(format!(
                 "the script of {} has no reload action: use `on_change: restart`",
@@ -115,6 +149,7 @@ impl Rules for SysV {
     fn enable(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         match renamed(unit, enable) {
             Some(path) => unit.run(&format!("mv <script> {path}"), host),
+            None if lacks_tool(host)? => set_numbered_links(unit, enable, host),
             None => unit.enable(enable, host),
         }
     }
@@ -131,6 +166,13 @@ impl Rules for SysV {
                 .filter(|name| order(name, &unit.name).is_some());
             paths.extend_small(own.map(|name| format!("{folder}/{name}")));
         }
+        if lacks_tool(host)? {
+            paths.extend_small(
+                numbered_links(unit, true, host)?
+                    .into_iter()
+                    .map(|(_, new)| new),
+            );
+        }
         Ok(paths)
     }
 
@@ -138,7 +180,7 @@ impl Rules for SysV {
     /// their dependencies.
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
         let (Some(path), Some(old)) = (renamed(unit, enable), host.stat(&unit.script)?) else {
-            return unit.enable(enable, host);
+            return self.enable(unit, enable, host);
         };
         if path == unit.script {
             return Ok(());
@@ -165,6 +207,69 @@ fn renamed(unit: &Unit, enable: bool) -> Option<String> {
         "{SCRIPTS}/{letter}{}",
         &unit.numbered_script()?[1..]
     ))
+}
+
+/// Whether the script's `start` has come before the end of the daemon `old`, so that none is left.
+fn is_overtaken(
+    unit: &Unit,
+    old: u32,
+    verb: Verb,
+    output: &Output,
+    host: &dyn Host,
+) -> Result<bool> {
+    // A reload usually keeps its process. Buildroot's often restart it, and then say so.
+    let printed = String::from_utf8_lossy(&output.stdout);
+    let has_stopped =
+        verb == Verb::Restart || printed.contains("Stopping") || printed.contains("Restarting");
+    if !has_stopped || !process::is_alive(old, host)? {
+        return Ok(false);
+    }
+    process::await_end(unit, old, process::END_TIMEOUT, host)?;
+    Ok(!process::is_alive(old, host)? && unit.runs(host)?.answer == No)
+}
+
+/// Whether this is an image of Yocto without `update-rc.d`, as its read-only ones are.
+fn lacks_tool(host: &dyn Host) -> Result<bool> {
+    Ok(host.find("update-rc.d").is_none() && Layout::of(host)?.has_plain_runlevels)
+}
+
+fn set_numbered_links(unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
+    for (old, new) in numbered_links(unit, enable, host)? {
+        links::make(&new, &format!("../init.d/{}", unit.name), host)?;
+        old.iter().try_for_each(|old| host.remove(old))?;
+    }
+    Ok(())
+}
+
+/// The links that enable or disable a script, each with the link that it replaces. Existing links
+/// keep their numbers. New ones are those of Yocto's `update-rc.d NAME defaults`.
+fn numbered_links(
+    unit: &Unit,
+    enable: bool,
+    host: &dyn Host,
+) -> Result<Vec<(Option<String>, String)>> {
+    let (from, to) = if enable { ('K', 'S') } else { ('S', 'K') };
+    let mut links = Vec::new();
+    for folder in RUNLEVELS {
+        for name in list_optional(folder, host)?.unwrap_or_default() {
+            if order(&name, &unit.name) == Some(from) {
+                links.push((
+                    Some(format!("{folder}/{name}")),
+                    format!("{folder}/{to}{}", &name[1..]),
+                ));
+            }
+        }
+    }
+    if enable && links.is_empty() {
+        let link = |folder, letter| (None, format!("{folder}/{letter}20{}", unit.name));
+        links.extend_small(RUNLEVELS[1..].iter().map(|folder| link(*folder, 'S')));
+        for folder in OTHER_RUNLEVELS {
+            let names = list_optional(folder, host)?.unwrap_or_default();
+            let has_link = names.iter().any(|name| order(name, &unit.name).is_some());
+            links.extend((!has_link).then(|| link(folder, 'K')));
+        }
+    }
+    Ok(links)
 }
 
 /// Whether any runlevel has a link that starts `script`.

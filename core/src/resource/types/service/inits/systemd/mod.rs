@@ -24,6 +24,7 @@ use crate::resource::types::service::init::Answer::{
 };
 use crate::resource::types::service::init::Sign::{Holds, Word};
 use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::later::Started;
 use crate::resource::types::service::log;
 use crate::resource::types::service::unit::Unit;
 use crate::resource::types::service::{Service, mark, own};
@@ -192,7 +193,7 @@ impl Rules for Systemd {
         Ok(value(&show(unit, "MainPID", host), "MainPID").parse().ok())
     }
 
-    fn has_respawned(&self, unit: &Unit, _: Option<u32>, host: &dyn Host) -> Result<bool> {
+    fn has_respawned(&self, unit: &Unit, _: Started, host: &dyn Host) -> Result<bool> {
         let shown = show(unit, "NRestarts,SubState,Result", host);
         Ok(!matches!(value(&shown, "NRestarts"), "" | "0")
             || !matches!(value(&shown, "Result"), "" | "success")

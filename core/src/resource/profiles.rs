@@ -1,0 +1,158 @@
+//! Puts the changed profiles of NetworkManager to use.
+//!
+//! NetworkManager connects with the profile that it has in memory. So ccm makes it read the files
+//! before a command that activates a profile, and at no other time: a reload drops a removed
+//! profile at once, although a site may mean that change for the next boot.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::system::{acting, command, text_file};
+use crate::collect::CollectSmall;
+use crate::error::Result;
+use crate::host::Host;
+use crate::text::{folder, words};
+
+pub(crate) const DIRECTORY: &str = "/etc/NetworkManager/system-connections";
+
+/// The names and digests of the profiles on the disk.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Stored(Vec<String>);
+
+impl Stored {
+    pub(crate) fn read(host: &dyn Host) -> Self {
+        let describe = |name: &String| {
+            let path = format!("{DIRECTORY}/{name}");
+            let mode = host
+                .stat(&path)
+                .ok()
+                .flatten()
+                .map(|found| (found.mode, found.uid));
+            format!("{name} {mode:?} {:?}", host.digest(&path).ok())
+        };
+        Self(
+            host.list(DIRECTORY)
+                .unwrap_or_default()
+                .iter()
+                .map(describe)
+                .collect_small(),
+        )
+    }
+}
+
+/// Whether a command line activates a profile without having loaded the files.
+pub(crate) fn activates_unread(line: &str) -> bool {
+    let loads = |arguments: &[String]| {
+        matches!(arguments, [object, verb, ..]
+            if is_word(object, "connection") && (is_word(verb, "reload") || is_word(verb, "load")))
+    };
+    let calls = calls(line);
+    let first = calls.iter().find(|call| loads(call) || is_activation(call));
+    first.is_some_and(|call| is_activation(call))
+}
+
+/// Makes NetworkManager read its profiles. If that fails, so does the activation that follows.
+pub(crate) fn reload(host: &mut dyn Host) {
+    if !host.is_offline() {
+        let _ = command::run(&["nmcli", "connection", "reload"], host);
+    }
+}
+
+/// The arguments of each call in a command line that activates a known profile, as a journal stores
+/// them. `device wifi connect` is left out, since it makes a new profile and may have a password.
+pub(crate) fn activations(line: &str) -> Vec<String> {
+    let calls = calls(line).into_iter();
+    let known = calls.filter(|call| is_activation(call) && !is_word(&call[1], "wifi"));
+    known.map(|call| call.join("\n")).collect_small()
+}
+
+/// Repeats an activation after an undo, if the old file of its profile is among the `restored` paths.
+///
+/// # Errors
+/// When the old profile does not connect.
+pub(crate) fn repeat(activation: &str, restored: &[&str], host: &mut dyn Host) -> Result<()> {
+    let arguments: Vec<&str> = activation.split('\n').collect_small();
+    let is_its_file = |path: &&str| {
+        let text = text_file::read(path, host).unwrap_or_default();
+        let text = String::from_utf8_lossy(&text);
+        let settings = text.lines().filter_map(|line| line.split_once('='));
+        let ids = settings.filter(|(key, _)| matches!(key.trim(), "id" | "uuid"));
+        let mut names = ids.map(|(_, name)| name.trim()).chain([*path]);
+        // A device chooses its profile by itself.
+        !text.is_empty()
+            && (is_word(arguments[0], "device") || names.any(|name| arguments[1..].contains(&name)))
+    };
+    let mut profiles = restored.iter().copied().filter(|path| is_profile(path));
+    if host.is_offline() || !profiles.any(|path| is_its_file(&path)) {
+        return Ok(());
+    }
+    reload(host);
+    command::run(&[&["nmcli"], &*arguments].concat(), host)
+}
+
+pub(crate) fn is_profile(path: &str) -> bool {
+    folder::is_in(path, DIRECTORY)
+}
+
+/// The arguments of each call of nmcli, from its object on, as in `connection up home`.
+fn calls(line: &str) -> Vec<Vec<String>> {
+    if !line.contains("nmcli") {
+        return Vec::new();
+    }
+    let arguments = |command: &String| {
+        let words = words::split(command).ok()?.into_iter();
+        let rest = words.skip_while(|word| !word.ends_with("nmcli")).skip(1);
+        let is_object = |word: &str| is_word(word, "connection") || is_word(word, "device");
+        let rest = rest.skip_while(|word| !is_object(word));
+        Some(rest.take_while(|word| !word.contains('>')).collect_small())
+    };
+    acting::commands(line)
+        .iter()
+        .filter_map(arguments)
+        .collect_small()
+}
+
+fn is_activation(arguments: &[String]) -> bool {
+    match arguments {
+        [object, verb, ..] if is_word(object, "connection") => is_word(verb, "up"),
+        [_, wifi, verb, ..] if is_word(wifi, "wifi") => is_word(verb, "connect"),
+        [_, verb, ..] => ["up", "connect", "reapply"]
+            .iter()
+            .any(|known| is_word(verb, known)),
+        _ => false,
+    }
+}
+
+/// nmcli accepts each beginning of a word.
+fn is_word(written: &str, word: &str) -> bool {
+    !written.is_empty() && word.starts_with(written)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_activation_without_a_reload_before_it_needs_one() {
+        for (line, needs) in [
+            ("nmcli con up home", true),
+            (
+                "sudo /usr/bin/nmcli -w 30 c up id 'My Home' >/dev/null",
+                true,
+            ),
+            ("nmcli device reapply wlan0", true),
+            ("nmcli dev wifi connect home", true),
+            ("nmcli connection reload && nmcli connection up home", false),
+            ("nmcli connection modify home ipv4.dns up", false),
+            ("nmcli device status", false),
+            ("echo nmcli con up home", false),
+        ] {
+            assert_eq!(activates_unread(line), needs, "{line}");
+        }
+        assert_eq!(
+            activations("nmcli -w 9 c up 'My Home' 2>&1"),
+            ["c\nup\nMy Home"]
+        );
+    }
+}
