@@ -17,6 +17,15 @@ holds() { on "$*" >board.txt 2>&1 || fail "$* exits $?: $(cat board.txt)"; }
 awaits() { within 900 polls "$*" >board.txt 2>&1 || fail "never $*: $(tail board.txt)"; }
 polls() { on "for try in \$(seq 20); do $1 && exit; sleep 2; done; false" || { sleep 3; false; }; }
 says() { grep -qF -- "$1" out.txt || fail "no '$1' in: $(cat out.txt)"; }
+# parts FUNCTION...: runs all of them, also after a failure, so that one boot shows every fault.
+parts() {
+    local part began code=0
+    for part; do
+        began=$SECONDS
+        if ("$part"); then echo "$part: passed, $((SECONDS - began)) s"; else code=1; printf '\n%s\n' "$part: FAILED"; fi
+    done
+    return $code
+}
 has_boots() { holds 'wc -l </tree/boots'; has_text board.txt "$1"; }
 # cut_power: returns at the end of the next boot.
 cut_power() { touch cut; within 600 test ! -e cut || fail "no boot after the power cut"; awaits true; }
@@ -55,4 +64,4 @@ enable_cloud_init() { holds 'cat >/var/lib/cloud/seed/nocloud/user-data && rm /e
 switch_on() { holds ': >/tree/boots; sync'; cut_power; }
 
 # A case for ARM starts its boards itself.
-[ "$SYSTEM" = arm ] || awaits true
+case $SYSTEM in arm | linux-*) ;; *) awaits true ;; esac
