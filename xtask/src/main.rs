@@ -74,9 +74,10 @@ systems:
                            services, trials and the agent under real init systems
   reboot [--only SYSTEM]… [--ccm BIN] [--openwrt TAR] [--alpine TAR]
                            applies every type, boots again, and has the system confirm each setting
-  boards [--only SYSTEM[/CASE]]… [--ccm BIN] [--arm-ccm BIN] [--openwrt TAR]
+  boards [--only SYSTEM[/CASE]]… [--ccm BIN] [--arm-ccm BIN] [--armv5-ccm BIN] [--openwrt TAR] [--alpine TAR]
+         [--linux-3-10 KERNEL] [--linux-4-4 KERNEL]
                            `reboots: true` with real boots: --host, trials, the agent, a first boot, power cuts;
-                           updates from a USB stick
+                           updates from a USB stick; OpenWrt's reloads, a diskless Alpine, Wi-Fi and old kernels
   flash [--only MACHINE]… [--ccm BIN]
                            undoes runs on a full JFFS2 or UBIFS, and cuts the power after runs on FAT
   lockouts [DIR] [--only ROW]… [--ccm BIN] [--seconds N] [--jobs N]

@@ -2,7 +2,8 @@
 //!
 //! Each script of `tests/system/boards/cases` gets a new [`Pc`] with a blank second disk, and plays
 //! the operator on its LAN. The script's line `# Systems:` names the systems that it is for. A
-//! script for `arm` gets the image of [`card`] and an empty LAN, and starts qemu itself.
+//! script for `arm` gets the image of [`card`] and an empty LAN, and starts qemu itself. So does a
+//! script for an old kernel, with the image of [`versatile`].
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -12,7 +13,7 @@ use anyhow::{Context, Result, bail, ensure};
 
 use super::lan::{Lan, Process};
 use super::tree::{self, Pc, Tree};
-use super::{card, packages, vm};
+use super::{card, packages, versatile, vm};
 use crate::support::flags::choose;
 use crate::support::machine::wait_until;
 use crate::support::{debian, left_out, shell};
@@ -27,7 +28,28 @@ pub struct Flags {
     #[argh(option)]
     arm_ccm: Option<PathBuf>,
     #[argh(option)]
+    armv5_ccm: Option<PathBuf>,
+    #[argh(option)]
     openwrt: Option<PathBuf>,
+    #[argh(option)]
+    alpine: Option<PathBuf>,
+    #[argh(option)]
+    linux_3_10: Option<PathBuf>,
+    #[argh(option)]
+    linux_4_4: Option<PathBuf>,
+}
+
+impl Flags {
+    /// The flag for a system that cannot be downloaded, and its value.
+    fn supplied(&self, system: &str) -> Option<(&'static str, Option<&Path>)> {
+        match system {
+            "openwrt" | "openwrt-usb" => Some(("--openwrt TAR", self.openwrt.as_deref())),
+            "diskless" => Some(("--alpine TAR", self.alpine.as_deref())),
+            "linux-3.10" => Some(("--linux-3-10 KERNEL", self.linux_3_10.as_deref())),
+            "linux-4.4" => Some(("--linux-4-4 KERNEL", self.linux_4_4.as_deref())),
+            _ => None,
+        }
+    }
 }
 
 pub fn run(flags: Flags) -> Outcome {
@@ -35,22 +57,32 @@ pub fn run(flags: Flags) -> Outcome {
     if !left_out::can_run("boards", &[tree::NEEDS, NEEDS].concat()) {
         return Ok(());
     }
-    let ccm = flags.ccm.map_or_else(packages::build, Ok)?.canonicalize()?;
+    let ccm = flags.ccm.clone().map_or_else(packages::build, Ok)?;
+    let ccm = ccm.canonicalize()?;
     let mut failed = 0;
     for case in cases {
         let name = &case.name;
         let began = Instant::now();
-        let outcome = if case.system == "arm" {
-            if !left_out::can_run(name, card::NEEDS) {
+        let outcome = match (case.system.as_str(), flags.supplied(&case.system)) {
+            (_, Some((flag, None))) => {
+                ensure!(flags.only.is_empty(), "{name} needs {flag}");
+                println!("{name}: left out, needs {flag}");
                 continue;
             }
-            case.test_card(&ccm, flags.arm_ccm.clone())
-        } else if let Some(tarball) = tarball(&case.system, flags.openwrt.as_deref())? {
-            case.test_pc(&tarball, &ccm)
-        } else {
-            ensure!(flags.only.is_empty(), "{name} needs --openwrt TAR");
-            println!("{name}: left out, needs --openwrt TAR");
-            continue;
+            ("linux-3.10" | "linux-4.4", Some((_, Some(kernel)))) => {
+                if !left_out::can_run(name, versatile::NEEDS) {
+                    continue;
+                }
+                case.test_kernel(kernel, &ccm, flags.armv5_ccm.clone())
+            }
+            (_, Some((_, Some(tarball)))) => case.test_pc(tarball, &ccm),
+            ("arm", None) => {
+                if !left_out::can_run(name, card::NEEDS) {
+                    continue;
+                }
+                case.test_card(&ccm, flags.arm_ccm.clone())
+            }
+            (system, None) => case.test_pc(&tarball(system)?, &ccm),
         };
         match outcome {
             Ok(()) => println!("{name}: passed, {} s", began.elapsed().as_secs()),
@@ -97,19 +129,19 @@ fn cases(only: &[String]) -> Result<Vec<Case>> {
     Ok(cases)
 }
 
-/// The root file system of a system. It is made once.
-fn tarball(system: &str, openwrt: Option<&Path>) -> Result<Option<PathBuf>> {
+/// The root file system of a system that consists of Debian's packages. It is made once.
+fn tarball(system: &str) -> Result<PathBuf> {
     let (variant, packages) = match system {
         "busybox" | "busybox-usb" => ("extract", "busybox-static,dropbear-bin,e2fsprogs"),
         "cloud" => ("apt", CLOUD),
         "debian" => ("essential", DEBIAN),
         "debian-usb" => ("apt", DEBIAN_USB),
-        "openwrt" | "openwrt-usb" => return Ok(openwrt.map(Path::to_owned)),
+        "wifi" => ("essential", WIFI),
         _ => bail!("unknown system {system}"),
     };
     let tarball = shell::target().join(format!("boards/{system}.tar"));
     debian::bootstrap(vm::SUITE, variant, packages, &tarball)?;
-    Ok(Some(tarball))
+    Ok(tarball)
 }
 
 impl Case {
@@ -130,6 +162,13 @@ impl Case {
         let build = || dist::build(dist::target(vm::ARM.triple)?, &dist::WHOLE);
         let board_ccm = board_ccm.map_or_else(build, Ok)?.canonicalize()?;
         card::prepare(&self.empty_folder()?, ccm, &board_ccm)?;
+        self.run_script(ccm, &Lan::new(1)?, None)
+    }
+
+    fn test_kernel(&self, kernel: &Path, ccm: &Path, board_ccm: Option<PathBuf>) -> Outcome {
+        let build = || dist::build(dist::target(versatile::TRIPLE)?, &dist::WHOLE);
+        let board_ccm = board_ccm.map_or_else(build, Ok)?;
+        versatile::prepare(&self.empty_folder()?, kernel, &board_ccm)?;
         self.run_script(ccm, &Lan::new(1)?, None)
     }
 
@@ -174,4 +213,6 @@ const DEBIAN: &str = "systemd-sysv,udev,dbus,libpam-systemd,kmod,sudo,openssh-se
 const DEBIAN_USB: &str =
     "systemd-sysv,udev,dbus,kmod,openssh-server,e2fsprogs,overlayroot,initramfs-tools,busybox";
 const CLOUD: &str = "systemd-sysv,udev,dbus,kmod,openssh-server,e2fsprogs,cloud-init";
+const WIFI: &str = "systemd-sysv,udev,dbus,kmod,openssh-server,iproute2,\
+    network-manager,wpasupplicant,hostapd,iw";
 const LIMIT: Duration = Duration::from_secs(3600);

@@ -18,5 +18,6 @@ pub mod selinux;
 pub mod ssh;
 mod stick;
 pub mod tree;
+mod versatile;
 pub mod vm;
 pub mod wireguard;

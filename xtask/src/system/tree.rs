@@ -44,13 +44,14 @@ impl Tree {
     /// Unpacks `openwrt`, `alpine`, `busybox`, `debian` or `cloud` below a directory, and gives it
     /// `/usr/bin/ccm`. `router` is OpenWrt with its overlay on JFFS2. A system whose name ends with
     /// `-usb` has USB ports, and qemu's monitor for plugging at 127.0.0.1:4444 of its [`Lan`].
+    /// `diskless` is Alpine with its root in RAM, and `wifi` is Debian with simulated radios.
     pub fn unpack(system: &str, tarball: &Path, ccm: &Path, folder: &Path) -> Result<Self> {
         fs::create_dir_all(folder)?;
         let has_flash = system == "router";
         let has_usb = system.ends_with("-usb");
         let tree = Self {
             root: folder.join(system),
-            kernel: if has_flash || has_usb {
+            kernel: if has_flash || has_usb || system == "wifi" {
                 vm::kernel(&shell::root().join("target/vm/flash"), vm::PC_WITH_DRIVERS)?
             } else {
                 vm::kernel(&vm::folder(PC)?, PC)?
