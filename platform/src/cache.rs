@@ -57,6 +57,8 @@ pub struct KeptSeal {
     pub version: u64,
     /// The id of the key that signed it.
     pub key: String,
+    /// The digest of its index. Releases up to 0.9.0 have not stored it.
+    pub digest: Option<String>,
 }
 
 /// The name of the metadata file in each version's folder.
@@ -144,6 +146,7 @@ impl Cache {
                 name: seal.name,
                 version: seal.version,
                 key: seal.key.to_string(),
+                digest: Some(seal.digest),
             }),
         };
         write(&tree.folder().join(ABOUT), &kept.to_json(machine)?).map_err(|error| fail(&error))?;
@@ -322,6 +325,7 @@ fn about(folder: &Path) -> Option<Kept> {
                 name,
                 version: version?,
                 key: text("key")?,
+                digest: text("index"),
             }),
             None => None,
         },
@@ -351,7 +355,16 @@ impl Kept {
         if let Some(version) = &self.version {
             map.insert("version", &**version);
         }
-        if let Some(KeptSeal { name, version, key }) = &self.seal {
+        if let Some(KeptSeal {
+            name,
+            version,
+            key,
+            digest,
+        }) = &self.seal
+        {
+            if let Some(digest) = digest {
+                map.insert("index", &**digest);
+            }
             map.insert("key", &**key);
             map.insert("bundle", &**name);
             map.insert("bundle_version", *version);

@@ -139,6 +139,7 @@ impl Apply {
         }
         let mut request = self.request();
         request.chosen = self.chosen;
+        request.options.node.clone_from(&self.node);
         if let Some(address) = &self.report_to {
             if self.render || self.monitor_only || self.root.is_some() {
                 return Err(Error::invalid(

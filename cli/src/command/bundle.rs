@@ -1,4 +1,4 @@
-//! `ccm bundle`: creates and verifies signed manifests.
+//! `ccm bundle`: creates and verifies signed manifests, and tells which a machine has.
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
@@ -6,6 +6,8 @@ use ccm_core::manifest::Document;
 use ccm_core::span::Source;
 use ccm_core::text::address::has_scheme;
 use ccm_core::text::path;
+use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::bundle::{self, Contents, NewBundle, Seal, SecretKey, Trust, key_text};
 use ccm_platform::site::Site;
@@ -15,6 +17,7 @@ use crate::console::logger::Console;
 use crate::console::problem;
 use crate::exit;
 use crate::flag::whole_number;
+use crate::run::applied::Record;
 use crate::run::load::top_of;
 use crate::run::sample::{MachineInputs, Sample};
 use crate::run::site::Collection;
@@ -33,6 +36,7 @@ pub(crate) struct Bundle {
 enum Command {
     Create(Create),
     Verify(Verify),
+    Status(Status),
     Keygen(Keygen),
 }
 
@@ -72,6 +76,19 @@ struct Verify {
     bundle: String,
 }
 
+/// Prints what this machine has: the version and digest of each bundle, and the result and time of
+/// its last run.
+#[derive(FromArgs, ArgsInfo)]
+#[argh(subcommand, name = "status")]
+struct Status {
+    /// print JSON
+    #[argh(switch)]
+    json: bool,
+    /// look at the system that is mounted at DIR, not the running one
+    #[argh(option, arg_name = "DIR")]
+    root: Option<String>,
+}
+
 /// Creates a pair of keys that minisign can read too. The secret key has no password.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "keygen")]
@@ -85,10 +102,19 @@ struct Keygen {
 }
 
 impl Bundle {
+    /// Returns the directory given with `--root`.
+    pub(super) fn root(&self) -> Option<&str> {
+        match &self.command {
+            Command::Status(status) => status.root.as_deref(),
+            Command::Create(_) | Command::Verify(_) | Command::Keygen(_) => None,
+        }
+    }
+
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         let text = match self.command {
             Command::Create(create) => create.run(console)?,
             Command::Verify(verify) => verify.run()?,
+            Command::Status(status) => status.run()?,
             Command::Keygen(keys) => {
                 format!("key {}", bundle::generate(&keys.secret, &keys.public)?)
             }
@@ -101,8 +127,7 @@ impl Bundle {
 impl Create {
     fn run(self, console: &Console) -> Result<String> {
         let mut host = Linux::new();
-        let key = SecretKey::parse(&key_text(&host, &self.key)?)
-            .map_err(|error: Error| error.doing(self.key.clone()))?;
+        let key = secret_key(&host, &self.key)?;
         let new = NewBundle {
             folder: &self.directory,
             output: &self.output,
@@ -119,6 +144,11 @@ impl Create {
             .collect_small();
         Ok(described(&seal) + &list)
     }
+}
+
+pub(super) fn secret_key(host: &Linux, path: &str) -> Result<SecretKey> {
+    let key = SecretKey::parse(&key_text(host, path)?);
+    key.map_err(|error: Error| error.doing(path.to_owned()))
 }
 
 /// Collects the files of a bundle, and refuses a site that would fail on every machine or leak a
@@ -160,7 +190,69 @@ impl Verify {
     }
 }
 
-fn described(seal: &Seal) -> String {
+impl Status {
+    fn run(self) -> Result<String> {
+        let records = Record::all(&Linux::new())?;
+        if self.json {
+            let values = records.iter().map(to_value).collect_small();
+            return json::to_string(&Value::list(values), JsonStyle::GO_INDENTED);
+        } else if records.is_empty() {
+            return Ok("No bundle has been applied.".into());
+        }
+        Ok(records
+            .iter()
+            .map(to_line)
+            .collect_small::<Vec<_>>()
+            .join("\n"))
+    }
+}
+
+fn to_line(
+    Record {
+        bundle,
+        outcome,
+        time,
+        ..
+    }: &Record,
+) -> String {
+    let time = time.map(|time| format!(" at {}", time.rfc3339()));
+    let digest = bundle
+        .digest
+        .as_ref()
+        .map(|digest| format!(", digest {digest}"));
+    let (time, digest) = (time.unwrap_or_default(), digest.unwrap_or_default());
+    format!(
+        "{} version {}: {}{time}{digest}",
+        bundle.name,
+        bundle.version,
+        outcome.name()
+    )
+}
+
+fn to_value(
+    Record {
+        bundle,
+        outcome,
+        time,
+        ..
+    }: &Record,
+) -> Value {
+    let mut map = Map::new();
+    map.insert("name", &*bundle.name);
+    map.insert("version", bundle.version);
+    map.insert(
+        "digest",
+        bundle.digest.as_deref().map_or(Value::Null, Value::from),
+    );
+    map.insert("result", outcome.name());
+    map.insert(
+        "time",
+        time.map_or(Value::Null, |time| time.rfc3339().into()),
+    );
+    map.into()
+}
+
+pub(super) fn described(seal: &Seal) -> String {
     let files = if seal.files == 1 {
         "1 file".to_owned()
     } else {
@@ -169,7 +261,7 @@ fn described(seal: &Seal) -> String {
     let machine = seal.machine.as_deref();
     let machine = machine.map_or_else(String::new, |name| format!(" for {name}"));
     format!(
-        "{} version {}{machine}, {files}, signed with key {}",
-        seal.name, seal.version, seal.key
+        "{} version {}{machine}, {files}, signed with key {}, digest {}",
+        seal.name, seal.version, seal.key, seal.digest
     )
 }

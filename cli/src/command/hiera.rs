@@ -3,12 +3,14 @@
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
-use ccm_core::hiera::{Document, Origins};
+use ccm_core::engine::check::Check;
+use ccm_core::hiera::{Document, Origins, Resolved};
 use ccm_core::host::Files;
 use ccm_core::manifest::{Inputs, SecretFile, SharedFiles, allowed_by};
 use ccm_core::render::{Env, World};
 use ccm_core::span::Source;
 use ccm_core::text::address::{NO_DIRECTORY, is_remote};
+use ccm_core::text::secret::Secrets;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value, lookup, merge, refused_lookup, show};
 use ccm_core::{Error, Result, yaml};
@@ -135,30 +137,55 @@ impl Parse {
             hiera = inputs::data_sources(hiera);
         }
         inputs::require_one_stdin(hiera.iter().chain([&input]))?;
-        let (document, mut sources) = load_with_secrets(&input, &host, console)?;
+        let mut unread = Check::default();
+        let check = self.explain.then_some(&mut unread);
+        let (document, mut sources) = load_with_secrets(&input, check, &host, console)?;
+        let unread: Vec<_> = unread.findings().map(|it| &it.error).collect_small();
         let document = Document::read(&document)?;
         let shared = load_shared(document.source(), &host)?;
         let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect_small();
         // On the target of `--host`, the secrets are the first files of `--hiera`.
-        let secrets = SecretFile::all_of(document.source())?.len();
+        let secrets = SecretFile::all_of(document.source())?.len() - unread.len();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);
         let facts = self.facts(facts, &host, console)?;
         let environ = inputs::environ(true, console)?;
-        let overlay = inputs::resolve_overlay(&sources, secrets, &facts, &environ, &host, console)?;
+        let mut overlay =
+            inputs::resolve_overlay(&sources, secrets, &facts, &environ, &host, console)?;
         let world = World::sandbox(facts.clone()).with_environ(environ.clone());
         let env = Env::timed(&world, &host);
         let mut explained = Origins::default();
-        let machine = Inputs {
-            facts: &facts,
-            environ: &environ,
-            directory: "",
-            unpacked: false,
-            given: None,
-            overlay: overlay.as_ref(),
-            host: &host,
+        let resolve = |overlay: Option<&Resolved>, origins: Option<&mut Origins>| {
+            let machine = Inputs {
+                facts: &facts,
+                environ: &environ,
+                directory: "",
+                unpacked: false,
+                given: None,
+                overlay,
+                host: &host,
+            };
+            shared.resolve_top(&document, &machine, origins, !unread.is_empty())
         };
-        let origins = self.explain.then_some(&mut explained);
-        let mut resolved = shared.resolve_top(&document, &machine, origins)?;
+        // Marking the stand-ins first also marks the values that are built from them.
+        let mut unknown = Origins::default();
+        if !unread.is_empty() {
+            let values = resolve(overlay.as_ref(), None)?.unknown_values();
+            unknown.set(
+                &values,
+                &Source::new("secrets", ""),
+                "not decrypted",
+                &Secrets::default(),
+            );
+            overlay.get_or_insert_default().overlay(values);
+        }
+        for error in &unread {
+            let hint = "values that it probably sets are [UNKNOWN]; it may replace others too";
+            problem::warn(console, &error.copy().with_hint(hint));
+        }
+        let mut resolved = resolve(overlay.as_ref(), self.explain.then_some(&mut explained))?;
+        if !unread.is_empty() {
+            resolved.skip_rules_of_unknown();
+        }
         if let Some(overlay) = overlay {
             resolved.levels.extend(overlay.levels);
             resolved.warnings.extend(overlay.warnings);
@@ -178,7 +205,10 @@ impl Parse {
             for source in &sources {
                 external = external.overlay(of(source)?);
             }
-            let all = explained.overlay(external).overlay(origins);
+            let all = explained
+                .overlay(external)
+                .overlay(unknown)
+                .overlay(origins);
             return all.lines(self.query.as_deref());
         }
         let data = match &self.query {
@@ -265,9 +295,11 @@ pub(crate) fn input(arguments: &[String]) -> Result<String> {
         .ok_or_else(|| Error::invalid("no document: pass one as an argument, or set HIERA_INPUT"))
 }
 
-/// Loads a document, and the files of its `secrets` if it is a manifest.
+/// Loads a document, and the files of its `secrets` if it is a manifest. A `check` gets those that
+/// cannot be decrypted.
 pub(crate) fn load_with_secrets(
     input: &str,
+    check: Option<&mut Check>,
     host: &Linux,
     console: &Console,
 ) -> Result<(Source, Vec<Source>)> {
@@ -292,7 +324,7 @@ pub(crate) fn load_with_secrets(
         identity: String::new(),
         digest: None,
     };
-    let secrets = secrets::load_all(&manifest, host, console)?;
+    let secrets = secrets::Cache::default().load(&manifest, check, host, console)?;
     Ok((manifest.source, secrets))
 }
 

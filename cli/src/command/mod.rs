@@ -72,6 +72,7 @@ impl Command {
         match self {
             Self::Apply(apply) => apply.root(),
             Self::Mesh(mesh) => mesh.root(),
+            Self::Bundle(bundle) => Ok(bundle.root()),
             Self::Capture(capture) => Ok(capture.root.as_deref()),
             Self::Ensure(ensure) => Ok(ensure.root.as_deref()),
             Self::Facts(facts) => Ok(facts.root.as_deref()),
@@ -80,7 +81,6 @@ impl Command {
             Self::Undo(undo) => Ok(undo.root.as_deref()),
             Self::Agent(_)
             | Self::Confirm(_)
-            | Self::Bundle(_)
             | Self::Check(_)
             | Self::Hiera(_)
             | Self::Session(_) => Ok(None),

@@ -75,7 +75,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/bundles/",
-        "the version of each bundle that was applied last, and the addresses that must stay signed",
+        "the last version and run of each bundle, and the addresses that must stay signed",
     ),
     (
         "/var/lib/ccm/journal/",

@@ -64,7 +64,7 @@ fn read_document(
     let mut flags = read_files(call, files, host, console)?;
     let name = &mut call.arguments[0];
     if !address::is_remote(name) {
-        let (document, secrets) = hiera::load_with_secrets(name, host, console)?;
+        let (document, secrets) = hiera::load_with_secrets(name, None, host, console)?;
         document.name().clone_into(name);
         files.push(given(&document));
         for shared in hiera::load_shared(&document, host)?.sources() {

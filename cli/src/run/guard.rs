@@ -24,6 +24,7 @@ use ccm_platform::bundle::{Seal, Trust};
 use ccm_platform::cache::{Kept, short_name};
 use ccm_platform::{Linux, root, state, trusted};
 
+use super::applied::{self, Bundle, Outcome};
 use super::environment;
 use crate::console::logger::Console;
 use crate::console::problem;
@@ -44,6 +45,8 @@ pub(crate) struct Guard {
     undone: Cell<Option<u64>>,
     /// The manifests that were loaded but not run yet, and whose run changes a record.
     loaded: RefCell<Vec<Admitted>>,
+    /// The bundles whose run has begun.
+    begun: RefCell<Vec<Bundle>>,
     /// The address of the run's external data, if a bundle must allow that data.
     server_data: RefCell<Option<String>>,
 }
@@ -53,8 +56,7 @@ struct Admitted {
     identity: String,
     /// Where the manifest came from.
     source: String,
-    /// The name and the version of a signed bundle.
-    bundle: Option<(String, u64)>,
+    bundle: Option<Bundle>,
 }
 
 /// The keys of `policy.yaml`; `None` for one that is not set.
@@ -207,7 +209,8 @@ impl Guard {
     }
 
     /// Accepts a verified bundle, unless a later version was applied.
-    pub(crate) fn admit(&self, identity: &str, name: &str, version: u64) -> Result<()> {
+    pub(crate) fn admit(&self, identity: &str, bundle: Bundle) -> Result<()> {
+        let (name, version) = (&*bundle.name, bundle.version);
         if let Some(undone) = self.undone.take().filter(|undone| *undone > version) {
             return self.check_version(name, undone);
         }
@@ -215,7 +218,7 @@ impl Guard {
         self.loaded.borrow_mut().push(Admitted {
             identity: identity.to_owned(),
             source: identity.to_owned(),
-            bundle: Some((name.to_owned(), version)),
+            bundle: Some(bundle),
         });
         Ok(())
     }
@@ -278,15 +281,18 @@ impl Guard {
             return Ok(());
         };
         let Admitted { source, bundle, .. } = loaded.swap_remove(at);
-        let Some((name, version)) = bundle else {
+        let Some(bundle) = bundle else {
             record_address(&source, false, host, console);
             return Ok(());
         };
+        let (name, version) = (bundle.name.clone(), bundle.version);
         // Check again, since another run may have applied a later version after this bundle was
         // loaded.
         self.check_version(&name, version)?;
         let Err(error) = state::write_record(&file(&name), &version, host) else {
             record_address(&source, true, host, console);
+            warn_if_unrecorded(applied::begin(&bundle, host), console);
+            self.begun.borrow_mut().push(bundle);
             if state::loses_at_boot(&file(&name)) && !allowed.has(Lint::VersionInRam) {
                 let text = format!(
                     "the version of bundle {name} is recorded only in RAM, so an older bundle is \
@@ -305,6 +311,30 @@ impl Guard {
         let error = error.doing(format!("the version of bundle {name} cannot be recorded"));
         problem::warn(console, &error);
         Ok(())
+    }
+
+    /// Records the outcome of the bundles that have run. Call it under the run lock.
+    pub(crate) fn end(
+        &self,
+        outcome: Outcome,
+        has_changed: bool,
+        host: &mut Linux,
+        console: &Console,
+    ) {
+        for bundle in self.begun.take() {
+            warn_if_unrecorded(applied::end(&bundle, outcome, has_changed, host), console);
+        }
+    }
+
+    pub(crate) fn has_begun(&self) -> bool {
+        !self.begun.borrow().is_empty()
+    }
+}
+
+/// A read-only disk keeps the record of the bundle that it has.
+pub(crate) fn warn_if_unrecorded(stored: Result<()>, console: &Console) {
+    if let Some(error) = stored.err().filter(could_be_kept) {
+        problem::warn(console, &error.doing("recording the run of a bundle"));
     }
 }
 
@@ -418,7 +448,7 @@ fn record_address(source: &str, is_signed: bool, host: &mut Linux, console: &Con
     }
 }
 
-fn last_version(bundle: &str) -> Result<Option<u64>> {
+pub(super) fn last_version(bundle: &str) -> Result<Option<u64>> {
     state::read_record(&file(bundle)).map_err(|error| {
         error.doing(format!(
             "reading the last version of bundle {bundle} (use --allow-rollback to overwrite the \

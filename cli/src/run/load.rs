@@ -16,6 +16,7 @@ use ccm_platform::remote::received;
 use ccm_platform::unpack::Unpacked;
 use ccm_platform::{Linux, bundle, root, source, time_since_boot};
 
+use super::applied::Bundle;
 use super::environment::absolute;
 use super::guard::Guard;
 use super::parts;
@@ -281,7 +282,12 @@ impl Loader {
         if let Some(seal) = &loaded.seal {
             self.guard.warn_of_keys(host, console);
             self.guard.check_machine(seal)?;
-            self.guard.admit(&identity, &seal.name, seal.version)?;
+            let bundle = Bundle {
+                name: seal.name.clone(),
+                version: seal.version,
+                digest: Some(seal.digest.clone()),
+            };
+            self.guard.admit(&identity, bundle)?;
             let pairs = [
                 ("bundle", seal.name.clone()),
                 ("version", seal.version.to_string()),
@@ -359,7 +365,12 @@ impl Loader {
                 );
                 return Err(Error::invalid(text));
             }
-            self.guard.admit(identity, &seal.name, seal.version)?;
+            let bundle = Bundle {
+                name: seal.name.clone(),
+                version: seal.version,
+                digest: seal.digest.clone(),
+            };
+            self.guard.admit(identity, bundle)?;
             self.sealed.borrow_mut().push(kept.folder.clone());
         } else {
             self.guard.admit_unsigned(identity, identity);

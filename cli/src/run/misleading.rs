@@ -38,8 +38,10 @@ pub(super) fn track_environ(environ: Map, with_references: &NameSet) -> Map {
 
 /// Returns the same facts, prepared for [`warn_of_old_name`]. Reading one that describes the builder
 /// of an image is a slip, unless the user has `supplied` it.
-pub(super) fn track_facts(facts: Map, supplied: &Map, host: &Linux) -> Value {
-    let mut tracked = Tracked::over(facts.clone(), INFO, NAMES.into(), None);
+pub(super) fn track_facts(facts: Map, supplied: &Map, node: Option<&str>, host: &Linux) -> Value {
+    let names = Tracked::new(facts.clone(), INFO, keys(INFO, NAMES.into()), None);
+    let node = node.map(Into::into);
+    let mut tracked = Map::lazy(Arc::new(Tracked { node, ..names }));
     if host.is_offline() {
         let keys_at = |path: &[&str]| -> Vec<&str> {
             let all = below(&facts, path).into_iter().flat_map(Map::iter);
@@ -137,6 +139,8 @@ struct Tracked {
     path: &'static [&'static str],
     keys: Arc<NameMap<Key>>,
     misleading: Option<Arc<Misleading>>,
+    /// See [`LazyMap::node`].
+    node: Option<String>,
     /// The next map on the path.
     inner: OnceLock<Value>,
     all: OnceLock<Map>,
@@ -156,29 +160,39 @@ impl Tracked {
         keys: Vec<&str>,
         misleading: Option<Arc<Misleading>>,
     ) -> Map {
-        let keys = keys.into_iter().map(|key| {
-            let path = joined(path, key);
-            let is_read = AtomicBool::default();
-            (key.into(), Key { path, is_read })
-        });
-        Self::map(map, path, Arc::new(keys.collect()), misleading)
+        Map::lazy(Arc::new(Self::new(
+            map,
+            path,
+            self::keys(path, keys),
+            misleading,
+        )))
     }
 
-    fn map(
+    fn new(
         map: Map,
         path: &'static [&'static str],
         keys: Arc<NameMap<Key>>,
         misleading: Option<Arc<Misleading>>,
-    ) -> Map {
-        Map::lazy(Arc::new(Self {
+    ) -> Self {
+        Self {
             map,
             path,
             keys,
             misleading,
+            node: None,
             inner: OnceLock::new(),
             all: OnceLock::new(),
-        }))
+        }
     }
+}
+
+fn keys(path: &[&str], keys: Vec<&str>) -> Arc<NameMap<Key>> {
+    let keys = keys.into_iter().map(|key| {
+        let path = joined(path, key);
+        let is_read = AtomicBool::default();
+        (key.into(), Key { path, is_read })
+    });
+    Arc::new(keys.collect())
 }
 
 impl LazyMap for Tracked {
@@ -196,13 +210,8 @@ impl LazyMap for Tracked {
             && *next == key
         {
             let track = || {
-                Self::map(
-                    inner.clone(),
-                    rest,
-                    self.keys.clone(),
-                    self.misleading.clone(),
-                )
-                .into()
+                let (keys, misleading) = (self.keys.clone(), self.misleading.clone());
+                Map::lazy(Arc::new(Self::new(inner.clone(), rest, keys, misleading))).into()
             };
             return Some(self.inner.get_or_init(track));
         }
@@ -231,6 +240,10 @@ impl LazyMap for Tracked {
 
     fn misleading(&self) -> Option<Arc<Misleading>> {
         self.misleading.clone()
+    }
+
+    fn node(&self) -> Option<&str> {
+        self.node.as_deref().or_else(|| self.map.node())
     }
 
     fn outline(&self) -> &Map {

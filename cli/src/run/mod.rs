@@ -1,6 +1,7 @@
 //! Runs a manifest, from the flags to the exit code. `ccm apply`, `ccm ensure` and `ccm mesh apply`
 //! use it.
 
+pub(crate) mod applied;
 pub(crate) mod boot;
 pub(crate) mod environment;
 pub(crate) mod fleet;
@@ -44,6 +45,7 @@ use ccm_platform::remote::received;
 use ccm_platform::root::outside;
 use ccm_platform::{Linux, state, trusted};
 
+use self::applied::Outcome;
 use self::load::Loader;
 use self::options::Options;
 use self::register::Registrar;
@@ -177,7 +179,7 @@ impl<'a> Setup<'a> {
         parts::require_for_manifest(loaded, &self.host)?;
         let options = &self.options;
         let (facts, supplied) = inputs::facts_and_supplied(options, &self.host, self.console)?;
-        let facts = misleading::track_facts(facts, &supplied, &self.host);
+        let facts = misleading::track_facts(facts, &supplied, options.node.as_deref(), &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
@@ -336,7 +338,7 @@ impl<'a> Setup<'a> {
         std::mem::forget(plan);
         let has_remote_terminal =
             received::request().is_some_and(|request| request.terminal.columns.is_some());
-        let code = self.end_run(&summary, stop);
+        let code = self.end_run(&summary, stop, reboot.is_some(), loader);
         self.keep_reboot(reboot.filter(|_| stop.is_none()), &summary, lock);
         Ok(match code {
             2 if is_uncertain && has_remote_terminal => MAY_CHANGE,
@@ -346,8 +348,17 @@ impl<'a> Setup<'a> {
 
     /// Finishes a run after its last resource, and returns the exit code. The caller must hold the
     /// run lock.
-    fn end_run(&mut self, summary: &Summary, stop: Option<Stop>) -> u8 {
+    fn end_run(
+        &mut self,
+        summary: &Summary,
+        stop: Option<Stop>,
+        has_reboot: bool,
+        loader: &Loader,
+    ) -> u8 {
         self.end_undo(summary);
+        if loader.guard.has_begun() {
+            self.record_bundles(summary, has_reboot, loader);
+        }
         let mut code = summary.exit_code(self.options.detailed, stop);
         if self.undone.is_some() && summary.exit_code(false, stop) == 0 {
             code |= FAILED;
@@ -359,6 +370,25 @@ impl<'a> Setup<'a> {
             }
         }
         code
+    }
+
+    fn record_bundles(&mut self, summary: &Summary, has_reboot: bool, loader: &Loader) {
+        let outcome = if self.undone.is_some() {
+            Outcome::Undone
+        } else if summary.exit_code(false, None) != 0 {
+            Outcome::Failed
+        } else if has_reboot || self.host.stop_requested().is_some() {
+            Outcome::Unfinished
+        } else if self.options.select.is_empty() {
+            Outcome::Applied
+        } else {
+            Outcome::Partial
+        };
+        // Commands do not flush their files, and the record must not reach the disk before them.
+        if summary.changed > 0 && self.options.sync {
+            state::sync_disks();
+        }
+        (loader.guard).end(outcome, summary.changed > 0, &mut self.host, self.console);
     }
 
     /// Migrates any state that an earlier version of ccm stored in RAM.
@@ -416,7 +446,7 @@ impl<'a> Setup<'a> {
         let loader = Loader::default();
         let (run, plan, _lock) = self.prepare(&loaded, &loader, Checks::All, &mut session)?;
         let (summary, _) = self.perform(&plan, &run, &loader, session, observer);
-        Ok(self.end_run(&summary, self.host.stop_requested()))
+        Ok(self.end_run(&summary, self.host.stop_requested(), false, &loader))
     }
 
     /// Runs a manifest for the agent, reporting events to `observer`. Returns the summary, and
@@ -435,7 +465,7 @@ impl<'a> Setup<'a> {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
         let (summary, reboot) = self.perform(&plan, &run, loader, session, observer);
-        self.end_run(&summary, None);
+        self.end_run(&summary, None, reboot.is_some(), loader);
         self.keep_reboot(reboot, &summary, lock);
         Ok((summary, has_checks))
     }

@@ -23,6 +23,8 @@ pub(crate) struct Options {
     pub(crate) read_env: bool,
     /// Facts for this run, as `KEY=VALUE`.
     pub(crate) fact: Vec<String>,
+    /// The value of `--node`, with which levels by host name are tried too.
+    pub(crate) node: Option<String>,
     /// Treat a dotted key in `fact` as a single key, not as a path.
     pub(crate) flat_facts: bool,
     /// A file of facts.
@@ -201,6 +203,7 @@ macro_rules! run_command {
                     registration: None,
                     destination: None,
                     gathered: None,
+                    node: None,
                 }
             }
         }

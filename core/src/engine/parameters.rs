@@ -20,7 +20,7 @@ use crate::resource::Common;
 use crate::resource::apply::Apply;
 use crate::span::Site;
 use crate::text::secret::hide_credentials;
-use crate::value::{Map, Text};
+use crate::value::{Map, NameSet, Text};
 
 /// An `apply` resource whose child is being read or run.
 #[derive(Debug)]
@@ -38,16 +38,18 @@ pub(super) struct Broken {
     pub(super) error: Error,
     /// The key is required, and neither a caller nor the external data sets it.
     pub(super) is_unset: bool,
-    /// Whether the key still has the default value from its own manifest.
-    pub(super) is_default: bool,
+    /// Whether the value may only stand in for a secret.
+    pub(super) is_placeholder: bool,
 }
 
 /// Lists the data keys that violate their rules. `callers` is the chain of `apply` resources
-/// leading to the manifest, outermost first, and `overlay` is the external data.
+/// leading to the manifest, outermost first, and `overlay` is the external data. `defaults` has the
+/// shared keys whose value is written at a rule.
 pub(super) fn broken(
     own: &Resolved,
     callers: &[Caller],
     overlay: Option<&Resolved>,
+    defaults: &NameSet,
 ) -> Vec<Broken> {
     let mut all = Vec::new();
     for failure in own.failures().iter().take(MOST_KEYS) {
@@ -78,7 +80,8 @@ pub(super) fn broken(
         all.push(Broken {
             error,
             is_unset,
-            is_default,
+            is_placeholder: is_default
+                && (own.is_placeholder(failure) || defaults.contains(&failure.key)),
         });
     }
     all
@@ -93,7 +96,7 @@ pub(super) fn enforce(
     callers: &[Caller],
     overlay: Option<&Resolved>,
 ) -> Result<()> {
-    match broken(own, callers, overlay).as_slice() {
+    match broken(own, callers, overlay, &NameSet::default()).as_slice() {
         [] => Ok(()),
         [only] => Err(only.error.copy()),
         several => {

@@ -40,6 +40,7 @@ mod origins;
 mod part;
 mod privacy;
 mod rules;
+mod unknown;
 
 use alloc::format;
 use alloc::string::String;
@@ -327,7 +328,14 @@ impl Document {
             let lacks_default = &env.world().slips.lacks_default;
             lacks_default.set(false);
             let filled = env.level(level.text, fuel);
-            let filled = filled.map_err(|fault| level.blame(fault))?;
+            let mut filled = filled.map_err(|fault| level.blame(fault))?;
+            let has_override = |name: &str| hierarchy.overrides.get(name).is_some();
+            if !has_override(&filled.text)
+                && let Some(of_node) = env.level_of_node(level.text, fuel)
+                && has_override(&of_node.text)
+            {
+                filled = of_node;
+            }
             let (name, counts) = (filled.text, filled.matched);
             if !counts && lacks_default.get() && resolved.warn_of_missing_fact(level, env.world()) {
                 // Discard the other warnings about the missing fact, which was just reported.

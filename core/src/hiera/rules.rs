@@ -17,7 +17,7 @@ use crate::render::{Mark, Slip};
 use crate::span::Site;
 use crate::text::nearest::nearest;
 use crate::value::{Map, Text, Value, refused_lookup};
-use crate::yaml::{Annotation, Document};
+use crate::yaml::{Annotation, Document, Node};
 
 /// The rules of one key.
 #[derive(Debug, Clone)]
@@ -35,6 +35,8 @@ pub struct Rule {
     pub site: Site,
     /// The `@validate` expressions before the last one, with their positions.
     pub earlier: Vec<(String, Site)>,
+    /// The value that is written below the comment.
+    pub(crate) default: Value,
 }
 
 /// A key whose data breaks its rules.
@@ -252,7 +254,7 @@ impl Rule {
         self.site = later.site;
     }
 
-    fn find<'a>(&self, data: &'a Map) -> Option<&'a Value> {
+    pub(super) fn find<'a>(&self, data: &'a Map) -> Option<&'a Value> {
         let (first, rest) = self.path.split_first()?;
         rest.iter()
             .try_fold(data.get(first)?, |value, key| value.as_map()?.get(key))
@@ -299,7 +301,11 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
             Parsed::Require => (true, ""),
             Parsed::Validate(expression) => (false, expression),
         };
+        let section = document.root().get(data_key);
+        let node =
+            section.and_then(|section| path.iter().try_fold(section, |node, key| node.get(key)));
         rules.push(Rule {
+            default: node.map(Node::to_value).unwrap_or_default(),
             key,
             path,
             required,

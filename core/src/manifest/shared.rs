@@ -189,7 +189,8 @@ impl SharedFiles {
     }
 
     /// Resolves the document that lists these files as a run does, with `inputs.overlay` over it.
-    /// `origins` gets those of the files and of the document.
+    /// `origins` gets those of the files and of the document. If the data `lacks_secrets`, a value
+    /// that cannot be built is null.
     ///
     /// # Errors
     /// If the document or a file cannot be resolved.
@@ -198,12 +199,13 @@ impl SharedFiles {
         document: &hiera::Document,
         inputs: &Inputs<'_>,
         origins: Option<&mut Origins>,
+        lacks_secrets: bool,
     ) -> Result<Resolved> {
         let context = Context {
             inputs,
             sources: &Sources::new(inputs, None),
             inherited: &Shared::default(),
-            is_open: false,
+            is_open: lacks_secrets,
         };
         let slips = Rc::default();
         let mut own = if document.is_manifest() {

@@ -2,6 +2,7 @@
 //! resource runs.
 
 use alloc::boxed::Box;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -10,7 +11,8 @@ use core::sync::atomic::Ordering::Relaxed;
 
 use once_cell::race::OnceBox;
 
-use super::{Env, World};
+use super::{Env, Filled, World};
+use crate::names::Fuel;
 use crate::value::{ChangedNumber, LazyMap, Map, Shape, Text, Value};
 
 impl Env<'_> {
@@ -33,6 +35,25 @@ impl Env<'_> {
         let variables = Some(&variables[..]);
         let result = evaluate(&Env { variables, ..*self });
         (result, names.are_read.load(Relaxed))
+    }
+
+    /// Evaluates a level of a hierarchy with the name of `--node` as the host name. `None` without
+    /// that name, or if the level does not read the host name.
+    pub(crate) fn level_of_node(&self, level: &str, fuel: &Fuel) -> Option<Filled> {
+        let node = Text::from(self.facts().as_map()?.node()?);
+        // The level has been evaluated before, and has given its slips.
+        let world = &self
+            .world_with_data(self.world.data().clone())
+            .with_slips(Rc::default());
+        let env = Env {
+            world,
+            variables: None,
+            ..*self
+        };
+        let (filled, is_read) = env.renamed(Some([node.clone(), node]), &mut |env| {
+            env.level(level, fuel)
+        });
+        filled.ok().filter(|_| is_read)
     }
 
     /// The facts that expressions see.
@@ -103,6 +124,10 @@ impl LazyMap for Renamed {
             // The copy must store its entries, even if none was replaced.
             Box::new(all.shaped(self.map.shape()))
         })
+    }
+
+    fn node(&self) -> Option<&str> {
+        self.map.node()
     }
 
     fn outline(&self) -> &Map {

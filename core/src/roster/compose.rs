@@ -8,16 +8,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
+use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::aliases::Aliases;
+use super::as_written::AsWritten;
 use super::home::{Homes, directory_of};
 use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::{Machine, Record};
 use super::view::{SHAPE, View};
 use super::wireguard::{self, Network};
-use crate::collect::ExtendSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::names::{Fuel, NoFunctions};
 use crate::text::nearest::hint;
@@ -404,38 +405,60 @@ impl Composition<'_> {
     /// # Errors
     /// If a resource of a module is nested too deeply.
     pub fn yaml(&self) -> Result<String> {
+        self.yaml_from("")
+    }
+
+    /// As [`Composition::yaml`], for a folder from which `base` leads to that of the record.
+    ///
+    /// # Errors
+    /// As [`Composition::yaml`].
+    #[doc(hidden)]
+    pub fn yaml_from(&self, base: &str) -> Result<String> {
         let head = format!(
             "{COMPOSED_HEAD}{} by ccm mesh. Changes belong into the record and its modules.\n",
             self.node
         );
-        yaml::write(self).map(|text| head + &text)
+        let resources = self
+            .resources
+            .iter()
+            .map(|resource| Rebased(resource, base));
+        let resources: Vec<_> = resources.collect_small();
+        yaml::write(&Entry("ccm", Entry("resources", &*resources))).map(|text| head + &text)
     }
 }
 
 impl Serialize for Composition<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        struct Ccm<'a>(&'a [Resource<'a>]);
-        impl Serialize for Ccm<'_> {
-            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                let mut map = serializer.serialize_map(Some(1))?;
-                map.serialize_entry("resources", self.0)?;
-                map.end()
-            }
-        }
+        Entry("ccm", Entry("resources", &*self.resources)).serialize(serializer)
+    }
+}
+
+/// A map with one key.
+struct Entry<T>(&'static str, T);
+
+impl<T: Serialize> Serialize for Entry<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(Some(1))?;
-        map.serialize_entry("ccm", &Ccm(&self.resources))?;
+        map.serialize_entry(self.0, &self.1)?;
         map.end()
+    }
+}
+
+/// A resource whose relative paths get a prefix.
+struct Rebased<'a>(&'a Resource<'a>, &'a str);
+
+impl Serialize for Rebased<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0 {
+            Resource::Carried(node) => AsWritten::resource(node, self.1).serialize(serializer),
+            generated => Entry("file", File(generated)).serialize(serializer),
+        }
     }
 }
 
 impl Serialize for Resource<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if let Self::Carried(node) = self {
-            return AsWritten { node, key: "" }.serialize(serializer);
-        }
-        let mut map = serializer.serialize_map(Some(1))?;
-        map.serialize_entry("file", &File(self))?;
-        map.end()
+        Rebased(self, "").serialize(serializer)
     }
 }
 
@@ -492,40 +515,5 @@ impl Serialize for File<'_> {
             }
         }
         map.end()
-    }
-}
-
-/// Writes a node as it was read: keys keep their order, and a mode its octal digits.
-struct AsWritten<'a> {
-    node: &'a Node,
-    key: &'a str,
-}
-
-impl Serialize for AsWritten<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if let Some(entries) = self.node.entries() {
-            let mut map = serializer.serialize_map(Some(entries.len()))?;
-            for entry in entries {
-                map.serialize_entry(
-                    &*entry.key,
-                    &AsWritten {
-                        node: &entry.value,
-                        key: &entry.key,
-                    },
-                )?;
-            }
-            return map.end();
-        }
-        if let Some(items) = self.node.items() {
-            let mut list = serializer.serialize_seq(Some(items.len()))?;
-            for node in items {
-                list.serialize_element(&AsWritten { node, key: "" })?;
-            }
-            return list.end();
-        }
-        match (self.key, self.node.text(), self.node.to_value()) {
-            ("mode", Some(text), Value::Int(_)) => serializer.serialize_str(text),
-            (_, _, value) => value.serialize(serializer),
-        }
     }
 }

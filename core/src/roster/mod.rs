@@ -13,7 +13,8 @@
 //! - [`wireguard`]: computes the WireGuard configuration
 
 mod aliases;
-pub mod compose;
+pub mod as_written;
+mod compose;
 mod home;
 mod login;
 pub mod module;

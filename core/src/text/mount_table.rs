@@ -117,7 +117,9 @@ pub(crate) fn escaped(text: &str) -> String {
 }
 
 /// Decodes octal escapes, such as `\040` for a space.
-pub(crate) fn unescaped(text: &str) -> String {
+#[doc(hidden)]
+#[must_use]
+pub fn unescaped(text: &str) -> String {
     let mut bytes = Vec::with_capacity(text.len());
     let mut left = text.as_bytes();
     while let Some((&byte, rest)) = left.split_first() {

@@ -24,10 +24,10 @@ impl OsRelease {
         Self(lines.filter_map(entry).collect_small())
     }
 
-    /// The value of the variable `name`; empty if the file does not set it.
+    /// The last value of the variable `name`; empty if the file does not set it.
     #[must_use]
     pub fn get(&self, name: &str) -> &str {
-        let found = self.0.iter().find(|(known, _)| known == name);
+        let found = self.0.iter().rfind(|(known, _)| known == name);
         found.map_or("", |(_, value)| value)
     }
 

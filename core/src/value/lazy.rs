@@ -64,6 +64,11 @@ pub trait LazyMap: Send + Sync + RefUnwindSafe {
         self.all().extent()
     }
 
+    /// The name that `--node` has given the machine of these facts.
+    fn node(&self) -> Option<&str> {
+        None
+    }
+
     /// The numbers among these facts whose files have other digits.
     fn changed_numbers(&self) -> &[ChangedNumber] {
         &[]
@@ -143,6 +148,16 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => Vec::new(),
             Content::Lazy(source) => source.keys_read(),
+        }
+    }
+
+    /// See [`LazyMap::node`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn node(&self) -> Option<&str> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.node(),
         }
     }
 

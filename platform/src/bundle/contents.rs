@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 
 use super::index::{Entry, Index, MANIFEST};
 use super::modes::{self, Modes};
-use super::{BLOCK, INDEX, SIGNATURE, SecretKey, header};
+use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, header};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::site::{Content, Site};
@@ -106,17 +106,27 @@ impl Contents {
             .collect_small()
     }
 
+    /// Whether a bundle of one machine has these contents.
+    #[must_use]
+    pub fn are_in(&self, seal: &Seal) -> bool {
+        super::digest(&self.index_for(&seal.name, seal.version).text()) == seal.digest
+    }
+
+    fn index_for(&self, machine: &str, version: u64) -> Index {
+        Index {
+            name: machine.to_owned(),
+            version,
+            machine: Some(machine.to_owned()),
+            files: self.files.clone(),
+        }
+    }
+
     /// Builds the bundle for the machine `name` in memory. The output is deterministic.
     ///
     /// # Errors
     /// If `name` is not a valid machine name, the bundle is too large, or a file has changed.
     pub fn for_machine(&self, name: &str, version: u64, key: &SecretKey) -> Result<Vec<u8>> {
-        let index = Index {
-            name: name.to_owned(),
-            version,
-            machine: Some(name.to_owned()),
-            files: self.files.clone(),
-        };
+        let index = self.index_for(name, version);
         index.check()?;
         // The machine will download this bundle.
         index.check_size(crate::unpack::Limits::default().bytes)?;

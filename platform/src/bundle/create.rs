@@ -95,6 +95,7 @@ pub fn create_with(
     machine.write(new.output, Content::CopyOf(&path), &attributes)?;
 
     let seal = Seal {
+        digest: super::digest(&index.text()),
         name: index.name,
         version: index.version,
         machine: index.machine,

@@ -63,6 +63,8 @@ pub struct Seal {
     pub key: KeyId,
     /// The number of files in it.
     pub files: usize,
+    /// The SHA-256 of the signed index, which identifies all of the bundle's content.
+    pub digest: String,
 }
 
 /// Which bundles are accepted.
@@ -233,7 +235,7 @@ fn read(
 ) -> Result<Seal> {
     let mut stream = Stream { inner: stream };
     let mut all = || {
-        let (index, key) = stream.index(keys)?;
+        let (index, key, digest) = stream.index(keys)?;
         index.check_size(most)?;
         for entry in &index.files {
             if machine.stop_requested().is_some() {
@@ -249,6 +251,7 @@ fn read(
             machine: index.machine,
             key,
             files: index.files.len(),
+            digest,
         })
     };
     all().map_err(|error: Error| error.doing(format!("verifying {name}")))
@@ -260,8 +263,8 @@ struct Stream<'a> {
 }
 
 impl Stream<'_> {
-    /// The verified index, and the key that signed it.
-    fn index(&mut self, keys: &[PublicKey]) -> Result<(Index, KeyId)> {
+    /// The verified index, the key that signed it, and its digest.
+    fn index(&mut self, keys: &[PublicKey]) -> Result<(Index, KeyId, String)> {
         let text = self.small(INDEX, LARGEST)?;
         let signature = Signature::parse(&self.small(SIGNATURE, KEY)?)
             .map_err(|error| error.doing(SIGNATURE))?;
@@ -285,7 +288,7 @@ impl Stream<'_> {
                 key.id
             )));
         }
-        Ok((Index::parse(&text)?, key.id))
+        Ok((Index::parse(&text)?, key.id, digest(&text)))
     }
 
     /// Reads a text member into memory. Its size comes from its header, and is at most `largest`.
@@ -399,6 +402,10 @@ impl Stream<'_> {
                 _ => io_fault("read", "it", &error),
             })
     }
+}
+
+fn digest(index: &str) -> String {
+    ccm_core::text::hex(&Sha256::digest(index))
 }
 
 fn truncated() -> Error {

@@ -44,6 +44,7 @@ fn a_new_bundle_is_verified_and_unpacked() {
         machine: None,
         key: key(1).public().id,
         files: 2,
+        digest: verified(&bytes).unwrap().digest,
     };
     assert_eq!(verified(&bytes).unwrap(), seal);
     let (tree, unpacked) =

@@ -251,7 +251,7 @@ fn devices(roots: &Roots) -> Value {
             DEVICE,
             vec![
                 ("freeBytes", bytes(free)),
-                ("name", name.into()),
+                ("name", ccm_core::text::mount_table::unescaped(name).into()),
                 ("usedBytes", bytes(used)),
             ],
         ))

@@ -115,7 +115,11 @@ impl Members<'_> {
                 .get_or_insert_default()
                 .read_gnu(header, stream)?;
         }
-        let size = header.entry_size().map_err(|_| damaged())?;
+        // Some writers give these a size, but no data follows.
+        let size = match kind {
+            EntryType::Directory | EntryType::Link => 0,
+            _ => header.entry_size().map_err(|_| damaged())?,
+        };
         self.budget.take_bytes(size)?;
         let mut content = stream.take(size);
         if Extended::is_header(kind) {
@@ -137,12 +141,17 @@ impl Members<'_> {
 
     fn member(&mut self, header: &Header, size: u64, content: &mut dyn Read) -> Result<()> {
         let mut extended = self.extended.take().unwrap_or_default();
-        let name = match extended.real_name() {
-            Some(name) => self.tree.member_name(name)?,
-            None => self.tree.member_name(&header.path_bytes())?,
+        let short = header.path_bytes();
+        let written = extended.real_name().unwrap_or(&short);
+        let name = self.tree.member_name(written)?;
+        let kind = match header.entry_type() {
+            // That is how the oldest format marks a directory.
+            EntryType::Regular if written.ends_with(b"/") => EntryType::Directory,
+            kind => kind,
         };
         self.budget.check_depth(&name)?;
-        if let Some(other) = extended.size.filter(|other| *other != size) {
+        let has_data = !matches!(kind, EntryType::Directory | EntryType::Link);
+        if let Some(other) = extended.size.filter(|other| has_data && *other != size) {
             let text = format!("member {name} has conflicting sizes, {size} and {other}");
             return Err(Error::invalid(text));
         }
@@ -152,7 +161,7 @@ impl Members<'_> {
         self.budget.take_bytes(holes)?;
         self.tree.reserve(size, holes)?;
         let mode = header.mode();
-        match header.entry_type() {
+        match kind {
             EntryType::Directory => self.tree.add_directory(&name, mode.unwrap_or(0o755)),
             EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => self
                 .tree

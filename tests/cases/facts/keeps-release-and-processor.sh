@@ -1,11 +1,7 @@
 # os-release has quotes, and a later line that is a comment. An ARM kernel has `model name` and `CPU part`.
 # Right: the comment does not count, and the part gives the name.
 . "$LIB/named-image.sh"
-# processor TEXT QUERY: prints a fact of the machine that has this /proc/cpuinfo.
-processor() {
-    mkdir -p proc/self sys; cp /proc/{meminfo,stat,uptime} proc; touch proc/self/status; printf "$1" >proc/cpuinfo
-    HOST_PROC=$PWD/proc HOST_SYS=$PWD/sys ccm facts "cpu.info.0.$2"
-}
+. "$LIB/processor.sh"
 image card gw
 printf '%s\n' "ID='gateway'" 'VERSION_ID="3.1"' '#VERSION_ID=4' IMAGE_VERSION_ID=5 >card/etc/os-release
 [ "$(ccm facts --root card host.info.platformVersion)" = '"3.1"' ] || fail "wrong version"

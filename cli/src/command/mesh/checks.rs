@@ -56,6 +56,11 @@ impl<'a> Manifests<'a> {
         }
     }
 
+    /// The text of a machine's manifest for a folder from which `base` leads to the roster's.
+    pub(super) fn text(&self, node: &str, base: &str) -> Result<String> {
+        self.mesh.compose(node, &self.network)?.yaml_from(base)
+    }
+
     /// Composes a machine's manifest. The result is deterministic.
     pub(super) fn compose(&self, node: &str) -> Result<Source> {
         let composition = self.mesh.compose(node, &self.network)?;

@@ -11,7 +11,8 @@ use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 use ccm_platform::fleet::{Object, Replaced};
 
-use super::plan::{Item, Publication, Publisher, Read};
+use super::plan::{Item, Publisher, Read};
+use super::signing::Publication;
 
 /// Sequence numbers of the bucket's stream, which tell earlier writes from later ones.
 pub(super) struct Marks {

@@ -3,6 +3,7 @@
 mod checks;
 #[cfg(any(feature = "nats", feature = "ssh"))]
 mod choice;
+mod compose;
 #[cfg(feature = "nats")]
 mod conflicts;
 mod files;
@@ -12,6 +13,8 @@ mod plan;
 mod publish;
 #[cfg(feature = "ssh")]
 pub(crate) mod push;
+#[cfg(feature = "nats")]
+mod signing;
 mod sites;
 #[cfg(feature = "nats")]
 mod stages;
@@ -21,7 +24,6 @@ mod status;
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
-use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::span::Source;
 use ccm_core::text::nearest::hint;
 use ccm_core::text::path;
@@ -54,7 +56,7 @@ pub(crate) struct Mesh {
 )]
 enum Command {
     Check(Check),
-    Compose(Compose),
+    Compose(compose::Compose),
     Render(Render),
     Modules(Modules),
     #[cfg(feature = "nats")]
@@ -78,27 +80,6 @@ struct Check {
     /// the folder of modules (default: modules/)
     #[argh(option, arg_name = "DIR")]
     modules: Option<String>,
-}
-
-/// Prints or writes the manifest of a machine, or of all.
-#[derive(FromArgs, ArgsInfo)]
-#[argh(subcommand, name = "compose")]
-struct Compose {
-    /// compose for every machine, into the folder given with -o
-    #[argh(switch)]
-    all: bool,
-    /// a file, or with --all a folder, to write to
-    #[argh(option, short = 'o', arg_name = "PATH")]
-    output: Option<String>,
-    /// the roster (default: mesh.yaml)
-    #[argh(option, arg_name = "SOURCE")]
-    mesh: Option<String>,
-    /// the folder of modules (default: modules/)
-    #[argh(option, arg_name = "DIR")]
-    modules: Option<String>,
-    /// the machine
-    #[argh(positional)]
-    node: Option<String>,
 }
 
 /// Prints one roster file of a machine.
@@ -207,77 +188,6 @@ impl Render {
     }
 }
 
-impl Compose {
-    fn run(self, console: &Console) -> Result<u8> {
-        let mut host = Linux::new();
-        if self.all == self.node.is_some() {
-            return Err(Error::invalid("name one machine, or give --all and -o DIR"));
-        }
-        if self.all && self.output.is_none() {
-            return Err(Error::invalid("--all needs a folder to write to: -o DIR"));
-        }
-        let files = MeshFiles::find(self.mesh, self.modules, &host, console)?;
-        let Some(mesh) = files.read(&host, console)? else {
-            return Ok(exit::FAILURE);
-        };
-        let network = mesh.network();
-        if let Some(node) = &self.node {
-            let text = mesh.compose(node, &network)?.yaml()?;
-            match &self.output {
-                Some(file) => {
-                    // `-o nas.yaml` must not replace the machine's own manifest.
-                    if mesh.manifest(node).is_some() {
-                        require_composed(file, &host)?;
-                    }
-                    write(&mut host, file, &text)?;
-                }
-                None => console.out.text(&text),
-            }
-            return Ok(exit::SUCCESS);
-        }
-        let folder = self.output.unwrap_or_default();
-        let file_of = |node: &str| path::join(&[&folder, &format!("{node}.yaml")]);
-        for node in mesh.record().names() {
-            require_composed(&file_of(node), &host)?;
-        }
-        if host.stat_target(&folder)?.is_none() {
-            host.make_directory(&folder, &mode(0o755))?;
-        }
-        for node in mesh.record().names() {
-            let text = mesh.compose(node, &network)?.yaml()?;
-            write(&mut host, &file_of(node), &text)?;
-        }
-        Ok(exit::SUCCESS)
-    }
-}
-
-/// Refuses to replace a file that somebody has written by hand.
-fn require_composed(file: &str, host: &Linux) -> Result<()> {
-    let is_empty = host.stat_target(file)?.is_none_or(|found| found.size == 0);
-    if is_empty
-        || host
-            .read(file, ccm_platform::source::LARGEST)?
-            .starts_with(b"# Composed for ")
-    {
-        return Ok(());
-    }
-    Err(Error::invalid(format!(
-        "{file} was not written by ccm mesh compose: remove it, or give -o another path"
-    )))
-}
-
-fn write(host: &mut Linux, file: &str, text: &str) -> Result<()> {
-    host.write(file, Content::Bytes(text.as_bytes()), &mode(0o644))
-        .map(drop)
-}
-
-fn mode(mode: u32) -> Attributes {
-    Attributes {
-        mode: Some(mode),
-        ..Attributes::default()
-    }
-}
-
 impl Modules {
     fn run(self, console: &Console) -> Result<u8> {
         let host = &Linux::new();
@@ -301,7 +211,8 @@ impl Modules {
 
 impl Apply {
     fn run(self, console: &Console) -> Result<u8> {
-        let request = self.request();
+        let mut request = self.request();
+        request.options.node.clone_from(&self.node);
         console.choose(request.options.format);
         let host = &Linux::new().with_nats_context(request.options.context.clone());
         let files = root::outside(|| MeshFiles::find(self.mesh, self.modules, host, console))?;

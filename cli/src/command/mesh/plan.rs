@@ -7,17 +7,13 @@
 //! of machines. Each manifest and its files are read again when they are stored, and must
 //! produce the same bytes.
 //!
-//! A bundle's version is the current time in milliseconds, so versions keep increasing even if the
-//! bucket is lost or the key changes. It also always exceeds the previous bundle's version,
-//! regardless of the clock. That previous version is trusted only if this key signed it. Otherwise
-//! the server could trick us into signing the maximum version, and no update would ever be accepted
-//! again.
+//! The previous bundle's version is trusted only if this key signed it. Otherwise the server could
+//! trick us into signing the maximum version, and no update would ever be accepted again.
 
 use std::cell::{Cell, RefCell};
 
 use ccm_core::agent::fleet::{self, Status, revision};
 use ccm_core::collect::CollectSmall;
-use ccm_core::span::Source;
 use ccm_core::text::diff;
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
@@ -26,6 +22,7 @@ use ccm_platform::bundle::{self, Contents, SecretKey};
 use ccm_platform::fleet::{Buckets, Object, Replaced};
 
 use super::conflicts::Marks;
+use super::signing::{self, Publication};
 
 /// Publishes manifests to a bucket. It holds the list of existing objects and the signing key.
 pub(super) struct Publisher<'a> {
@@ -41,14 +38,6 @@ pub(super) struct Publisher<'a> {
     now: u64,
     /// The content of [`VERSIONS`], by revision.
     versions: NameMap<u64>,
-}
-
-/// A machine's composed manifest, and the members of its bundle.
-pub(super) struct Publication {
-    pub(super) manifest: Source,
-    pub(super) contents: Contents,
-    /// Warnings about the files that cannot be sent.
-    pub(super) warnings: Vec<Error>,
 }
 
 /// Reads what is to be published for a machine.
@@ -96,13 +85,13 @@ impl<'a> Publisher<'a> {
         counter: u64,
     ) -> Result<Self> {
         let buckets = host.buckets(bucket);
-        let millis = ccm_platform::now().nanos_since_epoch() / 1_000_000;
+        let now = signing::now();
         let began = buckets.sequence()?;
         let objects = buckets.objects(true)?.unwrap_or_default();
         let mut publisher = Self {
             marks: Marks::new(began, &objects),
             objects,
-            now: u64::try_from(millis).unwrap_or(0),
+            now,
             versions: NameMap::default(),
             host,
             bucket,
@@ -144,7 +133,7 @@ impl<'a> Publisher<'a> {
     /// it has these contents.
     fn sign(&self, node: &str, contents: &Contents, key: &SecretKey) -> Result<(String, u64)> {
         let name = format!("{node}.ccm");
-        let mut version = self.now.max(self.counter).max(1);
+        let mut previous = None;
         if let Some(object) = self.objects.get(&name)
             && let Some(before) = self.version_of(&name, object, key)?
         {
@@ -152,13 +141,9 @@ impl<'a> Publisher<'a> {
             if before >= self.counter && same == object.revision {
                 return Ok((same, before));
             }
-            let largest = || {
-                Error::limit(format!(
-                    "cannot increase the version of {name}: it is at its maximum"
-                ))
-            };
-            version = version.max(before.checked_add(1).ok_or_else(largest)?);
+            previous = Some(before);
         }
+        let version = signing::next_version(&name, previous, self.now.max(self.counter))?;
         let bundle = contents.for_machine(node, version, key)?;
         Ok((revision(&bundle), version))
     }

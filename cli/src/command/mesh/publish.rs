@@ -6,19 +6,19 @@ use ccm_core::roster::Record;
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::bundle::{Contents, SecretKey, key_text};
 
-use super::checks::{Checker, Manifests, warn_once};
+use super::checks::{Manifests, warn_once};
 use super::choice::selected;
 use super::files::MeshFiles;
-use super::plan::{self, Item, Publication, Publisher, Read};
+use super::plan::{self, Item, Publisher, Read};
+use super::signing::Form;
 use super::sites::Sites;
 use super::stages::Stages;
+use crate::command::bundle::secret_key;
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
 use crate::exit;
 use crate::flag::{bucket_name, whole_number};
-use crate::run::load::top_of;
 
 /// Composes for every machine, checks the manifests, and stores them in an object bucket of a NATS
 /// server. With --batch or --wait it follows the reports of the machines, and exits 1 if too many
@@ -107,21 +107,18 @@ impl Publish {
         for file in self.key.iter().chain(&self.hiera) {
             sites.left_out.add(file);
         }
-        if !self.no_check
-            && !Checker::new(&manifests, Some(&self.hiera), host, console)?
-                .passes(&nodes, &|node, check| {
-                    Ok(sites.require_files(node, check, host)?.1)
-                })
-        {
+        if !self.no_check && !sites.pass(&nodes, &self.hiera, host, console)? {
             return Ok(exit::FAILURE);
         }
         let publisher = Publisher::open(host, &self.bucket, key, self.counter.unwrap_or(0))?;
         self.require_key(&publisher, &nodes)?;
         // Check all manifests first, so that a mistake does not leave the mesh half updated.
-        let read = |node: &str| {
-            self.read(node, &sites, host, console)
-                .map_err(|error| error.doing(format!("for {node}")))
+        let form = match (&self.key, self.no_check) {
+            (Some(_), _) => Form::Signed,
+            (None, false) => Form::Unsigned,
+            (None, true) => Form::Unchecked,
         };
+        let read = |node: &str| sites.publication(node, form, host, console);
         let items = self.plan(&publisher, &read, &nodes, console)?;
         if !self.noop {
             self.store(&publisher, &read, &items, stages, console)?;
@@ -135,45 +132,6 @@ impl Publish {
             problem::warn(console, &error.doing("removing interrupted uploads"));
         }
         Ok(exit::SUCCESS)
-    }
-
-    /// Reads a machine's manifest with its files, and with its secrets still encrypted.
-    fn read(
-        &self,
-        node: &str,
-        sites: &Sites<'_>,
-        host: &Linux,
-        console: &Console,
-    ) -> Result<Publication> {
-        let (manifest, mut collection) = sites.start(node)?;
-        let Manifests {
-            mesh, directory, ..
-        } = sites.manifests;
-        let mut warnings = Vec::new();
-        // With `--no-check`, unsigned modules are published as they are.
-        if self.key.is_some() || !self.no_check || mesh.manifest(node).is_some() {
-            let unsent = collection.add_files(&manifest, &sites.left_out, host)?;
-            unsent.require_usable(&|_| true)?;
-            warnings = unsent.warnings;
-        }
-        let contents = match collection.site.first_named() {
-            None => Contents::of_manifest(manifest.text())?,
-            Some(file) if self.key.is_none() => {
-                return Err(Error::invalid(format!(
-                    "only a signed bundle can carry files such as {file}: give --key, with a key \
-                     from `ccm bundle keygen`"
-                )));
-            }
-            Some(_) => {
-                let top = top_of(&manifest, directory, host, console)?;
-                collection.into_contents(&top, host, console)?
-            }
-        };
-        Ok(Publication {
-            manifest,
-            contents,
-            warnings,
-        })
     }
 
     fn check_flags(&self) -> Result<()> {
@@ -369,9 +327,4 @@ impl Publish {
         let text = format!("obj://{}/{name} {what}", self.bucket);
         console.user(Level::Info, &text, &[]);
     }
-}
-
-fn secret_key(host: &Linux, path: &str) -> Result<SecretKey> {
-    let key = SecretKey::parse(&key_text(host, path)?);
-    key.map_err(|error: Error| error.doing(path.to_owned()))
 }

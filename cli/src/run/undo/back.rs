@@ -82,6 +82,10 @@ pub(super) fn roll_back_claimed(
     let record = Record::read(run).and_then(|it| complete(it, cause, console));
     let open = record.as_ref().ok().filter(|_| run.state == State::Undoing);
     let mut disks = open.map(|it| Disks::for_undo(it, true, console));
+    if run.state == State::Undoing {
+        let marked = crate::run::applied::undo(number, &mut Linux::new());
+        crate::run::guard::warn_if_unrecorded(marked, console);
+    }
     let (failures, reboots) = match record {
         // Another process has already finished the undo.
         record if run.state != State::Undoing => (record?.failures(), false),

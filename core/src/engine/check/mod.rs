@@ -22,6 +22,7 @@ use super::parameters::{self, Broken, Caller};
 use super::references::{Earlier, same_commands};
 use super::{Loaded, Run, Session, each, health, limit, register, slips};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
+use crate::hiera::Resolved;
 use crate::host::Host;
 use crate::manifest::{Call, Document, Items, Manifest, allowed, message};
 use crate::render::{Env, Evaluated, Known, Permission, Target, World, has_expression};
@@ -247,6 +248,8 @@ struct Walk<'a> {
     /// The events before the checked manifest, which its references may name.
     session: &'a Session,
     /// With `--since`, collects the things of the resources.
+    /// The keys of the top manifest that have the value which is written at their rule.
+    defaults: NameSet,
     listener: Option<&'a mut (dyn Listener + 'static)>,
     host: &'a dyn Host,
     load: &'a Load<'a>,
@@ -278,6 +281,7 @@ impl<'a> Walk<'a> {
             size: 0,
             is_counted: false,
             callers: Vec::new(),
+            defaults: NameSet::default(),
             session,
             listener: None,
             host,
@@ -323,15 +327,15 @@ impl<'a> Walk<'a> {
         let Broken {
             error,
             is_unset,
-            is_default,
+            is_placeholder,
         } = broken;
-        if is_default && self.check.lacks_secrets {
-            return;
-        }
-        let is_open = is_unset && self.target.has_unknown_data.get();
+        let is_secret = is_placeholder && self.check.lacks_secrets;
+        let is_open = is_secret || (is_unset && self.target.has_unknown_data.get());
         let error = match self.callers.last() {
             Some(caller) => caller.with_context(error),
-            None if is_unset => error.with_hint("use --hiera to supply a value for this check"),
+            None if is_unset && !is_secret => {
+                error.with_hint("use --hiera to supply a value for this check")
+            }
             None => error,
         };
         self.check.add(error, !is_open, false);
@@ -374,8 +378,11 @@ impl<'a> Walk<'a> {
             let inputs = child::inputs(loaded, run, parent, self.host);
             let target = Some(self.target.clone());
             // Collect validation failures instead of returning them, so that the check continues.
-            let enforce = &mut |own: &_| {
-                broken = parameters::broken(own, &self.callers, inputs.overlay);
+            let enforce = &mut |own: &Resolved| {
+                if self.callers.is_empty() && self.check.lacks_secrets {
+                    self.defaults = own.keys_with_defaults();
+                }
+                broken = parameters::broken(own, &self.callers, inputs.overlay, &self.defaults);
                 Ok(())
             };
             Ok((

@@ -23,6 +23,8 @@ pub(crate) const SERVICE: &str = "firewall";
 #[derive(Debug)]
 pub(crate) struct Loaded {
     has_reloaded: bool,
+    /// The record from before the first change.
+    before: NameSet,
 }
 
 impl Loaded {
@@ -35,7 +37,13 @@ impl Loaded {
         note_load(false, host);
         Some(Self {
             has_reloaded: false,
+            before: recorded(host),
         })
+    }
+
+    /// Writes the record again, after an undo has restored it with the other files.
+    pub(crate) fn keep_record(&self, host: &mut dyn Host) {
+        record(&self.before, host);
     }
 
     pub(crate) fn note_command(&mut self, line: &str, host: &mut dyn Host) {
@@ -94,10 +102,14 @@ pub(crate) fn note_load(anew: bool, host: &mut dyn Host) {
         old.iter().for_each(|item| all.add(item));
     }
     if host.find("fw4").is_some() && !all.iter().eq(old.iter()) {
-        let text: String = all.iter().flat_map(|item| [&**item, "\n"]).collect();
-        // A system that cannot write to RAM cannot reload its firewall either.
-        let _ = host.write_state(RECORD, text.as_bytes());
+        record(&all, host);
     }
+}
+
+fn record(items: &NameSet, host: &mut dyn Host) {
+    let text: String = items.iter().flat_map(|item| [&**item, "\n"]).collect();
+    // A system that cannot write to RAM cannot reload its firewall either.
+    let _ = host.write_state(RECORD, text.as_bytes());
 }
 
 fn recorded(host: &dyn Host) -> NameSet {
