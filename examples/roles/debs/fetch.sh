@@ -81,8 +81,10 @@ apt_get() {
 download() {
     apt_get --error-on=any update
     [ -n "$(apt_get indextargets)" ] || fail "$devices/apt has no source for $architecture"
-    apt_get --download-only dist-upgrade -- "$@"
-    apt_get --simulate dist-upgrade -- "$@" >"$work/plans/${status##*/}"
+    (apt_get check) >/dev/null 2>&1 ||
+        echo "fetch.sh: $status has unmet dependencies: let the site run \`apt-get -y --fix-broken install\` after the role" >&2
+    apt_get --fix-broken --download-only dist-upgrade -- "$@"
+    apt_get --fix-broken --simulate dist-upgrade -- "$@" >"$work/plans/${status##*/}"
 }
 
 # A device takes the newest version in the pool. That must not be one that only another device follows, such as a backport.
@@ -90,7 +92,7 @@ check_pool() {
     echo "deb [trusted=yes] file:$work/pool ./" >"$work/pool.list"
     echo "Dir::Etc::sourcelist \"$work/pool.list\"; Dir::Etc::sourceparts \"/dev/null\"; APT::Default-Release \"\";" >>"$work/apt.conf"
     apt_get update
-    apt_get --simulate dist-upgrade -- "$@" >"$work/plan"
+    apt_get --fix-broken --simulate dist-upgrade -- "$@" >"$work/plan"
     # A line is `Inst NAME [OLD] (NEW ...`, without OLD for a new package.
     strays=$(awk '$1 != "Inst" { next }
         { is_upgrade = $3 ~ /^\[/; version = is_upgrade ? $4 : $3 }
