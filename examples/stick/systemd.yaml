@@ -5,27 +5,30 @@ ccm:
         - defaults: { parents: true, mode: "0644" }
         # Without RefuseManualStop, needrestart would restart a unit in the middle of its run.
         # With KillMode, programs that the site has started go on.
+        # Some boots never end, so the script does the waiting, for a limited time. As a oneshot, this unit would delay the boot.
         - /etc/systemd/system/ccm-stick.service:
             content: |
               [Unit]
               Description=Finishes the update from a stick
-              After=multi-user.target
               RefuseManualStop=yes
 
               [Service]
-              Type=oneshot
+              Type=simple
               ExecStart=/usr/local/sbin/ccm-stick
               KillMode=process
         - /etc/systemd/system/ccm-stick@.service:
             content: |
               [Unit]
               Description=Updates this device from the stick /dev/%I
-              After=multi-user.target ccm-stick.service
+              DefaultDependencies=no
+              After=local-fs.target
+              Before=shutdown.target
+              Conflicts=shutdown.target
               RefuseManualStop=yes
 
               [Service]
               Type=oneshot
-              ExecStart=/usr/local/sbin/ccm-stick /dev/%I
+              ExecStart=/usr/local/sbin/ccm-stick --wait /dev/%I
               KillMode=process
         - /etc/udev/rules.d/90-ccm-stick.rules:
             content: |

@@ -10,7 +10,7 @@ quietly ccm apply stick
 [ -x /usr/local/sbin/ccm-stick ] || fail "setup: the example is not installed"
 echo SIGNAL=/case/note >/etc/default/ccm-stick
 printf '%s\n' '#!/bin/sh' 'echo "$1" >>/case/signals' >note; chmod +x note; : >signals
-# The kernel refuses a read-only mount of a partition that is mounted for writing.
+# The kernel refuses a read-only mount of a partition that is mounted for writing. /case/mounted appears at the first mount.
 cat >/usr/local/sbin/mount <<'END'
 #!/bin/bash
 source=${*: -2:1} target=${*: -1}
@@ -18,6 +18,7 @@ source=${*: -2:1} target=${*: -1}
 mode=rw; [[ ! $* =~ [\ ,]ro[\ ,] ]] || mode=ro
 read -r _ from _ options _ < <(grep "^$source " /proc/mounts)
 [ -z "$from" ] || [ "${options%%,*}" = $mode ] || exit 32
+touch /case/mounted
 /bin/mount -o bind,$mode "${from:-/srv/sticks/${source##*/}}" "$target"
 END
 chmod +x /usr/local/sbin/mount
@@ -45,6 +46,7 @@ switch_on() {
     start_systemd "$(mktemp -d "$group/boot.XXXXXX")" "$NO_LOG"
 }
 cut_power() { power_off || fail "setup: systemd stays"; rm -rf /run/systemd /run/ccm*; }
+has_booted() { nsenter -t "$first" -m -p systemctl -q is-active multi-user.target; }
 # plug [NAME]: starts the unit that the udev rule names.
 plug() {
     local unit; unit=$(sed -n 's/.*SYSTEMD_WANTS}+="\([^"]*\)".*/\1/p' /etc/udev/rules.d/*ccm-stick.rules | head -n 1)

@@ -5,10 +5,13 @@ mkdir -p /data /srv/sticks /etc/choria/ccm/keys site
 quietly mount -t tmpfs -o size=16m none /data
 quietly ccm bundle keygen -s site.key -p /etc/choria/ccm/keys/site.pub
 # /case/on-STATE runs at the signal of that state. A stick with a file `protected` cannot be written.
+# The script's pauses are short, unless /case/on-sleep-SECONDS runs instead.
 cat >/etc/default/ccm-stick <<'END'
 STORE=/data/ccm-stick SIGNAL=note
 note() { echo "$1" >>/case/signals; [ ! -f "/case/on-$1" ] || sh "/case/on-$1"; }
+sleep() { if [ -f "/case/on-sleep-$1" ]; then sh "/case/on-sleep-$1"; else command sleep 0.1; fi; }
 mount() {
+    [ "$1" = -t ] || { command mount "$@"; return; }
     command mount -o bind "/srv/sticks/${5##*/}" "$6" || return
     [ "${4%%,*}" = rw ] && [ ! -e "$6/protected" ] || command mount -o remount,bind,ro "$6" "$6"
 }
@@ -28,6 +31,32 @@ bundle() {
     mkdir -p /srv/sticks/sda; rm -rf /srv/sticks/sda/*
     quietly ccm bundle create site -o /srv/sticks/sda/site.ccm --key "${SECRET:-site.key}" --name site --counter "$1"
 }
+# bundle_at PATH VERSION [RESOURCE...]: as `bundle`, but adds the file /srv/sticks/PATH to what is on the sticks.
+bundle_at() {
+    mkdir -p /srv/sticks/sda; mv /srv/sticks/sda /srv/aside
+    bundle "${@:2}"; mv /srv/sticks/sda/site.ccm /srv/new.ccm
+    rmdir /srv/sticks/sda; mv /srv/aside /srv/sticks/sda
+    mkdir -p "/srv/sticks/${1%/*}"; mv /srv/new.ccm "/srv/sticks/$1"
+}
+empty_stick() { rm -rf /srv/sticks/sda; mkdir /srv/sticks/sda; }
+# on_usb NAME...: the kernel says that these disks are on USB.
+on_usb() {
+    quietly mount -t tmpfs none /sys; mkdir -p /sys/class/block
+    for name; do mkdir -p "/sys/devices/usb1/$name"; ln -s "../../devices/usb1/$name" /sys/class/block; done
+}
+# A site with this resource hangs until /case/off exists.
+HANGS="- exec: [{'touch /case/running; until [ -e /case/off ]; do sleep 0.1; done': {provider: shell}}]"
+# hang_in VERSION: the device has stored a site that hangs, and the power was cut during its run.
+hang_in() {
+    bundle "$1" "$HANGS"
+    setsid "${RUN[@]}" "$SCRIPT" /dev/sda >out.txt 2>&1 &
+    within 30 test -e running || fail "setup: no run: $(cat out.txt)"
+    kill -KILL -- -$!; wait $!; touch off
+    within 30 has_ended || fail "setup: the run goes on"
+    rm -rf off running /run/ccm*; : >signals
+}
+has_ended() { ! grep -qs '/case/[o]ff' /proc/[0-9]*/cmdline; }
+has_signals() { [ "$(xargs <signals)" = "$1" ]; }
 has_runs() { [ "$(xargs <runs)" = "$1" ] || fail "the runs are $(xargs <runs), not $1"; }
 
 # calls CODE SIGNALS [ARGUMENT...]: the script exits so, gives these signals, and leaves no mount, lock or copy.

@@ -8,6 +8,7 @@ bundle 1; fill old.img
 bundle 2; fill stick.img
 visit stick.img OK 'version 2'; has_site 2
 has_text signals.txt 'reading applying running reading writing OK'
+says "digest $(tar -xOf site.ccm bundle.index | sha256sum | cut -c -64)"
 ls results/SN0042-*.txt >/dev/null || fail "no serial in: $(ls results)"
 visit stick.img OK 'version 2'
 has_text signals.txt 'reading writing OK'
@@ -46,5 +47,5 @@ bundle 6 '- file: [{/etc/kernel-flags: {content: quiet}}]' \
     "- exec: [{reboot: {reboots: true, refreshonly: true, subscribe: ['file#/etc/kernel-flags']}}]"
 fill stick.img; plug stick.img
 signals OK; has_boots 3; has_site 6
-holds 'tail -n 4 /data/signals | xargs; : >/data/signals'; has_text board.txt 'idle reading writing OK'
+holds 'tail -n 3 /data/signals | xargs; : >/data/signals'; has_text board.txt 'reading writing OK'
 pull; results stick.img; says 'OK: version 6'
