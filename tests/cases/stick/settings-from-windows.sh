@@ -1,6 +1,6 @@
 # The settings are saved by Notepad or PowerShell: with CRs, and as UTF-8 with a byte order mark or as UTF-16.
 # Right: all settings count, also the first and the last.
-need busybox iconv
+need busybox
 . "$LIB/stick.sh"
 printf '\357\273\277%s' "$(sed 's/$/\r/' /etc/default/ccm-stick; printf '# Gerät\r\nDONE="/etc/my mark"')" >settings
 only_busybox
