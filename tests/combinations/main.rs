@@ -8,6 +8,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 #![allow(clippy::print_stdout)]
 
+mod closed;
 mod commands;
 #[path = "../support/dice.rs"]
 mod dice;
@@ -144,6 +145,14 @@ fn no_private_value_in_any_property_is_shown_or_stored() {
     real::enter(|machine| {
         machine.start_server();
         holds(machine, secrets::keeps_secrets, secrets::places() as u64);
+    });
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar, age"]
+fn a_file_with_a_secret_is_closed_on_each_way_to_the_machine() {
+    real::enter(|machine| {
+        holds_for(generate::site, machine, closed::closes_private_files, 10);
     });
 }
 

@@ -98,6 +98,13 @@ pub(crate) fn add_secrets(manifest: &str, data: &serde_json::Value) {
     assert!(shell.status().unwrap().success());
 }
 
+/// The flags that make this machine the target of `--host`.
+pub(crate) fn to_this_machine() -> [&'static str; 4] {
+    // The last argument of ssh is the command.
+    fs::write("/tmp/ssh", "for last; do :; done; cd /; eval \"$last\"").unwrap();
+    ["--host", "box", "--ssh", "sh /tmp/ssh"]
+}
+
 impl Real {
     pub(crate) fn write_manifests(site: &Site) {
         for (name, text) in site.manifests() {
@@ -120,16 +127,18 @@ impl Real {
             "ccm:\n  resources: [apply: {name: ../site/shared.yaml, control: {if: Data.on}}]\n";
         put("/hosts/box.yaml", Entry::File(top), &mut self.host);
         add_secrets("/hosts/box.yaml", &serde_json::json!({"on": true}));
-        // The target is this machine: the last argument of ssh is the command.
-        fs::write("/tmp/ssh", "for last; do :; done; cd /; eval \"$last\"").unwrap();
-        run(&["/hosts/box.yaml", "--host", "box", "--ssh", "sh /tmp/ssh"])
+        run(&[&["/hosts/box.yaml"][..], &to_this_machine()].concat())
     }
 
     pub(crate) fn apply_to_disk(&mut self, site: &Site) -> Ran {
         Self::write_manifests(site);
+        self.reset_disk(site);
+        run(&["/site", "--root", DISK])
+    }
+
+    pub(crate) fn reset_disk(&mut self, site: &Site) {
         clear(DISK);
         install(site, DISK, &mut self.host);
-        run(&["/site", "--root", DISK])
     }
 
     /// Starts a NATS server with the buckets `SECRETS` and `STATUS`. It ends with the machine.
