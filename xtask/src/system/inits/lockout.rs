@@ -119,8 +119,14 @@ impl Trial<'_> {
     fn expect_undo(mut self, manifest: &str, end: End) -> Result<Self> {
         let before = self.machine.run(FILES)?;
         let seconds = if end == End::Timer { 30 } else { 60 };
+        // A trial refuses a change that only the next boot puts to use.
+        let allow = if manifest == "disabled" {
+            "--allow-irreversible"
+        } else {
+            ""
+        };
         self.services().ccm(
-            &format!("apply --confirm-within {seconds}s /root/{manifest}.yaml"),
+            &format!("apply {allow} --confirm-within {seconds}s /root/{manifest}.yaml"),
             2,
         )?;
         let began = Instant::now();
