@@ -2,6 +2,7 @@
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
+use ccm_core::host::Accounts;
 use ccm_core::manifest::Document;
 use ccm_core::span::Source;
 use ccm_core::text::address::has_scheme;
@@ -192,7 +193,13 @@ impl Verify {
 
 impl Status {
     fn run(self) -> Result<String> {
-        let records = Record::all(&Linux::new())?;
+        let host = Linux::new();
+        let records = Record::all(&host)?;
+        if records.is_empty() && host.current().0 != 0 {
+            let text =
+                "this user has applied no bundle, and only root can read the machine's record";
+            return Err(Error::invalid(text));
+        }
         if self.json {
             let values = records.iter().map(to_value).collect_small();
             return json::to_string(&Value::list(values), JsonStyle::GO_INDENTED);

@@ -118,6 +118,10 @@ const FILES: &[(&str, &str)] = &[
     ("/lib/upgrade/keep.d/ccm-files", KEPT),
     ("/lib/upgrade/keep.d/ccm-state", KEPT),
     (
+        "/etc/apk/protected_paths.d/ccm.list",
+        "on a diskless Alpine: the paths that `lbu commit` must also save",
+    ),
+    (
         "/var/cache/apt/archives/ccm-private/",
         "apt's cache while it installs a file whose version a mirror has too",
     ),
@@ -153,7 +157,9 @@ const FILES: &[(&str, &str)] = &[
     ("/run/ccm-trial*", UNTIL_BOOT),
     ("/run/ccm-writable", UNTIL_BOOT),
     ("/var/run/ccm-boot/", UNTIL_BOOT),
+    ("/var/run/ccm-firewall", UNTIL_BOOT),
     ("/var/run/ccm-jobs/", UNTIL_BOOT),
+    ("/var/run/ccm-peers", UNTIL_BOOT),
     ("/var/run/ccm-wireguard", UNTIL_BOOT),
 ];
 
@@ -166,7 +172,7 @@ const FOR_BOOT: &str =
 const RECORDS: &str = "what resources have done, or have left unfinished, for the next run";
 const READ_ONLY: &str = "the agent's cache, downloads' versions and pending refreshes, if the state directory is read-only";
 const UNTIL_BOOT: &str =
-    "the state of trials, remounts, services and WireGuard, until the next boot";
+    "the state of trials, remounts, services, the firewall and WireGuard, until the next boot";
 const KEPT: &str = "what OpenWrt's `sysupgrade` keeps for ccm";
 
 /// Explains how the paths in [`FILES`] differ for users other than root.

@@ -65,8 +65,9 @@ pub trait Rollback {
 /// `exists` says whether the path exists.
 #[doc(hidden)]
 pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
-    const IN_RAM: [&str; 6] = [
+    const IN_RAM: [&str; 7] = [
         "/var/run/ccm-boot",
+        "/var/run/ccm-firewall",
         "/var/run/ccm-jobs",
         "/var/run/ccm-peers",
         "/var/run/ccm-wireguard",

@@ -15,6 +15,8 @@ use crate::host::Host;
 use crate::text::{folder, words};
 
 pub(crate) const DIRECTORY: &str = "/etc/NetworkManager/system-connections";
+/// Ends a stored activation whose failure the user's command handles.
+const MAY_FAIL: &str = "\n||";
 
 /// The names and digests of the profiles on the disk.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -61,10 +63,14 @@ pub(crate) fn reload(host: &mut dyn Host) {
 
 /// The arguments of each call in a command line that activates a known profile, as a journal stores
 /// them. `device wifi connect` is left out, since it makes a new profile and may have a password.
+/// So is a fallback after `||`; the calls before it end with [`MAY_FAIL`].
 pub(crate) fn activations(line: &str) -> Vec<String> {
+    let (line, end) = line
+        .split_once("||")
+        .map_or((line, ""), |(first, _)| (first, MAY_FAIL));
     let calls = calls(line).into_iter();
     let known = calls.filter(|call| is_activation(call) && !is_word(&call[1], "wifi"));
-    known.map(|call| call.join("\n")).collect_small()
+    known.map(|call| call.join("\n") + end).collect_small()
 }
 
 /// Repeats an activation after an undo, if the old file of its profile is among the `restored` paths.
@@ -72,6 +78,9 @@ pub(crate) fn activations(line: &str) -> Vec<String> {
 /// # Errors
 /// When the old profile does not connect.
 pub(crate) fn repeat(activation: &str, restored: &[&str], host: &mut dyn Host) -> Result<()> {
+    if let Some(activation) = activation.strip_suffix(MAY_FAIL) {
+        return repeat(activation, restored, host).or(Ok(()));
+    }
     let arguments: Vec<&str> = activation.split('\n').collect_small();
     let is_its_file = |path: &&str| {
         let text = text_file::read(path, host).unwrap_or_default();
@@ -132,6 +141,12 @@ fn is_word(written: &str, word: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_fallback_is_not_repeated() {
+        let line = "nmcli con up home || nmcli con up rescue";
+        assert_eq!(activations(line), ["con\nup\nhome\n||"]);
+    }
 
     #[test]
     fn only_an_activation_without_a_reload_before_it_needs_one() {

@@ -86,7 +86,14 @@ impl SecretReads {
     /// Notes a value that was made from `input` by copying: as one text, or member by member.
     pub(crate) fn note_copies(&self, input: &Value, result: &Value) {
         match result {
-            Value::Text(_) => self.note_all(input),
+            Value::Text(result) => visit(input, &mut |member| {
+                // Escapes leave letters and digits as they are.
+                let text = super::show::text(member);
+                let mut runs = text.split(|letter: char| !letter.is_ascii_alphanumeric());
+                if runs.all(|run| result.contains(run)) {
+                    self.note(member);
+                }
+            }),
             _ => self.add_copies(result),
         }
     }

@@ -209,6 +209,7 @@ impl Signature {
 /// Decodes the base64 line of a key file. The comment before it may be missing.
 fn decoded<const N: usize>(text: &str) -> Option<[u8; N]> {
     let mut lines = text
+        .trim_start_matches('\u{feff}')
         .lines()
         .filter(|line| !line.starts_with("untrusted comment:") && !line.trim().is_empty());
     let bytes = exactly(lines.next()?)?;

@@ -1,6 +1,9 @@
 # A device gets bundles whose runs succeed, fail, are cut off, are partial, are refused and are undone.
 # Right: `ccm bundle status` says `applied` only beside the bundle whose files the device has, and a converged run writes nothing.
+need setpriv
 quietly ccm bundle keygen -s key -p key.pub
+# Both keys are as Notepad saves them.
+sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' key key.pub
 # release NUMBER [COMMAND]: signs that version as NUMBER.ccm. It writes two files, with the command between them.
 release() {
     mkdir "site$1"
@@ -20,6 +23,7 @@ ends 0 ccm bundle status --json; has_text out.txt '[]'
 release 1; release 2 'test -e /srv/repaired'; release 3 'test -e /srv/cut || { touch /srv/cut; pkill -9 -x ccm; sleep 5; }'; release 4; release 5
 
 applies 1.ccm --key key.pub; has 1 applied
+install -m 755 "$(command -v ccm)" /srv/ccm; ends 1 setpriv --reuid nobody /srv/ccm bundle status
 written() { find /var/lib/ccm -printf '%p %i %C@\n'; }
 before=$(written); stable 1.ccm --key key.pub
 [ "$(written)" = "$before" ] || fail "a run without a change has written"

@@ -28,6 +28,8 @@ step 'Sign the bundles'; commands; cp out.txt first.txt; cp page.txt signing.txt
 [ "$(find release -name '*.ccm' | wc -l)" = 40 ] || fail "the release has $(ls release)"
 digest=$(sed -n 's/^gw17 .*, digest //p' first.txt)
 
+grep -q 'not checked.*for gw1 and 39 more.*"token"' first.txt || fail "the unchecked rule is not named: $(head -3 first.txt)"
+
 step 'In the factory'; commands
 has_text card/etc/gateway.conf 'Harbour ttyUSB0 30 s3cret-token'
 refuses 1 gw18 release/gw18.ccm --key line.pub --node gw17 --root card
@@ -44,7 +46,7 @@ ends 1 sh -ec "$compare"
 harbour=$(printf 'gw%s\n' {1..40..4} | sort)
 has_text <(sed -n 's,^diff -r trees-old/\([^/]*\)/.*,\1,p' out.txt | sort) "$harbour"
 cp signing.txt page.txt; commands
-has_text <(grep -vxFf first.txt out.txt | cut -d' ' -f1 | sort) "$harbour"
+has_text <(grep ^gw out.txt | grep -vxFf first.txt | cut -d' ' -f1 | sort) "$harbour"
 
 sed -i 's/poll: 30/poll: 1/' line/data/south.yaml; sed -i s/Quay/Pier/ line/data/harbour.yaml
 ends 1 sh -ec "$compare"; grep -q '"poll"' out.txt || fail "the check says $(cat out.txt)"

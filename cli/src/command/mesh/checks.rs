@@ -28,6 +28,36 @@ struct Mistake<'a> {
     others: usize,
 }
 
+/// Mistakes by their text.
+#[derive(Default)]
+struct Tally<'a>(NameMap<Mistake<'a>>);
+
+impl<'a> Tally<'a> {
+    fn add(&mut self, error: &Error, node: &'a str, console: &Console) {
+        let text = without_machine(error, console);
+        if let Some(known) = self.0.get_mut(&text) {
+            known.others += usize::from(known.first != node);
+            return;
+        }
+        let mistake = Mistake {
+            error: error.copy(),
+            first: node,
+            others: 0,
+        };
+        self.0.insert(text.into(), mistake);
+    }
+
+    /// Each mistake once, with its machines.
+    fn errors(&self) -> impl Iterator<Item = Error> {
+        self.0.iter().map(|(_, mistake)| {
+            mistake.error.copy().doing(match mistake.others {
+                0 => format!("for {}", mistake.first),
+                others => format!("for {} and {others} more", mistake.first),
+            })
+        })
+    }
+}
+
 /// A placeholder manifest for a machine without resources. An empty manifest would be refused, and
 /// the agent would keep applying the previous one.
 const NOTHING: &str = "\
@@ -113,7 +143,7 @@ impl<'a> Checker<'a> {
     /// Checks the manifests of `nodes` and prints all mistakes. Returns true if there are none.
     pub(super) fn passes(&self, nodes: &[&str], further: &Further<'_>) -> bool {
         let console = self.console;
-        let mut mistakes: NameMap<Mistake<'_>> = NameMap::default();
+        let (mut mistakes, mut unchecked) = (Tally::default(), Tally::default());
         let mut shown = NameSet::default();
         for node in nodes.iter().copied() {
             let mut check = Check::with_unknown_data();
@@ -126,27 +156,19 @@ impl<'a> Checker<'a> {
             warnings.extend_small(check.warnings().map(Error::copy));
             warn_once(&warnings, &mut shown, console);
             for finding in check.findings().filter(|finding| finding.is_mistake) {
-                let text = without_machine(&finding.error, console);
-                if let Some(known) = mistakes.get_mut(&text) {
-                    known.others += usize::from(known.first != node);
-                    continue;
-                }
-                let mistake = Mistake {
-                    error: finding.error.copy(),
-                    first: node,
-                    others: 0,
-                };
-                mistakes.insert(text.into(), mistake);
+                mistakes.add(&finding.error, node, console);
+            }
+            for error in check.placeholders() {
+                unchecked.add(error, node, console);
             }
         }
-        for (_, mistake) in mistakes.iter() {
-            let machines = match mistake.others {
-                0 => format!("for {}", mistake.first),
-                others => format!("for {} and {others} more", mistake.first),
-            };
-            problem::show(console, &mistake.error.copy().doing(machines));
+        for error in unchecked.errors() {
+            problem::warn(console, &error.doing("not checked without the secrets"));
         }
-        mistakes.is_empty()
+        for error in mistakes.errors() {
+            problem::show(console, &error);
+        }
+        mistakes.0.is_empty()
     }
 
     fn machine(&self, node: &str, check: &mut Check, further: &Further<'_>) -> Result<Vec<Error>> {

@@ -55,6 +55,8 @@ pub struct Check {
     has_unknown_data: bool,
     /// Whether a secrets file could not be read. Such a file might override any default value.
     lacks_secrets: bool,
+    /// See [`Check::placeholders`].
+    placeholders: Vec<Error>,
     /// Whether the current manifest is strict, so that a missing name is a mistake.
     is_strict: bool,
     /// The full paths of the files that the latest machine has named by relative paths.
@@ -178,6 +180,14 @@ impl Check {
             machines: Vec::new(),
             is_missing_fact: false,
         });
+    }
+
+    /// The broken rules that are no mistakes, since a file of secrets that cannot be read here may
+    /// set their keys.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn placeholders(&self) -> &[Error] {
+        &self.placeholders
     }
 
     /// The findings in the order of the manifest.
@@ -338,6 +348,9 @@ impl<'a> Walk<'a> {
             }
             None => error,
         };
+        if is_secret {
+            self.check.placeholders.push(error.copy());
+        }
         self.check.add(error, !is_open, false);
     }
 

@@ -52,9 +52,6 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let fw4 = fw4::Loaded::watch(&Known::default(), machine.host());
     let mut errors = backwards(changes, &mut passes, machine);
     let host = machine.host();
-    if let Some(fw4) = &fw4 {
-        fw4.keep_record(host);
-    }
     let mut warnings = Vec::new();
     if let Some(mut tunnel) = tunnel {
         errors.extend(tunnel.follow(host).err());

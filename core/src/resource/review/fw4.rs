@@ -13,6 +13,7 @@ use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::{acting, boot, command, text_file, uci};
+use crate::resource::types::service::Services;
 use crate::resource::{Known, Ready, access};
 use crate::value::NameSet;
 
@@ -23,8 +24,6 @@ pub(crate) const SERVICE: &str = "firewall";
 #[derive(Debug)]
 pub(crate) struct Loaded {
     has_reloaded: bool,
-    /// The record from before the first change.
-    before: NameSet,
 }
 
 impl Loaded {
@@ -37,13 +36,7 @@ impl Loaded {
         note_load(false, host);
         Some(Self {
             has_reloaded: false,
-            before: recorded(host),
         })
-    }
-
-    /// Writes the record again, after an undo has restored it with the other files.
-    pub(crate) fn keep_record(&self, host: &mut dyn Host) {
-        record(&self.before, host);
     }
 
     pub(crate) fn note_command(&mut self, line: &str, host: &mut dyn Host) {
@@ -57,7 +50,7 @@ impl Loaded {
         }
     }
 
-    /// Restarts the firewall if a command has only reloaded it, and so has kept what was removed.
+    /// Restarts a running firewall if a command has only reloaded it, and so has kept what was removed.
     ///
     /// # Errors
     /// When the restart fails.
@@ -66,8 +59,10 @@ impl Loaded {
             if !self.has_reloaded {
                 return Ok(());
             }
-            command::run(&["/etc/init.d/firewall", "restart"], host)
-                .map_err(|error| error.doing("removing old entries from the firewall"))?;
+            if Services::runs(SERVICE, host) == Some(true) {
+                command::run(&["/etc/init.d/firewall", "restart"], host)
+                    .map_err(|error| error.doing("removing old entries from the firewall"))?;
+            }
         }
         // A record that stays costs at most a needless restart.
         let _ = host.remove(RECORD);
@@ -102,14 +97,10 @@ pub(crate) fn note_load(anew: bool, host: &mut dyn Host) {
         old.iter().for_each(|item| all.add(item));
     }
     if host.find("fw4").is_some() && !all.iter().eq(old.iter()) {
-        record(&all, host);
+        let text: String = all.iter().flat_map(|item| [&**item, "\n"]).collect();
+        // A system that cannot write to RAM cannot reload its firewall either.
+        let _ = host.write_state(RECORD, text.as_bytes());
     }
-}
-
-fn record(items: &NameSet, host: &mut dyn Host) {
-    let text: String = items.iter().flat_map(|item| [&**item, "\n"]).collect();
-    // A system that cannot write to RAM cannot reload its firewall either.
-    let _ = host.write_state(RECORD, text.as_bytes());
 }
 
 fn recorded(host: &dyn Host) -> NameSet {

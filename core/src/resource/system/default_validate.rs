@@ -65,6 +65,9 @@ const CHECKERS: [Checker; 3] = [
     },
 ];
 
+/// Parts of the errors about a line that clashes with another one.
+const CLASHES: [&str; 3] = ["already defined", "duplicate ", "illegal repeated "];
+
 /// A file that is about to get new content.
 #[derive(Clone, Copy)]
 pub(crate) struct Target<'a> {
@@ -109,7 +112,13 @@ impl Target<'_> {
         let has_run = Cell::new(false);
         let check = |host: &mut dyn Host, new: &str| {
             has_run.set(true);
-            let may_clash = || loses_lines(self.name, known);
+            let host = &*host;
+            let may_clash = || {
+                loses_lines(
+                    &|file| file == self.name || (checker.reads)(file, host),
+                    known,
+                )
+            };
             checker.check(&program, self, new, draft.as_deref(), &may_clash, host)
         };
         match write(Some(&check), host) {
@@ -175,7 +184,7 @@ impl Checker {
         let stored = text_file::read(target.path, host).unwrap_or_default();
         let is_new = |number| is_new_line(number, &content, draft.unwrap_or(&stored));
         let output = String::from_utf8_lossy(&output);
-        let counts = |text: &&str| !(text.contains("already defined") && may_clash());
+        let counts = |text: &&str| !(CLASHES.iter().any(|it| text.contains(it)) && may_clash());
         let mut errors = (output.lines().filter(counts))
             .filter_map(|text| Some((self.line_of(text, new)?, text)));
         let Some((number, message)) = errors.find(|(number, _)| is_new(*number)) else {
@@ -301,12 +310,12 @@ fn is_of_dnsmasq(file: &str, host: &dyn Host) -> bool {
                 .any(is_confdir))
 }
 
-/// Whether a resource of the run removes lines from a file.
-fn loses_lines(file: &str, known: &Known) -> bool {
+/// Whether a resource of the run removes lines from a file that `counts`.
+fn loses_lines(counts: &dyn Fn(&str) -> bool, known: &Known) -> bool {
     let removes = |Planned { common, .. }: &Planned| {
         let path = common.node("path").and_then(|path| path.text());
-        path.unwrap_or(&common.name) == file
-            && (&*common.ensure == "absent" || common.gives("purge"))
+        (&*common.ensure == "absent" || common.gives("purge"))
+            && counts(path.unwrap_or(&common.name))
     };
     let manifests = known.run.manifests.borrow();
     manifests

@@ -12,7 +12,7 @@
 //! - `optional` reads files that need not exist
 //! - `owner` finds the owner and group of a new file, and `privacy` its mode
 //! - `validate` lets a command judge new content; `backup` keeps the old content
-//! - `default_validate` has the commands for the files of sshd and sudo
+//! - `default_validate` has the commands for the files of sshd, sudo and dnsmasq
 //! - [`diff`] describes a change for `--diff`
 //! - `sweep` decides whether a resource may change what no other names; `purge` has the safety
 //!   checks before such a removal

@@ -77,7 +77,8 @@ properties! {
     ///
     /// With another `owner` or `group`, the unpacked files that had the old one follow. A directory of
     /// root stays if it has other files too, or belongs to the system, such as `/usr/local/bin`.
-    /// With `cleanup`, no stored archive lists the files, so they keep their owner.
+    /// With `cleanup`, no stored archive lists the files, so the resource fails until `file` with
+    /// `recurse` has given them the new owner.
     ///
     /// ## Limits
     ///

@@ -99,6 +99,8 @@ properties! {
     /// Give that property to update-initramfs and grub-install, which warn of a broken boot and
     /// still succeed.
     ///
+    /// If the command leaves a process in the background, a `cat` discards its further output.
+    ///
     /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a
     /// warning, as [for packages](package.md#warnings-of-packages).
     ///

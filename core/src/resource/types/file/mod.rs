@@ -206,8 +206,8 @@ properties! {
         before: Option<Regex>,
         /// the content and the values are templates, and a source must not look like one
         template: bool = true,
-        /// checks the new file before it replaces the old one; not in a dry run. The files of sshd
-        /// and sudo have a default
+        /// checks the new file before it replaces the old one; not in a dry run. The files of
+        /// sshd, sudo and dnsmasq have a default
         validate: Option<Validate>,
         /// keep the old content in /var/lib/ccm/backups
         backup: bool = false,

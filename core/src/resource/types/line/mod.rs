@@ -90,8 +90,8 @@ properties! {
         before: Option<Regex>,
         /// create the file if it does not exist
         create: bool = false,
-        /// checks the new file before it replaces the old one; not in a dry run. The files of sshd
-        /// and sudo have a default
+        /// checks the new file before it replaces the old one; not in a dry run. The files of
+        /// sshd, sudo and dnsmasq have a default
         validate: Option<Validate>,
     }
     /// Whether one matching line is replaced, or all. [`Line::choice`] says which one.

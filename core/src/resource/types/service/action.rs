@@ -249,7 +249,9 @@ fn change_run(
     if unit.name == fw4::SERVICE && unit.init.offer.name == "procd" {
         fw4::note_load(verb != Verb::Reload, host);
     }
-    if rules.is_job(unit, host)? || (may_be_job && unit.runs(host)? == Report::UNPROVEN) {
+    if may_be_job && unit.runs(host)? == Report::UNPROVEN {
+        mark::set_unproven(unit, host)?;
+    } else if rules.is_job(unit, host)? && !mark::is_disproved(unit, host)? {
         mark::set(unit, verb, host)?;
     } else if verb != Verb::Stop {
         let since = host.monotonic();

@@ -16,7 +16,7 @@ const HAS_RUN: Report = Report::new("has run", Answer::Yes);
 const STOPPED: Report = Report::new("not started", Answer::No);
 /// The state of a disabled job without a marker file: somebody may have started it by hand.
 const UNTRACKED: Report = Report::new("not tracked", Answer::Partly);
-const ALL: [Report; 3] = [HAS_RUN, STOPPED, UNTRACKED];
+const ALL: [Report; 4] = [HAS_RUN, STOPPED, UNTRACKED, Report::UNPROVEN];
 
 /// The state of a script that leaves no process running. Without a marker file, an enabled script
 /// is assumed to have run at boot.
@@ -47,11 +47,21 @@ pub(super) fn set(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
     )
 }
 
+/// Records that a refresh has left no process. The script may be a job, or its daemon may have died.
+pub(super) fn set_unproven(unit: &Unit, host: &mut dyn Host) -> Result<()> {
+    write(unit, Report::UNPROVEN, host)
+}
+
+/// Whether a script that might have been a job has a process now.
+pub(super) fn is_disproved(unit: &Unit, host: &dyn Host) -> Result<bool> {
+    Ok(read(unit, host)? == Some(Report::UNPROVEN) && unit.runs(host)?.answer == Answer::Yes)
+}
+
 /// Saves a job's state before it is enabled or disabled, because afterwards its links no longer
 /// show whether it ran at boot.
 pub(super) fn keep(unit: &Unit, host: &mut dyn Host) -> Result<()> {
     match unit.runs(host)? {
-        report if ALL.contains(&report) => write(unit, report, host),
+        report if ALL.contains(&report) && report != Report::UNPROVEN => write(unit, report, host),
         _ => Ok(()),
     }
 }

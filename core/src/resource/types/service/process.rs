@@ -97,6 +97,11 @@ fn is_foreign(pid: u32, script: &Script, host: &dyn Host) -> Result<bool> {
     if running.ends_with(" (deleted)") {
         return Ok(false);
     }
+    // The script may start its daemon in any way. Nearly all scripts name `sleep`.
+    let is_named = |name: &str| name != "sleep" && (script.has(name) || script.has_program(name));
+    if is_named(path::name(&running)) || is_named(processes::text(&pid, "comm", host)?.trim()) {
+        return Ok(false);
+    }
     let is_other_binary = |program: &String| {
         let found = host
             .find(program)

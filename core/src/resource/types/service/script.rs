@@ -50,6 +50,8 @@ const BEFORE_PROGRAM: [&str; 10] = [
     "pidof",
     "service_start",
 ];
+/// Options that may stand between `killall` and the name.
+const KILL_OPTIONS: [&str; 4] = ["-q", "-9", "-KILL", "-TERM"];
 /// Words that indicate that a script starts or kills a background process.
 const ABOUT_DAEMONS: &str = "& start-stop-daemon service_start kill killall killproc pkill pidof";
 /// Programs that run scripts. Their name does not identify a service.
@@ -74,9 +76,12 @@ impl Script {
         {
             assign(line, &mut variables);
             let separates = |letter: char| letter.is_whitespace() || "\"'=;()`>".contains(letter);
+            // Only the last part of a program's path is compared.
             let words: Vec<String> = line
+                .replace("$(basename ", "")
                 .split(separates)
                 .filter(|word| !word.is_empty())
+                .filter(|word| !KILL_OPTIONS.contains(word))
                 .map(|word| expand(word, &variables))
                 .collect_small();
             let is_pid_file = |word: &&String| word.starts_with('/') && word.ends_with("pid");
@@ -164,7 +169,7 @@ fn knows_status(text: &str) -> bool {
     text.contains("init-d-script")
         || has_label("status")
         || has(&["= status", "= \"status\"", "= 'status'"])
-        || (!has_label("start") && has(&["status()", "status ()"]))
+        || (!has_label("start") && has(&["status()", "status ()", "|status", "status|"]))
 }
 
 /// The labels of `case` in a line, as in `start | "stop") …`.
@@ -250,12 +255,20 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
     }
 
     #[test]
+    fn a_process_is_named_after_an_option_of_killall() {
+        let text = "PROG=/sbin/syslogd\nkillall -q $(basename ${PROG})\n";
+        let script = Script::read(text, "syslog", &|_| Ok(String::new())).unwrap();
+        assert_eq!(script.processes, ["syslog", "syslogd"]);
+    }
+
+    #[test]
     fn only_an_action_counts_as_status() {
         for (text, knows) in [
             ("start) up ;;\n\tstatus)\n", true),
             ("start|stop|'status') \"$1\" ;;", true),
             ("case $1 in status | check) ask ;; start) up ;; esac", true),
             ("status () { ask; }\n\"$1\"", true),
+            ("echo 'usage: start|status'\nexec ctl $1", true),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),

@@ -81,6 +81,9 @@ properties! {
     /// A new user gets `/home/NAME` if this run has created it only as the parent of another path.
     /// Any other home that exists keeps its owner, and ccm warns if the user cannot write there.
     ///
+    /// A new `uid` clears the setuid bits of the files in the home, as chown does. A new `group`,
+    /// or a new `gid` of that group, leaves the group of the files alone.
+    ///
     /// A new `password` keeps the lock of the old one, with a warning. `locked: false` removes it.
     ///
     /// ## Keys
@@ -99,8 +102,8 @@ properties! {
     ///
     /// - `only_keys` removes the last key, because `authorized_keys` is missing or an expression
     ///   gives none.
-    /// - All keys stay behind in the old `home`, since ccm moves no files, and no other resource
-    ///   is a command, or writes in or above the new one.
+    /// - All keys stay behind in the old `home`, since ccm moves no files. If another resource
+    ///   is a command, or writes in or above the new one, ccm judges this at the end of the run.
     /// - The new `shell` is no program, and no later resource writes it or is the package of its
     ///   name. With Dropbear, it must also be in `/etc/shells`.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
