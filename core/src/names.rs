@@ -454,7 +454,8 @@ impl Fuel {
     #[cold]
     fn too_much() -> Result<()> {
         Err(Error::limit(alloc::format!(
-            "evaluation produces more than {} MiB of data",
+            "evaluation produces more than {} MiB of data, counting the template and each copy of a \
+             text: copy a large file with `source`",
             Self::BYTES >> 20
         )))
     }

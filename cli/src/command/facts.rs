@@ -32,7 +32,11 @@ pub(crate) struct Facts {
 impl Facts {
     pub(crate) fn run(self, console: &Console) -> Result<u8> {
         let skipped = self.skip_facts.unwrap_or_default().0;
-        let facts = Value::Map(inputs::gathered_without(&skipped, console).into_map());
+        let facts = match self.query {
+            Some(_) => inputs::on_demand(&skipped, console),
+            None => inputs::gathered_without(&skipped, console),
+        };
+        let facts = Value::Map(facts.into_map());
         let shown = match self.query.as_deref().unwrap_or_default() {
             "" => facts,
             path => match lookup::within(&facts, path)? {

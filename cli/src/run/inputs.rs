@@ -39,7 +39,7 @@ pub(super) fn facts_and_supplied(
         Some(known) => known.clone().into(),
         // Gather all facts now, so that the log can show how long that takes.
         None if console.shows(Level::Info) => gathered_without(skipped, console),
-        None => with_files(Lazy::without(skipped), Instant::now(), console),
+        None => on_demand(skipped, console),
     };
     if let Some(file) = &options.facts {
         let given = read(console, file, || outside(|| facts_in(file, host, console)));
@@ -78,6 +78,11 @@ pub(crate) fn gathered(console: &Console) -> Map {
 pub(crate) fn gathered_without(skipped: &[Family], console: &Console) -> Lazy {
     let began = Instant::now();
     with_files(Lazy::gathered_without(skipped), began, console)
+}
+
+/// As [`gathered_without`], but gathers each family only when it is read.
+pub(crate) fn on_demand(skipped: &[Family], console: &Console) -> Lazy {
+    with_files(Lazy::without(skipped), Instant::now(), console)
 }
 
 /// Merges the administrator's fact files over the gathered facts, and warns if facts are

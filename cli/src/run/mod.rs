@@ -416,11 +416,12 @@ impl<'a> Setup<'a> {
     }
 
     /// Runs the manifest that `ccm ensure` generated. If `store` is given, the events are saved in
-    /// that session directory.
+    /// that session directory. Its earlier events are read only if the manifest `names_others`.
     pub(crate) fn ensure(
         &mut self,
         manifest: String,
         store: Option<&str>,
+        names_others: bool,
         observer: &mut dyn Observer,
     ) -> Result<u8> {
         self.leave_ram();
@@ -428,7 +429,7 @@ impl<'a> Setup<'a> {
             None => Session::memory(&self.host),
             Some(path) => {
                 let path = ccm_platform::root::share_session(path)?;
-                let (session, warnings) = Session::open(&path, &self.host)?;
+                let (session, warnings) = Session::open_with(&path, names_others, &self.host)?;
                 session.check_writable(&mut self.host)?;
                 for warning in &warnings {
                     problem::warn(self.console, warning);

@@ -335,21 +335,21 @@ impl Env<'_> {
             origin: Some(&source),
             ..pass
         };
+        let output = env.output_of(source.text(), &pass).map_err(|fault| {
+            jinja::with_hint(fault, &source).doing(format!("in template {given}"))
+        })?;
+        let mut ends = ["\r\n", "\n"].into_iter();
+        let end = ends.find(|end| source.text().ends_with(end)).unwrap_or("");
+        drop(source);
         // A file that is one expression gives only its value, without the final line break.
-        match env.typed_with(source.text(), &pass) {
-            Ok(value @ (Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_)))
+        Ok(match output.into_value() {
+            value @ (Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_))
                 if self.caller.is_whole_file() =>
             {
-                Ok(Value::Text(with_line_break(
-                    show::text(&value),
-                    source.text(),
-                )))
+                Value::Text(with_line_break(show::text(&value), end))
             }
-            Ok(value) => Ok(value),
-            Err(fault) => {
-                Err(jinja::with_hint(fault, &source).doing(format!("in template {given}")))
-            }
-        }
+            value => value,
+        })
     }
 
     /// Implements `jet(template)` and `jet(template, left, right)`. `template` is either inline jet
@@ -383,16 +383,17 @@ impl Env<'_> {
         };
         self.examine_file(&source, delimiters.pair());
         self.warn_of_jinja_braces(&source, delimiters.pair().0);
-        self.in_template(is_file.then_some(given))
-            .jet_text(&source, &delimiters, fuel)
-            .map(Value::from)
+        let text =
+            (self.in_template(is_file.then_some(given))).jet_text(&source, &delimiters, fuel);
+        drop(source);
+        text.map(Value::from)
             .map_err(|fault| fault.doing("in jet()"))
     }
 
     /// Reads a template file. Rejects Jinja and ERB statements, which would otherwise be copied to
     /// the output unevaluated.
     fn template_file(&self, name: &str, fuel: &Fuel) -> Result<Source> {
-        let source = Source::new(self.locate(name), self.read(name, fuel)?);
+        let source = Source::of_file(self.locate(name).into(), self.read(name, fuel)?);
         self.note_template(source.name());
         let statement = match extension(name) {
             _ if jinja::is_jinja(name) => "{%",

@@ -137,6 +137,22 @@ pub struct Env<'a> {
     machine: Option<&'a dyn Host>,
 }
 
+/// The result of a text with expressions. Making a value copies a filled text, so a caller with a
+/// large template drops that first.
+enum Output {
+    Value(Value),
+    Filled(String),
+}
+
+impl Output {
+    fn into_value(self) -> Value {
+        match self {
+            Self::Value(value) => value,
+            Self::Filled(text) => text.into(),
+        }
+    }
+}
+
 impl<'a> Env<'a> {
     /// Creates an environment in which all functions are available.
     #[must_use]
@@ -394,19 +410,25 @@ impl<'a> Env<'a> {
     }
 
     fn typed_with(&self, text: &str, pass: &Pass<'_>) -> Result<Value> {
+        self.output_of(text, pass).map(Output::into_value)
+    }
+
+    fn output_of(&self, text: &str, pass: &Pass<'_>) -> Result<Output> {
         let (found, reads) = (expressions(text)?, &self.world.slips.secret_reads);
         let count = reads.count();
-        let value = match found.as_slice() {
-            [] => Value::from(text),
+        let output = match found.as_slice() {
+            [] => Output::Value(text.into()),
             [only] if text.get(only.outer.clone()) == Some(text.trim()) => {
-                self.evaluate_found(text, only, pass)?
+                Output::Value(self.evaluate_found(text, only, pass)?)
             }
-            _ => Value::from(self.fill(text, &found, pass)?.text),
+            _ => Output::Filled(self.fill(text, &found, pass)?.text),
         };
-        if reads.count() != count {
-            reads.add_built(&value);
+        if reads.count() == count {
+            return Ok(output);
         }
-        Ok(value)
+        let value = output.into_value();
+        reads.add_built(&value);
+        Ok(Output::Value(value))
     }
 
     fn filled(&self, text: &str, pass: &Pass<'_>) -> Result<Filled> {

@@ -26,6 +26,28 @@ pub(crate) fn has(text: &str, wanted: u8) -> bool {
     false
 }
 
+/// Whether `part` occurs in a short text.
+pub(crate) fn contains(text: &[u8], part: &[u8]) -> bool {
+    let [first, .., last] = *part else {
+        return part.first().is_none_or(|only| text.contains(only));
+    };
+    (text.windows(part.len())).any(|it| it[0] == first && it[part.len() - 1] == last && it == part)
+}
+
+/// How often a byte occurs.
+pub(crate) fn count(bytes: &[u8], wanted: u8) -> usize {
+    const LOW: usize = ONES * 0x7f;
+    let (words, rest) = bytes.as_chunks();
+    let mut count = rest.iter().filter(|byte| **byte == wanted).count();
+    for word in words {
+        let word = usize::from_ne_bytes(*word) ^ (ONES * usize::from(wanted));
+        // Each zero byte becomes 1, and the product adds them up in its top byte.
+        let zeros = !(((word & LOW) + LOW) | word | LOW) >> 7;
+        count += zeros.wrapping_mul(ONES) >> (usize::BITS - 8);
+    }
+    count
+}
+
 /// Whether `text` contains a brace or a square bracket.
 pub(crate) fn has_bracket(text: &str) -> bool {
     // Setting bit 5 turns square brackets into braces.
@@ -85,6 +107,7 @@ mod tests {
         {
             let text = |middle| format!("{}{middle}{}", "z".repeat(before), "|".repeat(after));
             assert!(has(&text('{'), b'{') && !has(&text('û'), b'{'));
+            assert_eq!(count(text('û').as_bytes(), b'|'), after);
             assert!(are_equal(text('a').as_bytes(), text('a').as_bytes()));
             assert!(!are_equal(text('a').as_bytes(), text('b').as_bytes()));
             assert!(!are_equal(

@@ -7,10 +7,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::convert::Infallible;
+use core::ops::Range;
 
 use similar::algorithms::{DiffHook, myers};
 
-use crate::collect::{CollectSmall, ExtendSmall};
+use super::bytes;
+use crate::collect::ExtendSmall;
 
 /// The number of unchanged lines shown before and after a change.
 const CONTEXT: usize = 3;
@@ -19,80 +21,104 @@ const LINES: usize = 400;
 /// Maximum number of lines that are compared at once, which bounds the recursion of `similar`.
 const WINDOW: usize = 10_000;
 
-/// A line of the diff, with its prefix: `+`, `-` or a space.
-type Marked<'a> = (char, &'a str);
+/// The number of lines around a change that make a good [`Excerpt`].
+pub(crate) const MARGIN: usize = 16;
+
+/// Whole lines of a file before and after a change, with at least [`CONTEXT`] equal lines above it
+/// unless the file starts there.
+pub(crate) struct Excerpt {
+    pub(crate) old: Vec<u8>,
+    pub(crate) new: Vec<u8>,
+    pub(crate) lines_above: usize,
+    /// Whether the file ends here.
+    pub(crate) is_last: bool,
+}
+
+/// The numbers of removed lines, and of the lines that are added in their place.
+type Change = [Range<usize>; 2];
 
 /// Compares two texts line by line. Empty if they are equal.
 #[must_use]
 pub fn unified(old: &str, new: &str) -> String {
-    let (old, new): (Vec<&str>, Vec<&str>) = (
-        old.split_inclusive('\n').collect_small(),
-        new.split_inclusive('\n').collect_small(),
-    );
-    let lines = compare(&old, &new);
-    let mut text = String::new();
-    let mut written = 0;
-    for (start, end) in hunks(&lines) {
-        text.push_str(&header(&lines, start, end));
-        for (mark, line) in lines.get(start..end).unwrap_or_default() {
-            if written == LINES {
-                let changed = lines.iter().filter(|(mark, _)| *mark != ' ');
-                text.push_str(&format!("... {} changed lines in all\n", changed.count()));
-                return text;
-            }
-            written += 1;
-            text.push(*mark);
-            text.push_str(line);
-            if !line.ends_with('\n') {
-                text.push_str("\n\\ No newline at end of file\n");
+    unified_part(old, new, 0, true).unwrap_or_default()
+}
+
+/// As [`unified`], for the texts of an [`Excerpt`]. `None` if the lines below it could change the
+/// result.
+pub(crate) fn unified_part(
+    old: &str,
+    new: &str,
+    lines_above: usize,
+    is_last: bool,
+) -> Option<String> {
+    let [old, new] = [old, new].map(|text| {
+        let mut lines = Vec::with_capacity(bytes::count(text.as_bytes(), b'\n') + 1);
+        lines.extend_small(text.split_inclusive('\n'));
+        lines
+    });
+    let changes = changes(&old, &new);
+    if !is_last
+        && changes
+            .last()
+            .is_some_and(|[it, _]| it.end + CONTEXT > old.len())
+    {
+        return None;
+    }
+    let (mut text, mut written) = (String::new(), 0);
+    for hunk in changes.chunk_by(|[one, _], [next, _]| next.start - one.end <= 2 * CONTEXT) {
+        let (first, last) = (hunk.first()?, hunk.last()?);
+        let (above, below) = (
+            first[0].start.min(CONTEXT),
+            (old.len() - last[0].end).min(CONTEXT),
+        );
+        let range = |side: usize| {
+            let (start, end) = (first[side].start - above, last[side].end + below);
+            // An empty range has the number of the line before it.
+            format!(
+                "{},{}",
+                lines_above + start + usize::from(end > start),
+                end - start
+            )
+        };
+        text += &format!("@@ -{} +{} @@\n", range(0), range(1));
+        let (mut runs, mut at) = (Vec::new(), first[0].start - above);
+        for [removed, added] in hunk {
+            runs.extend([
+                (' ', &old[at..removed.start]),
+                ('-', &old[removed.clone()]),
+                ('+', &new[added.clone()]),
+            ]);
+            at = removed.end;
+        }
+        runs.push((' ', &old[at..at + below]));
+        for (mark, lines) in runs {
+            for line in lines {
+                if written == LINES {
+                    let changed: usize = changes.iter().flatten().map(Range::len).sum();
+                    return Some(text + &format!("... {changed} changed lines in all\n"));
+                }
+                written += 1;
+                text.push(mark);
+                text.push_str(line);
+                if !line.ends_with('\n') {
+                    text.push_str("\n\\ No newline at end of file\n");
+                }
             }
         }
     }
-    text
+    Some(text)
 }
 
-/// Formats a hunk header such as `@@ -1,3 +1,4 @@`.
-fn header(lines: &[Marked<'_>], start: usize, end: usize) -> String {
-    let count = |from: usize, to: usize, mark: char| {
-        let lines = lines.get(from..to).unwrap_or_default();
-        lines.iter().filter(|(other, _)| *other != mark).count()
-    };
-    let range = |mark| {
-        let (before, length) = (count(0, start, mark), count(start, end, mark));
-        // An empty range has the number of the line before it.
-        format!("{},{length}", before + usize::from(length > 0))
-    };
-    format!("@@ -{} +{} @@\n", range('+'), range('-'))
-}
-
-/// The index ranges of the hunks in `lines`: each change with its context, merged where they touch.
-fn hunks(lines: &[Marked<'_>]) -> Vec<(usize, usize)> {
-    let mut hunks: Vec<(usize, usize)> = Vec::new();
-    for (at, (mark, _)) in lines.iter().enumerate() {
-        if *mark == ' ' {
-            continue;
-        }
-        let end = (at + 1 + CONTEXT).min(lines.len());
-        match hunks.last_mut() {
-            Some(last) if at.saturating_sub(CONTEXT) <= last.1 => last.1 = end,
-            _ => hunks.push((at.saturating_sub(CONTEXT), end)),
-        }
-    }
-    hunks
-}
-
-/// Marks all lines. Between common lines, the removed lines come before the added lines.
-fn compare<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<Marked<'a>> {
-    let mut lines = Vec::new();
-    let mut mark = |mark, run: &[&'a str]| lines.extend_small(run.iter().map(|line| (mark, *line)));
-    let (mut old_end, mut new_end) = (0, 0);
+/// The lines between the common ones.
+fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
+    let (mut changes, mut old_end, mut new_end) = (Vec::new(), 0, 0);
     for (old_start, new_start, length) in common_runs(old, new) {
-        mark('-', &old[old_end..old_start]);
-        mark('+', &new[new_end..new_start]);
+        if (old_start, new_start) != (old_end, new_end) {
+            changes.push([old_end..old_start, new_end..new_start]);
+        }
         (old_end, new_end) = (old_start + length, new_start + length);
-        mark(' ', &old[old_start..old_end]);
     }
-    lines
+    changes
 }
 
 /// Finds the common lines. The last run ends both texts, and may be empty.
@@ -177,6 +203,18 @@ mod tests {
             .filter(|line| line.starts_with(['-', '+']))
             .collect();
         assert_eq!(marked, ["-5", "-29000", "+x"]);
+    }
+
+    #[test]
+    fn a_part_gives_the_diff_of_the_whole_or_none() {
+        let (old, new) = (
+            "1\n2\n3\n4\nx\nx\nx\n8\n9\n10\n",
+            "1\n2\n3\n4\nx\nx\nx\nx\n8\n9\n10\n",
+        );
+        let rest = "11\n12\n";
+        let whole = unified(&format!("0\n{old}{rest}"), &format!("0\n{new}{rest}"));
+        assert_eq!(unified_part(old, new, 1, false), Some(whole));
+        assert_eq!(unified_part(&old[..16], &new[..18], 1, false), None);
     }
 
     #[test]

@@ -6,8 +6,11 @@
 use alloc::boxed::Box;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
+use core::cell::Cell;
+use core::ops::Range;
 
-use super::lines;
+use super::diff::{Excerpt, MARGIN};
+use super::{bytes, lines};
 use crate::collect::CollectSmall;
 
 /// The pieces of a text.
@@ -22,6 +25,8 @@ pub(crate) struct Pieces {
     spans: Vec<(u32, u32)>,
     order: Order,
     size: usize,
+    /// Whether each piece is known to be one line of text. Only an excerpt finds that out.
+    are_lines: Cell<Option<bool>>,
 }
 
 /// A sequence of ids, which are counted from 0 in the order of their insertion.
@@ -39,7 +44,7 @@ impl Pieces {
     /// bytes.
     pub(crate) fn of_lines(base: &Rc<Vec<u8>>, skipped: usize) -> Self {
         let text = base.get(skipped..).unwrap_or_default();
-        let count = text.iter().filter(|byte| **byte == b'\n').count() + 1;
+        let count = bytes::count(text, b'\n') + 1;
         Self::new(
             base,
             skipped,
@@ -68,6 +73,7 @@ impl Pieces {
             order: Order::of(spans.len()),
             spans,
             size: start,
+            are_lines: Cell::new(None),
         }
     }
 
@@ -109,6 +115,7 @@ impl Pieces {
 
     /// Adds a piece before the one at a position, or after the last one. Returns its id.
     pub(crate) fn insert(&mut self, position: usize, piece: &[u8]) -> usize {
+        self.note_new(piece);
         self.size += piece.len();
         self.spans.push((ADDED, self.added.len() as u32));
         self.added.push(piece.into());
@@ -117,6 +124,7 @@ impl Pieces {
 
     /// Replaces the content of the piece at `position`, keeping its id.
     pub(crate) fn replace(&mut self, position: usize, piece: &[u8]) {
+        self.note_new(piece);
         let old = self.get(position).len();
         let Some(span) = self.id(position).and_then(|id| self.spans.get_mut(id)) else {
             return;
@@ -146,15 +154,77 @@ impl Pieces {
         }
     }
 
+    fn note_new(&self, piece: &[u8]) {
+        if self.are_lines.get().is_some() && !piece.is_empty() && !is_line(piece, false) {
+            self.are_lines.set(None);
+        }
+    }
+
     /// The whole text.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
-        let mut text = Vec::with_capacity(self.size);
-        text.extend_from_slice(self.base.get(..self.skipped).unwrap_or_default());
-        for position in 0..self.len() {
-            text.extend_from_slice(self.get(position));
-        }
+        self.spliced(0..self.len(), 0..0, &[], self.size)
+    }
+
+    /// The whole text, with `new` in place of the pieces at these positions.
+    pub(crate) fn with(&self, replaced: Range<usize>, new: &[u8]) -> Vec<u8> {
+        self.spliced(0..self.len(), replaced, new, self.size + new.len())
+    }
+
+    /// The pieces at these positions.
+    pub(crate) fn part(&self, positions: Range<usize>) -> Vec<u8> {
+        let mut text = Vec::new();
+        positions.for_each(|at| text.extend_from_slice(self.get(at)));
         text
     }
+
+    /// As [`Pieces::with`], but only near the change. `None` unless each piece is a line, and the
+    /// text has at most `largest` bytes.
+    pub(crate) fn excerpt(
+        &self,
+        replaced: Range<usize>,
+        new: &[u8],
+        largest: u64,
+    ) -> Option<Excerpt> {
+        if (self.size + new.len()) as u64 > largest {
+            return None;
+        }
+        let check = || (0..self.len()).all(|at| is_line(self.get(at), at + 1 == self.len()));
+        self.are_lines
+            .set(Some(self.are_lines.get().unwrap_or_else(check)));
+        let (start, end) = (
+            replaced.start.saturating_sub(MARGIN),
+            self.len().min(replaced.end + MARGIN),
+        );
+        self.are_lines.get()?.then(|| Excerpt {
+            old: self.spliced(start..end, end..end, &[], 0),
+            new: self.spliced(start..end, replaced, new, 0),
+            lines_above: start,
+            is_last: end == self.len(),
+        })
+    }
+
+    fn spliced(
+        &self,
+        all: Range<usize>,
+        replaced: Range<usize>,
+        new: &[u8],
+        room: usize,
+    ) -> Vec<u8> {
+        let mut text = Vec::with_capacity(room);
+        if all.start == 0 {
+            text.extend_from_slice(self.base.get(..self.skipped).unwrap_or_default());
+        }
+        (all.start..replaced.start).for_each(|at| text.extend_from_slice(self.get(at)));
+        text.extend_from_slice(new);
+        (replaced.end..all.end).for_each(|at| text.extend_from_slice(self.get(at)));
+        text
+    }
+}
+
+/// Whether a piece is one line without NUL. Only the last one may lack its line end.
+fn is_line(piece: &[u8], is_last: bool) -> bool {
+    let text = piece.strip_suffix(b"\n").or(is_last.then_some(piece));
+    text.is_some_and(|text| !text.iter().any(|byte| matches!(byte, 0 | b'\n')))
 }
 
 impl Order {

@@ -73,13 +73,7 @@ pub(crate) fn put_at(
     anchor: Option<Anchor<'_>>,
     content: &[u8],
 ) -> Result<Vec<u8>> {
-    let marks = Marks::of(region)?;
-    if lines(content).any(|line| marks.is_mark(&content[line])) {
-        return Err(Error::invalid(format!(
-            "the content contains a marker line of its own region: {}",
-            marks.begin
-        )));
-    }
+    let marks = Marks::around(region, content)?;
     let existing = existing.unwrap_or_default();
     let mut file = Vec::with_capacity(existing.len() + content.len() + 2 * marks.end.len() + 8);
     let newline = newline(existing);
@@ -88,9 +82,7 @@ pub(crate) fn put_at(
     match (found, start) {
         // Move a region that is above the `#!` line to below it, because the script would not run
         // otherwise.
-        (Some(found), Some(_))
-            if found.whole.start == 0 && existing[found.whole.end..].starts_with(b"\n#!") =>
-        {
+        (Some(found), Some(_)) if found.is_above_interpreter(existing) => {
             return put(Some(&existing[found.whole.end + 1..]), region, content);
         }
         (Some(found), _) => {
@@ -118,6 +110,22 @@ pub(crate) fn put_at(
         }
     }
     Ok(file)
+}
+
+/// Whether [`put`] would leave the file as it is.
+///
+/// # Errors
+/// As [`put`].
+pub(crate) fn holds(existing: &[u8], region: &Region<'_>, content: &[u8]) -> Result<bool> {
+    let Some(found) = Marks::around(region, content)?.find(existing)? else {
+        return Ok(false);
+    };
+    let is_moved = found.is_above_interpreter(existing) && place(existing, region, None).is_some();
+    let (inside, newline) = (&existing[found.inside], newline(existing));
+    let rest = texts(content, newline).try_fold(inside, |rest, text| {
+        rest.strip_prefix(text)?.strip_prefix(newline)
+    });
+    Ok(!is_moved && rest.is_some_and(<[u8]>::is_empty))
 }
 
 /// The offset for a new region; `None` if it is appended.
@@ -210,7 +218,25 @@ struct Found {
     inside: Range<usize>,
 }
 
+impl Found {
+    fn is_above_interpreter(&self, file: &[u8]) -> bool {
+        self.whole.start == 0 && file[self.whole.end..].starts_with(b"\n#!")
+    }
+}
+
 impl Marks {
+    /// The marks of a region that is to get this content.
+    fn around(region: &Region<'_>, content: &[u8]) -> Result<Self> {
+        let marks = Self::of(region)?;
+        if lines(content).any(|line| marks.is_mark(&content[line])) {
+            return Err(Error::invalid(format!(
+                "the content contains a marker line of its own region: {}",
+                marks.begin
+            )));
+        }
+        Ok(marks)
+    }
+
     fn of(region: &Region<'_>) -> Result<Self> {
         let one_line = |text: &str| !text.contains(['\n', '\r']);
         let id = region.id.trim_matches(BLANKS);
@@ -356,10 +382,17 @@ fn newline(file: &[u8]) -> &'static [u8] {
     if is_crlf { b"\r\n" } else { b"\n" }
 }
 
-fn push_lines(file: &mut Vec<u8>, content: &[u8], newline: &[u8]) {
-    for line in content.split_inclusive(|&byte| byte == b'\n') {
+/// The lines of a content without their ends.
+fn texts<'a>(content: &'a [u8], newline: &'a [u8]) -> impl Iterator<Item = &'a [u8]> {
+    super::lines::split(content).map(move |line| {
         let text = line.strip_suffix(newline).or(line.strip_suffix(b"\n"));
-        file.extend_from_slice(text.unwrap_or(line));
+        text.unwrap_or(line)
+    })
+}
+
+fn push_lines(file: &mut Vec<u8>, content: &[u8], newline: &[u8]) {
+    for text in texts(content, newline) {
+        file.extend_from_slice(text);
         file.extend_from_slice(newline);
     }
 }

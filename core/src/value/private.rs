@@ -16,9 +16,7 @@ impl Secrets {
     /// Adds the texts and numbers of private data. Its keys are not secrets.
     #[doc(hidden)]
     pub fn add_value(&mut self, value: &Value) {
-        let mut texts = Vec::new();
-        collect(value, &mut texts);
-        self.add_all(&texts.iter().map(String::as_str).collect::<Vec<_>>());
+        self.add_each(&mut |add| give_forms(value, add));
     }
 
     /// Adds a value from a key-value bucket. If it is JSON, its nested values are added too, since
@@ -62,10 +60,12 @@ impl Secrets {
     }
 }
 
-fn collect(value: &Value, texts: &mut Vec<String>) {
+/// Passes each form of each scalar to `add`, once.
+fn give_forms(value: &Value, add: &mut dyn FnMut(&str)) {
+    let mut texts = Vec::new();
     match value {
-        Value::Map(map) => map.iter().for_each(|(_, value)| collect(value, texts)),
-        Value::List(items) => items.iter().for_each(|item| collect(item, texts)),
+        Value::Map(map) => map.iter().for_each(|(_, value)| give_forms(value, add)),
+        Value::List(items) => items.iter().for_each(|item| give_forms(item, add)),
         Value::Text(text) => {
             // Also add the escaped forms, in which some messages and diffs quote the text.
             let mut in_json = String::new();
@@ -75,10 +75,15 @@ fn collect(value: &Value, texts: &mut Vec<String>) {
             }
             let escaped = Escaping::ALL.map(|it| it.apply(text));
             texts.extend(escaped.into_iter().filter(|it| it.len() > text.len()));
-            add_with_encodings(text, texts);
+            add_with_encodings(text, &mut texts);
         }
-        Value::Int(_) | Value::Float(_) => add_with_encodings(&show::text(value), texts),
+        Value::Int(_) | Value::Float(_) => add_with_encodings(&show::text(value), &mut texts),
         Value::Null | Value::Bool(_) => {}
+    }
+    for (at, text) in texts.iter().enumerate() {
+        if !texts[..at].contains(text) {
+            add(text);
+        }
     }
 }
 

@@ -64,6 +64,7 @@ impl Ensure {
         setup.ensure(
             manifest(vec![(kind.name, properties)])?,
             store.as_deref(),
+            true,
             &mut seen,
         )?;
         seen.event

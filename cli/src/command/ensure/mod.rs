@@ -95,7 +95,9 @@ impl Ensure {
         }
         let manifest = manifest(resources)?;
         let mut reporter = Reporter::new(console);
-        let result = setup.ensure(manifest, session.as_deref(), &mut reporter);
+        let names_others = ["require", "subscribe", "reload", "reboot"];
+        let names_others = names_others.iter().any(|flag| flags.has(flag));
+        let result = setup.ensure(manifest, session.as_deref(), names_others, &mut reporter);
         problem::suggest_sudo(console, &reporter.failures);
         setup.end(result.map_err(|error| self.with_hint(kind, error)))
     }

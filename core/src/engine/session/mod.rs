@@ -213,6 +213,20 @@ impl Session {
     /// # Errors
     /// When the directory does not exist.
     pub fn open(path: &str, files: &dyn Files) -> Result<(Self, Vec<Error>)> {
+        Self::open_with(path, true, files)
+    }
+
+    /// As [`Session::open`]. Without `reads_events`, the session only adds events after the earlier
+    /// ones, which is enough for resources that name no others.
+    ///
+    /// # Errors
+    /// When the directory does not exist.
+    #[doc(hidden)]
+    pub fn open_with(
+        path: &str,
+        reads_events: bool,
+        files: &dyn Files,
+    ) -> Result<(Self, Vec<Error>)> {
         match files.stat_target(path)? {
             Some(stat) if stat.kind == FileKind::Directory => {}
             _ => {
@@ -232,6 +246,10 @@ impl Session {
             let Some(id) = name.strip_suffix(".event").and_then(EventId::parse) else {
                 continue;
             };
+            if !reads_events {
+                session.last = session.last.max(id);
+                continue;
+            }
             match read(&format!("{path}/{name}"), files) {
                 Ok((record, event)) => session.remember_saved(&record, &event, files),
                 Err(error) => {

@@ -287,7 +287,7 @@ fn peers(config: &Config) -> NameMap<String> {
         if let Some(settings) = interface.and_then(|name| peers.get_mut(name)) {
             for option in config.options(section) {
                 // WireGuard never sees the description.
-                if &**option != "description" {
+                if option != "description" {
                     settings.extend([option, " ", &config.values(section, option).join(" "), "\n"]);
                 }
             }

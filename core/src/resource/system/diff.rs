@@ -1,5 +1,6 @@
 //! How a file or a directory changes, as `--diff` shows it.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,8 +10,9 @@ use super::real_path;
 use super::secret_files::{SecretFile, has_password_hashes, without_password_hashes};
 use crate::collect::CollectSmall;
 use crate::host::{FileKind, Host};
+use crate::text::diff::{self, Excerpt};
 use crate::text::secret::hide_credentials;
-use crate::text::{diff, sha256};
+use crate::text::sha256;
 
 /// The largest file that is compared line by line.
 pub(crate) const LARGEST: u64 = 1 << 20;
@@ -191,6 +193,27 @@ impl Difference {
         }
     }
 
+    /// The diff of an existing file, from the lines around its change. `None` if the whole file is
+    /// needed. For a file of uci, `known` has the old statements that the new lines repeat.
+    pub(crate) fn of_excerpt(
+        path: &str,
+        excerpt: &Excerpt,
+        known: Option<&str>,
+        is_private: bool,
+        host: &dyn Host,
+    ) -> Option<Self> {
+        let [old, new] = [&excerpt.old, &excerpt.new].map(|bytes| Side::of_text(bytes));
+        let change = FileChange::new(path, old, new, is_private, host);
+        let (old, new) = (change.old.text()?, change.new.text()?);
+        if old == new || (change.format == Some(SecretFile::Uci) && known.is_none()) {
+            return None;
+        }
+        let known = [known.unwrap_or_default(), old].concat();
+        let (old, new) = (change.redact(old, &known)?, change.redact(new, &known)?);
+        let lines = compare(&old, &new, excerpt.lines_above, excerpt.is_last)?;
+        Some(change.with_lines(lines))
+    }
+
     /// A one-line description of an action that does not change file content.
     #[must_use]
     pub fn of_path(verb: &str, path: &str) -> Self {
@@ -234,16 +257,8 @@ impl Difference {
 
 impl From<FileChange> for Difference {
     fn from(change: FileChange) -> Self {
-        let (head, lines) = (change.head(), change.lines());
-        let content = Some((change.path, lines));
-        Self(
-            [Part {
-                head,
-                content,
-                is_private: change.is_private,
-            }]
-            .into(),
-        )
+        let lines = change.lines();
+        change.with_lines(lines)
     }
 }
 
@@ -305,24 +320,45 @@ impl FileChange {
         match (old.text(), new.text()) {
             (Some(old), Some(new)) if old == new => String::new(),
             (Some(old), Some(new)) => {
-                let redact = |text: &str| match self.format {
-                    Some(format) => format.redact(text, old),
-                    None if self.is_private && has_password_hashes(&self.path) => {
-                        Some(without_password_hashes(text))
-                    }
-                    None => Some(text.into()),
-                };
-                let (Some(old), Some(new)) = (redact(old), redact(new)) else {
+                let (Some(old), Some(new)) = (self.redact(old, old), self.redact(new, old)) else {
                     return UNPARSED.into();
                 };
-                match diff::unified(&hide_credentials(&old), &hide_credentials(&new)) {
-                    changes if changes.is_empty() => "(only secrets differ)\n".into(),
-                    changes => changes,
-                }
+                compare(&old, &new, 0, true).unwrap_or_default()
             }
             _ => format!("-{}\n+{}\n", old.summary(), new.summary()),
         }
     }
+
+    /// See [`SecretFile::redact`].
+    fn redact<'t>(&self, text: &'t str, old: &str) -> Option<Cow<'t, str>> {
+        match self.format {
+            Some(format) => format.redact(text, old).map(Cow::Owned),
+            None if self.is_private && has_password_hashes(&self.path) => {
+                Some(without_password_hashes(text).into())
+            }
+            None => Some(text.into()),
+        }
+    }
+
+    fn with_lines(self, lines: String) -> Difference {
+        let part = Part {
+            head: self.head(),
+            content: Some((self.path, lines)),
+            is_private: self.is_private,
+        };
+        Difference([part].into())
+    }
+}
+
+/// As [`diff::unified_part`], for texts that differed before they were redacted.
+fn compare(old: &str, new: &str, lines_above: usize, is_last: bool) -> Option<String> {
+    let (old, new) = (hide_credentials(old), hide_credentials(new));
+    Some(
+        match diff::unified_part(&old, &new, lines_above, is_last)? {
+            changes if changes.is_empty() => "(only secrets differ)\n".into(),
+            changes => changes,
+        },
+    )
 }
 
 /// Keeps a name with a line break from looking like further lines of the diff.

@@ -60,8 +60,10 @@ pub(super) struct Prepared {
 
 impl Prepared {
     pub(super) fn of(base: Bytes, document: Rc<dyn Document>) -> Self {
+        let digest = Sha256::digest(&**base).into();
+        drop(base);
         Self {
-            base: Sha256::digest(&**base).into(),
+            base: digest,
             new: RefCell::new(Some(document.to_bytes())),
         }
     }

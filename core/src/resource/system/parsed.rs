@@ -65,6 +65,11 @@ impl ParsedFiles {
         Ok((bytes, document))
     }
 
+    /// Drops a file before a write that reads it anew.
+    pub(crate) fn forget<T: Any>(&self, path: &str) {
+        self.remove(&key(path, core::any::type_name::<T>()));
+    }
+
     fn get_any(
         &self,
         path: &str,
@@ -80,12 +85,13 @@ impl ParsedFiles {
         {
             return Ok(kept.value.clone());
         }
-        let (bytes, value) = current(self.remove(&key), version, read)?;
-        let value = value.map_or_else(|| parse(&bytes), Ok)?;
+        let kept = self.remove(&key);
         if self.size.get() > MAX_KEPT {
             self.by_path.take();
             self.size.take();
         }
+        let (bytes, value) = current(kept, version, read)?;
+        let value = value.map_or_else(|| parse(&bytes), Ok)?;
         self.size.set(self.size.get() + bytes.len());
         *self.by_path.borrow_mut().or_default(&key) = Some(Parsed {
             version,

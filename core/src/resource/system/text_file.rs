@@ -10,8 +10,9 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::any::Any;
+use core::ops::Range;
 
-use super::diff::{Difference, FileChange, Side};
+use super::diff::{self, Difference, FileChange, Side};
 use super::document::{Document, Prepared, Revision};
 use super::paths::{make_parents, written_in_place};
 use super::real_path;
@@ -19,6 +20,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{self, Attributes, Check, Content, FileKind, Host, Written};
 use crate::resource::{Done, Known};
+use crate::text::pieces::Pieces;
 
 /// A text file, which need not exist.
 #[derive(Clone, Debug)]
@@ -129,13 +131,33 @@ impl TextFile {
     pub(crate) fn difference(&self, edit: &Edit<'_>, host: &dyn Host) -> Option<Difference> {
         let old = self.read(host).ok()?;
         let new = edit(&old).ok().filter(|new| *new != old)?;
-        let before = if self.exists {
-            Side::of_text(&old)
-        } else {
-            Side::Missing
-        };
+        Some(self.difference_of(Side::of_text(&old), Side::of_text(&new), host))
+    }
+
+    /// As [`TextFile::difference`], for an edit that puts `new` in place of some of the file's
+    /// `pieces`. [`Difference::of_excerpt`] explains `known`.
+    pub(crate) fn difference_in(
+        &self,
+        pieces: &Pieces,
+        replaced: Range<usize>,
+        new: &[u8],
+        known: Option<&str>,
+        host: &dyn Host,
+    ) -> Difference {
+        let excerpt = pieces.excerpt(replaced.clone(), new, diff::LARGEST);
+        let excerpt = excerpt.filter(|_| self.exists);
+        let near =
+            excerpt.and_then(|it| Difference::of_excerpt(&self.path, &it, known, false, host));
+        near.unwrap_or_else(|| {
+            let old = Side::of_text(&pieces.to_bytes());
+            self.difference_of(old, Side::of_text(&pieces.with(replaced, new)), host)
+        })
+    }
+
+    fn difference_of(&self, old: Side, new: Side, host: &dyn Host) -> Difference {
+        let old = if self.exists { old } else { Side::Missing };
         let is_private = !self.exists && self.attributes.mode.is_none_or(|mode| mode & 0o004 == 0);
-        Some(FileChange::new(&self.path, before, Side::of_text(&new), is_private, host).into())
+        FileChange::new(&self.path, old, new, is_private, host).into()
     }
 
     /// Applies `edit` and writes the file immediately, without a draft. Returns any warnings.

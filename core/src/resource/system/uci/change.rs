@@ -227,7 +227,7 @@ fn start(config: &Config, section: &Section) -> usize {
 fn end_of_part(config: &Config, head: usize) -> usize {
     let mut end = head + 1;
     for at in (end..config.texts.len()).take_while(|at| !is_head(config, *at)) {
-        let has_words = config.statement(at).is_some_and(|it| !it.words.is_empty());
+        let has_words = config.statement(at).is_some_and(|it| it.count > 0);
         if has_words || (at == end && !config.texts.get(at).starts_with(b"#")) {
             end = at + 1;
         }
@@ -235,7 +235,7 @@ fn end_of_part(config: &Config, head: usize) -> usize {
     end
 }
 
-fn is_head(config: &Config, at: usize) -> bool {
+pub(super) fn is_head(config: &Config, at: usize) -> bool {
     (config.statement(at)).is_some_and(|it| it.keyword() == "config")
 }
 

@@ -33,7 +33,7 @@ pub(crate) struct Config {
     /// change.
     by_option: OnceCell<NameMap<Vec<usize>>>,
     /// Whether a change can alter the meaning of other statements.
-    is_fragile: bool,
+    pub(super) is_fragile: bool,
     /// A token unique to this parse, used to detect ids that came from a different parse.
     pub(crate) identity: Rc<()>,
 }
@@ -49,7 +49,8 @@ pub(crate) struct Section {
     name: Text,
     /// The ids of the section's statements, excluding blank lines and comments.
     statements: Vec<usize>,
-    options: NameMap<Vec<usize>>,
+    /// The ids of the statements that set options, sorted by option.
+    options: Vec<usize>,
 }
 
 /// How a section is found.
@@ -200,16 +201,34 @@ impl Config {
     }
 
     /// The names of the options of a section.
-    pub(crate) fn options<'c>(&self, section: &'c Section) -> Vec<&'c Text> {
-        let names = section.options.iter().map(|(name, _)| name);
-        let is_set = |name: &&Text| !self.positions(section, name).is_empty();
-        names.filter(is_set).collect_small()
+    pub(crate) fn options(&self, section: &Section) -> Vec<&str> {
+        let is_set = |name: &&str| !self.positions(section, name).is_empty();
+        self.option_names(section).filter(is_set).collect_small()
+    }
+
+    /// The options that a section has, or had before a change.
+    pub(crate) fn option_names<'c, 's>(
+        &'c self,
+        section: &'s Section,
+    ) -> impl Iterator<Item = &'c str> + use<'c, 's> {
+        let mut rest = &section.options[..];
+        core::iter::from_fn(move || {
+            let name = self.statements[*rest.first()?].word(1);
+            rest = &rest[self.ids_of(rest, name).len()..];
+            Some(name)
+        })
     }
 
     /// The positions of the statements of an option.
     pub(super) fn positions(&self, section: &Section, option: &str) -> Vec<usize> {
-        let ids = section.options.get(option);
-        self.texts.positions(ids.map_or(&[], Vec::as_slice))
+        self.texts.positions(self.ids_of(&section.options, option))
+    }
+
+    /// The part of a section's `options` that sets this one.
+    fn ids_of<'s>(&self, options: &'s [usize], option: &str) -> &'s [usize] {
+        let name = |id: &usize| self.statements[*id].word(1);
+        let rest = &options[options.partition_point(|id| name(id) < option)..];
+        &rest[..rest.partition_point(|id| name(id) == option)]
     }
 
     /// The positions of a section's statements, excluding blank lines and comments, in no
@@ -267,11 +286,15 @@ impl Config {
             _ => current,
         };
         if let Some(section) = index.and_then(|at| self.sections.get_mut(at))
-            && !statement.words.is_empty()
+            && statement.count > 0
         {
             section.statements.push(id);
             if statement.is_setting() {
-                section.options.or_default(statement.word(1)).push(id);
+                let is_before =
+                    |other: &usize| self.statements[*other].word(1) <= statement.word(1);
+                section
+                    .options
+                    .insert(section.options.partition_point(is_before), id);
             }
             if let Some(index) = self.by_option.get_mut() {
                 add_to_index(index, section, &statement);
@@ -315,11 +338,6 @@ impl Config {
 }
 
 impl Section {
-    /// The options that the section has, or had before a change.
-    pub(crate) fn option_names(&self) -> impl Iterator<Item = &str> {
-        self.options.iter().map(|(name, _)| &**name)
-    }
-
     /// Whether the section is anonymous, so that `uci` generates its name.
     pub(crate) fn is_unnamed(&self) -> bool {
         self.name.is_empty()

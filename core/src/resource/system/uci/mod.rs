@@ -6,7 +6,7 @@
 //!         list dns '192.168.7.1'
 //! ```
 //!
-//! `statement` and `config` parse a file, `change` edits it, and `redact` removes its secrets for a
+//! `statement` and `config` parse a file, `change` edits it, and `preview` and `redact` prepare a
 //! diff. `first_boot` handles the files that an image generates at its first boot.
 
 use alloc::boxed::Box;
@@ -15,6 +15,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::diff::Difference;
 use super::document::{Document, Revision};
 use super::text_file::{Edits, TextFile};
 use crate::error::{Error, LackKind, Result};
@@ -26,6 +27,7 @@ mod change;
 mod conditions;
 mod config;
 mod first_boot;
+mod preview;
 mod redact;
 mod statement;
 
@@ -117,6 +119,18 @@ impl UciFile {
             edits.revise(self.file, Revision::of(make));
         }
         Ok(())
+    }
+
+    /// The diff of [`UciFile::plan_before`]; `None` if that needs the whole file.
+    pub(crate) fn quick_difference(
+        &self,
+        change: &Change<'_>,
+        next: Option<&str>,
+        host: &dyn Host,
+    ) -> Option<Difference> {
+        let it = preview::Preview::of(change, next, &self.config)?;
+        let texts = &self.config.texts;
+        Some((self.file).difference_in(texts, it.replaced, &it.new, Some(&it.known), host))
     }
 
     /// Queues an edit that removes the sections selected by `choose`, unless it selects none.

@@ -27,11 +27,7 @@ pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
 /// Redacts the secrets in a file. Secrets that are not in `old` are marked as new. A file of another
 /// format stays as it is. `None` if the file has options, but cannot be parsed.
 pub(crate) fn file(text: &str, old: &str) -> Option<String> {
-    let has_settings = text.lines().any(|line| {
-        // In other formats, a semicolon is part of a comment.
-        let is_joined = line.trim_start().starts_with("config ");
-        looks_like_setting(line) || (is_joined && line.split(';').any(looks_like_setting))
-    });
+    let has_settings = has_settings(text);
     let is_section = |statement: &Statement| {
         statement.keyword() == "config" && statement.word(1).starts_with(char::is_alphanumeric)
     };
@@ -41,7 +37,7 @@ pub(crate) fn file(text: &str, old: &str) -> Option<String> {
     };
     let mut known = NameSet::default();
     for (statement, _) in statement::split(old.as_bytes()).unwrap_or_default() {
-        known.insert(statement.words.join(" ").into());
+        known.add(&statement.words);
     }
     let mut redacted = Vec::new();
     for (statement, text) in statements {
@@ -49,7 +45,7 @@ pub(crate) fn file(text: &str, old: &str) -> Option<String> {
         if is_malformed(&statement) {
             lines::push(&mut redacted, &format!("\t{REDACTED}"));
         } else if statement.is_setting() && shown(option, value) != value {
-            let is_known = known.contains(&statement.words.join(" "));
+            let is_known = known.contains(&statement.words);
             let mark = if is_known { "" } else { " (new)" };
             lines::push(
                 &mut redacted,
@@ -65,6 +61,15 @@ pub(crate) fn file(text: &str, old: &str) -> Option<String> {
         }
     }
     Some(String::from_utf8_lossy(&redacted).into_owned())
+}
+
+/// Whether a text has options, which shows that it is a file of uci.
+pub(super) fn has_settings(text: &str) -> bool {
+    text.lines().any(|line| {
+        // In other formats, a semicolon is part of a comment.
+        let is_joined = line.trim_start().starts_with("config ");
+        looks_like_setting(line) || (is_joined && line.split(';').any(looks_like_setting))
+    })
 }
 
 /// Whether a comment is a setting that was switched off, or speaks of a secret.
@@ -95,7 +100,7 @@ fn is_malformed(statement: &Statement) -> bool {
         statement.keyword(),
         "" | "package" | "p" | "config" | "option" | "list"
     ) || name.contains(['\n', '='])
-        || (!is_hidden && (value.contains('\n') || statement.words.len() > 3))
+        || (!is_hidden && (value.contains('\n') || statement.count > 3))
 }
 
 /// Options, or the parts of their names after the last `_`, that hold no secret.

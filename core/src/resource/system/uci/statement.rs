@@ -1,5 +1,6 @@
 //! Splits an OpenWrt (UCI) configuration file into statements.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::slice::Iter;
@@ -8,8 +9,12 @@ use crate::error::{Error, Result};
 
 /// A statement, a comment or an empty line.
 pub(super) struct Statement {
-    /// The words without their quotes.
-    pub(super) words: Vec<String>,
+    /// The words without their quotes, joined by spaces.
+    pub(super) words: Box<str>,
+    /// Where the first three words end.
+    ends: [u32; 3],
+    /// The number of words.
+    pub(super) count: u32,
 }
 
 /// Splits `text` into statements. Returns each with its bytes, including the line end or `;` after
@@ -20,16 +25,32 @@ pub(super) fn split(mut text: &[u8]) -> Result<Vec<(Statement, &[u8])>> {
         let mut bytes = text.iter();
         let words = words(&mut bytes)?;
         let (own, rest) = text.split_at(text.len() - bytes.len());
-        statements.push((Statement { words }, own));
+        statements.push((Statement::of(&words), own));
         text = rest;
     }
     Ok(statements)
 }
 
 impl Statement {
-    /// Returns the word at index `at`, or an empty string if there is none.
+    fn of(words: &[String]) -> Self {
+        let (mut ends, mut start) = ([0; 3], 0);
+        for (end, word) in ends.iter_mut().zip(words) {
+            *end = start + word.len() as u32;
+            start = *end + 1;
+        }
+        Self {
+            words: words.join(" ").into(),
+            ends,
+            count: words.len() as u32,
+        }
+    }
+
+    /// Returns one of the first three words, or an empty string if there is none.
     pub(super) fn word(&self, at: usize) -> &str {
-        self.words.get(at).map_or("", |word| word)
+        let start = at.checked_sub(1).map_or(0, |before| self.ends[before] + 1);
+        self.words
+            .get(start as usize..self.ends[at] as usize)
+            .unwrap_or("")
     }
 
     /// The statement's keyword, with the abbreviations `c`, `o` and `l` expanded.

@@ -8,7 +8,7 @@ use super::look::source_size;
 use super::shared::SharedFile;
 use super::{Action, Change, Ensure, File, Source, caused_by, owners, settings, tree};
 use crate::error::{Cause, Error, LackKind, Result};
-use crate::host::{Attributes, Check, Content, Host, Written};
+use crate::host::{Attributes, Check, Content, FileKind, Host, Written};
 use crate::resource::property::RawText;
 use crate::resource::system::default_validate::Target;
 use crate::resource::system::diff::{Difference, FileChange, Side};
@@ -136,11 +136,26 @@ pub(super) fn difference(
     if wanted.is_tree() {
         return tree::difference(wanted, path, &known.run.managed, host).ok();
     }
+    let is_private = || {
+        wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
+            || wanted.privacy.is_private(known, host)
+    };
     let new = match action {
         Action::RemoveFile => Side::Missing,
         Action::Write { .. } if wanted.part.is_some() => {
             let found = host.stat(path).ok()?;
-            match block::after(wanted, common, found.as_ref(), host).ok()? {
+            let near_change = || {
+                found
+                    .as_ref()
+                    .filter(|found| found.kind == FileKind::Regular)?;
+                let file = SharedFile::at(path, known, host).ok()?;
+                let excerpt = file.excerpt(&block::splices(wanted, common, &file).ok()??)?;
+                Difference::of_excerpt(path, &excerpt, None, is_private(), host)
+            };
+            if let Some(difference) = near_change() {
+                return Some(difference);
+            }
+            match block::after(wanted, common, found.as_ref(), known, host).ok()? {
                 After::Same => return None,
                 After::Bytes(bytes) => Side::Bytes(bytes),
                 After::Gone => Side::Missing,
@@ -162,9 +177,7 @@ pub(super) fn difference(
         Side::Bytes(bytes) if wanted.values.is_some() => Side::of_text(&bytes),
         side => side,
     });
-    let is_private = wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
-        || wanted.privacy.is_private(known, host);
-    Some(FileChange::new(path, old, new, is_private, host).into())
+    Some(FileChange::new(path, old, new, is_private(), host).into())
 }
 
 /// Checks that the owner, group, parent directory, source and `validate` program exist. Returns the
@@ -291,6 +304,7 @@ fn write_block(
         file.change(&Revision::of(change), check, known, host)?;
         return Ok(Written::Atomically);
     }
+    known.files.forget::<SharedFile>(path);
     let edit = |before: Option<&[u8]>| match block::changed(wanted, common, before)? {
         After::Same => Ok(before.unwrap_or_default().to_vec()),
         After::Bytes(bytes) => text_file::readable(path, bytes),

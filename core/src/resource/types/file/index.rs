@@ -170,13 +170,18 @@ impl Splice {
 
 /// Applies sorted splices to a text and returns the result.
 pub(super) fn spliced(text: &[u8], splices: &[Splice]) -> Vec<u8> {
-    let (mut new, mut at) = (Vec::new(), 0);
+    spliced_within(text, 0..text.len(), splices)
+}
+
+/// As [`spliced`], for a part of the text that has all splices.
+pub(super) fn spliced_within(text: &[u8], part: Range<usize>, splices: &[Splice]) -> Vec<u8> {
+    let (mut new, mut at) = (Vec::new(), part.start);
     for splice in splices {
         new.extend_from_slice(&text[at..splice.range.start]);
         new.extend_from_slice(&splice.text);
         at = splice.range.end;
     }
-    new.extend_from_slice(&text[at..]);
+    new.extend_from_slice(&text[at..part.end]);
     new
 }
 

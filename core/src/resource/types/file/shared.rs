@@ -10,12 +10,14 @@ use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 
 use super::block::LIMIT;
-use super::index::{Index, Splice, spliced};
+use super::index::{Index, Splice, spliced, spliced_within};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Known;
+use crate::resource::system::diff::LARGEST;
 use crate::resource::system::document::{Bytes, Document};
-use crate::text::{lines, sha256};
+use crate::text::diff::{Excerpt, MARGIN};
+use crate::text::{bytes, lines, sha256};
 
 /// The content of a file, and what has been computed from it.
 #[derive(Default)]
@@ -89,14 +91,50 @@ impl SharedFile {
                 let index = index.and_then(Rc::get_mut);
                 index.is_some_and(|it| it.update(&bytes[mark..], splice).is_some())
             });
-            let tail = bytes.split_off(mark + splice.range.end);
-            bytes.truncate(mark + splice.range.start);
-            bytes.extend_from_slice(&splice.text);
-            bytes.extend_from_slice(&tail);
+            let (start, end, length) = (
+                mark + splice.range.start,
+                mark + splice.range.end,
+                bytes.len(),
+            );
+            let (new_end, new_length) = (
+                start + splice.text.len(),
+                length - (end - start) + splice.text.len(),
+            );
+            bytes.resize(length.max(new_length), 0);
+            bytes.copy_within(end..length, new_end);
+            bytes[start..new_end].copy_from_slice(&splice.text);
+            bytes.truncate(new_length);
         }
         if lines::split_mark(bytes).0.len() != mark {
             indexes.clear();
         }
+    }
+
+    /// The lines around the splices, before and after them. `None` unless a diff shows the file's lines.
+    pub(super) fn excerpt(&self, splices: &[Splice]) -> Option<Excerpt> {
+        let (mark, text) = lines::split_mark(&self.bytes);
+        let (first, last) = (splices.first()?.range.start, splices.last()?.range.end);
+        let added: usize = splices.iter().map(|it| it.text.len()).sum();
+        let is_text = |bytes: &[u8]| !bytes.contains(&0) && str::from_utf8(bytes).is_ok();
+        if !mark.is_empty() || (text.len() + added) as u64 > LARGEST || !is_text(text) {
+            return None;
+        }
+        let (above, below) = (
+            text[..first].rsplit(|it| *it == b'\n'),
+            lines::split(&text[last..]),
+        );
+        let above: usize = above.take(MARGIN).map(|line| line.len() + 1).sum();
+        let (start, end) = (
+            first + 1 - above,
+            last + below.take(MARGIN).map(<[u8]>::len).sum::<usize>(),
+        );
+        let new = spliced_within(text, start..end, splices);
+        is_text(&new).then(|| Excerpt {
+            old: text[start..end].into(),
+            new,
+            lines_above: bytes::count(&text[..start], b'\n'),
+            is_last: end == text.len(),
+        })
     }
 
     /// Changes the whole content.

@@ -12,7 +12,7 @@ use crate::error::Result;
 use crate::host::{FileKind, Files};
 use crate::resource::conflicts::{self, BLOCK, Copied};
 use crate::resource::{Common, Wants};
-use crate::text::path;
+use crate::text::{path, sha256};
 
 pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
     let (path, is_wanted) = (&*common.name, file.ensure != Ensure::Absent);
@@ -62,6 +62,9 @@ fn list_part(file: &File, common: &Common, to: &mut Wants) {
             .as_ref()
             .filter(|_| file.ensure == Ensure::Present)
         {
+            Some(content) if content.0.len() > 4096 => {
+                to.value_in(path, name, sha256(content.0.as_bytes()))
+            }
             Some(content) => to.value_in(path, name, format!("={}", content.0)),
             None => to.value_in(path, name, ""),
         }

@@ -2,6 +2,7 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use super::search::Lines;
 use super::{Choice, backrefs};
@@ -89,6 +90,25 @@ impl Edit<'_> {
     /// Applies the edit to `old` and returns the new content.
     pub(super) fn apply(&self, old: &[u8]) -> Result<Vec<u8>> {
         Revision::of(|file| self.change(file)).apply(old)
+    }
+
+    /// The numbers of the lines that the edit touches, and their new text. `None` if it changes
+    /// nothing or fails.
+    pub(super) fn preview(&self, file: &Lines) -> Option<(Range<usize>, Vec<u8>)> {
+        if self.backrefs {
+            self.tried(file).ok()?;
+        }
+        let mut patches = self.patches(file).ok()?;
+        // An insertion may end the line before it, and takes the line end of the first line.
+        let start = patches.first()?.0.saturating_sub(1);
+        let end = file.len().min(patches.last()?.0 + 1);
+        let head = if start == 0 { &[] } else { file.get(0) };
+        let mut part = Lines::of(&[head, &file.lines.part(start..end)].concat().into(), 0);
+        for (at, _) in &mut patches {
+            *at -= start.saturating_sub(1);
+        }
+        patch(&mut part, patches);
+        Some((start..end, part.lines.part(start.min(1)..part.len())))
     }
 
     /// Applies the edit to `file` in place.

@@ -350,7 +350,9 @@ impl Resource for Line {
         if self.privacy.is_exposed(&file.path, cx.known, host) {
             return None;
         }
-        file.difference(&|old| edit.apply(old), host)
+        let lines: Rc<Lines> = file.document(cx.known, host).ok()?;
+        let (touched, new) = edit.preview(&lines)?;
+        Some(file.difference_in(&lines.lines, touched, &new, None, host))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {

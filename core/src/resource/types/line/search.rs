@@ -4,21 +4,23 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
-use core::cell::{Cell, OnceCell};
+use core::cell::{Cell, OnceCell, RefCell};
 
 use super::index::{Index, Query};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
-use crate::text::lines;
 use crate::text::pattern::Pattern;
 use crate::text::pieces::Pieces;
 use crate::text::ssh_config::{Blocks, Reader};
+use crate::text::{bytes, lines};
 
 /// The lines of a file, without its byte-order mark.
 #[derive(Clone)]
 pub(super) struct Lines {
-    lines: Pieces,
+    pub(super) lines: Pieces,
+    /// The last pattern with all its matches, since one resource asks several times.
+    matched: RefCell<Option<(Pattern, Vec<usize>)>>,
     searches: Cell<usize>,
     index: OnceCell<Index>,
     /// The cached OpenSSH blocks, parsed for an unknown program, the server and the client.
@@ -30,12 +32,7 @@ type Numbers<'a> = Box<dyn DoubleEndedIterator<Item = usize> + 'a>;
 
 impl Document for Lines {
     fn parse(file: &Bytes) -> Result<Self> {
-        Ok(Self {
-            lines: Pieces::of_lines(file, lines::split_mark(file).0.len()),
-            searches: Cell::new(0),
-            index: OnceCell::new(),
-            blocks: Default::default(),
-        })
+        Ok(Self::of(file, lines::split_mark(file).0.len()))
     }
 
     fn size(&self) -> usize {
@@ -48,6 +45,17 @@ impl Document for Lines {
 }
 
 impl Lines {
+    /// The lines after the first `skipped` bytes.
+    pub(super) fn of(file: &Bytes, skipped: usize) -> Self {
+        Self {
+            lines: Pieces::of_lines(file, skipped),
+            matched: RefCell::default(),
+            searches: Cell::new(0),
+            index: OnceCell::new(),
+            blocks: Default::default(),
+        }
+    }
+
     pub(super) fn len(&self) -> usize {
         self.lines.len()
     }
@@ -82,7 +90,14 @@ impl Lines {
 
     /// The numbers of the lines that match.
     pub(super) fn matching(&self, pattern: &Pattern) -> Vec<usize> {
-        self.matches(pattern).collect_small()
+        if let Some((last, found)) = &*self.matched.borrow()
+            && last.source() == pattern.source()
+        {
+            return found.clone();
+        }
+        let found: Vec<usize> = self.matches(pattern).collect_small();
+        self.matched.replace(Some((pattern.clone(), found.clone())));
+        found
     }
 
     /// Like [`Lines::matching`], but lazy, so that a search can stop at the first or last match.
@@ -94,7 +109,10 @@ impl Lines {
     /// The numbers of the lines that may match `query`.
     fn candidates(&self, query: Query<'_>) -> Numbers<'_> {
         if self.searches.replace(self.searches.get() + 1) < WITHOUT_INDEX {
-            return Box::new(0..self.len());
+            return match query {
+                Query::Text(_) => Box::new(0..self.len()),
+                Query::Pattern(pattern) => self.with_literals(pattern),
+            };
         }
         let found = self.index.get_or_init(|| self.build_index()).search(query);
         if found.count() <= MAX_SORTED {
@@ -102,6 +120,25 @@ impl Lines {
         }
         let is_found = move |at: &usize| self.lines.id(*at).is_some_and(|id| found.contains(id));
         Box::new((0..self.len()).filter(is_found))
+    }
+
+    /// The numbers of the lines that have the literals of one alternative of `pattern`.
+    fn with_literals(&self, pattern: &Pattern) -> Numbers<'_> {
+        let has = |set: &[u64], at: usize| set[at / 64] >> (at % 64) & 1 == 1;
+        let narrow = |set: &mut [u64], literal: &str| {
+            // That character also stands for bytes that are not UTF-8.
+            let literal = literal
+                .split(char::REPLACEMENT_CHARACTER)
+                .next()
+                .unwrap_or("");
+            for at in 0..self.len() {
+                if has(set, at) && !bytes::contains(self.get(at), literal.as_bytes()) {
+                    set[at / 64] &= !(1 << (at % 64));
+                }
+            }
+        };
+        let set = pattern.candidates(alloc::vec![u64::MAX; self.len().div_ceil(64)], &narrow);
+        Box::new((0..self.len()).filter(move |at| has(&set, *at)))
     }
 
     fn build_index(&self) -> Index {
@@ -137,10 +174,12 @@ impl Lines {
         for &at in numbers.iter().rev() {
             follow(&mut self.blocks, at, self.lines.get(at), b"");
         }
+        self.matched.take();
         self.lines.remove(numbers);
     }
 
     fn note_new(&mut self, at: usize, old: &[u8]) {
+        self.matched.take();
         follow(&mut self.blocks, at, old, self.lines.get(at));
         if let Some(index) = self.index.get_mut() {
             add(index, &self.lines, at);

@@ -387,7 +387,15 @@ impl Resource for Uci {
         _: &Ensure,
         host: &dyn Host,
     ) -> Option<Difference> {
-        Some(self.edits(cx, host).ok()?.difference(host))
+        let quick = || {
+            let (file, change, next) = self.planned(cx, host).ok()?;
+            file.quick_difference(&change, next.as_deref(), host)
+        };
+        let quick = Purge::parse(&cx.common.name)
+            .is_none()
+            .then(quick)
+            .flatten();
+        quick.or_else(|| Some(self.edits(cx, host).ok()?.difference(host)))
     }
 
     fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
@@ -480,16 +488,25 @@ impl Uci {
             Some(_) => return Ok(Edits::default()),
             None => {}
         }
+        let ((file, change, next), mut edits) = (self.planned(cx, host)?, Edits::default());
+        file.plan_before(change, next, &mut edits)?;
+        Ok(edits)
+    }
+
+    /// The file, its change, and the name of the section that follows a new one.
+    fn planned<'a>(
+        &'a self,
+        cx: &Context<'a, Self>,
+        host: &dyn Host,
+    ) -> Result<(UciFile, Change<'a>, Option<Text>)> {
         let path = path_of(cx.common)?;
         let mut file = UciFile::read(path.file, cx.known, host)?;
         if self.ensure == Ensure::Present {
             file = file.required()?;
         }
         let change = self.change(&path, &file.config);
-        let mut edits = Edits::default();
         let next = order::successor(path.file, &change, &file.config, &cx.known.run.sections);
-        file.plan_before(change, next, &mut edits)?;
-        Ok(edits)
+        Ok((file, change, next))
     }
 
     /// The desired state of the section. It depends on `config` only if [`Uci::merges`] is true.

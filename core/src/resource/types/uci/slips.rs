@@ -83,7 +83,7 @@ pub(super) fn warning(
     }
     let mut known = Vec::new();
     for section in found.iter().chain(&peers).take(MOST_PEERS) {
-        known.extend_small(section.option_names().take(MOST_OPTIONS));
+        known.extend_small(config.option_names(section).take(MOST_OPTIONS));
     }
     options
         .iter()

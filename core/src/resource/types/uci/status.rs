@@ -81,7 +81,7 @@ fn sections(config: &Config) -> Value {
 }
 
 fn options(config: &Config, section: &Section) -> Value {
-    let entry = |option: &Text| Some((option.clone(), value(config, section, option)?));
+    let entry = |option: &str| Some((Text::from(option), value(config, section, option)?));
     Value::Map(
         config
             .options(section)

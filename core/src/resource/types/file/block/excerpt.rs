@@ -52,6 +52,9 @@ pub(super) fn splices(
         }
         _ => return None,
     };
+    if range.len().max(content_of(wanted).len()) > LARGEST {
+        return None;
+    }
     let old = [head, &text[range.clone()]].concat();
     let position = Position::End;
     let region = Region { position, ..region };
@@ -178,6 +181,8 @@ fn next_line(text: &[u8], at: usize) -> usize {
     at + lines::split(&text[at..]).next().map_or(0, <[u8]>::len)
 }
 
+/// The largest region whose edit is worth the copies of an excerpt.
+const LARGEST: usize = 256 << 10;
 const BEGIN: &str = "begin";
 const END: &str = "end";
 /// The tag for a line that ends in LF without CR.

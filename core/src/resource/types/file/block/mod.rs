@@ -10,6 +10,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::index::Splice;
 use super::shared::SharedFile;
 use super::{Ensure, File, Part, Position, settings};
 use crate::error::{Error, Result};
@@ -79,10 +80,25 @@ pub(super) fn differs(
     if let Some(values) = &wanted.values {
         return settings::differs(wanted, &values.0, &common.name, &file);
     }
+    let (bytes, region) = (file.bytes(), region_of(wanted, common));
     Ok(match excerpt::splices(wanted, common, &file, false) {
         Some(splices) => !splices.is_empty(),
-        None => changed(wanted, common, Some(file.bytes()))? != After::Same,
+        None if wanted.ensure == Ensure::Absent => region::content(bytes, &region)?.is_some(),
+        None if !wanted.replace && region::content(bytes, &region)?.is_some() => false,
+        None => !region::holds(bytes, &region, content_of(wanted).as_bytes())?,
     })
+}
+
+/// The edit of [`changed`] as splices; `None` if the whole file must be edited.
+pub(super) fn splices(
+    wanted: &File,
+    common: &Common,
+    file: &SharedFile,
+) -> Result<Option<Vec<Splice>>> {
+    match &wanted.values {
+        Some(values) => settings::splices(wanted, &values.0, &common.name, file),
+        None => Ok(excerpt::splices(wanted, common, file, true)),
+    }
 }
 
 /// Applies the same edit as [`changed`] to the in-memory file. A file that should be removed is
@@ -93,18 +109,11 @@ pub(super) fn change(
     file: &mut SharedFile,
     exists: bool,
 ) -> Result<()> {
-    let path = &*common.name;
-    let (splices, indexes) = match &wanted.values {
-        Some(values) => (
-            settings::splices(wanted, &values.0, path, file)?,
-            settings::index_name(wanted, path),
-        ),
-        None => (
-            excerpt::splices(wanted, common, file, true),
-            excerpt::INDEXES.into(),
-        ),
+    let indexes = match &wanted.values {
+        Some(_) => settings::index_name(wanted, &common.name),
+        None => excerpt::INDEXES.into(),
     };
-    match splices {
+    match splices(wanted, common, file)? {
         Some(splices) => file.splice(&splices, &indexes),
         None => match changed(wanted, common, exists.then(|| file.bytes()))? {
             After::Same => {}
@@ -135,14 +144,15 @@ pub(super) fn after(
     wanted: &File,
     common: &Common,
     found: Option<&Stat>,
+    known: &Known,
     host: &dyn Host,
 ) -> Result<After> {
     let Some(found) = found else {
         return changed(wanted, common, None);
     };
     refuse_link(wanted, &common.name, found, host)?;
-    let before = host.read_unfollowed(&common.name, LIMIT)?;
-    changed(wanted, common, Some(&before))
+    let file = SharedFile::at(&common.name, known, host)?;
+    changed(wanted, common, Some(file.bytes()))
 }
 
 fn refuse_link(wanted: &File, path: &str, found: &Stat, host: &dyn Host) -> Result<()> {

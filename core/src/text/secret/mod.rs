@@ -14,6 +14,10 @@ use core::fmt;
 use super::functions::{FUNCTIONS, Function};
 use super::shell;
 
+mod table;
+
+use table::Table;
+
 /// Shown in place of a secret.
 pub const REDACTED: &str = "REDACTED";
 
@@ -31,9 +35,12 @@ pub(crate) const ENV_PLUGINS: [&str; 4] = [
 /// The keywords of `ipaddr`. Its errors use these words, so they are not redacted.
 const IPADDR_PARTS: [&str; 5] = ["address", "network", "netmask", "broadcast", "prefix"];
 
-/// Texts that must not be shown, sorted. Clones share them.
+/// Texts that must not be shown. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct Secrets(Option<Arc<[Arc<str>]>>);
+pub struct Secrets(Option<Arc<Table>>);
+
+/// Passes texts to its argument.
+type Give<'a> = dyn FnMut(&mut dyn FnMut(&str)) + 'a;
 
 impl Secrets {
     /// Adds a secret and each of its lines, since programs print line by line. If it is an
@@ -74,11 +81,19 @@ impl Secrets {
     /// Adds secrets that are not templates, along with their lines and their `shellQuote`-escaped
     /// forms.
     pub fn add_all(&mut self, texts: &[&str]) {
-        let all = texts.iter().flat_map(|text| text.lines().chain([*text]));
-        let all = all.map(str::trim).filter(|text| text.len() >= SHORTEST);
-        let mut new: Vec<Arc<str>> = Vec::new();
-        for text in all.filter(|text| !self.has(text)) {
-            new.push(text.into());
+        self.add_each(&mut |add| texts.iter().for_each(|text| add(text)));
+    }
+
+    /// As [`Secrets::add_all`], for the texts that `give` passes to its argument. It may make each of
+    /// them only for that call.
+    pub(crate) fn add_each(&mut self, give: &mut Give<'_>) {
+        let mut new: Option<Table> = None;
+        let mut add = |text: &str| {
+            if text.len() < SHORTEST || self.has(text) {
+                return;
+            }
+            let new = new.get_or_insert_with(Table::new);
+            new.push(text);
             if text.contains('\'') {
                 let mut form = String::from(text);
                 for _ in 0..shell::DEPTH {
@@ -86,72 +101,61 @@ impl Secrets {
                     // Also add the form with doubled backslashes, which appears when a message
                     // quotes a command.
                     let in_message = format!("{form:?}");
-                    new.push(in_message[1..in_message.len() - 1].into());
-                    new.push(form.as_str().into());
+                    new.push(&in_message[1..in_message.len() - 1]);
+                    new.push(&form);
                 }
             }
+        };
+        give(&mut |text| {
+            let text = text.trim();
+            add(text);
+            if text.contains('\n') {
+                text.lines().map(str::trim).for_each(&mut add);
+            }
+        });
+        if let Some(new) = new {
+            self.extend(new);
         }
-        self.extend(new);
     }
 
     /// Adds all secrets of `other`. This is free if `other` is a clone of `self`.
     pub(crate) fn merge(&mut self, other: &Self) {
-        if core::ptr::eq(self.texts(), other.texts()) {
-            return;
+        match (&self.0, &other.0) {
+            (Some(own), Some(new)) if !Arc::ptr_eq(own, new) && !new.includes(own) => {
+                self.extend(Table::clone(new));
+            }
+            (_, Some(_)) => self.clone_from(other),
+            (_, None) => {}
         }
-        let own = core::mem::replace(self, other.clone());
-        let new = own.texts().iter().filter(|text| !other.has(text));
-        self.extend(new.cloned().collect());
     }
 
     /// The secrets that occur in `text`: the longest one at each offset.
     pub(crate) fn found_in<'a>(&'a self, text: &'a str) -> impl Iterator<Item = &'a str> {
-        let end = if self.is_empty() { 0 } else { text.len() };
-        (0..end).filter_map(|at| self.longest_at(&text.as_bytes()[at..]))
-    }
-
-    /// The longest secret that is a prefix of `bytes`.
-    fn longest_at(&self, mut bytes: &[u8]) -> Option<&str> {
-        let all = self.texts();
-        while bytes.len() >= SHORTEST {
-            let after = all.partition_point(|it| it.as_bytes() <= bytes);
-            let nearest = &all[after.checked_sub(1)?];
-            let common = nearest.bytes().zip(bytes).take_while(|(a, b)| a == *b);
-            let common = common.count();
-            if common == nearest.len() {
-                return Some(nearest);
+        let mut at = 0;
+        core::iter::from_fn(move || {
+            loop {
+                let start = at + self.0.as_ref()?.next_start(&text.as_bytes()[at..])?;
+                at = start + 1;
+                if let Some(length) = self.longest_at(&text.as_bytes()[start..]) {
+                    return text.get(start..start + length);
+                }
             }
-            // Retry with the common prefix: any matching secret sorts before `nearest`, and so must
-            // also be a prefix of `nearest`.
-            bytes = &bytes[..common];
-        }
-        None
+        })
     }
 
-    /// Whether `bytes` is a proper prefix of any secret.
-    fn is_cut(&self, bytes: &[u8]) -> bool {
-        let all = self.texts();
-        let next = all.get(all.partition_point(|it| it.as_bytes() <= bytes));
-        next.is_some_and(|it| it.as_bytes().starts_with(bytes))
+    /// The length of the longest secret that is a prefix of `bytes`.
+    fn longest_at(&self, bytes: &[u8]) -> Option<usize> {
+        self.0.as_ref()?.longest_at(bytes)
     }
 
-    fn extend(&mut self, new: Vec<Arc<str>>) {
-        if new.is_empty() {
-            return;
-        }
-        let mut all = [self.texts(), &new].concat();
-        all.sort();
-        all.dedup();
-        self.0 = Some(all.into());
+    fn extend(&mut self, mut new: Table) {
+        self.0.iter().for_each(|old| new.append(old));
+        new.sort();
+        self.0 = Some(new.into());
     }
 
     pub(crate) fn has(&self, text: &str) -> bool {
-        let found = self.texts().binary_search_by(|it| (**it).cmp(text));
-        found.is_ok()
-    }
-
-    fn texts(&self) -> &[Arc<str>] {
-        self.0.as_deref().unwrap_or_default()
+        self.longest_at(text.as_bytes()) == Some(text.len())
     }
 
     /// Whether there is nothing to hide.
@@ -184,7 +188,10 @@ impl Secrets {
             if at < secret_end {
                 continue;
             }
-            match self.longest_at(&text.as_bytes()[at..]).and_then(end_of) {
+            match self
+                .longest_at(&text.as_bytes()[at..])
+                .map(|length| at + length)
+            {
                 Some(end) if end > name_end => {
                     shown.push_str(REDACTED);
                     secret_end = end;
@@ -198,23 +205,24 @@ impl Secrets {
     /// Copies `bytes` to `shown` with secrets redacted. Returns the number of bytes consumed; the
     /// rest may be the start of a secret that is still incomplete.
     fn copy(&self, bytes: &[u8], end: End, shown: &mut Vec<u8>) -> usize {
-        let begins = |byte: &u8| self.is_cut(&[*byte]);
         let mut at = 0;
-        while let Some(plain) = bytes[at..].iter().position(begins) {
+        while let Some(table) = &self.0
+            && let Some(plain) = table.next_start(&bytes[at..])
+        {
             shown.extend_from_slice(&bytes[at..at + plain]);
             at += plain;
             let rest = &bytes[at..];
             match end {
-                End::Later if self.is_cut(rest) => return at,
-                End::Sudden if rest.len() >= SHORTEST && self.is_cut(rest) => {
+                End::Later if table.is_cut(rest) => return at,
+                End::Sudden if rest.len() >= SHORTEST && table.is_cut(rest) => {
                     shown.extend_from_slice(REDACTED.as_bytes());
                     return bytes.len();
                 }
                 _ => {}
             }
-            if let Some(secret) = self.longest_at(rest) {
+            if let Some(length) = table.longest_at(rest) {
                 shown.extend_from_slice(REDACTED.as_bytes());
-                at += secret.len();
+                at += length;
             } else {
                 shown.push(rest[0]);
                 at += 1;
@@ -237,7 +245,7 @@ enum End {
 /// Prints only the number of secrets, never their values.
 impl fmt::Debug for Secrets {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} secrets", self.texts().len())
+        write!(f, "{} secrets", self.0.as_deref().map_or(0, Table::len))
     }
 }
 
@@ -449,6 +457,27 @@ mod tests {
         let secrets = secrets(&["pass", "passage", "password-1", "password-10", "past"]);
         let shown = secrets.hide("password-2 password-11 passages pas");
         assert_eq!(shown, "REDACTEDword-2 REDACTED1 REDACTEDs pas");
+    }
+
+    #[test]
+    fn long_secrets_with_one_start_are_told_apart_also_in_a_stream() {
+        let start: String = (100..200).map(|number| format!("{number}-")).collect();
+        let [one, longer, other] = ["1", "1 and more", "2"].map(|end| format!("{start}{end}"));
+        let secrets = secrets(&[&one, &longer]);
+        let text = format!("{longer}, {one} and {other} are all that we have");
+        let shown = format!("REDACTED, REDACTED and {other} are all that we have");
+        assert_eq!(secrets.hide(&text), shown);
+        for size in [1, 7, 300] {
+            let (mut filter, mut seen) = (Filter::new(&secrets), Vec::new());
+            for piece in format!("{text} {}", &one[..200]).as_bytes().chunks(size) {
+                seen.extend_from_slice(filter.push(piece));
+            }
+            seen.extend_from_slice(filter.finish());
+            assert_eq!(
+                String::from_utf8(seen).unwrap(),
+                format!("{shown} REDACTED")
+            );
+        }
     }
 
     #[test]
