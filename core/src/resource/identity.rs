@@ -13,6 +13,7 @@ use super::undo::Stored;
 use super::{Fields, Planned, Purpose, Ready, Type};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::text::secret::Secrets;
+use crate::text::sha256;
 use crate::value::Value;
 use crate::value::json::{self, JsonStyle};
 
@@ -38,6 +39,12 @@ impl Identity {
         let is_whole_file = kind.is_file && get(&fields, "into").is_none();
         let mut values = Vec::from([(*common.name).into(), (*common.ensure).into()]);
         values.extend_small(flatten(fields));
+        // A copy of a large content as JSON would double the memory of the run.
+        for value in &mut values {
+            if let Some(text) = value.as_text().filter(|text| text.len() > 4096) {
+                *value = Value::list([sha256(text.as_bytes()).into()].into());
+            }
+        }
         let all = hash(&values);
         Self {
             attempt: all,

@@ -31,7 +31,14 @@ pub(crate) fn contains(text: &[u8], part: &[u8]) -> bool {
     let [first, .., last] = *part else {
         return part.first().is_none_or(|only| text.contains(only));
     };
-    (text.windows(part.len())).any(|it| it[0] == first && it[part.len() - 1] == last && it == part)
+    let (mut start, mut end) = (0, part.len() - 1);
+    while end < text.len() {
+        if text[end] == last && text[start] == first && text[start..].starts_with(part) {
+            return true;
+        }
+        (start, end) = (start + 1, end + 1);
+    }
+    false
 }
 
 /// How often a byte occurs.
@@ -107,6 +114,8 @@ mod tests {
         {
             let text = |middle| format!("{}{middle}{}", "z".repeat(before), "|".repeat(after));
             assert!(has(&text('{'), b'{') && !has(&text('û'), b'{'));
+            assert!(contains(text('û').as_bytes(), "û".as_bytes()));
+            assert_eq!(contains(text('a').as_bytes(), b"za|"), before > 0 && after > 0);
             assert_eq!(count(text('û').as_bytes(), b'|'), after);
             assert!(are_equal(text('a').as_bytes(), text('a').as_bytes()));
             assert!(!are_equal(text('a').as_bytes(), text('b').as_bytes()));

@@ -22,7 +22,7 @@ const LINES: usize = 400;
 const WINDOW: usize = 10_000;
 
 /// The number of lines around a change that make a good [`Excerpt`].
-pub(crate) const MARGIN: usize = 16;
+pub(crate) const MARGIN: usize = 7;
 
 /// Whole lines of a file before and after a change, with at least [`CONTEXT`] equal lines above it
 /// unless the file starts there.

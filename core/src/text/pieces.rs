@@ -3,6 +3,7 @@
 //! Each piece has a position, and an id that is stable across insertions and removals. An index
 //! that stores ids therefore need not be rebuilt after an edit.
 
+use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
@@ -163,6 +164,14 @@ impl Pieces {
     /// The whole text.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         self.spliced(0..self.len(), 0..0, &[], self.size)
+    }
+
+    /// As [`Pieces::to_bytes`], without a copy unless the text was changed.
+    pub(crate) fn text(&self) -> Cow<'_, [u8]> {
+        if self.added.is_empty() {
+            return self.base.as_slice().into();
+        }
+        self.to_bytes().into()
     }
 
     /// The whole text, with `new` in place of the pieces at these positions.

@@ -75,9 +75,10 @@ pub(crate) fn put_at(
 ) -> Result<Vec<u8>> {
     let marks = Marks::around(region, content)?;
     let existing = existing.unwrap_or_default();
-    let mut file = Vec::with_capacity(existing.len() + content.len() + 2 * marks.end.len() + 8);
     let newline = newline(existing);
     let found = marks.find(existing)?;
+    let kept = existing.len() - found.as_ref().map_or(0, |found| found.inside.len());
+    let mut file = Vec::with_capacity(kept + content.len() + 2 * marks.end.len() + 8);
     let start = place(existing, region, anchor.filter(|_| found.is_none()));
     match (found, start) {
         // Move a region that is above the `#!` line to below it, because the script would not run

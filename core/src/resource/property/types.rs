@@ -109,7 +109,8 @@ impl<T: TextValue> PropertyType for RawText<T> {
         self.0.resolve(key, env).map(RawText)
     }
     fn show(&self, _: Purpose) -> Option<Value> {
-        Some(self.0.as_ref().into())
+        let known = self.0.known().cloned();
+        Some(known.map_or_else(|| self.0.as_ref().into(), Value::Text))
     }
 }
 

@@ -149,7 +149,7 @@ impl TextFile {
         let near =
             excerpt.and_then(|it| Difference::of_excerpt(&self.path, &it, known, false, host));
         near.unwrap_or_else(|| {
-            let old = Side::of_text(&pieces.to_bytes());
+            let old = Side::of_text(&pieces.text());
             self.difference_of(old, Side::of_text(&pieces.with(replaced, new)), host)
         })
     }

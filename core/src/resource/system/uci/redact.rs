@@ -6,20 +6,22 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::LazyCell;
 use core::net::IpAddr;
 
 use super::statement::{self, Statement};
+use crate::text::bytes::is_same_key;
 use crate::text::lines;
 use crate::text::secret::REDACTED;
 use crate::value::NameSet;
 
 /// Returns an option's value if it is known to be harmless, and otherwise the redaction marker.
 pub(crate) fn shown<'a>(option: &str, value: &'a str) -> &'a str {
-    let is_listed = |list: &str, word: &str| list.split(' ').any(|known| known == word);
+    let is_listed = |list: &[&str], word| list.iter().any(|known| is_same_key(known, word));
     let last_part = option.rsplit('_').next().unwrap_or(option);
     let (address, _) = value.split_once('/').unwrap_or((value, ""));
-    let is_harmless = is_listed(PUBLIC_OPTIONS, last_part)
-        || is_listed(SWITCHES, value)
+    let is_harmless = is_listed(&PUBLIC_OPTIONS, last_part)
+        || is_listed(&SWITCHES, value)
         || address.parse::<IpAddr>().is_ok();
     if is_harmless { value } else { REDACTED }
 }
@@ -35,10 +37,13 @@ pub(crate) fn file(text: &str, old: &str) -> Option<String> {
         Ok(all) if has_settings || all.iter().any(|(statement, _)| is_section(statement)) => all,
         _ => return (!has_settings).then(|| text.into()),
     };
-    let mut known = NameSet::default();
-    for (statement, _) in statement::split(old.as_bytes()).unwrap_or_default() {
-        known.add(&statement.words);
-    }
+    let known = LazyCell::new(|| {
+        let mut known = NameSet::default();
+        for (statement, _) in statement::split(old.as_bytes()).unwrap_or_default() {
+            known.add(&statement.words);
+        }
+        known
+    });
     let mut redacted = Vec::new();
     for (statement, text) in statements {
         let (keyword, option, value) = (statement.keyword(), statement.word(1), statement.word(2));
@@ -104,12 +109,65 @@ fn is_malformed(statement: &Statement) -> bool {
 }
 
 /// Options, or the parts of their names after the last `_`, that hold no secret.
-const PUBLIC_OPTIONS: &str = "band channel country dest device dhcpv4 dhcpv6 dns domain dport \
-    encryption family flags forward fstype hostname htmode hwmode ifname input interface ip \
-    ip6assign ip6class ip6hint label leasetime limit mac macaddr metric mode mtu name ndp network \
-    output port Port ports proto ra reqaddress reqprefix size src ssid start target timezone \
-    txpower type vlan zonename";
-const SWITCHES: &str = "0 1 on off true false yes no auto none enabled disabled";
+const PUBLIC_OPTIONS: [&str; 54] = [
+    "band",
+    "channel",
+    "country",
+    "dest",
+    "device",
+    "dhcpv4",
+    "dhcpv6",
+    "dns",
+    "domain",
+    "dport",
+    "encryption",
+    "family",
+    "flags",
+    "forward",
+    "fstype",
+    "hostname",
+    "htmode",
+    "hwmode",
+    "ifname",
+    "input",
+    "interface",
+    "ip",
+    "ip6assign",
+    "ip6class",
+    "ip6hint",
+    "label",
+    "leasetime",
+    "limit",
+    "mac",
+    "macaddr",
+    "metric",
+    "mode",
+    "mtu",
+    "name",
+    "ndp",
+    "network",
+    "output",
+    "port",
+    "Port",
+    "ports",
+    "proto",
+    "ra",
+    "reqaddress",
+    "reqprefix",
+    "size",
+    "src",
+    "ssid",
+    "start",
+    "target",
+    "timezone",
+    "txpower",
+    "type",
+    "vlan",
+    "zonename",
+];
+const SWITCHES: [&str; 12] = [
+    "0", "1", "on", "off", "true", "false", "yes", "no", "auto", "none", "enabled", "disabled",
+];
 
 #[cfg(test)]
 mod tests {

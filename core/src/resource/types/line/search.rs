@@ -68,7 +68,7 @@ impl Lines {
     /// The conditional blocks, if this is a file of OpenSSH.
     pub(super) fn blocks(&self, reader: Option<Reader>) -> &Blocks {
         let cached = &self.blocks[reader.map_or(0, |it| 1 + it as usize)];
-        cached.get_or_init(|| Blocks::of(&self.to_bytes(), reader))
+        cached.get_or_init(|| Blocks::of(&self.lines.text(), reader))
     }
 
     /// The numbers of the lines with exactly this text.
