@@ -34,7 +34,7 @@ use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 
 use crate::Outcome;
-use crate::support::{shell, tools};
+use crate::support::{left_out, shell, tools};
 
 /// Measurements of a process and its children.
 #[derive(Clone, Copy, Default)]
@@ -177,6 +177,9 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     }
     undo::run(&ccm, &folder)?;
     undo::trial(&ccm)?;
+    if left_out::can_run("large files", &["root", "valgrind"]) {
+        undo::isolated("large", &ccm)?;
+    }
     packages::run(&ccm, &folder)?;
     shell::run(shell::cargo().args([
         "bench",

@@ -78,7 +78,7 @@ pub fn trial(ccm: &Path) -> Outcome {
 }
 
 /// Runs a script of this folder in namespaces of its own.
-fn isolated(name: &str, ccm: &Path) -> Outcome {
+pub fn isolated(name: &str, ccm: &Path) -> Outcome {
     let mut script = Command::new("unshare");
     script.args([
         "--mount",
