@@ -56,6 +56,7 @@ fn of_data(case: &Json, wanted: &Json) -> Result<(), String> {
     let value = typed::decode(&case["value"]).expect("data");
     let site = Source::anonymous("").at(Span::point(0));
     let rule = Rule {
+        default: ccm_core::value::Value::Null,
         key: "key".into(),
         path: vec!["key".into()],
         required: case["required"] == true,

@@ -36,7 +36,7 @@ pub struct Rule {
     /// The `@validate` expressions before the last one, with their positions.
     pub earlier: Vec<(String, Site)>,
     /// The value that is written below the comment.
-    pub(crate) default: Value,
+    pub default: Value,
 }
 
 /// A key whose data breaks its rules.

@@ -9,7 +9,7 @@
 //! - [`record`]: reads and checks `mesh.yaml`
 //! - [`module`]: reads and checks the manifest of a module
 //! - [`view`]: the data that templates of modules see
-//! - [`compose`]: combines these into the manifest of a machine
+//! - `compose`: combines these into the manifest of a machine
 //! - [`wireguard`]: computes the WireGuard configuration
 
 mod aliases;

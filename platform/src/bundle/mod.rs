@@ -225,6 +225,16 @@ pub fn verify(
     )
 }
 
+/// As [`verify`], for a file.
+///
+/// # Errors
+/// As [`verify`], or if the file cannot be read.
+#[doc(hidden)]
+pub fn verify_file(machine: &Linux, path: &str, keys: &[PublicKey]) -> Result<Seal> {
+    let mut file = std::fs::File::open(path).map_err(|error| io_fault("open", path, &error))?;
+    verify(machine, path, &mut file, keys)
+}
+
 fn read(
     machine: &Linux,
     name: &str,

@@ -4,6 +4,7 @@ use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::manifest::add_named_files;
+use ccm_core::resource::real_path;
 use ccm_core::span::Source;
 use ccm_core::text::address::has_scheme;
 use ccm_core::text::path;
@@ -16,6 +17,7 @@ use super::files::MeshFiles;
 use crate::console::logger::Console;
 use crate::exit;
 use crate::flag::whole_number;
+use crate::run::environment::absolute;
 
 /// Prints or writes the manifest of a machine, or of all. With --key, checks the machines and
 /// writes their signed bundles, as `publish --key` makes them.
@@ -192,10 +194,7 @@ impl Compose {
                 .publication(node, Form::Signed, &host, console)?
                 .contents;
             let output = &self.file_of(node, ".ccm");
-            let old = std::fs::File::open(output).ok();
-            let old = old.and_then(|mut file| {
-                bundle::verify(&host, output, &mut file, &[key.public()]).ok()
-            });
+            let old = bundle::verify_file(&host, output, &[key.public()]).ok();
             let seal = match old.filter(|old| old.name == *node) {
                 Some(old) if old.version >= counter && contents.are_in(&old) => old,
                 old => {
@@ -220,12 +219,7 @@ impl Compose {
 
 /// The absolute path of a folder that may not exist yet, without links.
 fn real(folder: &str) -> Result<String> {
-    let folder = crate::run::environment::absolute(folder)?;
-    Ok(match std::fs::canonicalize(&folder) {
-        Ok(real) => real.to_string_lossy().into_owned(),
-        Err(_) if folder == "/" => folder,
-        Err(_) => path::join(&[&real(&path::parent(&folder))?, path::name(&folder)]),
-    })
+    real_path(&absolute(folder)?, &Linux::new())
 }
 
 /// The files that exist, of those that a manifest in `directory` names.

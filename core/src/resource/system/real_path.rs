@@ -14,7 +14,10 @@ use crate::text::path;
 use crate::text::walk::Walk;
 
 /// Resolves all symlinks in `path`, without checking who owns them. Use this to compare paths.
-pub(crate) fn of(path: &str, host: &dyn Files) -> Result<String> {
+///
+/// # Errors
+/// If a link cannot be read, or the links form a loop.
+pub fn of(path: &str, host: &dyn Files) -> Result<String> {
     resolve(path, &|_, _| Ok(()), host)
 }
 

@@ -21,9 +21,12 @@ begin() {
 # The file decides about the next boot, and the copy in NetworkManager about the next connection.
 has_old_key() {
     within 60 on true 2>/dev/null || fail "the board is not reachable"
-    holds "cmp /run/profile $PROFILE && nmcli --show-secrets -g 802-11-wireless-security.psk connection show preconfigured"
+    holds "cmp /run/profile $PROFILE"
+    within 30 shows_key || fail "nmcli shows no key"
     has_text board.txt the-right-key
 }
+# nmcli prints an empty line if it cannot get the secret.
+shows_key() { holds 'nmcli --show-secrets -g 802-11-wireless-security.psk connection show preconfigured'; grep -q . board.txt; }
 # is_undone TIME: the access point sees the wrong key, and the trial is wholly undone.
 is_undone() {
     refuses 4 ' undone' --host board --confirm-within "$1" m.yaml
