@@ -9,12 +9,12 @@
 //! - [`record`]: reads and checks `mesh.yaml`
 //! - [`module`]: reads and checks the manifest of a module
 //! - [`view`]: the data that templates of modules see
-//! - `compose`: combines these into the manifest of a machine
+//! - [`compose`]: combines these into the manifest of a machine
 //! - [`wireguard`]: computes the WireGuard configuration
 
 mod aliases;
-pub mod as_written;
-mod compose;
+mod as_written;
+pub mod compose;
 mod home;
 mod login;
 pub mod module;
