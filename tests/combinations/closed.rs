@@ -22,7 +22,9 @@ pub(crate) fn closes_private_files(machine: &mut Real, site: &Site) -> Verdict {
     let site = site.rewritten(|_, _| false);
     machine.reset(&site);
     let files = write_site(&mut Dice::new(site.seed));
-    let trial = [&to_this_machine()[..], &["--confirm-within", "10m"]].concat();
+    // No boot hook can last on a machine in RAM.
+    let trial = ["--confirm-within", "10m", "--allow-irreversible"];
+    let trial = [&to_this_machine()[..], &trial].concat();
     for flags in [&["--undoable"][..], &trial] {
         machine.reset(&site);
         succeeds(&[&["apply", MANIFEST, "--noop"], flags].concat())?;

@@ -1,11 +1,12 @@
 //! The allowed states of a path after a run was interrupted.
 //!
-//! In general, the path is as before the run, or as after a complete run. Two changes take more
+//! In general, the path is as before the run, or as after a complete run. Three changes take more
 //! than one step. There may be a state in between, which never gives more rights:
 //!
 //! * a change of both owner and mode;
 //! * a file that is a mount point, which can only be overwritten. The next run puts its old content
-//!   back first.
+//!   back first;
+//! * the record of a bundle's run, which first says that the run is unfinished.
 
 use super::disk::{Content, Inode, Listing};
 use super::play::Event;
@@ -26,6 +27,7 @@ impl Promise {
                 [&self.before, &self.after, found].map(|disk| disk.get(*path));
             match (before, after, found) {
                 (None, None, _) => false,
+                (.., Some(found)) if is_unfinished(path, found) => false,
                 (Some(before), Some(after), Some(found)) if event != Event::Error => {
                     found != after && !self.is_between(path, found, before, after)
                 }
@@ -55,6 +57,15 @@ impl Promise {
         };
         owners.contains(&(found.uid, found.gid)) && found.mode & !common == 0 && content
     }
+}
+
+/// Whether a file is the whole record of a bundle's run that has begun.
+fn is_unfinished(path: &str, found: &Inode) -> bool {
+    let Content::File(data) = &found.content else {
+        return false;
+    };
+    let text = String::from_utf8_lossy(data);
+    path.ends_with("@run") && text.contains(r#""result":"unfinished""#) && text.ends_with("}\n")
 }
 
 /// Whether a file holds the beginning of a version. What was not written yet is zero.
