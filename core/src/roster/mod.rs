@@ -13,8 +13,8 @@
 //! - [`wireguard`]: computes the WireGuard configuration
 
 mod aliases;
-pub mod as_written;
-mod compose;
+mod as_written;
+pub mod compose;
 mod home;
 mod login;
 pub mod module;
