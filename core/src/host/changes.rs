@@ -4,6 +4,8 @@ use alloc::string::String;
 
 use super::{Attributes, Content, FileKind, Files};
 use crate::error::{Error, Result};
+use crate::text::path;
+use crate::value::Text;
 
 /// A planned change of one path. See [`Files::change_all`].
 #[derive(Debug)]
@@ -23,11 +25,11 @@ pub struct PathChange {
 pub enum Operation {
     /// Create a directory.
     MakeDirectory,
-    /// Copy a file.
+    /// Copy the regular file of the same name from another directory.
     Copy {
-        /// The path of a regular file.
-        source: String,
-        /// Its size in bytes.
+        /// The source directory, which its files share.
+        directory: Text,
+        /// The size of the file in bytes.
         size: u64,
     },
     /// Create a symlink with this target.
@@ -50,6 +52,12 @@ impl PathChange {
         matches!(self.operation, Operation::Remove | Operation::RemoveTree)
     }
 
+    /// The path in `directory` that has the name of this path: the source of a copy.
+    #[must_use]
+    pub fn source_in(&self, directory: &str) -> String {
+        path::join(&[directory, path::name(&self.path)])
+    }
+
     /// Makes this change alone, and reports it.
     ///
     /// # Errors
@@ -58,8 +66,12 @@ impl PathChange {
         let (path, attributes) = (&*self.path, &self.attributes);
         let result = match &self.operation {
             Operation::MakeDirectory => files.make_directory(path, attributes),
-            Operation::Copy { source, .. } => files
-                .write(path, Content::CopyOf(source), attributes)
+            Operation::Copy { directory, .. } => files
+                .write(
+                    path,
+                    Content::CopyOf(&self.source_in(directory)),
+                    attributes,
+                )
                 .map(drop),
             Operation::Link(target) => files.make_link(path, target),
             Operation::SetAttributes => files.set_attributes(path, attributes).map(drop),

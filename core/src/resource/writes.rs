@@ -11,6 +11,7 @@ use super::system::managed::with_parents;
 use super::system::real_path;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
+use crate::text::path;
 use crate::value::Text;
 
 /// The paths that a resource may create, change or remove. They need not exist.
@@ -26,12 +27,28 @@ pub struct Writes {
 
 /// A path whose owner or group a resource sets, so that `recurse` on a parent directory leaves it
 /// alone.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Owned {
     /// The path. A trailing `/` means everything below that directory.
     pub(crate) path: String,
+    /// Further names in the directory of `path` that get the same accounts, each before a slash.
+    pub(crate) siblings: String,
     pub(crate) owner: Option<Text>,
     pub(crate) group: Option<Text>,
+}
+
+impl Owned {
+    /// The directory of `path`, with a final slash.
+    pub(crate) fn directory(&self) -> &str {
+        self.path.trim_end_matches(|letter| letter != '/')
+    }
+
+    /// The path and its siblings.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = String> {
+        let siblings = self.siblings.split_terminator('/');
+        let siblings = siblings.map(|name| [self.directory(), name].concat());
+        core::iter::once(self.path.clone()).chain(siblings)
+    }
 }
 
 /// What a resource writes at a path.
@@ -83,9 +100,17 @@ impl Writes {
 
     /// Notes the owner and group that a path gets: see [`Owned`].
     pub(crate) fn own(&mut self, path: &str, owner: Option<&Text>, group: Option<&Text>) {
-        if owner.is_some() || group.is_some() {
+        if let Some(last) = self.owned.last_mut()
+            && (last.owner.as_ref(), last.group.as_ref()) == (owner, group)
+            && path::is_clean(&last.path)
+            && path.strip_prefix(last.directory()) == Some(path::name(path))
+            && path::is_clean(path)
+        {
+            last.siblings.extend([path::name(path), "/"]);
+        } else if owner.is_some() || group.is_some() {
             self.owned.push(Owned {
                 path: path.into(),
+                siblings: String::new(),
                 owner: owner.cloned(),
                 group: group.cloned(),
             });

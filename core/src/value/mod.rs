@@ -18,6 +18,10 @@ pub use misleading::Misleading;
 pub use name_map::NameMap;
 #[doc(hidden)]
 pub use name_set::NameSet;
+#[doc(hidden)]
+pub use paged::Paged;
+#[doc(hidden)]
+pub use path_map::{PathMap, PathSet};
 pub use record::{Member, Shown};
 #[doc(hidden)]
 pub use secret_reads::SecretReads;
@@ -35,6 +39,8 @@ pub mod merge;
 mod misleading;
 mod name_map;
 mod name_set;
+mod paged;
+mod path_map;
 mod private;
 mod record;
 #[doc(hidden)]

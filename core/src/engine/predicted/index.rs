@@ -15,22 +15,22 @@ use crate::resource::system::fstab::{self, FSTAB};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
 use crate::text::path;
-use crate::value::NameMap;
+use crate::value::{NameMap, PathMap};
 
 /// The listed effects of all predicted changes.
 #[derive(Debug, Default)]
 pub(super) struct Index {
     /// The written paths and their parents.
-    paths: NameMap<(Rank, usize)>,
+    paths: PathMap<(Rank, usize)>,
     /// The files that may get any entry.
-    edited: NameMap<usize>,
+    edited: PathMap<usize>,
     /// The directories below which any path may appear.
     trees: NameMap<usize>,
     /// Further trees, each with the directory that it leaves out.
     partial_trees: NameMap<(usize, String)>,
     /// The symlinks, with their targets.
     links: NameMap<(usize, String)>,
-    names: NameMap<usize>,
+    names: PathMap<usize>,
 }
 
 /// How well a change explains a path, the worst first.

@@ -8,7 +8,7 @@ use alloc::string::String;
 use crate::engine::wildcard;
 use crate::host::Host;
 use crate::resource::{Extent, Ready, Writes};
-use crate::value::{NameMap, NameSet};
+use crate::value::{NameMap, PathSet};
 
 /// Tracks which resources manage only files that this run created.
 #[derive(Debug, Default)]
@@ -16,7 +16,7 @@ pub(super) struct NewFiles {
     /// The age of each resource's files, by `type#name` and `type#alias`.
     resources: NameMap<Age>,
     /// The paths that did not exist before a resource that manages them was applied.
-    missing: NameSet,
+    missing: PathSet,
 }
 
 /// Whether the files of some resources existed before the run. Combining two ages gives the
@@ -64,7 +64,7 @@ impl NewFiles {
     fn age(&mut self, resource: &Ready, writes: &Writes, host: &dyn Host) -> Age {
         let mut is_new = |path: &str| {
             if matches!(host.stat(path), Ok(None)) {
-                self.missing.insert(path.into());
+                self.missing.add(path);
             }
             self.missing.contains(path)
         };

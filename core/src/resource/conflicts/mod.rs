@@ -15,7 +15,7 @@ use crate::error::Lint;
 use crate::host::Files;
 use crate::resource::system::privacy;
 use crate::text::path;
-use crate::value::NameMap;
+use crate::value::{NameMap, PathMap};
 
 mod paths;
 mod postponed;
@@ -41,7 +41,7 @@ pub(crate) struct Conflicts {
     lists: NameMap<List>,
     present: NeededPaths,
     /// The whole files of which only the path is recorded so far: see [`Wants::postpones`].
-    postponed: NameMap<Option<Postponed>>,
+    postponed: PathMap<Option<Postponed>>,
     absent: NameMap<usize>,
     /// The target of each symlink, as an absolute path.
     links: NameMap<String>,
@@ -133,7 +133,7 @@ impl Conflicts {
         resource.wants(is_readable.then_some(files), &mut wants);
         if let Detail::Postponed(written) = core::mem::take(&mut wants.1) {
             if let Some(path) = self.claim(&written, own) {
-                self.postpone(path, own, None);
+                self.postpone(&path, own, None);
                 return Vec::new();
             }
             resource.wants(is_readable.then_some(files), &mut wants);
@@ -166,8 +166,10 @@ impl Conflicts {
         let mut found = Vec::new();
         for want in wants.0 {
             let conflict = match want {
-                Want::Copy(file) => {
-                    found.append(&mut self.copy(file, own, files));
+                Want::Copy(file, names) => {
+                    for name in names.split('/') {
+                        found.append(&mut self.copy(&file, name, own, files));
+                    }
                     continue;
                 }
                 Want::Value(setting, value) => self.value(&setting, value, own),

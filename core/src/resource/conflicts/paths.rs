@@ -3,13 +3,13 @@
 use alloc::vec::Vec;
 
 use crate::resource::system::managed::with_parents;
-use crate::value::NameMap;
+use crate::value::PathMap;
 
 /// Maps each path that must exist, and its ancestors, to the latest resource that needs it.
 #[derive(Debug, Default)]
-pub(super) struct NeededPaths(NameMap<Needed>);
+pub(super) struct NeededPaths(PathMap<Needed>);
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Needed {
     resource: usize,
     /// The index of the parent directory, which saves a search by name.
@@ -34,9 +34,9 @@ impl NeededPaths {
         }
         for path in new.iter().rev() {
             let parent = known.replace(self.0.len());
-            self.0.insert((*path).into(), Needed { resource, parent });
+            *self.0.or_default(path) = Needed { resource, parent };
         }
-        while let Some(needed) = known.and_then(|index| self.0.values_mut().get_mut(index)) {
+        while let Some(needed) = known.map(|index| self.0.at_mut(index)) {
             (needed.resource, known) = (resource, needed.parent);
         }
         !new.is_empty()

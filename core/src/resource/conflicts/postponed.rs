@@ -3,20 +3,21 @@
 //! Most files have one resource, so this saves most of the index's time and memory.
 
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::wants::{Copied, Setting, Want, Wants};
 use super::{Conflict, Conflicts};
-use crate::collect::ExtendSmall;
 use crate::host::Files;
 use crate::resource::system::managed::with_parents;
+use crate::value::PathMap;
 
 /// A whole file whose details are not in the index yet.
 #[derive(Debug)]
 pub(super) struct Postponed {
     resource: usize,
     /// `None` if the file is all that the resource manages.
-    copied: Option<Copied>,
+    copied: Option<Arc<Copied>>,
 }
 
 impl Conflicts {
@@ -26,17 +27,22 @@ impl Conflicts {
         (self.present.add(&path, own) && !self.is_mentioned(&path)).then_some(path)
     }
 
-    pub(super) fn postpone(&mut self, path: String, resource: usize, copied: Option<Copied>) {
-        let file = Postponed { resource, copied };
-        self.postponed.insert(path.into(), Some(file));
+    pub(super) fn postpone(&mut self, path: &str, resource: usize, copied: Option<Arc<Copied>>) {
+        *self.postponed.or_default(path) = Some(Postponed { resource, copied });
     }
 
     /// Records a copied file: in detail only if another resource concerns its path.
-    pub(super) fn copy(&mut self, file: Copied, own: usize, files: &dyn Files) -> Vec<Conflict> {
+    pub(super) fn copy(
+        &mut self,
+        file: &Arc<Copied>,
+        name: &str,
+        own: usize,
+        files: &dyn Files,
+    ) -> Vec<Conflict> {
         let mut wants = Wants::default();
-        match self.claim(&file.path, own) {
-            Some(path) => self.postpone(path, own, Some(file)),
-            None => wants.copy(file),
+        match self.claim(&file.path(name), own) {
+            Some(path) => self.postpone(&path, own, Some(file.clone())),
+            None => wants.describe(file, name),
         }
         self.record(wants, own, files)
     }
@@ -51,20 +57,23 @@ impl Conflicts {
 
     /// Records the details of the postponed files that `want` may concern.
     pub(super) fn catch_up(&mut self, want: &Want, files: &dyn Files) {
-        let mut due = Vec::new();
         match want {
             _ if self.postponed.is_empty() => {}
-            Want::Value(Setting { path, .. }, _)
-            | Want::Content(path, _)
-            | Want::Copy(Copied { path, .. }) => {
-                for follows in [false, true] {
-                    let path = self.resolve(path, follows);
-                    due.push(self.postponed.get_mut(&path).and_then(Option::take));
+            Want::Value(Setting { path, .. }, _) | Want::Content(path, _) => {
+                self.catch_up_at(path, files);
+            }
+            Want::Copy(file, names) => {
+                for name in names.split('/') {
+                    self.catch_up_at(&file.path(name), files);
                 }
             }
+            // A link where no resource needs anything redirects no postponed path.
+            Want::Link(path, _) if self.present.user_of(&self.resolve(path, false)).is_none() => {}
             Want::Link(..) | Want::Directory(..) => {
-                let mut all = core::mem::take(&mut self.postponed);
-                due.extend_small(all.values_mut().iter_mut().map(Option::take));
+                for index in 0..self.postponed.len() {
+                    self.record_postponed(index, files);
+                }
+                self.postponed = PathMap::default();
             }
             Want::Member(..)
             | Want::Only(..)
@@ -72,10 +81,21 @@ impl Conflicts {
             | Want::Empties(_)
             | Want::OwnsTree(..) => {}
         }
-        for Postponed { resource, copied } in due.into_iter().flatten() {
+    }
+
+    fn catch_up_at(&mut self, written: &str, files: &dyn Files) {
+        for follows in [false, true] {
+            if let Some(index) = self.postponed.index_of(&self.resolve(written, follows)) {
+                self.record_postponed(index, files);
+            }
+        }
+    }
+
+    fn record_postponed(&mut self, index: usize, files: &dyn Files) {
+        if let Some(Postponed { resource, copied }) = self.postponed.at_mut(index).take() {
             let mut wants = Wants::default();
             match copied {
-                Some(file) => wants.copy(file),
+                Some(file) => wants.describe(&file, self.postponed.name(index)),
                 None => self.resources[resource].0.wants(None, &mut wants),
             }
             wants.0.retain(|want| !matches!(want, Want::Exists(..)));

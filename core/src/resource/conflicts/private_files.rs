@@ -4,20 +4,21 @@
 //! modes and symlinks of earlier resources, so they are tracked here.
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::Conflicts;
-use super::wants::{MODE, Want, Wants};
+use super::wants::{Detail, MODE, Want, Wants};
 use crate::host::Host;
 use crate::resource::Ready;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::{diff, real_path};
-use crate::value::NameMap;
+use crate::value::PathMap;
 
 /// The modes and symlinks that the resources of a dry run have wanted so far.
 #[derive(Debug, Default)]
 pub(crate) struct PrivateFiles {
     /// The permission bits that a resource has denied, by path.
-    denied: NameMap<u32>,
+    denied: PathMap<u32>,
     /// A [`Conflicts`] that only tracks symlinks.
     links: Conflicts,
 }
@@ -26,19 +27,31 @@ impl PrivateFiles {
     /// Records a resource's modes and symlinks. Call this before the resource runs, since it may
     /// fail in a dry run for lack of an earlier change.
     pub(crate) fn add(&mut self, resource: &Ready, host: &dyn Host) {
-        let mut wants = Wants::default();
+        // The files of a copied directory are listed briefly, since they may be very many.
+        let mut wants = Wants(Vec::new(), Detail::MayPostpone);
         resource.wants(Some(host), &mut wants);
+        if let Detail::Postponed(_) = core::mem::take(&mut wants.1) {
+            resource.wants(Some(host), &mut wants);
+        }
         for want in &wants.0 {
             if let Want::Link(path, target) = want {
                 self.links.link(path, target);
+            } else if let Want::Copy(file, names) = want {
+                for name in names.split('/') {
+                    self.add_mode(&file.path(name), file.mode, host);
+                }
             } else if let Want::Value(setting, mode) = want
                 && setting.name == MODE
                 && let Ok(bits) = mode.parse::<u32>()
             {
-                let path = self.real(&setting.path, host);
-                *self.denied.or_default(&path) |= !bits;
+                self.add_mode(&setting.path, bits, host);
             }
         }
+    }
+
+    fn add_mode(&mut self, path: &str, bits: u32, host: &dyn Host) {
+        let path = self.real(path, host);
+        *self.denied.or_default(&path) |= !bits;
     }
 
     pub(crate) fn contains(&self, path: &str, host: &dyn Host) -> bool {

@@ -3,9 +3,11 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::collect::CollectSmall;
+use crate::text::path;
 use crate::value::Text;
 
 /// The desired state: what a resource enforces in every run. What it only sets once, when it
@@ -46,19 +48,26 @@ pub(super) enum Want {
     Content(String, Edit),
     /// As `Content`, for each file in a directory.
     Directory(String, Edit),
-    /// All that is wanted of a copied file. Listed only with [`Detail::MayPostpone`].
-    Copy(Copied),
+    /// All that is wanted of some copied files, whose names are separated by slashes. Listed only
+    /// with [`Detail::MayPostpone`].
+    Copy(Arc<Copied>, String),
 }
 
-/// A regular file of a copied directory.
-#[derive(Debug)]
+/// What is wanted of some regular files in one directory of a copy.
+#[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Copied {
-    pub(crate) path: String,
+    pub(crate) directory: String,
     pub(crate) owner: Option<Text>,
     pub(crate) group: Option<Text>,
     pub(crate) mode: u32,
     /// Whether the mode comes from the source, so that a private file stays private.
     pub(crate) spares_private: bool,
+}
+
+impl Copied {
+    pub(super) fn path(&self, name: &str) -> String {
+        path::join(&[&self.directory, name])
+    }
 }
 
 /// Identifies a setting that can have only one value at a time.
@@ -101,19 +110,28 @@ impl Wants {
 
     /// Records a regular file of a copied directory. Its description is postponed if possible, as
     /// with [`Self::postpones`]: a directory may have thousands of files.
-    pub(crate) fn copy(&mut self, file: Copied) {
-        if matches!(self.1, Detail::MayPostpone) {
-            return self.0.push(Want::Copy(file));
+    pub(crate) fn copy(&mut self, file: Copied, name: &str) {
+        if !matches!(self.1, Detail::MayPostpone) {
+            return self.describe(&file, name);
         }
+        match self.0.last_mut() {
+            Some(Want::Copy(last, names)) if **last == file => names.extend(["/", name]),
+            _ => self.0.push(Want::Copy(Arc::new(file), name.into())),
+        }
+    }
+
+    /// Records the details of a copied file.
+    pub(super) fn describe(&mut self, file: &Copied, name: &str) {
+        let path = file.path(name);
         let accounts = [file.owner.as_deref(), file.group.as_deref()];
-        self.exists(&file.path, true);
-        self.attributes(&file.path, accounts, None);
+        self.exists(&path, true);
+        self.attributes(&path, accounts, None);
         let setting = Setting {
             spares_private: file.spares_private,
-            ..setting(&file.path, MODE)
+            ..setting(&path, MODE)
         };
         self.0.push(Want::Value(setting, format!("{}", file.mode)));
-        self.content(&file.path, Edit::Whole);
+        self.content(&path, Edit::Whole);
     }
 
     /// Whether the resource enforces all or part of the content of `path`.

@@ -18,7 +18,7 @@ use crate::host::Host;
 use crate::resource::{Common, Extent, Known, Owned, Ready, Writes};
 use crate::text::case::lower;
 use crate::text::path;
-use crate::value::{NameMap, Text};
+use crate::value::{NameMap, PathSet, Text};
 
 /// The paths managed by the manifests that have been read so far.
 #[derive(Debug, Default)]
@@ -35,17 +35,17 @@ pub(crate) struct Managed {
     /// Keeps those resources in memory, so that no other gets the same address.
     held: RefCell<Vec<Arc<Common>>>,
     /// The paths that `purge` must keep. A trailing `/` protects a directory but not its contents.
-    paths: RefCell<BTreeSet<Text>>,
+    paths: RefCell<PathSet>,
     /// Those of `paths` that have capitals, in lower case.
-    lowered: RefCell<BTreeSet<Text>>,
+    lowered: RefCell<PathSet>,
     /// The paths whose owner or group a resource sets, with symlinks in their parent directories
-    /// resolved.
+    /// resolved. The key is [`Owned::directory`].
     owned: RefCell<NameMap<Vec<Owned>>>,
     /// For each directory with files that cannot be listed, the resources that write them. Each is
     /// also stored under its [`caseless_key`].
     unknown: RefCell<NameMap<NameMap<Option<Extent>>>>,
     /// What `purge` has removed.
-    purged: RefCell<BTreeSet<Text>>,
+    purged: RefCell<PathSet>,
     /// The current resource, as [`with_place`] names it.
     current: RefCell<String>,
     /// The warnings for the current resource.
@@ -167,14 +167,11 @@ impl Managed {
 
     /// Records the paths that a resource writes. `real` caches the resolved paths of directories.
     fn add(&self, id: &str, writes: &Writes, real: &mut NameMap<String>, host: &dyn Host) {
-        for Owned { path, owner, group } in &writes.owned {
-            let end = if path.ends_with('/') { "/" } else { "" };
-            let path = self.resolve(&path::clean(path), Extent::File, real, host) + end;
-            let (owner, group) = (owner.clone(), group.clone());
-            self.owned
-                .borrow_mut()
-                .or_default(&path)
-                .push(Owned { path, owner, group });
+        for mut owned in writes.owned.iter().cloned() {
+            let end = if owned.path.ends_with('/') { "/" } else { "" };
+            owned.path = self.resolve(&path::clean(&owned.path), Extent::File, real, host) + end;
+            let mut all = self.owned.borrow_mut();
+            all.or_default(owned.directory()).push(owned);
         }
         for path in &writes.spared {
             self.add_path(path, Extent::File, real, host);
@@ -235,16 +232,16 @@ impl Managed {
         path::join(&[real.get(&directory).unwrap_or(&directory), name])
     }
 
-    /// The paths to which resources give an owner or group.
+    /// The paths to which resources give an owner or group, by directory with a final slash.
     pub(crate) fn owned(&self) -> Ref<'_, NameMap<Vec<Owned>>> {
         self.owned.borrow()
     }
 
     fn insert(&self, path: &str) {
-        let add = |paths: &mut BTreeSet<Text>, path: &str| {
-            paths.insert(path.into());
+        let add = |paths: &mut PathSet, path: &str| {
+            paths.add(path);
             for parent in with_parents(path).skip(1) {
-                paths.insert(format!("{parent}/").into());
+                paths.add(&format!("{parent}/"));
             }
         };
         add(&mut self.paths.borrow_mut(), path);
@@ -264,7 +261,7 @@ impl Managed {
     }
 
     pub(crate) fn add_purged(&self, path: &str) {
-        self.purged.borrow_mut().insert(path.into());
+        self.purged.borrow_mut().add(path);
     }
 
     pub(crate) fn is_unpacked(&self, directory: &str) -> bool {
@@ -306,7 +303,7 @@ impl Others<'_> {
         self.spellings(below).any(|path| {
             let path = path + end;
             let has_similar = |path: &str| paths.contains(path) || lowered.contains(path);
-            paths.contains(&*path)
+            paths.contains(&path)
                 || (has_similar(&lower(&path)) && self.ignores_case(&path::parent(below), host))
         })
     }

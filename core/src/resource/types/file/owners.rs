@@ -95,14 +95,16 @@ impl Exceptions {
         let all = managed.owned();
         let inside = all.starting_with(&start).filter_map(|path| all.get(path));
         for owned in inside.flatten() {
-            let Some(below) = owned.path.strip_prefix(&start) else {
-                continue;
-            };
-            if owned.owner.is_some() && owned.owner != wanted.owner {
-                exceptions.owners.add(below);
-            }
-            if owned.group.is_some() && owned.group != wanted.group {
-                exceptions.groups.add(below);
+            for path in owned.paths() {
+                let Some(below) = path.strip_prefix(&start) else {
+                    continue;
+                };
+                if owned.owner.is_some() && owned.owner != wanted.owner {
+                    exceptions.owners.add(below);
+                }
+                if owned.group.is_some() && owned.group != wanted.group {
+                    exceptions.groups.add(below);
+                }
             }
         }
         // Skip the state directories: ccm does not trust state that belongs to another user.

@@ -26,7 +26,7 @@ use crate::resource::system::{ignored, privacy, purge, real_path, submodule};
 use crate::resource::{Common, Known};
 use crate::text::case::lower;
 use crate::text::path;
-use crate::value::NameSet;
+use crate::value::{NameSet, Text};
 
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
@@ -76,9 +76,9 @@ pub(super) fn compare(
     let mut warnings = Vec::new();
     for step in &written {
         let path = &step.path;
-        if let Operation::Copy { source, .. } = &step.operation {
+        if let Operation::Copy { directory, .. } = &step.operation {
             if may_write {
-                wanted.refuse_stand_in(source, common.allowed, host)?;
+                wanted.refuse_stand_in(&step.source_in(directory), common.allowed, host)?;
             }
             if step.found == Some(FileKind::Symlink) {
                 warnings.push(format!(
@@ -128,12 +128,12 @@ pub(super) fn difference(
             .any(|step| step.path == directory && is_closed(step.attributes.mode))
     };
     let show = |step: &PathChange| match &step.operation {
-        Operation::Copy { source, .. } => {
+        Operation::Copy { directory, .. } => {
             let path = &step.path;
             let is_private = step.attributes.mode.is_some_and(|mode| mode & 0o004 == 0)
                 || is_top_closed
                 || with_parents(path).skip(1).any(will_be_closed);
-            let new = Side::of_source(source, path, host);
+            let new = Side::of_source(&step.source_in(directory), path, host);
             let old = Side::before(&new, path, host);
             FileChange::new(path, old, new, is_private, host).into()
         }
@@ -192,13 +192,13 @@ pub(super) fn copy(
         |step: &mut PathChange| step.found == Some(FileKind::Directory) && !step.is_removal();
     let mut rest = steps(wanted, top, owner, managed, host)?;
     for step in &rest {
-        if let Operation::Copy { source, .. } = &step.operation {
+        if let Operation::Copy { directory, .. } = &step.operation {
             let target = Target {
                 name: &step.path,
                 path: &step.path,
                 is_private: true,
             };
-            target.check_copy(source, host)?;
+            target.check_copy(&step.source_in(directory), host)?;
         }
     }
     let directories: Steps = rest.extract_if(.., is_first).collect_small();
@@ -335,10 +335,10 @@ impl Walk<'_> {
         let here = path::join(&[top, below]);
         let names = source.map_or(Ok(Vec::new()), |source| self.host.list(source))?;
         let is_there = self.host.stat(&here)?.is_some();
+        let directory = Text::from(source.unwrap_or_default());
         for name in &names {
-            let from = path::join(&[source.unwrap_or_default(), name]);
             let below = format!("{below}{name}");
-            self.entry(&from, top, &below, is_there, depth)?;
+            self.entry(&directory, top, &below, is_there, depth)?;
         }
         if !self.wanted.purge || !is_there {
             return Ok(());
@@ -378,13 +378,14 @@ impl Walk<'_> {
 
     fn entry(
         &mut self,
-        from: &str,
+        directory: &Text,
         top: &str,
         below: &str,
         may_exist: bool,
         depth: usize,
     ) -> Result<()> {
         let path = path::join(&[top, below]);
+        let from = &*path::join(&[directory, path::name(below)]);
         let Some(source) = purge::stat_listed(from, self.host)? else {
             return Ok(());
         };
@@ -420,7 +421,7 @@ impl Walk<'_> {
                 self.differs(&path, found, &attributes)
             }
             (FileKind::Regular, _) => Some(Operation::Copy {
-                source: from.into(),
+                directory: directory.clone(),
                 size: source.size,
             }),
             (FileKind::Directory, Some(found)) => self.differs(&path, found, &attributes),

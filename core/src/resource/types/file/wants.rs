@@ -82,13 +82,14 @@ fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut Wants) -> Resul
         let mode = tree::mode_of_copy(file, found);
         if found.kind == FileKind::Regular {
             let (owner, group) = (file.owner.clone(), file.group.clone());
-            return to.copy(Copied {
-                path,
+            let copied = Copied {
+                directory: path::parent(&path),
                 owner,
                 group,
                 mode,
                 spares_private: file.mode.is_none(),
-            });
+            };
+            return to.copy(copied, path::name(&path));
         }
         to.exists(&path, true);
         to.attributes(&path, owners(file), None);
