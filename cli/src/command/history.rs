@@ -166,7 +166,10 @@ fn to_value(record: &Record, has_details: bool) -> Value {
         for change in &record.changes.all {
             let mut resource = Map::new();
             resource.insert("resource", change.resource.as_str());
-            let paths = change.paths.iter().map(|(path, _)| path.as_str().into());
+            let paths = change
+                .paths
+                .iter()
+                .map(|(path, _)| Value::Text(path.clone()));
             resource.insert("paths", Value::list(paths.collect_small()));
             if let Some(reason) = &change.irreversible {
                 resource.insert("irreversible", reason.as_str());

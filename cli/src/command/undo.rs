@@ -206,11 +206,11 @@ fn show(record: &Record, flags: &Undo, host: &Linux, console: &Console) {
         problem::print(console, &format!("  {}  {action}\n", change.resource));
         let saved = change.paths.iter().filter(|_| flags.diff);
         for at in saved.filter_map(|(_, at)| *at) {
-            if let Some(entry) = record.contents.entries().get(at)
+            if let Some(entry) = record.contents.entry(at)
                 && !record.contents.is_as_before(at)
             {
                 let content = |limit| record.contents.content(at, limit);
-                console.diff(&redaction.difference(Stored::new(entry), &content, host));
+                console.diff(&redaction.difference(Stored::new(&entry), &content, host));
             }
         }
     }

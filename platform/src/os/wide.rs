@@ -32,7 +32,7 @@ use ccm_core::host::Timestamp;
 use nix::Result;
 use nix::errno::Errno;
 use nix::fcntl::{self, AT_FDCWD, AtFlags, OFlag, OpenHow, ResolveFlag};
-use nix::sys::resource::{Resource, getrlimit};
+use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
 use nix::sys::stat::Mode;
 use nix::sys::statfs::Statfs;
 use nix::sys::statvfs::FsFlags;
@@ -177,6 +177,12 @@ pub(crate) fn drop_cache(file: &OwnedFd) -> Result<()> {
 /// The number of files that this process may have open. It always fits 32 bits.
 pub(crate) fn descriptor_limit() -> Result<u64> {
     getrlimit(Resource::RLIMIT_NOFILE).map(|(soft, _)| soft.into())
+}
+
+/// Whether this process may have a limit on its address space or its data.
+pub(crate) fn has_memory_limit() -> bool {
+    let is_set = |resource| !matches!(getrlimit(resource), Ok((RLIM_INFINITY, _)));
+    is_set(Resource::RLIMIT_AS) || is_set(Resource::RLIMIT_DATA)
 }
 
 /// The entries of a directory, including `.` and `..`. An error ends them.

@@ -220,7 +220,7 @@ impl<'a> FreshStart<'a> {
         let directory = &self.worker.config.cache_dir;
         let cache = Cache::at(directory);
         let notes = [OPEN, PAUSED, &Undone::name(&cache, &self.open.source)];
-        let is_record = |path: &&String| {
+        let is_record = |path: &&str| {
             let is_own = path.starts_with(&versions)
                 || (path.ends_with("/.ccm-source") && Path::new(path).starts_with(&**directory))
                 || notes
@@ -233,7 +233,7 @@ impl<'a> FreshStart<'a> {
             is_own && Path::new(path).is_file()
         };
         let paths = record.changes.all.iter().flat_map(|change| &change.paths);
-        match paths.map(|(path, _)| path).find(is_record) {
+        match paths.map(|(path, _)| &**path).find(is_record) {
             Some(path) => Err(Error::invalid(format!("only ccm itself may write {path}"))),
             None => Ok(()),
         }

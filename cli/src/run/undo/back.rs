@@ -264,7 +264,7 @@ fn carry_out(
     let written = if has_failed {
         run.note(&result)
     } else {
-        run.replace(&record.outline(result))
+        run.replace(record.outline(result))
     };
     if let Err(error) = written {
         problem::warn(console, &error);

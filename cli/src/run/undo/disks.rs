@@ -1,6 +1,6 @@
 //! Temporarily remounts read-only file systems as writable, for an undo or a confirmation.
 
-use ccm_core::engine::undo::{Change, Stored};
+use ccm_core::engine::undo::Change;
 use ccm_platform::journal::Run;
 use ccm_platform::writable::Writable;
 use ccm_platform::{Linux, root, trusted};
@@ -74,8 +74,7 @@ impl<'a> Disks<'a> {
     /// Makes the file system for journal entry `at` writable, unless an undo step already did.
     pub(super) fn before_restore(&mut self, at: usize, record: &Record) {
         self.add_remounted(record);
-        let entry = record.contents.entries().get(at);
-        let path = entry.and_then(|it| Stored::new(it).text("path"));
+        let path = record.contents.path(at);
         self.add(path.map(|path| (path, Some(at))).into_iter(), Some(record));
     }
 

@@ -84,8 +84,7 @@ impl Displaced {
     /// Fails if restoring journal entry `at` would overwrite a changed file that could not be
     /// backed up.
     pub(super) fn check(&self, record: &Record, at: usize) -> Result<()> {
-        let entry = record.contents.entries().get(at);
-        let path = entry.and_then(|it| undo::Stored::new(it).text("path"));
+        let path = record.contents.path(at);
         let reason = path.and_then(|path| self.staying.get(path));
         reason.map_or(Ok(()), |text| Err(Error::invalid(text)))
     }

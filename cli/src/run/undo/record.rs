@@ -87,8 +87,12 @@ pub(super) fn reason(reason: &Reason, state: State) -> Value {
 
 /// Builds a journal entry that only sets `key` to true.
 pub(super) fn mark(key: &str) -> Value {
+    entry(key, true.into())
+}
+
+fn entry(key: &str, value: Value) -> Value {
     let mut entry = Map::new();
-    entry.insert(key, true);
+    entry.insert(key, value);
     entry.into()
 }
 
@@ -139,7 +143,7 @@ impl Record {
         };
         Ok(Self {
             run,
-            changes: Changes::read(contents.entries()),
+            changes: contents.changes(),
             contents,
             is_completed: false,
         })
@@ -168,22 +172,20 @@ impl Record {
 
     /// Returns the text field `key` of the journal's header, or an empty string if it is missing.
     pub(crate) fn header(&self, key: &str) -> &str {
-        let header = self.contents.entries().first();
-        header
-            .and_then(|it| Stored::new(it).text(key))
-            .unwrap_or("")
+        let header = self.contents.without_paths().next();
+        header.and_then(|it| it.text(key)).unwrap_or("")
     }
 
     /// The time limit of the run, if it is a trial.
     pub(crate) fn trial(&self) -> Option<Duration> {
-        let header = Stored::new(self.contents.entries().first()?);
+        let header = self.contents.without_paths().next()?;
         header.number("trial").map(Duration::from_millis)
     }
 
     /// Returns the run's automatic rollback policy, if any. Journals written by 0.2.0 record it
     /// only for trials.
     pub(super) fn policy(&self) -> Option<Policy> {
-        let header = Stored::new(self.contents.entries().first()?);
+        let header = self.contents.without_paths().next()?;
         match (self.trial(), header.flag("on_failure")) {
             (Some(_), _) => Some(Policy::Trial),
             (None, Some(true)) => Some(Policy::StopAtFailure),
@@ -198,7 +200,7 @@ impl Record {
 
     /// Returns the number of undo attempts that started but did not finish.
     pub(super) fn attempts(&self) -> usize {
-        let entries = self.contents.entries().iter().rev().map(Stored::new);
+        let entries = self.contents.without_paths().rev();
         let since_result = entries.take_while(|it| it.get("failures").is_none());
         since_result.filter(|it| it.get(ATTEMPT).is_some()).count()
     }
@@ -229,7 +231,7 @@ impl Record {
 
     /// The run's `--remount` paths.
     pub(super) fn remounted(&self) -> Vec<String> {
-        let header = self.contents.entries().first().map(Stored::new);
+        let header = self.contents.without_paths().next();
         header.map(|it| it.texts(REMOUNT)).unwrap_or_default()
     }
 
@@ -248,7 +250,7 @@ impl Record {
 
     /// Returns the most recent entry that contains `key`.
     fn latest(&self, key: &str) -> Option<Stored<'_>> {
-        let mut entries = self.contents.entries().iter().rev().map(Stored::new);
+        let mut entries = self.contents.without_paths().rev();
         entries.find(|entry| entry.get(key).is_some())
     }
 
@@ -274,21 +276,21 @@ impl Record {
 
     /// The warnings of the undo: changes that may remain, although no step has failed.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let entries = self.contents.entries().iter().map(Stored::new);
+        let entries = self.contents.without_paths();
         entries.flat_map(|it| it.texts(WARNINGS)).collect_small()
     }
 
     /// Returns the messages about files that were edited after the run and then overwritten by the
     /// undo.
     pub(crate) fn displaced(&self) -> Vec<String> {
-        let entries = self.contents.entries().iter().map(Stored::new);
+        let entries = self.contents.without_paths();
         entries.flat_map(|it| it.texts("displaced")).collect_small()
     }
 
     /// Whether an undo has run all of its steps, and no new undo has been requested since.
     pub(super) fn is_taken_back(&self) -> bool {
-        let last = self.contents.entries().last();
-        last.is_some_and(|it| Stored::new(it).get("failures").is_some())
+        let last = self.contents.without_paths().next_back();
+        last.is_some_and(|it| it.get("failures").is_some())
     }
 
     /// Whether the journal still has old files or steps, with which an undo can be repeated.
@@ -307,22 +309,17 @@ impl Record {
 
     /// Returns the entries to keep after an undo. File contents, commands and account data are
     /// dropped.
-    pub(super) fn outline(&self, result: Value) -> Vec<Value> {
-        let mut entries = Vec::from_iter(self.contents.entries().first().cloned());
-        let mut add = |key: &str, value: Value| {
-            let mut entry = Map::new();
-            entry.insert(key, value);
-            entries.push(entry.into());
-        };
-        for change in &self.changes.all {
-            add("resource", change.resource.as_str().into());
-            for (path, _) in &change.paths {
-                add("path", path.as_str().into());
-            }
-        }
-        add("reason", self.reason_text().into());
-        add("displaced", texts(&self.displaced()));
-        entries.push(result);
-        entries
+    pub(super) fn outline(&self, result: Value) -> impl Iterator<Item = Value> + Clone {
+        let changes = self.changes.all.iter().flat_map(|change| {
+            let paths = change.paths.iter().map(|(path, _)| ("path", &**path));
+            std::iter::once(("resource", &*change.resource)).chain(paths)
+        });
+        let changes = changes.map(|(key, text)| entry(key, text.into()));
+        let end = [
+            entry("reason", self.reason_text().into()),
+            entry("displaced", texts(&self.displaced())),
+            result,
+        ];
+        self.contents.entry(0).into_iter().chain(changes).chain(end)
     }
 }

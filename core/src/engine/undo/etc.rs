@@ -137,20 +137,20 @@ impl Changes {
         // A file that an earlier change has saved does come back.
         let mut known = NameSet::default();
         for change in &self.all {
-            let mut is_first = |path: &&String| known.insert(path.as_str().into());
-            for path in change.in_use.iter().filter(&mut is_first) {
+            let mut is_first = |path: &str| known.insert(path.into());
+            for path in change.in_use.iter().filter(|path| is_first(path)) {
                 warnings.push(LeftOut::InUse.message(path));
             }
-            for path in change.large.iter().filter(&mut is_first) {
+            for path in change.large.iter().filter(|path| is_first(path)) {
                 errors.push(change.blame(Error::invalid(LeftOut::Large.message(path))));
             }
             let mut restored = String::new();
             for (path, _) in &change.paths {
                 let is_named = change.irreversible.is_some() && change.etc == Etc::Changed;
                 // Index no other paths: a removed tree may have very many.
-                let is_new = (is_named || path.starts_with("/etc/")) && is_first(&path);
+                let is_new = (is_named || path.starts_with("/etc/")) && is_first(path);
                 if is_new && is_named {
-                    restored.extend([" ", path]);
+                    restored.extend([" ", &**path]);
                 }
             }
             if !restored.is_empty() {

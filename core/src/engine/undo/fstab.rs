@@ -11,7 +11,7 @@ use crate::resource::system::fstab::FSTAB;
 use crate::resource::system::{command, disk, real_path};
 use crate::text::lines;
 use crate::text::mount_table::Entry;
-use crate::value::NameSet;
+use crate::value::{NameSet, Text};
 
 impl Changes {
     /// Why the trial must fail, if the next boot would wait for a device that does not exist.
@@ -20,7 +20,7 @@ impl Changes {
     pub fn missing_device(&self, saved: &SavedContent<'_>, host: &dyn Host) -> Option<String> {
         let real = real_path::of(FSTAB, host).ok()?;
         let mut paths = self.all.iter().flat_map(|change| &change.paths);
-        let is_fstab = |(path, _): &&(String, _)| *path == real || path == FSTAB;
+        let is_fstab = |(path, _): &&(Text, _)| **path == real || &**path == FSTAB;
         let first = paths.find(is_fstab)?.1?;
         let later = paths.find(is_fstab).and_then(|(_, at)| *at);
         // The first entry has no content if the run changed only the mode at first.

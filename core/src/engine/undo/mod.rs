@@ -30,6 +30,7 @@ mod untried;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::borrow::Borrow;
 
 use self::network::Snapshot;
 use super::wildcard;
@@ -41,7 +42,7 @@ use crate::resource::rollback::Passes;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::undo::Step;
 use crate::roster::wireguard;
-use crate::value::{NameMap, NameSet, Value};
+use crate::value::{NameMap, NameSet, Text, Value};
 
 #[doc(hidden)]
 pub use crate::resource::access::is_for_login;
@@ -86,7 +87,7 @@ pub struct Change {
     pub irreversible: Option<String>,
     /// The paths that the resource has changed, each with the index of its journal entry if the
     /// host saved a backup.
-    pub paths: Vec<(String, Option<usize>)>,
+    pub paths: Vec<(Text, Option<usize>)>,
     /// Whether the change has had no effect, apart from its files.
     pub is_cancelled: bool,
     steps: Vec<Step>,
@@ -169,14 +170,15 @@ impl Rollback for Handles<'_, '_> {
 impl Changes {
     /// Reads the entries of a journal.
     #[must_use]
-    pub fn read(entries: &[Value]) -> Self {
+    pub fn read(entries: impl IntoIterator<Item: Borrow<Value>>) -> Self {
         let mut changes = Self::default();
         let (mut names, mut subscribers) = (NameMap::<Vec<usize>>::default(), Vec::new());
         let mut narrowed = NameMap::default();
         // `current` is the change that further entries belong to. `waiting` are the changes whose
         // only effect is a batched write.
         let (mut current, mut waiting) = (0, Vec::new());
-        for (at, entry) in entries.iter().map(Stored::new).enumerate() {
+        for (at, value) in entries.into_iter().enumerate() {
+            let entry = Stored::new(value.borrow());
             if let Some(network) = Snapshot::read(entry) {
                 changes.network = Some(network);
                 continue;
@@ -189,11 +191,11 @@ impl Changes {
                 changes.servers.get_or_insert(entry.texts("servers"));
             }
             if entry.text("subscriber").is_some() {
-                subscribers.push(entry);
+                subscribers.push(entry.0.clone());
                 continue;
             }
             if let Some(place) = entry.text("narrows") {
-                narrowed.insert(place.into(), entry);
+                narrowed.insert(place.into(), entry.0.clone());
                 continue;
             }
             if let Some(count) = entry.number("common_write") {
@@ -228,10 +230,10 @@ impl Changes {
         let changed: NameSet = changed.map(|(name, _)| name.clone()).collect();
         changes.has_tunnel = changed.contains(wireguard::REFERENCE);
         let has_changed = |pattern: &String| wildcard::matching(&changed, pattern).next().is_some();
-        for entry in subscribers {
+        for entry in subscribers.iter().map(Stored::new) {
             let latest = entry.text("place").and_then(|it| narrowed.get(it));
             if latest
-                .unwrap_or(&entry)
+                .map_or(entry, Stored::new)
                 .texts("follows")
                 .iter()
                 .any(has_changed)
@@ -306,7 +308,7 @@ impl Changes {
 
     /// Whether the run or its undo may have changed the kernel's network state.
     fn acts(&self) -> bool {
-        let is_of_a_link = |(path, _): &(String, _)| path.starts_with("/proc/sys/net/ipv");
+        let is_of_a_link = |(path, _): &(Text, _)| path.starts_with("/proc/sys/net/ipv");
         let acts = |change: &Change| change.acts || change.paths.iter().any(is_of_a_link);
         !self.subscribers.is_empty() || self.all.iter().any(acts)
     }
@@ -369,8 +371,8 @@ impl Change {
         self.add_mark(entry);
         self.steps
             .extend_small(entry.get("repeat").and_then(read_step));
-        if let Some(path) = entry.text("path") {
-            self.paths.push((path.into(), Some(at)));
+        if let Some(Value::Text(path)) = entry.get("path") {
+            self.paths.push((path.clone(), Some(at)));
         }
         if entry.flag("unchanged") == Some(true) {
             self.steps.retain(|step| matches!(step, Step::Accounts(_)));

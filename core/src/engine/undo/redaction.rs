@@ -6,6 +6,7 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::borrow::Borrow;
 
 use super::{Changes, SavedContent, Stored, files, texts};
 use crate::host::Host;
@@ -53,10 +54,10 @@ impl Changes {
                 _ => Vec::new(),
             };
             if is_private_file(path, host) {
-                private.push(path.clone());
+                private.push(String::from(&**path));
                 let text = String::from_utf8_lossy(&new);
                 if secrets.hide(&text) != text {
-                    with_secrets.push(path.clone());
+                    with_secrets.push(String::from(&**path));
                 }
             } else {
                 bytes.extend(new);
@@ -79,9 +80,10 @@ impl Changes {
 impl Redaction {
     /// Reads the entries of a journal.
     #[must_use]
-    pub fn read(entries: &[Value]) -> Self {
+    pub fn read(entries: impl IntoIterator<Item: Borrow<Value>>) -> Self {
         let mut redaction = Self::default();
-        for entry in entries.iter().map(Stored::new) {
+        for value in entries {
+            let entry = Stored::new(value.borrow());
             redaction.hides_all |= entry.get("has_secrets").is_some();
             redaction.hides_all &= entry.get("secrets").is_none();
             let secrets = entry.list("secrets").iter().filter_map(Value::as_text);

@@ -78,7 +78,7 @@ pub(super) fn note_left(contents: &super::Contents, seal: &Seal) {
     }
     let (mut digests, machine) = (String::new(), Linux::new());
     let mut largest = LARGEST_JOURNAL;
-    for at in 0..contents.entries().len() {
+    for at in 0..contents.count() {
         if let Some(saved) = contents.saved(at)
             && !matches!(saved.kind, "attributes" | "kernel" | "trigger")
             && let Some(length) = seal.length(at).filter(|length| *length != UNREAD)

@@ -1,16 +1,17 @@
 //! A journal that was read: its entries, and how its paths compare with the machine.
 
+use std::cell::OnceCell;
 use std::fs::File;
 use std::io::Read;
 
 use ccm_core::Result;
 use ccm_core::collect::CollectSmall;
-use ccm_core::engine::undo::{Stored, is_for_login};
+use ccm_core::engine::undo::{Changes, Stored, is_for_login};
 use ccm_core::value::{NameMap, Value};
 
 use super::boot_script;
 use super::etc::in_use::InUse;
-use super::format::{Place, Records};
+use super::format::{Loaded, Place, Records};
 use super::owners;
 use super::seal::Seal;
 use super::version::{self, Detail};
@@ -24,8 +25,8 @@ pub(super) const REWRITTEN: &str = "rewritten";
 pub struct Contents {
     file: File,
     records: Records,
-    /// The index of the first entry for each path.
-    pub(super) first: NameMap<usize>,
+    /// The index of the first entry for each path. Few undos need it.
+    first: OnceCell<NameMap<usize>>,
     pub(super) seal: Seal,
     /// Whether a saved path has been written by commands alone.
     of_commands: NameMap<bool>,
@@ -39,6 +40,7 @@ pub struct Contents {
 pub(super) struct Saved<'a> {
     pub(super) path: &'a str,
     pub(super) kind: &'a str,
+    /// The entry without its path.
     pub(super) entry: Stored<'a>,
     pub(super) place: Place,
 }
@@ -63,43 +65,73 @@ impl Contents {
         let mut contents = Self {
             file,
             records,
-            first: NameMap::default(),
+            first: OnceCell::new(),
             seal: Seal::default(),
             of_commands: NameMap::default(),
             in_use: InUse::default(),
             has_script_run: false,
         };
         let mut is_in_command = false;
-        for at in 0..contents.entries().len() {
-            let entry = Stored::new(&contents.records.entries[at]);
+        for record in contents.records.all.iter() {
+            let entry = Stored::new(&record.entry);
             is_in_command = entry
                 .text("etc")
                 .map_or(is_in_command, |mark| mark == "open");
-            if let Some(path) = entry
-                .text("path")
+            if let Some(path) = record
+                .path
+                .as_deref()
                 .filter(|_| is_in_command)
                 .or(entry.text(REWRITTEN))
             {
                 contents.of_commands.insert(path.into(), is_in_command);
             }
-            match entry.text("path") {
-                Some(path) if contents.first.get(path).is_none() => {
-                    contents.first.insert(path.into(), at);
-                }
-                None if entry.flag("left").is_some() => {
-                    let bytes = contents.bytes(contents.records.places[at], path)?;
-                    contents.seal = Seal::read(entry, bytes);
-                }
-                _ => {}
+            if record.path.is_none() && entry.flag("left").is_some() {
+                let bytes = contents.bytes(record.place, path)?;
+                contents.seal = Seal::read(entry, bytes);
             }
         }
         Ok(contents)
     }
 
     /// All entries. The first is the header; those of saved paths have the key `path`.
+    pub fn entries(&self) -> impl Iterator<Item = Value> {
+        (0..self.count()).filter_map(|at| self.entry(at))
+    }
+
+    /// The entry with the index `at`.
     #[must_use]
-    pub fn entries(&self) -> &[Value] {
-        &self.records.entries
+    pub fn entry(&self, at: usize) -> Option<Value> {
+        let record = self.records.all.get(at)?;
+        let mut entry = record.entry.clone();
+        if let (Value::Map(map), Some(path)) = (&mut entry, &record.path) {
+            map.insert("path", Value::Text(path.clone()));
+        }
+        Some(entry)
+    }
+
+    /// All entries as they are held in memory: without the key `path`.
+    pub fn without_paths(&self) -> impl DoubleEndedIterator<Item = Stored<'_>> {
+        self.records
+            .all
+            .iter()
+            .map(|record| Stored::new(&record.entry))
+    }
+
+    /// The number of entries.
+    pub(super) fn count(&self) -> usize {
+        self.records.all.len()
+    }
+
+    /// The path of the entry `at`, if it has one.
+    #[must_use]
+    pub fn path(&self, at: usize) -> Option<&str> {
+        self.records.all.get(at)?.path.as_deref()
+    }
+
+    /// The changes that the entries describe.
+    #[must_use]
+    pub fn changes(&self) -> Changes {
+        Changes::read(self.entries())
     }
 
     /// Whether some entries could not be read.
@@ -121,17 +153,26 @@ impl Contents {
     }
 
     pub(super) fn saved(&self, at: usize) -> Option<Saved<'_>> {
-        let entry = Stored::new(self.entries().get(at)?);
-        let place = *self.records.places.get(at)?;
+        let Loaded { entry, path, place } = self.records.all.get(at)?;
+        let (entry, place) = (Stored::new(entry), *place);
         if self.has_script_run && !boot_script::is_due(place.start) {
             return None;
         }
         Some(Saved {
-            path: entry.text("path")?,
+            path: path.as_deref()?,
             kind: entry.text("kind")?,
             entry,
             place,
         })
+    }
+
+    /// The first entry that has saved `path`.
+    pub(super) fn first(&self, path: &str) -> Option<Saved<'_>> {
+        let first = self.first.get_or_init(|| {
+            let path = |at| Some((self.records.all.get(at)?.path.clone()?, at));
+            (0..self.count()).rev().filter_map(path).collect()
+        });
+        self.saved(*first.get(path)?)
     }
 
     /// Whether the path of an entry is as it was before the run.
@@ -148,7 +189,7 @@ impl Contents {
         let differs = |(at, saved): (usize, Saved<'_>)| {
             !self.seal.matches(at, saved.path).unwrap_or(!if_unknown) && !saved.is_as_before()
         };
-        let all = (0..self.entries().len()).filter_map(|at| Some((at, self.saved(at)?)));
+        let all = (0..self.count()).filter_map(|at| Some((at, self.saved(at)?)));
         let all =
             all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger" | owners::KIND));
         all.filter(|it| !super::etc::is_account_backup(it.1.path) && differs(*it))
@@ -171,6 +212,8 @@ impl Contents {
 
     pub(super) fn bytes(&self, place: Place, path: &str) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
+        // If the memory cannot be reserved, reading fails too, and gives the error.
+        let _ = bytes.try_reserve_exact(place.length.try_into().unwrap_or(usize::MAX));
         read_up_to(place.length, &mut self.open(place, path)?, &mut bytes)
             .map_err(|error| io_fault("read the old content of", path, &error))?;
         Ok(bytes)

@@ -14,10 +14,9 @@
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, Text, Value};
+use ccm_core::value::{Paged, Text, Value};
 use sha2::{Digest, Sha256};
 
 use crate::read_up_to;
@@ -33,6 +32,8 @@ const FRAME: u64 = 16 + 32;
 /// The largest entry that is read.
 const LARGEST_ENTRY: u64 = 16 << 20;
 const CHUNK: u64 = 32 << 10;
+/// The number of earlier entries in which an equal one is searched.
+const RECENT: usize = 16;
 
 /// A record that is about to be written.
 pub(super) struct Record {
@@ -124,11 +125,18 @@ impl Place {
     }
 }
 
+/// A record that was read.
+pub(super) struct Loaded {
+    /// The entry without its key `path`. Those of a tree are then mostly equal, and are shared.
+    pub(super) entry: Value,
+    pub(super) path: Option<Text>,
+    pub(super) place: Place,
+}
+
 /// The records of a journal.
 #[derive(Default)]
 pub(super) struct Records {
-    pub(super) entries: Vec<Value>,
-    pub(super) places: Vec<Place>,
+    pub(super) all: Paged<Loaded>,
     /// The offset after the last complete record. Any later bytes are a write torn by a power cut,
     /// whose change was never made.
     pub(super) end: u64,
@@ -177,13 +185,12 @@ impl Records {
             {
                 records.is_damaged |= at != records.end;
                 if keeps_entries {
-                    let entry = sharing(&entry, records.entries.last()).unwrap_or(entry);
-                    records.entries.push(entry);
-                    records.places.push(Place {
+                    let place = Place {
                         start: at + 16 + entry_length,
                         length,
                         fingerprint,
-                    });
+                    };
+                    records.add(entry, place);
                 }
                 records.end = next;
             }
@@ -191,18 +198,20 @@ impl Records {
         }
         Ok(records)
     }
-}
 
-/// Returns a copy of `entry` that shares the allocations of equal keys and values with `previous`.
-/// This halves the memory for a large tree.
-fn sharing(entry: &Value, previous: Option<&Value>) -> Option<Value> {
-    let previous = previous?.as_map()?.entries();
-    let share = |(key, value): &(Text, Value)| match previous.iter().find(|it| it.0 == *key) {
-        Some((key, old)) => (key.clone(), if old == value { old } else { value }.clone()),
-        None => (key.clone(), value.clone()),
-    };
-    let members = entry.as_map()?.entries().iter().map(share);
-    Some(Map::from_entries(members.collect_small()).into())
+    fn add(&mut self, mut entry: Value, place: Place) {
+        let mut path = None;
+        if let Value::Map(map) = &mut entry
+            && let Some(Value::Text(text)) = map.get("path").cloned()
+        {
+            map.remove("path");
+            path = Some(text);
+        }
+        let is_equal = |earlier: &&Loaded| earlier.entry == entry;
+        let equal = self.all.iter().rev().take(RECENT).find(is_equal);
+        let entry = equal.map_or(entry, |earlier| earlier.entry.clone());
+        self.all.push(Loaded { entry, path, place });
+    }
 }
 
 fn number(from: &mut dyn Read) -> io::Result<u64> {
@@ -212,11 +221,14 @@ fn number(from: &mut dyn Read) -> io::Result<u64> {
 }
 
 /// Serializes a complete journal from entries that have no file content.
-pub(super) fn to_bytes(entries: &[Value]) -> Vec<u8> {
+pub(super) fn to_bytes(entries: impl Iterator<Item = Value> + Clone) -> Vec<u8> {
+    // Measure first, since a large buffer that grows takes twice the memory.
+    let size: u64 = entries.clone().map(|entry| Record::of(&entry).size()).sum();
     let mut bytes = MAGIC.to_vec();
+    bytes.reserve_exact(size as usize);
     for entry in entries {
         // Writing to a Vec cannot fail.
-        let _ = Record::of(entry).write(&mut bytes);
+        let _ = Record::of(&entry).write(&mut bytes);
     }
     bytes
 }
@@ -225,6 +237,14 @@ pub(super) fn to_bytes(entries: &[Value]) -> Vec<u8> {
 mod tests {
     use super::*;
     use crate::support::Folder;
+
+    fn journal(entries: &[Value]) -> Vec<u8> {
+        to_bytes(entries.iter().cloned())
+    }
+
+    fn entries_of(records: &Records) -> Vec<Value> {
+        Vec::from_iter(records.all.iter().map(|record| record.entry.clone()))
+    }
 
     fn read(bytes: &[u8]) -> io::Result<Records> {
         let folder = Folder::new();
@@ -235,12 +255,12 @@ mod tests {
     #[test]
     fn a_torn_last_record_is_ignored() {
         let entries = [Value::from("one"), Value::from("two")];
-        let (first, whole) = (to_bytes(&entries[..1]), to_bytes(&entries));
+        let (first, whole) = (journal(&entries[..1]), journal(&entries));
         for length in first.len()..whole.len() {
             let zeros = [&whole[..length], &vec![0; whole.len() - length]].concat();
             for torn in [&whole[..length], &zeros] {
                 let records = read(torn).unwrap();
-                assert_eq!(records.entries, entries[..1]);
+                assert_eq!(entries_of(&records), entries[..1]);
                 assert_eq!(
                     (records.end, records.is_damaged),
                     (first.len() as u64, false)
@@ -251,10 +271,10 @@ mod tests {
 
     #[test]
     fn a_damaged_record_does_not_hide_later_ones() {
-        let mut bytes = to_bytes(&[Value::from("one"), Value::from("two")]);
+        let mut bytes = journal(&[Value::from("one"), Value::from("two")]);
         bytes[MAGIC.len() + 17] ^= 1;
         let records = read(&bytes).unwrap();
-        assert_eq!(records.entries, [Value::from("two")]);
+        assert_eq!(entries_of(&records), [Value::from("two")]);
         assert!(records.is_damaged);
     }
 

@@ -76,8 +76,10 @@ impl Contents {
 
     /// Whether an ancestor of `path` was missing or not a directory before the run.
     fn is_below_new(&self, path: &str) -> bool {
-        let first = |directory| self.saved(*self.first.get(directory)?);
-        directories(path).any(|it| first(it).is_some_and(|saved| saved.kind != "directory"))
+        directories(path).any(|it| {
+            self.first(it)
+                .is_some_and(|saved| saved.kind != "directory")
+        })
     }
 
     /// Restores the missing parent directories of a path. `false` if one of them cannot be
@@ -90,7 +92,7 @@ impl Contents {
             {
                 continue;
             }
-            match self.first.get(directory).and_then(|at| self.saved(*at)) {
+            match self.first(directory) {
                 Some(saved) if saved.kind == "directory" => drop(self.put(saved, machine)?),
                 _ => return Ok(false),
             }

@@ -275,7 +275,7 @@ impl Run {
     ///
     /// # Errors
     /// When the journal cannot be written.
-    pub fn replace(self, entries: &[Value]) -> Result<()> {
+    pub fn replace(self, entries: impl Iterator<Item = Value> + Clone) -> Result<()> {
         Linux::new().write_state(&self.path()?, &format::to_bytes(entries))
     }
 

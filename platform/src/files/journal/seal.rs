@@ -7,7 +7,7 @@
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::engine::undo::Stored;
-use ccm_core::value::{Map, NameSet};
+use ccm_core::value::{Map, PathSet};
 
 use super::contents::Contents;
 use super::format::{Fingerprint, Record};
@@ -24,11 +24,14 @@ pub(super) struct Seal {
 impl Seal {
     /// Looks at all saved paths.
     pub(super) fn of(contents: &Contents) -> Self {
-        let all = || (0..contents.entries().len()).map(|at| contents.saved(at));
-        let (mut seal, mut written) = (Self::default(), NameSet::default());
+        let all = || (0..contents.count()).map(|at| contents.saved(at));
+        let (mut seal, mut written) = (Self::default(), PathSet::default());
         for saved in all().flatten().filter(|saved| saved.kind != "attributes") {
-            written.insert(saved.path.into());
+            written.add(saved.path);
         }
+        // Leave room for the lengths, which `into_record` appends.
+        seal.fingerprints
+            .reserve_exact(contents.count() * (FINGERPRINT + LENGTH));
         for saved in all() {
             let state = saved.map(|saved| measure(saved.path, written.contains(saved.path)));
             let (length, fingerprint) = state.unwrap_or_default();

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Files, Journal, Operation, Owners, PathChange, is_own_state};
-use ccm_core::value::{Map, NameMap, Value};
+use ccm_core::value::{Map, NameMap, PathMap, Value};
 use ccm_core::{Error, Result};
 use rustix::fs::{FallocateFlags, FlockOperation, fallocate, flock};
 use rustix::io::Errno;
@@ -66,7 +66,7 @@ struct Open {
     /// The other runs, the newest first, and their size together.
     others: (Vec<Run>, u64),
     /// The saved paths, each prefixed by its mount point, and whether their content was saved too.
-    saved: NameMap<bool>,
+    saved: PathMap<bool>,
     /// Whether a saved path has been written by commands alone.
     of_commands: NameMap<bool>,
     /// The space that an undo needs to write the saved files again.
@@ -282,7 +282,7 @@ impl Writer {
                 let key = [&remove::mount_point_of(split(&path).0), "\0", &path].concat();
                 if open.saved.get(&key) != Some(&true) {
                     open.append(record)?;
-                    open.saved.insert(key.into(), true);
+                    *open.saved.or_default(&key) = true;
                     open.of_commands.insert(path.into(), true);
                 }
             }
@@ -320,7 +320,7 @@ impl Writer {
         let used = others.iter().map(|other| other.size()).sum();
         let (path, start) = (
             run.path()?,
-            format::to_bytes(std::slice::from_ref(&self.header)),
+            format::to_bytes([self.header.clone()].into_iter()),
         );
         let mut machine = Linux::new();
         machine.sync = self.sync;
@@ -343,7 +343,7 @@ impl Writer {
                 length: start.len() as u64,
                 quota: Quota::new(self.limits, &directory()?, free.saturating_add(used)),
                 others: (others, used),
-                saved: NameMap::default(),
+                saved: PathMap::default(),
                 of_commands: NameMap::default(),
                 reserve: SPARE,
                 memory: Memory::default(),
@@ -439,7 +439,7 @@ impl Open {
                 self.memory.add(&record)?;
                 self.append(record)?;
                 if !self.is_measuring {
-                    self.saved.insert(key.into(), kind != "attributes");
+                    *self.saved.or_default(&key) = kind != "attributes";
                 }
                 Ok(())
             }

@@ -14,7 +14,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::time::Duration;
 
 use ccm_core::collect::ExtendSmall;
-use ccm_core::engine::undo::{Changes, Etc, LeftOut, account_entry, key_paths};
+use ccm_core::engine::undo::{Etc, LeftOut, account_entry, key_paths};
 use ccm_core::host::{Files, Journal, Output};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, NameSet, Value, json};
@@ -120,14 +120,14 @@ pub fn finish(run: Run, contents: &Contents, max_age: Duration) -> Result<()> {
     if status.age().unwrap_or_default() > max_age {
         return Err(Error::invalid("the copy of /etc is out of date"));
     }
-    let journaled = Changes::read(contents.entries());
+    let journaled = contents.changes();
     let stays = journaled
         .all
         .last()
         .is_some_and(|change| change.irreversible.is_some());
     let mut copy = EtcCopy::open(file, journaled.keys()).map_err(fault)?;
     let is_saved = |path: &str| {
-        let first = contents.first.get(path).and_then(|at| contents.saved(*at));
+        let first = contents.first(path);
         first.is_some_and(|it| !matches!(it.kind, "attributes" | owners::KIND))
     };
     let mut records = records(changes(&mut copy, stays)?, true);
@@ -196,14 +196,14 @@ fn restore(copy: &mut EtcCopy, stays: bool) -> Result<Vec<Value>> {
     let records = records(changed, false);
     let journal = create(&name).and_then(|mut file| {
         fs::remove_file(&name)?;
-        file.write_all(&format::to_bytes(&[change.into()]))?;
+        file.write_all(&format::to_bytes([change.into()].into_iter()))?;
         write(records, &mut file)?;
         file.rewind().map(|()| file)
     });
     let contents = Contents::read(journal.map_err(fault)?, &name)?;
     let mut files = Linux::new();
     let mut restore = |at| contents.restore(at, false, &mut files).map(drop);
-    let errors = Changes::read(contents.entries()).undo(&mut restore, &mut Linux::new());
+    let errors = contents.changes().undo(&mut restore, &mut Linux::new());
     errors.into_iter().next().map_or(Ok(left_out), Err)
 }
 
