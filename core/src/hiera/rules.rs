@@ -7,6 +7,7 @@ use alloc::borrow::ToOwned;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::LazyCell;
 
 use super::{DATA, Resolved, checks};
 use crate::collect::{CollectSmall, ExtendSmall};
@@ -269,6 +270,8 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
     if data_key == DATA {
         warn_of_unbound(document, &annotations, resolved);
     }
+    let section = document.root().get(data_key);
+    let defaults = LazyCell::new(|| section.map(Node::to_value).unwrap_or_default());
     for Annotation { path, comment } in annotations {
         let site = document.source().at(comment.span);
         let text = comment.text(document.source().text()).trim();
@@ -301,11 +304,11 @@ pub(super) fn collect(document: &Document, data_key: &str, resolved: &mut Resolv
             Parsed::Require => (true, ""),
             Parsed::Validate(expression) => (false, expression),
         };
-        let section = document.root().get(data_key);
-        let node =
-            section.and_then(|section| path.iter().try_fold(section, |node, key| node.get(key)));
+        let written = path
+            .iter()
+            .try_fold(&*defaults, |value, key| value.as_map()?.get(key));
         rules.push(Rule {
-            default: node.map(Node::to_value).unwrap_or_default(),
+            default: written.cloned().unwrap_or_default(),
             key,
             path,
             required,

@@ -115,7 +115,10 @@ mod tests {
             let text = |middle| format!("{}{middle}{}", "z".repeat(before), "|".repeat(after));
             assert!(has(&text('{'), b'{') && !has(&text('û'), b'{'));
             assert!(contains(text('û').as_bytes(), "û".as_bytes()));
-            assert_eq!(contains(text('a').as_bytes(), b"za|"), before > 0 && after > 0);
+            assert_eq!(
+                contains(text('a').as_bytes(), b"za|"),
+                before > 0 && after > 0
+            );
             assert_eq!(count(text('û').as_bytes(), b'|'), after);
             assert!(are_equal(text('a').as_bytes(), text('a').as_bytes()));
             assert!(!are_equal(text('a').as_bytes(), text('b').as_bytes()));

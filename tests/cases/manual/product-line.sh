@@ -28,7 +28,7 @@ step 'Sign the bundles'; commands; cp out.txt first.txt; cp page.txt signing.txt
 [ "$(find release -name '*.ccm' | wc -l)" = 40 ] || fail "the release has $(ls release)"
 digest=$(sed -n 's/^gw17 .*, digest //p' first.txt)
 
-grep -q 'not checked.*for gw1 and 39 more.*"token"' first.txt || fail "the unchecked rule is not named: $(head -3 first.txt)"
+grep -q 'not checked.*for gw1 and 39 more.*token' first.txt || fail "the unchecked rule is not named: $(head -3 first.txt)"
 
 step 'In the factory'; commands
 has_text card/etc/gateway.conf 'Harbour ttyUSB0 30 s3cret-token'

@@ -421,12 +421,14 @@ pub const CASES: &[Case] = &[
     },
     Case {
         name: "first-bundle",
+        writes: Writes::Records,
         before: &[BUNDLE, "rmdir /var/lib/ccm"],
         run: "ccm apply --no-report --no-read-env /srv/site.ccm --key /srv/public",
         ..CASE
     },
     Case {
         name: "next-bundle",
+        writes: Writes::Records,
         before: &[BUNDLE, "ccm apply --no-report --no-read-env /srv/site.ccm --key /srv/public", BUNDLE_AGAIN],
         run: "ccm apply --no-report --no-read-env /srv/site.ccm --key /srv/public",
         ..CASE

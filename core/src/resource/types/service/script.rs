@@ -168,7 +168,13 @@ fn knows_status(text: &str) -> bool {
     // A Debian script may delegate all actions to `init-d-script`.
     text.contains("init-d-script")
         || has_label("status")
-        || has(&["= status", "= \"status\"", "= 'status'"])
+        || has(&[
+            "status_of_proc",
+            "*) status",
+            "= status",
+            "= \"status\"",
+            "= 'status'",
+        ])
         || (!has_label("start") && has(&["status()", "status ()", "|status", "status|"]))
 }
 
@@ -176,6 +182,8 @@ fn knows_status(text: &str) -> bool {
 fn labels(line: &str) -> impl Iterator<Item = &str> {
     let branches = line.split(";;").flat_map(|part| part.split(" in "));
     let patterns = branches.filter_map(|branch| Some(branch.split_once(')')?.0));
+    // `name()` begins a function.
+    let patterns = patterns.filter(|pattern| !pattern.ends_with('('));
     let labels = patterns.flat_map(|pattern| pattern.split('|'));
     labels.map(|label| label.trim_matches([' ', '\t', '(', '"', '\'', '*']))
 }
@@ -269,6 +277,7 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("case $1 in status | check) ask ;; start) up ;; esac", true),
             ("status () { ask; }\n\"$1\"", true),
             ("echo 'usage: start|status'\nexec ctl $1", true),
+            ("status() { ask; }\nstart) up ;;\n*) status ;;", true),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),
