@@ -165,6 +165,10 @@ impl Env<'_> {
             found
                 .iter()
                 .for_each(|found| reads.note_copies(&input, found));
+            // This modifier gives parts of a text.
+            if path.contains("@fromstr") {
+                reads.note_all(&input);
+            }
         }
         // Charge two fuel steps for each visited node. The node count also bounds the size of the
         // result.

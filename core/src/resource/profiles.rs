@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::system::{acting, command, text_file};
-use crate::collect::CollectSmall;
+use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::{folder, words};
@@ -65,12 +65,21 @@ pub(crate) fn reload(host: &mut dyn Host) {
 /// them. `device wifi connect` is left out, since it makes a new profile and may have a password.
 /// So is a fallback after `||`; the calls before it end with [`MAY_FAIL`].
 pub(crate) fn activations(line: &str) -> Vec<String> {
-    let (line, end) = line
-        .split_once("||")
-        .map_or((line, ""), |(first, _)| (first, MAY_FAIL));
-    let calls = calls(line).into_iter();
-    let known = calls.filter(|call| is_activation(call) && !is_word(&call[1], "wifi"));
-    known.map(|call| call.join("\n") + end).collect_small()
+    let (mut all, mut is_in_fallback) = (Vec::new(), false);
+    let has_fallback = line.contains("||");
+    for statement in line.split(|letter| has_fallback && matches!(letter, ';' | '\n')) {
+        if is_in_fallback {
+            is_in_fallback = !statement.trim_start().starts_with('}');
+            continue;
+        }
+        let (first, fallback) = statement.split_once("||").unwrap_or((statement, ""));
+        is_in_fallback = fallback.trim_start().starts_with('{');
+        let end = if first == statement { "" } else { MAY_FAIL };
+        let calls = calls(first).into_iter();
+        let known = calls.filter(|call| is_activation(call) && !is_word(&call[1], "wifi"));
+        all.extend_small(known.map(|call| call.join("\n") + end));
+    }
+    all
 }
 
 /// Repeats an activation after an undo, if the old file of its profile is among the `restored` paths.
@@ -146,6 +155,8 @@ mod tests {
     fn a_fallback_is_not_repeated() {
         let line = "nmcli con up home || nmcli con up rescue";
         assert_eq!(activations(line), ["con\nup\nhome\n||"]);
+        let line = "nmcli con down a || true; false || { :; nmcli con up b; }\nnmcli con up a";
+        assert_eq!(activations(line), ["con\nup\na"]);
     }
 
     #[test]

@@ -213,7 +213,7 @@ impl Secrets {
             at += plain;
             let rest = &bytes[at..];
             match end {
-                End::Later if table.is_cut(rest) => return at,
+                End::Later if table.may_grow(rest) => return at,
                 End::Sudden if rest.len() >= SHORTEST && table.is_cut(rest) => {
                     shown.extend_from_slice(REDACTED.as_bytes());
                     return bytes.len();
@@ -478,6 +478,23 @@ mod tests {
                 format!("{shown} REDACTED")
             );
         }
+    }
+
+    #[test]
+    fn an_error_after_a_certificate_is_not_taken_for_its_chain() {
+        let lines = |count| {
+            (0..count)
+                .map(|at| format!("line {at} of the chain\n"))
+                .collect::<String>()
+        };
+        let secrets = secrets(&[&lines(20), &lines(40)]);
+        let mut filter = Filter::new(&secrets);
+        assert!(
+            filter
+                .push(format!("{}expired\n", lines(20)).as_bytes())
+                .is_empty()
+        );
+        assert_eq!(filter.finish(), b"REDACTED\nexpired\n");
     }
 
     #[test]

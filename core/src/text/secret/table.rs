@@ -113,16 +113,21 @@ impl Table {
         }
     }
 
-    /// Whether `bytes` is a proper prefix of a text. Of a long text, only the start is compared.
+    /// Whether more bytes could make `bytes` a text. Of a long text, only the start is compared.
+    pub(super) fn may_grow(&self, bytes: &[u8]) -> bool {
+        let longest = self.long_at(bytes).last();
+        self.starts_short(bytes) || longest.is_some_and(|it| it.length > bytes.len())
+    }
+
+    /// Whether `bytes` is the beginning of a text. Beyond the first line of a long text, that is
+    /// left to its other lines, which are texts too.
     pub(super) fn is_cut(&self, bytes: &[u8]) -> bool {
-        let next = self
-            .short
-            .get(self.short.partition_point(|it| it.as_bytes() <= bytes));
-        next.is_some_and(|it| it.as_bytes().starts_with(bytes))
-            || self
-                .long_at(bytes)
-                .last()
-                .is_some_and(|it| it.length > bytes.len())
+        self.starts_short(bytes) || (self.may_grow(bytes) && !bytes.contains(&b'\n'))
+    }
+
+    fn starts_short(&self, bytes: &[u8]) -> bool {
+        let next = self.short.partition_point(|it| it.as_bytes() <= bytes);
+        (self.short.get(next)).is_some_and(|it| it.as_bytes().starts_with(bytes))
     }
 
     /// The long texts whose start agrees with `bytes`. With a whole start, the shortest is first.

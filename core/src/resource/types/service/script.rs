@@ -81,13 +81,23 @@ impl Script {
                 .replace("$(basename ", "")
                 .split(separates)
                 .filter(|word| !word.is_empty())
-                .filter(|word| !KILL_OPTIONS.contains(word))
                 .map(|word| expand(word, &variables))
                 .collect_small();
             let is_pid_file = |word: &&String| word.starts_with('/') && word.ends_with("pid");
             pid_files.extend_small(words.iter().filter(is_pid_file).cloned());
             all_words.extend(words.iter().flat_map(|word| [word, " "]));
             statuses.extend_small(status(&words));
+            // A job may end a helper in this way, so the name is not among the `programs`.
+            for call in words.windows(3) {
+                let name = path::name(&call[2]);
+                if call[0] == "killall"
+                    && KILL_OPTIONS.contains(&&*call[1])
+                    && !name.starts_with(['-', '$'])
+                    && !processes.iter().any(|known| known == name)
+                {
+                    processes.push(name.into());
+                }
+            }
             for pair in words.windows(2) {
                 if pair[0] == "." && pair[1].starts_with("/etc/") {
                     let settings = sourced(&pair[1])?;
@@ -267,6 +277,7 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
         let text = "PROG=/sbin/syslogd\nkillall -q $(basename ${PROG})\n";
         let script = Script::read(text, "syslog", &|_| Ok(String::new())).unwrap();
         assert_eq!(script.processes, ["syslog", "syslogd"]);
+        assert!(!script.names_daemon());
     }
 
     #[test]
