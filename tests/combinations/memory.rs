@@ -65,7 +65,7 @@ impl Machine for InMemory {
         }
         engine::apply(&plan, &run, &mut stage);
         if mode == Mode::Undoable {
-            self.changes = Changes::read(&host.end_journal());
+            self.changes = Changes::read(host.end_journal());
         }
         ran
     }

@@ -36,7 +36,7 @@ impl Applied {
         let mut session = Session::memory(host);
         session.keep_journal(policy);
         let ran = case.run_in(&mut session, Mode::default(), host);
-        let changes = Changes::read(&host.end_journal());
+        let changes = Changes::read(host.end_journal());
         Ok(Self {
             tally: ran?.0,
             irreversible: session.irreversible().to_vec(),

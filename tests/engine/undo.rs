@@ -111,7 +111,7 @@ fn every_operation_on_files_is_taken_back_alone_and_after_every_other() {
             assert_ne!(host.snapshot(), before, "{row}");
             // The first operation may have removed what the second one needs.
             second(&mut host).ok();
-            let changes = Changes::read(&host.end_journal());
+            let changes = Changes::read(host.end_journal());
             // An undo that was interrupted is repeated.
             for _ in 0..2 {
                 let errors = changes.undo_on(&mut host);

@@ -397,7 +397,7 @@ impl Env<'_> {
     /// Reads a template file. Rejects Jinja and ERB statements, which would otherwise be copied to
     /// the output unevaluated.
     fn template_file(&self, name: &str, fuel: &Fuel) -> Result<Source> {
-        let source = Source::of_file(self.locate(name).into(), self.read(name, fuel)?);
+        let source = Source::of_file(self.locate(name), self.read(name, fuel)?);
         self.note_template(source.name());
         let statement = match extension(name) {
             _ if jinja::is_jinja(name) => "{%",

@@ -1,4 +1,4 @@
-# /etc/hosts has a block list of 4 MB. A manifest keeps one line of its own there, as a block.
+# A hosts file has a block list of 4 MB. A manifest keeps one line of its own there, as a block.
 # Right: the run takes at most 16 MiB, as it does with `line`.
 # Tier: system
 . "$LIB/load.sh"
