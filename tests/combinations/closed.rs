@@ -45,7 +45,8 @@ pub(crate) fn closes_private_files(machine: &mut Real, site: &Site) -> Verdict {
 
 /// Writes a site with a role. Returns its files, each with the mode that it must get.
 fn write_site(dice: &mut Dice) -> Vec<(String, u32)> {
-    let (mut files, mut own, mut of_role) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut files, mut own) = (Vec::new(), Vec::new());
+    let mut of_role = vec![json!({"file": {"name": "/srv/role", "content": "text"}})];
     for number in 0..3 + dice.below(4) {
         let (mut properties, mode) = match dice.below(6) {
             0 => (json!({"content": "{{ Data.token }}"}), 0o600),

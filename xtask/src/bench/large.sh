@@ -12,10 +12,11 @@ mount -t tmpfs -o mode=755 none /run
 
 manifest() { echo "ccm: {resources: [$1], secrets: [${2-}]}" >m.yaml; }
 blocked() { seq -f '0.0.0.0 ads%g.tracker-example.com' "$1"; }
+quotient() { printf %.1f "$((100 * $1 / $2))e-2"; }
 # peak WHAT ARGUMENT...
 peak() {
     command time -f %M -o peak.txt "$ccm" "${@:2}" >out.txt 2>&1 || { cat out.txt; exit 1; }
-    awk -v what="$1" '{ printf "%s: %.1f MiB (promised: 16)\n", what, $1 / 1024 }' peak.txt
+    echo "$1: $(quotient "$(cat peak.txt)" 1024) MiB (promised: 16)"
 }
 # count COMMAND...: prints its instructions.
 count() {
@@ -23,7 +24,7 @@ count() {
     sed -n 's/.*I *refs: *//p' count.txt | tr -d ,
 }
 # ratio WHAT COUNT OTHER GOAL
-ratio() { awk -v what="$1" -v goal="$4" "BEGIN { printf \"%s: %.1f times the instructions (promised: %s)\\n\", what, $2 / $3, goal }"; }
+ratio() { echo "$1: $(quotient "$2" "$3") times the instructions (promised: $4)"; }
 
 blocked 110000 >hosts
 manifest "file: {name: $PWD/hosts, into: block, content: 10.0.0.1 gate}"
