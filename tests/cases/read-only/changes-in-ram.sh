@@ -18,5 +18,5 @@ mkdir -p /var/lib/card/etc; ends 0 ccm ensure --root /var/lib/card file /etc/mot
 cp -a /etc /ram/copy; quietly mount --bind /ram/copy /etc
 changes /etc/motd; unwarned
 mkdir /etc/lbu; echo '#!/bin/sh' | install /dev/stdin /usr/local/bin/lbu
-changes /etc/motd; warned '`lbu commit`'
+changes /etc/motd; warned '`lbu commit -d`'
 changes /etc/motd '- exec: [env LBU_MEDIA=usb lbu commit -d: {refreshonly: true, subscribe: ["file#*"]}]'; unwarned

@@ -243,7 +243,7 @@ pub(super) fn is_head(config: &Config, at: usize) -> bool {
 /// statement. A new option is appended to the section.
 fn set(config: &mut Config, index: usize, options: &[(&str, Setting)]) -> Result<()> {
     let section = &config.sections[index];
-    let end = config.statements_of(section).max().map_or(0, |at| at + 1);
+    let end = config.end_of(section);
     let (mut old, mut texts, mut places) = (Vec::new(), Vec::new(), Vec::new());
     for (option, value) in options {
         if config.settings(section, option) != value.statements() {

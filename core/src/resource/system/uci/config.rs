@@ -49,6 +49,8 @@ pub(crate) struct Section {
     name: Text,
     /// The ids of the section's statements, excluding blank lines and comments.
     statements: Vec<usize>,
+    /// The id of the last one in the file, unless it was removed.
+    last: usize,
     /// The ids of the statements that set options, sorted by option.
     options: Vec<usize>,
 }
@@ -237,6 +239,13 @@ impl Config {
         (section.statements.iter()).filter_map(|id| self.texts.position(*id))
     }
 
+    /// The position after the last statement of a section.
+    pub(super) fn end_of(&self, section: &Section) -> usize {
+        let last = self.texts.position(section.last);
+        last.or_else(|| self.statements_of(section).max())
+            .map_or(0, |at| at + 1)
+    }
+
     /// The statement at a position.
     pub(super) fn statement(&self, at: usize) -> Option<&Statement> {
         self.statements.get(self.texts.id(at)?)
@@ -288,6 +297,10 @@ impl Config {
         if let Some(section) = index.and_then(|at| self.sections.get_mut(at))
             && statement.count > 0
         {
+            let [last, new] = [section.last, id].map(|id| self.texts.position(id));
+            if section.statements.is_empty() || (last.is_some() && last < new) {
+                section.last = id;
+            }
             section.statements.push(id);
             if statement.is_setting() {
                 let is_before =
