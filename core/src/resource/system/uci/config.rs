@@ -216,7 +216,15 @@ impl Config {
         let mut rest = &section.options[..];
         core::iter::from_fn(move || {
             let name = self.statements[*rest.first()?].word(1);
-            rest = &rest[self.ids_of(rest, name).len()..];
+            // Only a list has several statements.
+            let is_list = rest
+                .get(1)
+                .is_some_and(|id| self.statements[*id].word(1) == name);
+            rest = &rest[if is_list {
+                self.ids_of(rest, name).len()
+            } else {
+                1
+            }..];
             Some(name)
         })
     }
