@@ -3,7 +3,8 @@
 # Tier: system
 . "$LIB/supervised-daemon.sh"
 daemon 0; under_runit
-young() { echo old >/etc/vpn.conf; sv -w 20 stop vpn >/dev/null; rm -f /run/vpn.used; sv up vpn; until [ -e /run/vpn.used ]; do sleep 0.01; done; }
+# `sv up` sends nothing while runsv has not yet noted the stop.
+young() { sv -w 20 stop vpn >/dev/null; rm -f /run/vpn.used; echo old >/etc/vpn.conf; until [ -e /run/vpn.used ]; do sv up vpn; sleep 0.01; done; }
 for round in $(seq 30); do
     changes "new$round" 'provider: runit'; young; applies; uses "new$round"
     changes typo 'provider: runit'; young; refuses 4 'service#vpn failed'
