@@ -1,6 +1,6 @@
 # A site copies an application of 20,000 small files, which is the most that a bundle may hold, and links to it.
 # Right: the dry run, the run with a journal, the list of runs and the undo each take at most 16 MiB.
-# So does a run that purges the copy and replaces all its files, and its undo. The limits are for the static binary.
+# So does a run that purges the copy and replaces all its files, and its undo.
 # Tier: system
 . "$LIB/load.sh"
 release() {
