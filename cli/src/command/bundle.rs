@@ -1,4 +1,4 @@
-//! `ccm bundle`: creates and verifies signed manifests, and tells which a machine has.
+//! `ccm bundle`: creates and verifies signed manifests, and lists those that were applied.
 
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::collect::CollectSmall;

@@ -38,7 +38,7 @@ pub(super) struct Broken {
     pub(super) error: Error,
     /// The key is required, and neither a caller nor the external data sets it.
     pub(super) is_unset: bool,
-    /// Whether the value may only stand in for a secret.
+    /// Whether the value may be a placeholder for a secret.
     pub(super) is_placeholder: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Data whose file of secrets cannot be decrypted: which values only stand in for a secret.
+//! Finds the placeholders for secrets, when the file of secrets cannot be decrypted.
 
 use super::{Failure, Resolved, Rule};
 use crate::value::{Map, NameSet, Value, merge};
@@ -7,13 +7,13 @@ use crate::value::{Map, NameSet, Value, merge};
 const UNKNOWN: &str = "[UNKNOWN]";
 
 impl Resolved {
-    /// Whether a key that breaks its rule may only stand in for a secret: it is null or empty, or
-    /// has the value that is written at a rule of its own.
+    /// Whether a key that breaks its rule may be a placeholder. That is a null or empty value, or
+    /// the default that is written below the rule.
     pub(crate) fn is_placeholder(&self, failure: &Failure) -> bool {
         self.rules_of(failure).any(|rule| self.has_default(rule))
     }
 
-    /// The keys whose values may only stand in for secrets.
+    /// The keys that have a rule, and whose values may be placeholders.
     pub(crate) fn keys_with_defaults(&self) -> NameSet {
         let rules = self.rules.iter().filter(|rule| self.has_default(rule));
         rules.map(|rule| rule.key.as_str().into()).collect()
@@ -29,7 +29,7 @@ impl Resolved {
         })
     }
 
-    /// Returns the values that stand in for secrets, each as `[UNKNOWN]`.
+    /// Returns the placeholders, each as `[UNKNOWN]`.
     #[doc(hidden)]
     #[must_use]
     pub fn unknown_values(&self) -> Map {

@@ -1,4 +1,4 @@
-//! Tells whether a thread waits for the kernel's first random numbers.
+//! Reports a thread that is blocked until the kernel has entropy.
 //!
 //! Before Linux 5.4, a board without a disk may need minutes to gather them. The wait is observed
 //! and not predicted, since a later kernel gathers them only for a caller that blocks.

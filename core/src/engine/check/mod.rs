@@ -182,7 +182,7 @@ impl Check {
         });
     }
 
-    /// The broken rules that are no mistakes, since a file of secrets that cannot be read here may
+    /// The broken rules that are excused because a file of secrets cannot be read. That file may
     /// set their keys.
     #[doc(hidden)]
     #[must_use]

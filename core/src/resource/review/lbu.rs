@@ -1,4 +1,4 @@
-//! Tells lbu what it must save of a diskless Alpine, besides its own choice.
+//! Adds paths to those that `lbu commit` saves on a diskless Alpine.
 //!
 //! lbu saves `/etc` without the regular files of `/etc/init.d`, and the paths that a line with `+`
 //! in [`LISTS`] names. ccm lists the files and links that it writes, and the homes that it creates.

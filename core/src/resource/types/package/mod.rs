@@ -154,7 +154,7 @@ properties! {
     /// ## Tagged repositories
     ///
     /// With apk, a name such as `tool@testing` takes a package from the repository with that tag.
-    /// A name without a tag keeps the one that /etc/apk/world has.
+    /// If you omit the tag, the package keeps its tag from /etc/apk/world.
     ///
     /// ## Install a file
     ///
