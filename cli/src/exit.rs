@@ -7,7 +7,7 @@ pub(crate) const SUCCESS: u8 = 0;
 pub(crate) const FAILURE: u8 = 1;
 /// The run has stopped for a reboot.
 pub(crate) const REBOOT: u8 = 8;
-/// ccm panicked, which is a bug.
+/// ccm panicked, which is a bug, or ran out of memory.
 pub(crate) const FAULT: u8 = 101;
 
 /// The exit codes that do not come from a summary, and their meanings, for the documentation.
@@ -22,6 +22,6 @@ pub(crate) const CODES: &[(u8, &str)] = &[
     ),
     (
         FAULT,
-        "a fault in ccm itself; the message says how to report it",
+        "a fault in ccm itself, or no memory was left; the message says what becomes of the run",
     ),
 ];

@@ -11,6 +11,7 @@
 //! `fork` and `exec`. It copies large buffers when they grow, so manifests and data are read into a
 //! buffer of their final size. It maps multiples of 64 KiB, which suits pages of 4, 16 and 64 KiB.
 //! The C library still uses its own allocator, for example to resolve names.
+#![cfg_attr(static_release, feature(alloc_error_hook))]
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
 mod agent;
@@ -50,6 +51,8 @@ fn open_streams() {
 
 fn main() -> ExitCode {
     panic::explain_panics();
+    #[cfg(static_release)]
+    panic::explain_lack_of_memory();
     // Run as a helper process if ccm was started as one. A reduced build omits the `--host` server:
     // its `--remote-version` differs, so no sender would start it.
     if ccm_platform::root::serve_as_first_process()

@@ -1,9 +1,11 @@
-//! The message of a panic: where it happened, what becomes of the run, and how to report it.
+//! The last message after a panic, or when memory runs out: what has happened, and what becomes of
+//! the run.
 //!
 //! No input should cause a panic, so every panic is a bug in ccm. A panicking process cannot be
 //! trusted to roll back its run. It just exits, and [`crate::run::undo`] handles the rollback in
 //! another process.
 
+use std::fmt;
 use std::io::Write;
 use std::panic::{self, PanicHookInfo};
 use std::sync::Mutex;
@@ -36,23 +38,36 @@ pub(crate) fn set_outlook(outlook: Outlook) {
     }
 }
 
-impl Outlook {
-    fn sentence(self) -> String {
+fn outlook() -> Outlook {
+    OUTLOOK
+        .lock()
+        .map_or(Outlook::NoJournal, |current| *current)
+}
+
+impl fmt::Display for Outlook {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NoJournal => "The run was aborted. The next run will continue its work.".into(),
-            Self::Stays(run) => {
-                format!("Run {run} was aborted. Its changes stay: `ccm undo` reverts them.")
-            }
-            Self::Watched(run) => {
-                format!(
-                    "Run {run} was aborted and is being undone: see `ccm history` for the result."
-                )
-            }
-            Self::Unwatched(run) => format!(
+            Self::NoJournal => write!(
+                f,
+                "The run was aborted. The next run will continue its work."
+            ),
+            Self::Stays(run) => write!(
+                f,
+                "Run {run} was aborted. Its changes stay: `ccm undo` reverts them."
+            ),
+            Self::Watched(run) => write!(
+                f,
+                "Run {run} was aborted and is being undone: see `ccm history` for the result."
+            ),
+            Self::Unwatched(run) => write!(
+                f,
                 "Run {run} was aborted. `ccm undo` or the next run on that system will revert it."
             ),
-            Self::Unconfirmed(run) => format!("Run {run} is undone unless `ccm confirm` keeps it."),
-            Self::Undoing(run) => format!(
+            Self::Unconfirmed(run) => {
+                write!(f, "Run {run} is undone unless `ccm confirm` keeps it.")
+            }
+            Self::Undoing(run) => write!(
+                f,
                 "The undo of run {run} was aborted. It will be retried, at the latest by the \
                  next run."
             ),
@@ -79,6 +94,22 @@ pub(crate) fn explain_panics() {
     }));
 }
 
+/// Makes a failed allocation print its message and end the process. Stable Rust has no such hook,
+/// so other builds abort with Rust's own message.
+#[cfg(static_release)]
+pub(crate) fn explain_lack_of_memory() {
+    std::alloc::set_alloc_error_hook(|layout| {
+        // Nothing here may allocate.
+        let _ = writeln!(
+            std::io::stderr(),
+            "\nccm: error: out of memory: cannot allocate {} bytes\n{}",
+            layout.size(),
+            outlook()
+        );
+        std::process::exit(exit::FAULT.into());
+    });
+}
+
 /// Builds the panic message. The payload is included only if it is a string literal, since
 /// formatted text may contain a secret.
 fn message(panic: &PanicHookInfo<'_>) -> String {
@@ -92,10 +123,7 @@ fn message(panic: &PanicHookInfo<'_>) -> String {
         "" => String::new(),
         repository => format!(" at {repository}"),
     };
-    let outlook = OUTLOOK
-        .lock()
-        .map_or(Outlook::NoJournal, |it| *it)
-        .sentence();
+    let outlook = outlook();
     format!(
         "\nccm has a fault at {place}{reason}\n{outlook} Please report \
          this{address}, with this text and the command that you ran (ccm {version}, {}).\n",
