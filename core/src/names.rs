@@ -27,7 +27,7 @@ pub struct Scope<'a> {
 impl<'a> Scope<'a> {
     /// The variable with this name.
     #[must_use]
-    pub fn variable(&self, name: &str) -> Option<&'a Value> {
+    pub(crate) fn variable(&self, name: &str) -> Option<&'a Value> {
         self.variables
             .iter()
             .find(|(known, _)| *known == name)
@@ -241,7 +241,7 @@ impl Signature {
 
     /// A function that takes texts and returns a bool.
     #[must_use]
-    pub const fn of_text(name: &'static str, count: u8) -> Self {
+    pub(crate) const fn of_text(name: &'static str, count: u8) -> Self {
         Self {
             name,
             least: count,
@@ -287,19 +287,19 @@ pub struct Fuel {
 
 impl Fuel {
     /// Steps for one field, template or list of resources.
-    pub const STEPS: u64 = 1_250_000;
+    pub(crate) const STEPS: u64 = 1_250_000;
     /// Bytes that one evaluation may hold at the same time.
     pub const BYTES: u64 = 12 << 20;
     /// Maximum depth of blocks and templates that call each other.
     pub const DEPTH: u16 = 32;
     /// Bytes of text that one step reads.
-    pub const PACE: usize = 16;
+    pub(crate) const PACE: usize = 16;
 
     /// The memory overhead of a list or map: two allocations with their reference counts and sizes.
-    pub const CONTAINER: usize = 112;
+    pub(crate) const CONTAINER: usize = 112;
 
     /// The memory overhead of a string: one allocation with its reference counts.
-    pub const TEXT: usize = 32;
+    pub(crate) const TEXT: usize = 32;
 
     /// A full supply of fuel.
     #[must_use]
@@ -322,7 +322,7 @@ impl Fuel {
     /// # Errors
     /// [`crate::error::Kind::Limit`] if there are not enough left.
     #[inline]
-    pub fn step(&self, steps: u64) -> Result<()> {
+    pub(crate) fn step(&self, steps: u64) -> Result<()> {
         match self.steps.get().checked_sub(steps) {
             Some(left) => {
                 self.steps.set(left);
@@ -336,7 +336,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::step`].
-    pub fn scan(&self, bytes: usize) -> Result<()> {
+    pub(crate) fn scan(&self, bytes: usize) -> Result<()> {
         self.step(1 + (bytes / Self::PACE) as u64)
     }
 
@@ -345,7 +345,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::step`].
-    pub fn compare(&self, text: &str) -> Result<()> {
+    pub(crate) fn compare(&self, text: &str) -> Result<()> {
         const SHORT: usize = 64;
         if text.len() <= SHORT {
             return Ok(());
@@ -360,7 +360,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::step`] and [`Fuel::allocate`].
-    pub fn text(&self, bytes: usize) -> Result<()> {
+    pub(crate) fn text(&self, bytes: usize) -> Result<()> {
         self.scan(bytes)?;
         self.copy(bytes)
     }
@@ -369,7 +369,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::text`].
-    pub fn copy(&self, bytes: usize) -> Result<()> {
+    pub(crate) fn copy(&self, bytes: usize) -> Result<()> {
         self.scan(bytes / 8)?;
         self.allocate(bytes.saturating_add(Self::TEXT))?;
         self.check_memory(bytes)
@@ -380,7 +380,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::allocate`].
-    pub fn grow(&self, from: usize, to: usize) -> Result<()> {
+    pub(crate) fn grow(&self, from: usize, to: usize) -> Result<()> {
         self.allocate(to.saturating_sub(from))?;
         self.check_memory(from)
     }
@@ -390,7 +390,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::allocate`].
-    pub fn check_memory(&self, bytes: usize) -> Result<()> {
+    pub(crate) fn check_memory(&self, bytes: usize) -> Result<()> {
         if self.bytes.get() < bytes as u64 {
             Self::too_much()
         } else {
@@ -403,7 +403,7 @@ impl Fuel {
     /// # Errors
     /// [`crate::error::Kind::Limit`] if there are not enough left.
     #[inline]
-    pub fn allocate(&self, bytes: usize) -> Result<()> {
+    pub(crate) fn allocate(&self, bytes: usize) -> Result<()> {
         match self.bytes.get().checked_sub(bytes as u64) {
             Some(left) => {
                 self.bytes.set(left);
@@ -417,7 +417,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::allocate`].
-    pub fn list(&self, items: usize) -> Result<()> {
+    pub(crate) fn list(&self, items: usize) -> Result<()> {
         self.allocate(Self::CONTAINER.saturating_add(items.saturating_mul(size_of::<Value>())))
     }
 
@@ -425,7 +425,7 @@ impl Fuel {
     ///
     /// # Errors
     /// As [`Fuel::allocate`].
-    pub fn map(&self, entries: usize) -> Result<()> {
+    pub(crate) fn map(&self, entries: usize) -> Result<()> {
         self.allocate(
             Self::CONTAINER.saturating_add(entries.saturating_mul(size_of::<(Text, Value)>())),
         )
@@ -433,12 +433,12 @@ impl Fuel {
 
     /// The bytes that are left now, for [`Fuel::forget`].
     #[must_use]
-    pub fn mark(&self) -> u64 {
+    pub(crate) fn mark(&self) -> u64 {
         self.bytes.get()
     }
 
     /// Refunds the bytes allocated since `mark`, except for `held` bytes that are still in use.
-    pub fn forget(&self, mark: u64, held: u64) {
+    pub(crate) fn forget(&self, mark: u64, held: u64) {
         self.bytes
             .set(self.bytes.get().max(mark.saturating_sub(held)));
     }
@@ -476,7 +476,7 @@ impl Fuel {
 
     /// The steps that are left. Tests count work with this instead of measuring time.
     #[must_use]
-    pub fn steps_left(&self) -> u64 {
+    pub(crate) fn steps_left(&self) -> u64 {
         self.steps.get()
     }
 }

@@ -42,13 +42,13 @@ pub const SETS_OWNERS: bool = has("file") || has("user") || has("archive");
 pub(crate) const WRITES_FILES: bool = has("file") || has("line") || has("link") || has("scaffold");
 
 /// The resource types that can be left out.
-pub const TYPES: &str = "archive cron exec file group hostname line link module mount package \
+pub(crate) const TYPES: &str = "archive cron exec file group hostname line link module mount package \
                          scaffold swap sysctl timezone uci user";
 /// The other parts that a resource can use. `http` and `nats` are Cargo features.
-pub const OF_RESOURCES: &str =
+pub(crate) const OF_RESOURCES: &str =
     "ini json words jet gotmpl goss commands glob ipaddr reboots unpack http nats";
 /// The parts that only a command line or the top manifest can ask for.
-pub const OF_CALLS: &str =
+pub(crate) const OF_CALLS: &str =
     "secrets agent bundle capture check ensure hiera mesh select session status manual";
 /// The resource types that every build includes. The engine itself runs `apply`, and rolling back a
 /// trial may need `service` to start the ssh server.

@@ -142,7 +142,7 @@ impl Source {
 
     /// Whether errors may show positions in this text.
     #[must_use]
-    pub fn is_public(&self) -> bool {
+    pub(crate) fn is_public(&self) -> bool {
         self.0.shown != Shown::Nothing
     }
 
@@ -176,7 +176,7 @@ impl Source {
 
     /// Line and column of a byte offset, both from 1. Columns count characters.
     #[must_use]
-    pub fn position(&self, offset: u32) -> Position {
+    pub(crate) fn position(&self, offset: u32) -> Position {
         let end = self.boundary(offset as usize);
         let marks = self.0.marks.get(..end / PACE).unwrap_or_default();
         let known = marks
@@ -214,7 +214,7 @@ impl Source {
 
     /// The line at a byte offset, without its line break.
     #[must_use]
-    pub fn line(&self, offset: u32) -> &str {
+    pub(crate) fn line(&self, offset: u32) -> &str {
         let (text, at) = (self.text(), self.boundary(offset as usize));
         let start = text[..at].rfind('\n').map_or(0, |found| found + 1);
         let end = text[at..].find('\n').map_or(text.len(), |found| at + found);
@@ -264,7 +264,7 @@ impl Span {
 
     /// The smallest span that contains both `self` and `other`.
     #[must_use]
-    pub fn to(self, other: Self) -> Self {
+    pub(crate) fn to(self, other: Self) -> Self {
         Self {
             start: self.start.min(other.start),
             end: self.end.max(other.end),

@@ -23,7 +23,7 @@ impl Variable {
 
     /// The value if it is an absolute path.
     #[must_use]
-    pub fn path(self) -> Option<String> {
+    pub(crate) fn path(self) -> Option<String> {
         self.value().filter(|path| path.starts_with('/'))
     }
 }

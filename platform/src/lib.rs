@@ -84,7 +84,8 @@ pub use net::tls;
 pub use os::clock::{now, random_number, time_since_boot};
 #[doc(hidden)]
 pub use os::entropy;
-pub use os::signals::{Progress, Signals};
+pub use os::signals::Progress;
+pub(crate) use os::signals::Signals;
 pub use os::stream;
 #[doc(hidden)]
 pub use os::syslog::syslog;
@@ -299,7 +300,7 @@ impl Linux {
     /// Calls a function once a second while this process waits: for a command, a download, a lock.
     /// It is not called while waiting for the reader of a [`stream`], so it may safely write
     /// output. Call this after [`Linux::watch_signals`].
-    pub fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
+    pub(crate) fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
         self.while_waiting_every(Duration::from_secs(1), tick);
     }
 

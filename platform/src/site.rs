@@ -73,7 +73,7 @@ impl Site {
     ///
     /// # Errors
     /// If the folder holds something that a bundle cannot hold, or cannot be read.
-    pub fn of_folder(machine: &Linux, folder: &str, left_out: &[&str]) -> Result<Self> {
+    pub(crate) fn of_folder(machine: &Linux, folder: &str, left_out: &[&str]) -> Result<Self> {
         Self::of_folder_without(machine, folder, &LeftOut::of(left_out))
     }
 
@@ -202,7 +202,7 @@ impl Site {
     /// How many levels the site reaches above the manifest's folder.
     #[doc(hidden)]
     #[must_use]
-    pub fn levels_above(&self) -> usize {
+    pub(crate) fn levels_above(&self) -> usize {
         let levels = |entry: &Entry| entry.name.split('/').filter(|name| *name == "..").count();
         self.entries.iter().map(levels).max().unwrap_or(0)
     }

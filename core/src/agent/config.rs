@@ -76,7 +76,7 @@ macro_rules! words {
 
             /// Returns this variant's keyword in the configuration file.
             #[must_use]
-            pub fn word(self) -> &'static str {
+            pub(crate) fn word(self) -> &'static str {
                 match self { $(Self::$variant => $word,)* }
             }
         }

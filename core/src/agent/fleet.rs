@@ -71,9 +71,9 @@ pub enum State {
 }
 
 /// The version of the format.
-pub const FORMAT: u64 = 1;
+pub(crate) const FORMAT: u64 = 1;
 /// The largest size of an encoded status in bytes.
-pub const LARGEST: usize = 4096;
+pub(crate) const LARGEST: usize = 4096;
 /// The length in bytes at which each string in a status is truncated.
 const LONGEST_TEXT: usize = 400;
 /// The largest number of errors in a status.
@@ -156,7 +156,7 @@ impl State {
 
     /// The word for the state in a report.
     #[must_use]
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",
             Self::Good => "good",

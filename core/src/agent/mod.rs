@@ -203,15 +203,15 @@ struct Manifest {
 /// others.
 const FETCHES: usize = 3;
 /// How long a run waits for a pending fetch before it uses the last good version.
-pub const PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 /// Facts and external data older than this are refreshed before a run.
-pub const FRESH: Duration = Duration::from_secs(120);
+pub(crate) const FRESH: Duration = Duration::from_secs(120);
 /// The default time between two polls of a server that does not announce changes.
-pub const POLL: Duration = Duration::from_secs(30);
+pub(crate) const POLL: Duration = Duration::from_secs(30);
 /// A scheduled run is left out if the last run was started less than this time ago.
-pub const RECENT: Duration = Duration::from_secs(15);
+pub(crate) const RECENT: Duration = Duration::from_secs(15);
 /// Changes within this time are applied together.
-pub const SETTLE: Duration = Duration::from_millis(300);
+pub(crate) const SETTLE: Duration = Duration::from_millis(300);
 
 impl Agent {
     /// Creates an agent that has just started. `manifests` gives each manifest's origin and whether

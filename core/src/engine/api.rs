@@ -33,7 +33,7 @@ impl Request {
     ///
     /// # Errors
     /// If the request is not complete, or has more than one resource.
-    pub fn read(text: &str) -> Result<Self> {
+    pub(crate) fn read(text: &str) -> Result<Self> {
         Self::of_text(text.into())
     }
 

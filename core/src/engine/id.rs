@@ -25,7 +25,7 @@ pub struct EventId([u8; 20]);
 impl EventId {
     /// Makes the id of the event that follows `last`.
     #[must_use]
-    pub fn after(last: Self, now: Timestamp, random: [u8; 16]) -> Self {
+    pub(crate) fn after(last: Self, now: Timestamp, random: [u8; 16]) -> Self {
         let clock = u32::try_from(now.seconds.saturating_sub(EPOCH).max(0)).unwrap_or(u32::MAX);
         let (seconds, counter) = last.order();
         // An id written by another program may contain any counter value. On overflow, advance to
@@ -52,7 +52,7 @@ impl EventId {
 
     /// Reads an id from its 27 characters; `None` if the text is not an id.
     #[must_use]
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         if text.len() != LETTERS {
             return None;
         }

@@ -287,7 +287,7 @@ pub struct Run {
 
 impl Run {
     /// The maximum number of nested manifests.
-    pub const DEPTH: usize = 10;
+    pub(crate) const DEPTH: usize = 10;
 
     /// A real run of the manifest with this [`Loaded::identity`]. It has no environment variables
     /// and no external data, and refuses unknown keys.

@@ -17,7 +17,7 @@ impl Mode {
     /// Combines this mode with the mode that a child run requests. `child` can add restrictions,
     /// but cannot remove any.
     #[must_use]
-    pub fn strengthen(self, child: Self) -> Self {
+    pub(crate) fn strengthen(self, child: Self) -> Self {
         Self {
             noop: self.noop | child.noop,
             health_only: self.health_only | child.health_only,
@@ -34,7 +34,7 @@ impl Mode {
 
     /// Whether a dry run and a health-check-only run are both requested, which makes no sense.
     #[must_use]
-    pub fn is_contradictory(self) -> bool {
+    pub(crate) fn is_contradictory(self) -> bool {
         self.noop && self.health_only
     }
 }

@@ -69,7 +69,7 @@ pub const EXIT_CODES: &[(u8, &str)] = &[
 
 impl Summary {
     /// Adds an event to the counters.
-    pub fn count(&mut self, record: &Record) {
+    pub(crate) fn count(&mut self, record: &Record) {
         self.total += 1;
         let Outcome {
             changed,

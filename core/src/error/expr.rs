@@ -5,7 +5,7 @@ use alloc::string::String;
 use core::fmt;
 
 /// Text in a message, usually the name of a type.
-pub type Words = Cow<'static, str>;
+pub(crate) type Words = Cow<'static, str>;
 
 /// A mistake in an expression.
 ///

@@ -105,7 +105,7 @@ impl GotmplFault {
     /// Describes the allowed number of arguments: `2`, `1 to 4`, or `at least 1` if `most` is
     /// `u8::MAX`.
     #[must_use]
-    pub fn wanted(least: u8, most: u8) -> String {
+    pub(crate) fn wanted(least: u8, most: u8) -> String {
         match most {
             u8::MAX => format!("at least {least}"),
             most if most == least => format!("{least}"),

@@ -16,7 +16,7 @@ pub use jet::JetFault;
 pub use lint::{Allowed, Lint, Severity};
 pub(crate) use missing::{Lack, LackKind};
 pub use render::RenderFault;
-pub use yaml::YamlFault;
+pub(crate) use yaml::YamlFault;
 
 use crate::span::{Site, with_member_names};
 
@@ -206,7 +206,7 @@ impl Error {
 
     /// Applies `change` to the error's message, contexts and output, for example to hide secrets.
     #[must_use]
-    pub fn reworded(self, change: impl Fn(&str) -> String) -> Self {
+    pub(crate) fn reworded(self, change: impl Fn(&str) -> String) -> Self {
         self.reworded_by(&change)
     }
 
@@ -229,7 +229,7 @@ impl Error {
     /// Replaces all positions with `site`. Used when the failing text is embedded in another
     /// source.
     #[must_use]
-    pub fn moved_to(mut self, site: Site) -> Self {
+    pub(crate) fn moved_to(mut self, site: Site) -> Self {
         self.0.sites.clear();
         self.at(site)
     }
@@ -252,13 +252,13 @@ impl Error {
 
     /// The property that is wrong, if it is known.
     #[must_use]
-    pub fn property(&self) -> Option<&'static str> {
+    pub(crate) fn property(&self) -> Option<&'static str> {
         self.0.property
     }
 
     /// Adds the output of the command that failed. Messages show it last, because it can be long.
     #[must_use]
-    pub fn with_output(mut self, output: impl Into<String>) -> Self {
+    pub(crate) fn with_output(mut self, output: impl Into<String>) -> Self {
         self.0.output = output.into();
         self
     }
@@ -343,7 +343,7 @@ impl Error {
     /// What fails if this error is reported as a slip.
     #[must_use]
     #[doc(hidden)]
-    pub fn severity(&self) -> Severity {
+    pub(crate) fn severity(&self) -> Severity {
         self.0.severity
     }
 
@@ -364,7 +364,7 @@ impl Error {
     /// Whether `strict` refuses this slip: a missing name, or a slip that cannot be allowed.
     #[doc(hidden)]
     #[must_use]
-    pub fn breaks_strict(&self) -> bool {
+    pub(crate) fn breaks_strict(&self) -> bool {
         matches!(self.0.lint, None | Some(Lint::MissingName))
     }
 
@@ -449,7 +449,7 @@ impl Error {
     /// Whether a source was reached, but its content cannot be used.
     #[doc(hidden)]
     #[must_use]
-    pub fn is_bad_content(&self) -> bool {
+    pub(crate) fn is_bad_content(&self) -> bool {
         self.0.is_bad_content
     }
 

@@ -70,52 +70,52 @@ const NESTED: u8 = 200;
 
 impl Type {
     /// An unknown type.
-    pub const UNKNOWN: Self = Self::of(Base::Unknown);
+    pub(crate) const UNKNOWN: Self = Self::of(Base::Unknown);
     /// Go's `any`.
-    pub const ANY: Self = Self::of(Base::Any);
+    pub(crate) const ANY: Self = Self::of(Base::Any);
     /// The literal `nil`.
-    pub const NIL: Self = Self::of(Base::Nil);
+    pub(crate) const NIL: Self = Self::of(Base::Nil);
     /// A bool.
-    pub const BOOL: Self = Self::of(Base::Bool);
+    pub(crate) const BOOL: Self = Self::of(Base::Bool);
     /// Go's `int`.
-    pub const INT: Self = Self::of(Base::Int);
+    pub(crate) const INT: Self = Self::of(Base::Int);
     /// Go's `int64`, which for example `Unix()` returns.
-    pub const INT64: Self = Self::of(Base::Int64);
+    pub(crate) const INT64: Self = Self::of(Base::Int64);
     /// An item of a string of bytes.
-    pub const BYTE: Self = Self::of(Base::Byte);
+    pub(crate) const BYTE: Self = Self::of(Base::Byte);
     /// A float.
-    pub const FLOAT: Self = Self::of(Base::Float);
+    pub(crate) const FLOAT: Self = Self::of(Base::Float);
     /// Text.
-    pub const TEXT: Self = Self::of(Base::Text);
+    pub(crate) const TEXT: Self = Self::of(Base::Text);
     /// A string of bytes.
-    pub const BYTES: Self = Self::of(Base::Bytes);
+    pub(crate) const BYTES: Self = Self::of(Base::Bytes);
     /// Go's `[]string`, which for example `split` returns.
-    pub const TEXTS: Self = Self::of(Base::Texts);
+    pub(crate) const TEXTS: Self = Self::of(Base::Texts);
     /// A time.
-    pub const TIME: Self = Self::of(Base::Time);
+    pub(crate) const TIME: Self = Self::of(Base::Time);
     /// A duration.
-    pub const DURATION: Self = Self::of(Base::Duration);
+    pub(crate) const DURATION: Self = Self::of(Base::Duration);
     /// A time zone.
-    pub const ZONE: Self = Self::of(Base::Zone);
+    pub(crate) const ZONE: Self = Self::of(Base::Zone);
     /// A month.
-    pub const MONTH: Self = Self::of(Base::Month);
+    pub(crate) const MONTH: Self = Self::of(Base::Month);
     /// A day of the week.
-    pub const WEEKDAY: Self = Self::of(Base::Weekday);
+    pub(crate) const WEEKDAY: Self = Self::of(Base::Weekday);
     /// A map from text to anything.
-    pub const MAP: Self = Self::of(Base::Map);
+    pub(crate) const MAP: Self = Self::of(Base::Map);
     /// A map from text to text.
-    pub const TEXT_MAP: Self = Self::of(Base::TextMap);
+    pub(crate) const TEXT_MAP: Self = Self::of(Base::TextMap);
     /// A map from anything to anything.
-    pub const PAIRS: Self = Self::of(Base::Pairs);
+    pub(crate) const PAIRS: Self = Self::of(Base::Pairs);
     /// The result of `groupBy`: a map from anything to lists.
-    pub const GROUPS: Self = Self::of(Base::Groups);
+    pub(crate) const GROUPS: Self = Self::of(Base::Groups);
     /// A list of anything.
-    pub const LIST: Self = Self {
+    pub(crate) const LIST: Self = Self {
         base: Base::Any,
         lists: 1,
     };
     /// A function.
-    pub const FUNCTION: Self = Self::of(Base::Function);
+    pub(crate) const FUNCTION: Self = Self::of(Base::Function);
 
     const fn of(base: Base) -> Self {
         Self { base, lists: 0 }
@@ -136,7 +136,7 @@ impl Type {
 
     /// The type of a list of this type.
     #[must_use]
-    pub fn list_of(self) -> Self {
+    pub(crate) fn list_of(self) -> Self {
         if self.lists >= NESTED {
             Self::LIST
         } else {
@@ -149,7 +149,7 @@ impl Type {
 
     /// The type of the members of a list or map. Unknown for all other types.
     #[must_use]
-    pub fn element(self) -> Self {
+    pub(crate) fn element(self) -> Self {
         match self {
             Self { lists: 1.., .. } => Self {
                 base: self.base,
@@ -165,7 +165,7 @@ impl Type {
 
     /// The type of the keys of a map. Unknown for all other types.
     #[must_use]
-    pub fn key(self) -> Self {
+    pub(crate) fn key(self) -> Self {
         match self {
             Self::MAP | Self::TEXT_MAP => Self::TEXT,
             Self::PAIRS | Self::GROUPS => Self::ANY,
@@ -176,7 +176,7 @@ impl Type {
     /// Erases the information that the Go implementation loses when it converts to a Go type, such
     /// as a list's item type.
     #[must_use]
-    pub fn forgetful(self) -> Self {
+    pub(crate) fn forgetful(self) -> Self {
         match self {
             Self { lists: 1.., .. } => Self::LIST,
             Self::UNKNOWN => Self::ANY,
@@ -186,37 +186,37 @@ impl Type {
 
     /// Whether the type is only known at run time.
     #[must_use]
-    pub fn is_unknown(self) -> bool {
+    pub(crate) fn is_unknown(self) -> bool {
         matches!(self, Self::UNKNOWN | Self::ANY)
     }
 
     /// Whether this is any type of integer.
     #[must_use]
-    pub fn is_integer(self) -> bool {
+    pub(crate) fn is_integer(self) -> bool {
         matches!(self, Self::INT | Self::INT64 | Self::BYTE)
     }
 
     /// Whether this is any type of number.
     #[must_use]
-    pub fn is_number(self) -> bool {
+    pub(crate) fn is_number(self) -> bool {
         self.is_integer() || self == Self::FLOAT
     }
 
     /// Whether this is any type of list, including bytes.
     #[must_use]
-    pub fn is_list(self) -> bool {
+    pub(crate) fn is_list(self) -> bool {
         self.kind() == Kind::Slice
     }
 
     /// Whether this is any type of map.
     #[must_use]
-    pub fn is_map(self) -> bool {
+    pub(crate) fn is_map(self) -> bool {
         self.kind() == Kind::Map
     }
 
     /// Whether a value of this type can be used where the other type is declared.
     #[must_use]
-    pub fn assignable_to(self, other: Self) -> bool {
+    pub(crate) fn assignable_to(self, other: Self) -> bool {
         match (self, other) {
             (Self::UNKNOWN, _) => false,
             (_, Self::ANY) | (Self { lists: 1.., .. }, Self { lists: 1.., .. }) => true,
@@ -227,7 +227,7 @@ impl Type {
 
     /// Whether `==` accepts operands of these types.
     #[must_use]
-    pub fn comparable_to(self, other: Self) -> bool {
+    pub(crate) fn comparable_to(self, other: Self) -> bool {
         let families = self.family().zip(other.family());
         families.is_none_or(|(own, other)| own == other)
     }
@@ -266,13 +266,13 @@ impl Type {
     /// Whether both types have the same Go kind, so that a list containing both keeps a specific
     /// item type.
     #[must_use]
-    pub fn same_kind(self, other: Self) -> bool {
+    pub(crate) fn same_kind(self, other: Self) -> bool {
         self.kind() == other.kind()
     }
 
     /// The type of the result of `+`, `-` and `*` for two numbers.
     #[must_use]
-    pub fn promoted(self, other: Self) -> Self {
+    pub(crate) fn promoted(self, other: Self) -> Self {
         if self == Self::FLOAT || other == Self::FLOAT {
             Self::FLOAT
         } else {
@@ -282,7 +282,7 @@ impl Type {
 
     /// The name of the type in messages.
     #[must_use]
-    pub fn name(self) -> Words {
+    pub(crate) fn name(self) -> Words {
         if self.lists > 0 {
             return "a list".into();
         }

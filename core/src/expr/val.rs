@@ -67,23 +67,23 @@ pub struct Groups {
 
 impl Val {
     /// The value `nil`.
-    pub const NIL: Self = Self::Plain(Value::Null);
+    pub(crate) const NIL: Self = Self::Plain(Value::Null);
 
     /// An integer.
     #[must_use]
-    pub fn int(value: i64) -> Self {
+    pub(crate) fn int(value: i64) -> Self {
         Self::Plain(Value::Int(value.into()))
     }
 
     /// Text.
     #[must_use]
-    pub fn text(text: impl Into<Text>) -> Self {
+    pub(crate) fn text(text: impl Into<Text>) -> Self {
         Self::Plain(Value::Text(text.into()))
     }
 
     /// Makes a list, which is plain data if all items are.
     #[must_use]
-    pub fn list(items: Vec<Self>) -> Self {
+    pub(crate) fn list(items: Vec<Self>) -> Self {
         if items.iter().all(|item| matches!(item, Self::Plain(_))) {
             Self::Plain(Value::list(
                 items.into_iter().filter_map(Self::into_plain).collect(),
@@ -96,7 +96,7 @@ impl Val {
     /// Makes a map, which is plain data if all values are. If a key occurs several times, its last
     /// value wins.
     #[must_use]
-    pub fn map(mut entries: Vec<(Text, Self)>) -> Self {
+    pub(crate) fn map(mut entries: Vec<(Text, Self)>) -> Self {
         if entries
             .iter()
             .all(|(_, value)| matches!(value, Self::Plain(_)))
@@ -114,7 +114,7 @@ impl Val {
 
     /// The plain data, if the value is plain.
     #[must_use]
-    pub fn as_plain(&self) -> Option<&Value> {
+    pub(crate) fn as_plain(&self) -> Option<&Value> {
         match self {
             Self::Plain(value) => Some(value),
             _ => None,
@@ -123,7 +123,7 @@ impl Val {
 
     /// The plain data, if the value is plain.
     #[must_use]
-    pub fn into_plain(self) -> Option<Value> {
+    pub(crate) fn into_plain(self) -> Option<Value> {
         match self {
             Self::Plain(value) => Some(value),
             _ => None,
@@ -177,13 +177,13 @@ impl Val {
 
     /// The text, if the value is text.
     #[must_use]
-    pub fn as_text(&self) -> Option<&str> {
+    pub(crate) fn as_text(&self) -> Option<&str> {
         self.as_plain().and_then(Value::as_text)
     }
 
     /// The bool, if the value is one.
     #[must_use]
-    pub fn as_bool(&self) -> Option<bool> {
+    pub(crate) fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Plain(Value::Bool(truth)) => Some(*truth),
             _ => None,
@@ -192,7 +192,7 @@ impl Val {
 
     /// Whether the value is nil.
     #[must_use]
-    pub fn is_nil(&self) -> bool {
+    pub(crate) fn is_nil(&self) -> bool {
         matches!(self, Self::Plain(Value::Null))
     }
 
@@ -235,7 +235,7 @@ impl Val {
     ///
     /// # Errors
     /// [`ExprFault::WrongType`] if the value is not text.
-    pub fn expect_text(&self) -> Result<&str> {
+    pub(crate) fn expect_text(&self) -> Result<&str> {
         self.as_text()
             .ok_or_else(|| ExprFault::WrongType("text", self.kind()).into())
     }
@@ -244,7 +244,7 @@ impl Val {
     ///
     /// # Errors
     /// [`ExprFault::WrongType`] if the value is not a bool.
-    pub fn expect_bool(&self) -> Result<bool> {
+    pub(crate) fn expect_bool(&self) -> Result<bool> {
         self.as_bool()
             .ok_or_else(|| ExprFault::WrongType("a boolean", self.kind()).into())
     }
@@ -254,7 +254,7 @@ impl Val {
     ///
     /// # Errors
     /// [`ExprFault::Conversion`] if the value is not a number.
-    pub fn to_int(&self) -> Result<i64> {
+    pub(crate) fn to_int(&self) -> Result<i64> {
         match self {
             Self::Plain(Value::Int(int)) => Ok(int.wrapping_i64()),
             // As on amd64, a float that does not fit becomes the smallest integer.
@@ -271,7 +271,7 @@ impl Val {
     ///
     /// # Errors
     /// [`ExprFault::Conversion`] if the value is not a number.
-    pub fn to_float(&self) -> Result<f64> {
+    pub(crate) fn to_float(&self) -> Result<f64> {
         match self {
             Self::Plain(Value::Int(int)) => Ok(int.as_f64()),
             Self::Plain(Value::Float(float)) => Ok(*float),
@@ -332,7 +332,7 @@ pub enum Items<'a> {
 impl<'a> Items<'a> {
     /// The number of items.
     #[must_use]
-    pub fn len(self) -> usize {
+    pub(crate) fn len(self) -> usize {
         match self {
             Self::Plain(items) => items.len(),
             Self::Mixed(items) => items.len(),
@@ -349,7 +349,7 @@ impl<'a> Items<'a> {
 
     /// The item at `index`, or `None` if it is out of range.
     #[must_use]
-    pub fn get(self, index: usize) -> Option<Val> {
+    pub(crate) fn get(self, index: usize) -> Option<Val> {
         match self {
             Self::Plain(items) => items.get(index).cloned().map(Val::Plain),
             Self::Mixed(items) => items.get(index).cloned(),
@@ -363,7 +363,7 @@ impl<'a> Items<'a> {
 
     /// The nested list at `index`, or `None` if that item is not a list.
     #[must_use]
-    pub fn inside(self, index: usize) -> Option<Self> {
+    pub(crate) fn inside(self, index: usize) -> Option<Self> {
         match self {
             Self::Plain(items) => match items.get(index) {
                 Some(Value::List(list)) => Some(Items::Plain(list)),

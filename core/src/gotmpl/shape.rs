@@ -63,7 +63,7 @@ impl Template {
     /// Whether the output can depend on `member` of the record `root`: the template reads that
     /// member, prints the whole record, or passes the record to a function.
     #[must_use]
-    pub fn reads(&self, root: &'static Type, member: &str) -> bool {
+    pub(crate) fn reads(&self, root: &'static Type, member: &str) -> bool {
         let mut checker = Checker::new(self, root);
         checker.watched = Some((checker.dot, member.to_owned()));
         checker.all(checker.dot);

@@ -76,7 +76,7 @@ impl Origins {
     }
 
     /// As [`Origins::overlay`], but lists are replaced, as in `shared_data`.
-    pub fn replace(&mut self, over: Self) {
+    pub(crate) fn replace(&mut self, over: Self) {
         self.0 = merge::only_maps(core::mem::take(&mut self.0), over.0);
     }
 

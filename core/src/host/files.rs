@@ -524,7 +524,7 @@ pub struct UnpackOptions<'a> {
 
 /// A callback that computes a file's new content from its current content, which is `None` if the
 /// file is missing.
-pub type Edit<'a> = dyn Fn(Option<&[u8]>) -> Result<Vec<u8>> + 'a;
+pub(crate) type Edit<'a> = dyn Fn(Option<&[u8]>) -> Result<Vec<u8>> + 'a;
 
 /// A callback that checks, unpacks or fills a new file or directory, while it still has its
 /// temporary path.

@@ -31,11 +31,13 @@ pub use crate::text::time::Timestamp;
 #[doc(hidden)]
 pub use changes::{OnChange, Operation, PathChange};
 pub use disks::{Disk, Disks, Volume};
+pub(crate) use files::Edit;
 pub use files::{
-    Archive, Attributes, Check, Content, Download, Edit, FileKind, FileLock, FileVersion, Files,
+    Archive, Attributes, Check, Content, Download, FileKind, FileLock, FileVersion, Files,
     Modeless, Special, Stat, Storage, Unpack, UnpackOptions, Written,
 };
-pub use journal::{Journal, Rollback, is_own_state};
+pub(crate) use journal::Rollback;
+pub use journal::{Journal, is_own_state};
 pub use netlink::{NetlinkFilter, NetlinkRequest};
 pub use owners::{Owners, Sample, Survey};
 pub use probes::{DnsQuestion, HttpAnswer, HttpRequest, Probes};

@@ -68,7 +68,7 @@ pub struct Sample {
 
 impl Sample {
     /// How many paths are kept.
-    pub const KEPT: usize = 20;
+    pub(crate) const KEPT: usize = 20;
 
     /// Counts the path `top/below`, and stores it if there is still room.
     pub fn add(&mut self, top: &str, below: &[u8]) {

@@ -130,7 +130,7 @@ impl Template {
     ///
     /// # Errors
     /// As [`Template::render`].
-    pub fn render_value(&self, scope: &Scope<'_>, context: &Value) -> Result<String> {
+    pub(crate) fn render_value(&self, scope: &Scope<'_>, context: &Value) -> Result<String> {
         let mut runtime = render::Runtime::new(self, scope);
         runtime.context = Some(context.clone().into());
         runtime

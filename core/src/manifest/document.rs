@@ -277,7 +277,7 @@ impl Items {
     ///
     /// # Errors
     /// If an item is neither a single resource nor a list of named resources.
-    pub fn of(list: &Node, source: &Source) -> Result<Self> {
+    pub(crate) fn of(list: &Node, source: &Source) -> Result<Self> {
         let mut faults = Vec::new();
         let items = Self::written(list, source, &mut faults)?;
         first_fault(faults).map(|()| items)

@@ -39,7 +39,8 @@ use alloc::vec::Vec;
 
 #[doc(hidden)]
 pub use allowed::allowed_by;
-pub use document::{Document, Item, Items, Message, Resources, Unknown};
+pub use document::{Document, Unknown};
+pub(crate) use document::{Item, Items, Message, Resources};
 pub(crate) use flaws::passed_flaws;
 pub(crate) use given::{GivenLists, is_all_data};
 #[doc(hidden)]
@@ -94,7 +95,7 @@ pub struct Inputs<'a> {
 
 /// A manifest with resolved data and messages.
 #[derive(Debug)]
-pub struct Manifest {
+pub(crate) struct Manifest {
     /// The facts, data and environment that the manifest's expressions can read.
     pub world: World,
     /// Shown before the run.
@@ -129,7 +130,7 @@ impl Manifest {
     ///
     /// # Errors
     /// If the data cannot be resolved or breaks a rule, or a message cannot be evaluated.
-    pub fn resolve(document: Document, inputs: &Inputs<'_>) -> Result<Self> {
+    pub(crate) fn resolve(document: Document, inputs: &Inputs<'_>) -> Result<Self> {
         if inputs.overlay.is_none() {
             document.refuse_secrets()?;
         }

@@ -107,7 +107,7 @@ impl Entry {
     ///
     /// # Errors
     /// If it is missing or not valid.
-    pub fn check(map: &Map, member: &str) -> Result<()> {
+    pub(crate) fn check(map: &Map, member: &str) -> Result<()> {
         let result = match member {
             "cluster" | "service" | "protocol" => name(map, member).map(drop),
             "address" => address(map).map(drop),
@@ -162,7 +162,7 @@ impl Ttl {
     ///
     /// # Errors
     /// If it is something else, or less than a second.
-    pub fn read(value: &Value) -> Result<Option<Self>> {
+    pub(crate) fn read(value: &Value) -> Result<Option<Self>> {
         let nanos = match value {
             Value::Null => return Ok(None),
             Value::Text(text) if **text == *"never" => return Ok(Some(Self::Never)),

@@ -200,7 +200,7 @@ impl Input {
     }
 
     /// Reads a line, including its newline. A very long line is returned in pieces.
-    pub fn line(&mut self) -> Option<&[u8]> {
+    pub(crate) fn line(&mut self) -> Option<&[u8]> {
         let rest = &self.bytes[self.at..];
         let end = rest.iter().position(|byte| *byte == b'\n').map(|at| at + 1);
         let length = end.or((rest.len() >= PIECE).then_some(rest.len()))?;

@@ -16,7 +16,8 @@ mod request;
 pub use greeting::{COMMAND, Greeting, Prompt, script, sudo_script};
 pub use message::{Input, Message, PIECE};
 pub use output::{Lines, printable, with_host};
-pub use processor::{ELF_HEADER, is_static, target_of};
+pub(crate) use processor::ELF_HEADER;
+pub use processor::{is_static, target_of};
 pub use request::{Given, Origin, Question, Request, Terminal};
 
 /// The protocol version. Any change to the messages must increase it. The scripts need no version,

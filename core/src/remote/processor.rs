@@ -1,7 +1,7 @@
 //! Selects the build of ccm that matches a machine's processor.
 
 /// The size of a 32-bit ELF header.
-pub const ELF_HEADER: usize = 52;
+pub(crate) const ELF_HEADER: usize = 52;
 
 /// Maps architecture names from `uname -m` and from Rust to target triples. The last two rows have
 /// an alternative triple, which [`target_of`] selects from an ELF header.

@@ -87,7 +87,7 @@ impl AsRef<str> for Field<Text> {
 
 impl<T> Field<T> {
     /// The value, if it is known.
-    pub fn ready(&self) -> Option<&T> {
+    pub(crate) fn ready(&self) -> Option<&T> {
         match self {
             Self::Ready(value) => Some(value),
             Self::Deferred(_) => None,
@@ -147,7 +147,7 @@ impl Env<'_> {
     ///
     /// # Errors
     /// As [`Env::strict_text`].
-    pub fn key(&self, key: &str) -> Result<Text> {
+    pub(crate) fn key(&self, key: &str) -> Result<Text> {
         self.strict_text(key).map(Text::from)
     }
 

@@ -78,7 +78,7 @@ impl<'a> FileTemplates<'a> {
     ///
     /// # Errors
     /// The error of the template with its position.
-    pub fn render(&self, name: &str, text: &str) -> Result<String> {
+    pub(crate) fn render(&self, name: &str, text: &str) -> Result<String> {
         let source = Source::new(name, text);
         let earlier = self.env.world.slips.len();
         let text = self.render_with(&source, None, &Fuel::new())?;
@@ -102,7 +102,7 @@ impl<'a> FileTemplates<'a> {
     }
 
     /// Takes the names and contents of the files that templates have written since the last call.
-    pub fn take_written(&self) -> Vec<(String, String)> {
+    pub(crate) fn take_written(&self) -> Vec<(String, String)> {
         self.written.take()
     }
 

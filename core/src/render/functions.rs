@@ -511,7 +511,7 @@ impl<'e> Env<'e> {
 
     /// The functions for Go templates: all but `template`, which is an action there.
     #[must_use]
-    pub fn for_go(&self) -> Offered<'e> {
+    pub(crate) fn for_go(&self) -> Offered<'e> {
         self.offered(Languages::Go)
     }
 

@@ -34,24 +34,23 @@ pub(crate) use early::Early;
 pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
-#[doc(hidden)]
-pub use flaws::Flaws;
+pub(crate) use flaws::Flaws;
 pub(crate) use flaws::{Flaw, Mark};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
-pub use functions::Offered;
+pub(crate) use functions::Offered;
 pub(crate) use functions::is_function;
-pub use nearest::Known;
+pub(crate) use nearest::Known;
 #[doc(hidden)]
 pub use nearest::meant_fact;
 pub(crate) use quoted_code::slip_in_condition;
 pub(crate) use reboot::running_kernel;
 pub(crate) use scan::without_texts;
-pub use scan::{expressions, has_expression, literal, probable_mistake};
+pub(crate) use scan::{expressions, has_expression, literal, probable_mistake};
 pub(crate) use scan::{is_plain, mistake_in};
 pub(crate) use slips::{Slip, Slips};
 pub(crate) use target::Target;
 pub(crate) use template_name::is_template_name;
-pub use tree::literals;
+pub(crate) use tree::literals;
 pub(crate) use tree::templates_in;
 pub(crate) use unevaluated::{
     conflict_marker, copied_code, text_of, unclosed, undelimited, value_mistake,
@@ -178,7 +177,7 @@ impl<'a> Env<'a> {
     /// `~name` by that of another user. `None` if the path does not start with `~`, or the user is
     /// unknown.
     #[must_use]
-    pub fn at_home(&self, path: &str) -> Option<String> {
+    pub(crate) fn at_home(&self, path: &str) -> Option<String> {
         let below = path.strip_prefix('~')?;
         let (user, rest) = below.split_once('/').unwrap_or((below, ""));
         if self.is_for_target() {
@@ -197,7 +196,7 @@ impl<'a> Env<'a> {
     /// directory of the manifest. A path that escapes the manifest's archive resolves to a
     /// nonexistent file.
     #[must_use]
-    pub fn locate(&self, path: &str) -> String {
+    pub(crate) fn locate(&self, path: &str) -> String {
         self.at_home(path)
             .unwrap_or_else(|| self.world.locate(path))
     }
@@ -256,13 +255,13 @@ impl<'a> Env<'a> {
 
     /// The files of the machine, if expressions may read them.
     #[must_use]
-    pub fn files(&self) -> Option<&'a dyn Files> {
+    pub(crate) fn files(&self) -> Option<&'a dyn Files> {
         self.files
     }
 
     /// Returns an environment for the same machine with the variables of `world`.
     #[must_use]
-    pub fn in_world<'w>(&self, world: &'w World) -> Env<'w>
+    pub(crate) fn in_world<'w>(&self, world: &'w World) -> Env<'w>
     where
         'a: 'w,
     {
@@ -292,7 +291,7 @@ impl<'a> Env<'a> {
     ///
     /// # Errors
     /// As [`Env::typed`].
-    pub fn typed_from(&self, text: &str, fuel: &Fuel) -> Result<Value> {
+    pub(crate) fn typed_from(&self, text: &str, fuel: &Fuel) -> Result<Value> {
         let value = self.typed_with(text, &Pass::of_other(fuel, Printed::AsNil))?;
         // Charge for the fully expanded size: a value with shared parts is small now, but costs its
         // full size when it is traversed later.

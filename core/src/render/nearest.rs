@@ -14,7 +14,7 @@ use crate::value::{Map, Value};
 const MOST: usize = 10_000;
 
 /// Whether a path such as `Data.port` or `facts.site` exists.
-pub enum Known {
+pub(crate) enum Known {
     /// The path exists, or it is not a plain path.
     Fine,
     /// The path does not exist. The most similar existing path, if there is one.
@@ -32,7 +32,7 @@ enum Use {
 impl World {
     /// Checks whether `path`, such as `Data.port`, exists in this world's variables.
     #[must_use]
-    pub fn known_path(&self, path: &str) -> Known {
+    pub(crate) fn known_path(&self, path: &str) -> Known {
         let is_fact = path.starts_with("facts.") || path.starts_with("Facts.");
         let purpose = if is_fact { Use::Level } else { Use::Value };
         known_in(self.variables(), path, purpose)

@@ -19,7 +19,7 @@ use crate::yaml::{Node, Style};
 
 /// An expression in a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Found {
+pub(crate) struct Found {
     /// The range with the delimiters.
     pub outer: Range<usize>,
     /// The range of the expression without delimiters and surrounding white space.
@@ -34,7 +34,7 @@ const SEARCHED: usize = 8 << 20;
 ///
 /// # Errors
 /// [`crate::error::Kind::Limit`] for a large text with many opening braces that are never closed.
-pub fn expressions(text: &str) -> Result<Vec<Found>> {
+pub(crate) fn expressions(text: &str) -> Result<Vec<Found>> {
     let bytes = text.as_bytes();
     let mut found = Vec::new();
     let Some(last_brace) = text.rfind('}') else {
@@ -74,7 +74,7 @@ pub fn expressions(text: &str) -> Result<Vec<Found>> {
 ///
 /// # Errors
 /// As [`expressions`].
-pub fn has_expression(text: &str) -> Result<bool> {
+pub(crate) fn has_expression(text: &str) -> Result<bool> {
     if is_plain(text) {
         return Ok(false);
     }
@@ -99,7 +99,7 @@ pub(crate) fn is_plain(text: &str) -> bool {
 /// A template whose result is the given text. Text that looks like an expression is quoted, so that
 /// the result of one expression is not evaluated as another.
 #[must_use]
-pub fn literal(text: &str) -> Cow<'_, str> {
+pub(crate) fn literal(text: &str) -> Cow<'_, str> {
     if matches!(has_expression(text), Ok(false)) {
         return text.into();
     }
@@ -169,7 +169,7 @@ pub(crate) fn without_texts(expression: &str) -> String {
 /// Returns a warning if the text of `node` has unbalanced expression braces or is enclosed in
 /// typographic quotes.
 #[must_use]
-pub fn probable_mistake(node: &Node) -> Option<String> {
+pub(crate) fn probable_mistake(node: &Node) -> Option<String> {
     let text = node.text()?;
     if let Some(mistake) = value_mistake(text, false) {
         return Some(mistake);

@@ -16,7 +16,7 @@ const DEPTH: usize = 256;
 
 /// Applies [`literal`] to each text in a value, so that evaluating the result gives the same value.
 #[must_use]
-pub fn literals(value: &Value) -> Value {
+pub(crate) fn literals(value: &Value) -> Value {
     match value {
         Value::Text(text) => match literal(text) {
             Cow::Borrowed(_) => value.clone(),
@@ -68,7 +68,7 @@ impl Env<'_> {
     ///
     /// # Errors
     /// As [`Env::expand_members`].
-    pub fn expand_items(&self, items: &[Value]) -> Result<Vec<Value>> {
+    pub(crate) fn expand_items(&self, items: &[Value]) -> Result<Vec<Value>> {
         self.walk_list(items, Nulls::Removed, 0)
     }
 

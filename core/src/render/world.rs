@@ -171,7 +171,7 @@ impl World {
     /// Sets whether the directory was unpacked from a tarball or bundle. A `/./` in the directory's
     /// path then marks the root that relative paths must not escape.
     #[must_use]
-    pub fn with_unpacked(mut self, unpacked: bool) -> Self {
+    pub(crate) fn with_unpacked(mut self, unpacked: bool) -> Self {
         if unpacked != self.unpacked {
             self.folder = Folder::new(self.folder.path(), unpacked);
         }
@@ -206,7 +206,7 @@ impl World {
 
     /// A world with other data, and the same facts, environment and directory.
     #[must_use]
-    pub fn with_data(&self, data: Value) -> Self {
+    pub(crate) fn with_data(&self, data: Value) -> Self {
         let [facts, _, environ] = self.roots().map(|(_, value)| value.clone());
         Self {
             folder: self.folder.clone(),
@@ -244,7 +244,7 @@ impl World {
 
     /// The gathered facts.
     #[must_use]
-    pub fn facts(&self) -> &Value {
+    pub(crate) fn facts(&self) -> &Value {
         &self.variables[0].1
     }
 
@@ -256,13 +256,13 @@ impl World {
 
     /// The process environment.
     #[must_use]
-    pub fn environ(&self) -> &Value {
+    pub(crate) fn environ(&self) -> &Value {
         &self.variables[2].1
     }
 
     /// The directory for relative paths.
     #[must_use]
-    pub fn directory(&self) -> &str {
+    pub(crate) fn directory(&self) -> &str {
         self.folder.path()
     }
 
@@ -298,18 +298,18 @@ impl World {
     /// The manifest's directory, if it was unpacked from a tarball or bundle. It is then the
     /// working directory for commands.
     #[must_use]
-    pub fn unpacked(&self) -> Option<&str> {
+    pub(crate) fn unpacked(&self) -> Option<&str> {
         (self.unpacked && !self.folder.is_in_repository).then_some(self.folder.path())
     }
 
     /// The variables of expressions and templates: `Facts`, `Data` and `Environ`.
     #[must_use]
-    pub fn variables(&self) -> &[(&'static str, Value)] {
+    pub(crate) fn variables(&self) -> &[(&'static str, Value)] {
         &self.variables
     }
 
     /// The expressions that printed `<nil>` since the last call, for warnings.
-    pub fn take_nils(&self) -> Vec<String> {
+    pub(crate) fn take_nils(&self) -> Vec<String> {
         match &self.nil {
             Nil::Noted(noted) => noted.take(),
             Nil::Printed => Vec::new(),

@@ -49,29 +49,35 @@ impl Serialize for Delta {
 
 /// All differences found for one resource and, in a dry run, why the outcome is uncertain.
 #[derive(Clone, Debug, Default)]
-pub struct Deltas(pub(crate) Vec<Delta>, Option<Doubt>);
+pub(crate) struct Deltas(pub(crate) Vec<Delta>, Option<Doubt>);
 
 impl Deltas {
     /// Adds an action without values. `what` is empty for the resource as a whole.
-    pub fn act(&mut self, action: &'static str, what: &str) {
+    pub(crate) fn act(&mut self, action: &'static str, what: &str) {
         self.add(action, what, None, None);
     }
 
     /// Records that `what` changes, without the old and new values. Used when they are secret,
     /// large or unknown.
-    pub fn name(&mut self, what: &str) {
+    pub(crate) fn name(&mut self, what: &str) {
         self.act("change", what);
     }
 
     /// Records that `what` changes, unless the old value `from` equals the new value `to`.
-    pub fn value(&mut self, what: &str, from: &str, to: &str) {
+    pub(crate) fn value(&mut self, what: &str, from: &str, to: &str) {
         if from != to {
             self.add("change", what, Some(from), Some(to));
         }
     }
 
     /// Records `action` on `what`, with the old and new values where they are known.
-    pub fn add(&mut self, action: &'static str, what: &str, from: Option<&str>, to: Option<&str>) {
+    pub(crate) fn add(
+        &mut self,
+        action: &'static str,
+        what: &str,
+        from: Option<&str>,
+        to: Option<&str>,
+    ) {
         self.0.push(Delta {
             action,
             what: what.into(),

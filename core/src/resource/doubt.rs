@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[doc(alias = "Uncertainty")]
-pub enum Doubt {
+pub(crate) enum Doubt {
     /// The reason, for the report.
     Because(&'static str),
     /// The resource is in the desired state only because something does not exist. This is reported

@@ -166,7 +166,7 @@ impl Known {
 
     /// Announces that a resource of type `kind` named `name` is about to run, by calling the type's
     /// `on_name` hook.
-    pub fn expect(&self, kind: &'static str, name: &Text) {
+    pub(crate) fn expect(&self, kind: &'static str, name: &Text) {
         if let Some(kind) = Type::from_name(kind) {
             (kind.behaviour.on_name)(name, self);
         }

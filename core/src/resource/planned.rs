@@ -285,7 +285,7 @@ impl Planned {
     ///
     /// # Errors
     /// As [`Ready::provider`].
-    pub fn provider(&self, host: &dyn Host) -> Result<&'static str> {
+    pub(crate) fn provider(&self, host: &dyn Host) -> Result<&'static str> {
         self.own.provider(&self.common, host)
     }
 
@@ -304,13 +304,13 @@ impl Planned {
 
     /// The reference to this resource.
     #[must_use]
-    pub fn reference(&self) -> Option<Reference> {
+    pub(crate) fn reference(&self) -> Option<Reference> {
         Reference::parse(self.id())
     }
 
     /// Whether `reference` refers to this resource, by name or by alias.
     #[must_use]
-    pub fn is(&self, reference: &Reference) -> bool {
+    pub(crate) fn is(&self, reference: &Reference) -> bool {
         let Common { name, alias, .. } = &*self.common;
         let named = reference.name();
         reference.kind() == self.kind.name && (named == &**name || alias.as_deref() == Some(named))
@@ -385,15 +385,14 @@ impl Planned {
 
     /// The secrets in the properties, as far as they are known.
     #[must_use]
-    pub fn secrets(&self) -> Secrets {
+    pub(crate) fn secrets(&self) -> Secrets {
         self.own.secrets()
     }
 
     /// Whether this resource and another one of the same name contradict each other, so that each
     /// run changes both.
     #[must_use]
-    #[deprecated(note = "ccm no longer calls it; a run finds conflicts through `Resource::wants`")]
-    pub fn contests(&self, other: &Self) -> bool {
+    pub(crate) fn contests(&self, other: &Self) -> bool {
         let others = other.own.claims();
         let differs = |(about, value): &(&str, String)| {
             let mut others = others.iter();
@@ -442,13 +441,13 @@ impl Ready {
 
     /// The `type#name` id used in messages and references.
     #[must_use]
-    pub fn id(&self) -> String {
+    pub(crate) fn id(&self) -> String {
         id(self.kind, &self.common.name)
     }
 
     /// The reference to this resource.
     #[must_use]
-    pub fn reference(&self) -> Option<Reference> {
+    pub(crate) fn reference(&self) -> Option<Reference> {
         Reference::parse(self.id())
     }
 
@@ -467,13 +466,13 @@ impl Ready {
 
     /// The secrets in the properties.
     #[must_use]
-    pub fn secrets(&self) -> Secrets {
+    pub(crate) fn secrets(&self) -> Secrets {
         self.own.secrets()
     }
 
     /// What a dry run reports if the state cannot be read before an earlier resource has run.
     #[must_use]
-    pub fn unseen(&self) -> Cow<'static, str> {
+    pub(crate) fn unseen(&self) -> Cow<'static, str> {
         self.own.unseen()
     }
 
@@ -509,7 +508,7 @@ impl Ready {
 
     /// The properties of an `apply`, whose manifest the engine runs.
     #[must_use]
-    pub fn child(&self) -> Option<&apply::Apply> {
+    pub(crate) fn child(&self) -> Option<&apply::Apply> {
         self.own.child()
     }
 

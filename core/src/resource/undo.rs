@@ -17,7 +17,7 @@ use crate::value::{Map, Value};
 
 /// How the change of a resource is undone. The default is to restore its files.
 #[derive(Debug, Default)]
-pub struct Undo {
+pub(crate) struct Undo {
     pub(crate) step: Option<Step>,
     /// The refresh command to run again once the old files are restored. Used if `step` already
     /// holds that command's `undo`.
@@ -173,7 +173,7 @@ impl<'a> Stored<'a> {
 
     /// The items of the list stored under `key`; empty if there is no such list.
     #[must_use]
-    pub fn list(self, key: &str) -> &'a [Value] {
+    pub(crate) fn list(self, key: &str) -> &'a [Value] {
         self.get(key).and_then(Value::as_list).unwrap_or_default()
     }
 

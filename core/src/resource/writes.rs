@@ -87,7 +87,7 @@ impl Writes {
     }
 
     /// The paths of files and symlinks.
-    pub fn files(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn files(&self) -> impl Iterator<Item = &str> {
         let files = self
             .iter()
             .filter(|(_, extent)| matches!(extent, Extent::File | Extent::Foreign));

@@ -113,7 +113,7 @@ impl Module {
 
     /// The fact of this name.
     #[must_use]
-    pub fn fact(&self, name: &str) -> Option<&Fact> {
+    pub(crate) fn fact(&self, name: &str) -> Option<&Fact> {
         self.facts.iter().find(|fact| &*fact.name == name)
     }
 }

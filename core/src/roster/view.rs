@@ -62,7 +62,7 @@ impl View {
     /// Creates a view from `(name, address)` pairs. `machines` lists the machines, sorted by name,
     /// and `names` also includes their additional names. A name with dots gets no suffix.
     #[must_use]
-    pub fn new(suffix: &str, machines: &[(String, Text)], names: &[(String, Text)]) -> Self {
+    pub(crate) fn new(suffix: &str, machines: &[(String, Text)], names: &[(String, Text)]) -> Self {
         Self::with_logins(suffix, machines, names, &Logins::default())
     }
 
@@ -89,7 +89,7 @@ impl View {
 
     /// The view of a mesh of one machine, to test templates with.
     #[must_use]
-    pub fn single(suffix: &str) -> Self {
+    pub(crate) fn single(suffix: &str) -> Self {
         let machine = [("node".into(), "192.0.2.1".into())];
         Self::with_logins(suffix, &machine, &machine, &Logins::sample("node"))
     }

@@ -13,11 +13,11 @@ use crate::span::Source;
 use crate::yaml::{self, Limits, Node};
 
 /// The path of the configuration.
-pub const PATH: &str = "/etc/wireguard/mesh0.conf";
+pub(crate) const PATH: &str = "/etc/wireguard/mesh0.conf";
 /// The path of the private key, which stays on its machine.
-pub const KEY: &str = "/etc/wireguard/mesh0.key";
+pub(crate) const KEY: &str = "/etc/wireguard/mesh0.key";
 /// The alias of the resource. Aliases of facts are `MODULE/FACT`.
-pub const ALIAS: &str = "mesh/wireguard";
+pub(crate) const ALIAS: &str = "mesh/wireguard";
 /// The reference to that resource.
 pub(crate) const REFERENCE: &str = "file#mesh/wireguard";
 /// The path of the drop-in for systemd.
@@ -111,7 +111,7 @@ impl<'r> Network<'r> {
 
     /// Whether the machine `name` is in the WireGuard network.
     #[must_use]
-    pub fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.members
             .binary_search_by(|member| (*member.machine.name).cmp(name))
             .is_ok()

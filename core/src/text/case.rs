@@ -6,7 +6,7 @@ use crate::collect::CollectSmall;
 
 /// The text in upper case.
 #[must_use]
-pub fn upper(text: &str) -> String {
+pub(crate) fn upper(text: &str) -> String {
     if text.is_ascii() {
         return text.to_ascii_uppercase();
     }
@@ -15,7 +15,7 @@ pub fn upper(text: &str) -> String {
 
 /// The text in lower case. A sigma at the end of a word is not special.
 #[must_use]
-pub fn lower(text: &str) -> String {
+pub(crate) fn lower(text: &str) -> String {
     if text.is_ascii() {
         return text.to_ascii_lowercase();
     }

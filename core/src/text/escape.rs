@@ -8,7 +8,7 @@ use super::quote;
 /// Escapes text for HTML content or a quoted attribute. A NUL is replaced, since HTML does not
 /// allow it.
 #[must_use]
-pub fn html(text: &[u8]) -> Vec<u8> {
+pub(crate) fn html(text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     for &byte in text {
         match byte {
@@ -27,7 +27,7 @@ pub fn html(text: &[u8]) -> Vec<u8> {
 /// Escapes text for a JavaScript string: quotes, HTML special characters and unprintable
 /// characters. As in Go, that includes U+2028 and U+2029, which end a line in JavaScript.
 #[must_use]
-pub fn js(text: &[u8]) -> Vec<u8> {
+pub(crate) fn js(text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some(&byte) = rest.first() {
@@ -58,7 +58,7 @@ pub fn js(text: &[u8]) -> Vec<u8> {
 
 /// Escapes text for a URL query. A space becomes `+`.
 #[must_use]
-pub fn url(text: &[u8]) -> Vec<u8> {
+pub(crate) fn url(text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     for &byte in text {
         match byte {

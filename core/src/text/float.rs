@@ -12,7 +12,7 @@ use crate::collect::CollectSmall;
 
 /// Go's format verbs for floats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub(crate) enum Form {
     /// `e`: `1.5e+06`, with at least two digits of exponent.
     Exponent,
     /// `f`: `1500000`.
@@ -32,7 +32,7 @@ const EXACT_DIGITS: usize = 1_100;
 /// the fewest digits that read back as the same float. As `strconv.FormatFloat(value, form,
 /// precision, 64)`.
 #[must_use]
-pub fn format(value: f64, form: Form, precision: Option<usize>) -> String {
+pub(crate) fn format(value: f64, form: Form, precision: Option<usize>) -> String {
     if let Some(word) = not_finite(value) {
         return word.to_string();
     }
@@ -66,21 +66,21 @@ pub fn format(value: f64, form: Form, precision: Option<usize>) -> String {
 /// Formats a float like Go's `%v`, which is `g` with the fewest digits: `123456`, `1e+06`,
 /// `0.0001`, `1e-05`.
 #[must_use]
-pub fn shortest(value: f64) -> String {
+pub(crate) fn shortest(value: f64) -> String {
     format(value, Form::General, None)
 }
 
 /// Formats a float as Go does in JSON, with an exponent for magnitudes of at least 1e21 or below
 /// 1e-6. Returns `None` for infinities and NaN.
 #[must_use]
-pub fn json(value: f64) -> Option<String> {
+pub(crate) fn json(value: f64) -> Option<String> {
     value.is_finite().then(|| between(value, 1e-6..1e21))
 }
 
 /// Formats a float for YAML 1.1, which requires a decimal point. Uses an exponent for magnitudes of
 /// at least 1e21 or below 1e-5.
 #[must_use]
-pub fn yaml(value: f64) -> String {
+pub(crate) fn yaml(value: f64) -> String {
     match not_finite(value) {
         None => {}
         Some("NaN") => return ".nan".to_string(),
@@ -199,7 +199,7 @@ impl Decimal {
 ///
 /// # Errors
 /// [`Problem::BadNumber`], or [`Problem::TooLarge`] if the nearest float is an infinity.
-pub fn parse(text: &str) -> Result<f64, Problem> {
+pub(crate) fn parse(text: &str) -> Result<f64, Problem> {
     let plain: String;
     let text = if text.contains('_') {
         if !underscores_separate(text) {

@@ -57,7 +57,7 @@ fn validate(pattern: &str) -> Option<()> {
 /// character, `[a-z]` and `[^a-z]` for one of a class. A backslash takes the next character
 /// literally. A pattern that is not valid matches nothing.
 #[must_use]
-pub fn matches(pattern: &str, name: &str) -> bool {
+pub(crate) fn matches(pattern: &str, name: &str) -> bool {
     let (mut pattern, mut name) = (pattern, name);
     // The backtracking point: after a mismatch, the last `*` consumes one more character and
     // matching resumes there.

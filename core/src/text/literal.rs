@@ -8,7 +8,7 @@ use super::cursor::Cursor;
 
 /// An error in a literal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LiteralFault {
+pub(crate) struct LiteralFault {
     /// What is wrong.
     pub problem: Problem,
     /// The position of the error, in bytes from the start of the text.
@@ -17,7 +17,7 @@ pub struct LiteralFault {
 
 /// The errors that a literal can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Problem {
+pub(crate) enum Problem {
     /// The closing quote is missing on this line.
     Unterminated,
     /// A backslash that does not begin a known escape.
@@ -41,7 +41,7 @@ impl fmt::Display for Problem {
 
 /// The escapes of a language. All languages have `\a \b \f \n \r \t \v \\` and three octal digits.
 #[derive(Clone, Copy, Debug)]
-pub struct Escapes {
+pub(crate) struct Escapes {
     /// Characters that stand for themselves after a backslash, such as quotes.
     pub literal: &'static str,
     /// `\x41` and `\101` mean the character with this code, not the byte.
@@ -58,7 +58,7 @@ pub struct Escapes {
 
 impl Escapes {
     /// Go's interpreted string in double quotes, as text/template and jet read it.
-    pub const GO: Self = Self {
+    pub(crate) const GO: Self = Self {
         literal: "\"",
         numbers_are_characters: false,
         upper_x: false,
@@ -67,7 +67,7 @@ impl Escapes {
         surrogates: false,
     };
     /// Go's character in single quotes.
-    pub const GO_CHARACTER: Self = Self {
+    pub(crate) const GO_CHARACTER: Self = Self {
         literal: "'",
         ..Self::GO
     };
@@ -78,7 +78,7 @@ impl Escapes {
 ///
 /// # Errors
 /// [`Problem::Unterminated`] at the end of the line or text.
-pub fn quoted<'a>(cursor: &mut Cursor<'a>) -> Result<&'a str, LiteralFault> {
+pub(crate) fn quoted<'a>(cursor: &mut Cursor<'a>) -> Result<&'a str, LiteralFault> {
     let Some(quote) = cursor.bump() else {
         return Err(LiteralFault {
             problem: Problem::Unterminated,
@@ -116,7 +116,7 @@ pub fn quoted<'a>(cursor: &mut Cursor<'a>) -> Result<&'a str, LiteralFault> {
 ///
 /// # Errors
 /// [`Problem::BadEscape`] at the backslash.
-pub fn unescape(body: &str, rule: &Escapes) -> Result<Vec<u8>, LiteralFault> {
+pub(crate) fn unescape(body: &str, rule: &Escapes) -> Result<Vec<u8>, LiteralFault> {
     let mut bytes = Vec::with_capacity(body.len());
     let mut cursor = Cursor::new(body);
     loop {
@@ -203,7 +203,7 @@ fn digits(cursor: &mut Cursor<'_>, count: u8) -> Option<u32> {
 
 /// The syntax of numbers in a language.
 #[derive(Clone, Copy, Debug)]
-pub struct Numbers {
+pub(crate) struct Numbers {
     /// A number may begin with a sign.
     pub sign: bool,
     /// Digits may be separated by `_`.
@@ -222,7 +222,7 @@ pub struct Numbers {
 
 /// Moves past a number and returns its text. This only finds the end of the number: [`integer`] and
 /// [`super::float::parse`] check whether it is valid. The caller checks what follows.
-pub fn take_number<'a>(cursor: &mut Cursor<'a>, rule: &Numbers) -> &'a str {
+pub(crate) fn take_number<'a>(cursor: &mut Cursor<'a>, rule: &Numbers) -> &'a str {
     super::scan::number(cursor, rule)
 }
 
@@ -231,7 +231,7 @@ pub fn take_number<'a>(cursor: &mut Cursor<'a>, rule: &Numbers) -> &'a str {
 ///
 /// # Errors
 /// [`Problem::TooLarge`] if the leading digits exceed 64 bits, or else [`Problem::BadNumber`].
-pub fn integer(text: &str, base: u32) -> Result<u64, Problem> {
+pub(crate) fn integer(text: &str, base: u32) -> Result<u64, Problem> {
     const PREFIXES: [(&str, u32); 4] = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)];
     let after = |&(prefix, radix): &(&str, u32)| {
         let (start, digits) = text.split_at_checked(prefix.len())?;
@@ -260,7 +260,7 @@ pub fn integer(text: &str, base: u32) -> Result<u64, Problem> {
 ///
 /// # Errors
 /// As [`integer`]. The range is -2^63 to 2^63-1.
-pub fn signed_integer(text: &str, base: u32) -> Result<i64, Problem> {
+pub(crate) fn signed_integer(text: &str, base: u32) -> Result<i64, Problem> {
     let (negative, digits) = match text.as_bytes().first() {
         Some(b'-') => (true, text.get(1..).unwrap_or("")),
         Some(b'+') => (false, text.get(1..).unwrap_or("")),

@@ -100,7 +100,7 @@ pub mod words;
 
 /// A text cut to 80 characters, for a message.
 #[must_use]
-pub fn brief(text: &str) -> String {
+pub(crate) fn brief(text: &str) -> String {
     match text.char_indices().nth(80) {
         Some((end, _)) => format!("{}…", text.get(..end).unwrap_or("")),
         None => text.into(),
@@ -122,7 +122,7 @@ pub(crate) fn sha256(bytes: &[u8]) -> String {
     hex(&Sha256::digest(bytes))
 }
 
-pub use cursor::Cursor;
+pub(crate) use cursor::Cursor;
 pub use nearest::nearest;
 pub use time::Timestamp;
 

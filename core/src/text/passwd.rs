@@ -11,13 +11,13 @@ impl<'a> Entry<'a> {
     /// Parses a line. Returns `None` for an empty line, a comment, or a NIS entry that starts with
     /// `+` or `-`.
     #[must_use]
-    pub fn parse(line: &'a [u8]) -> Option<Self> {
+    pub(crate) fn parse(line: &'a [u8]) -> Option<Self> {
         let line = line.trim_ascii();
         (!b"#+-:".contains(line.first()?)).then_some(Self(line))
     }
 
     /// All fields.
-    pub fn fields(self) -> impl Iterator<Item = &'a [u8]> {
+    pub(crate) fn fields(self) -> impl Iterator<Item = &'a [u8]> {
         self.0.split(|byte| *byte == b':')
     }
 
@@ -34,7 +34,7 @@ impl<'a> Entry<'a> {
     }
 
     /// The items of a comma-separated field.
-    pub fn list(self, field: usize) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn list(self, field: usize) -> impl Iterator<Item = &'a str> {
         let list = self.fields().nth(field).unwrap_or_default();
         list.split(|byte| *byte == b',')
             .filter_map(|item| str::from_utf8(item.trim_ascii()).ok())
@@ -63,7 +63,7 @@ pub fn entries(file: &[u8]) -> impl DoubleEndedIterator<Item = Entry<'_>> {
 
 /// The first entry with this name.
 #[must_use]
-pub fn by_name<'a>(file: &'a [u8], name: &str) -> Option<Entry<'a>> {
+pub(crate) fn by_name<'a>(file: &'a [u8], name: &str) -> Option<Entry<'a>> {
     entries(file).find(|entry| entry.text(NAME) == name)
 }
 
@@ -76,19 +76,19 @@ pub fn by_id(file: &[u8], id: u32) -> Option<Entry<'_>> {
 /// The field with the name, in all files.
 pub const NAME: usize = 0;
 /// The field with the hash of the password, or with `x` if that is in the shadow file.
-pub const PASSWORD: usize = 1;
+pub(crate) const PASSWORD: usize = 1;
 /// The field with the uid of a user or the gid of a group.
 pub const ID: usize = 2;
 /// The field with the primary group of a user.
 pub const GID: usize = 3;
 /// The field with the full name of a user.
-pub const COMMENT: usize = 4;
+pub(crate) const COMMENT: usize = 4;
 /// The field with the home directory of a user.
-pub const HOME: usize = 5;
+pub(crate) const HOME: usize = 5;
 /// The field with the shell of a user.
-pub const SHELL: usize = 6;
+pub(crate) const SHELL: usize = 6;
 /// The field with the members of a group.
-pub const MEMBERS: usize = 3;
+pub(crate) const MEMBERS: usize = 3;
 
 #[cfg(test)]
 mod tests {

@@ -3,11 +3,11 @@
 use alloc::string::String;
 use core::fmt::Write;
 
-pub use super::unicode::is_print;
+pub(crate) use super::unicode::is_print;
 
 /// How text is quoted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Quoting {
+pub(crate) struct Quoting {
     /// The quote character, `"` or `'`. It is escaped where it occurs in the text.
     pub quote: char,
     /// Also escape all characters that are not ASCII.
@@ -16,7 +16,7 @@ pub struct Quoting {
 
 /// The first character of a byte string and its width. An invalid byte is `None` with width 1.
 #[must_use]
-pub fn decode(bytes: &[u8]) -> (Option<char>, usize) {
+pub(crate) fn decode(bytes: &[u8]) -> (Option<char>, usize) {
     let width = match bytes.first() {
         None => return (None, 0),
         Some(0..=0x7f) => 1,
@@ -34,7 +34,7 @@ pub fn decode(bytes: &[u8]) -> (Option<char>, usize) {
 
 /// The number of characters. Each invalid byte counts as one.
 #[must_use]
-pub fn count(bytes: &[u8]) -> usize {
+pub(crate) fn count(bytes: &[u8]) -> usize {
     if let Ok(text) = core::str::from_utf8(bytes) {
         return text.chars().count();
     }
@@ -48,7 +48,7 @@ pub fn count(bytes: &[u8]) -> usize {
 
 /// Quotes a byte string, escaping unprintable characters.
 #[must_use]
-pub fn quote(bytes: &[u8], quoting: Quoting) -> String {
+pub(crate) fn quote(bytes: &[u8], quoting: Quoting) -> String {
     let mut out = String::with_capacity(bytes.len() + 2);
     out.push(quoting.quote);
     let mut rest = bytes;
@@ -68,7 +68,7 @@ pub fn quote(bytes: &[u8], quoting: Quoting) -> String {
 
 /// One character in single quotes, as Go's `strconv.QuoteRune` writes it.
 #[must_use]
-pub fn quote_char(character: char, ascii: bool) -> String {
+pub(crate) fn quote_char(character: char, ascii: bool) -> String {
     let mut out = String::from("'");
     push(&mut out, character, Quoting { quote: '\'', ascii });
     out.push('\'');
@@ -77,7 +77,7 @@ pub fn quote_char(character: char, ascii: bool) -> String {
 
 /// Whether a raw string between back quotes can contain these bytes.
 #[must_use]
-pub fn can_backquote(bytes: &[u8]) -> bool {
+pub(crate) fn can_backquote(bytes: &[u8]) -> bool {
     let plain = |next: char| {
         next != '\u{feff}' && next != '`' && next != '\u{7f}' && (next >= ' ' || next == '\t')
     };

@@ -47,7 +47,7 @@ pub(crate) enum Anchor<'a> {
 
 /// A file after its region was removed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Rest {
+pub(crate) enum Rest {
     /// The file has no such region.
     Unchanged,
     /// The bytes around the region.
@@ -146,7 +146,7 @@ pub(crate) fn marks(region: &Region<'_>) -> Option<[String; 2]> {
 ///
 /// # Errors
 /// If the region's marker lines are incomplete, out of order or duplicated.
-pub fn remove(existing: &[u8], region: &Region<'_>) -> Result<Rest> {
+pub(crate) fn remove(existing: &[u8], region: &Region<'_>) -> Result<Rest> {
     let Some(found) = Marks::of(region)?.find(existing)? else {
         return Ok(Rest::Unchanged);
     };
@@ -166,7 +166,7 @@ pub fn remove(existing: &[u8], region: &Region<'_>) -> Result<Rest> {
 ///
 /// # Errors
 /// As [`remove`].
-pub fn content<'f>(existing: &'f [u8], region: &Region<'_>) -> Result<Option<&'f [u8]>> {
+pub(crate) fn content<'f>(existing: &'f [u8], region: &Region<'_>) -> Result<Option<&'f [u8]>> {
     Ok(Marks::of(region)?
         .find(existing)?
         .map(|found| &existing[found.inside]))

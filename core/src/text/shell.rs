@@ -10,7 +10,7 @@ pub(crate) const DEPTH: usize = 3;
 
 /// Wraps text in single quotes, so that the shell treats all of it literally.
 #[must_use]
-pub fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", escaped(text))
 }
 

@@ -35,7 +35,7 @@ impl PartialEq for Map {
 /// The order of two numbers, two texts (by bytes) or two bools (false first). Returns `None` for
 /// other values.
 #[must_use]
-pub fn order(a: &Value, b: &Value) -> Option<Ordering> {
+pub(crate) fn order(a: &Value, b: &Value) -> Option<Ordering> {
     match (a, b) {
         (Value::Int(a), Value::Int(b)) => Some(a.cmp(b)),
         (Value::Float(a), Value::Float(b)) => a.partial_cmp(b),

@@ -47,13 +47,13 @@ const NODE: u64 = 8;
 
 impl Value {
     /// Maximum depth of data that an evaluation may produce. Documents have a lower limit.
-    pub const DEPTH: u16 = 256;
+    pub(crate) const DEPTH: u16 = 256;
     /// Maximum [`Extent::weight`] of data that an evaluation may produce.
-    pub const WEIGHT: u64 = 64 << 20;
+    pub(crate) const WEIGHT: u64 = 64 << 20;
 
     /// The size of the value.
     #[must_use]
-    pub fn extent(&self) -> Extent {
+    pub(crate) fn extent(&self) -> Extent {
         match self {
             Self::Text(text) => Extent {
                 depth: 0,
@@ -78,7 +78,7 @@ impl Value {
     /// An upper bound of the memory that the value takes, as if nothing were shared and all maps
     /// had one entry.
     #[must_use]
-    pub fn most_bytes(&self) -> u64 {
+    pub(crate) fn most_bytes(&self) -> u64 {
         match self {
             Self::Text(text) => 4 * NODE + text.len() as u64,
             Self::List(_) | Self::Map(_) => self.extent().weight.saturating_mul(24),
@@ -90,7 +90,7 @@ impl Value {
     ///
     /// # Errors
     /// [`crate::error::Kind::Limit`] if either limit is exceeded.
-    pub fn check_extent(&self) -> Result<()> {
+    pub(crate) fn check_extent(&self) -> Result<()> {
         let extent = self.extent();
         if extent.depth > Self::DEPTH {
             return Err(Error::limit(alloc::format!(

@@ -174,7 +174,7 @@ impl Map {
     /// See [`LazyMap::misleading`].
     #[must_use]
     #[doc(hidden)]
-    pub fn misleading(&self) -> Option<Arc<super::Misleading>> {
+    pub(crate) fn misleading(&self) -> Option<Arc<super::Misleading>> {
         match &*self.0 {
             Content::Stored(_) => None,
             Content::Lazy(source) => source.misleading(),

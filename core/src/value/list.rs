@@ -20,7 +20,7 @@ struct Items {
 impl List {
     /// Makes a list.
     #[must_use]
-    pub fn new(items: Vec<Value>) -> Self {
+    pub(crate) fn new(items: Vec<Value>) -> Self {
         let extent = items
             .iter()
             .fold(Extent::EMPTY, |extent, item| extent.with("", item));
@@ -29,13 +29,13 @@ impl List {
 
     /// The size of the list with all that is in it.
     #[must_use]
-    pub fn extent(&self) -> Extent {
+    pub(crate) fn extent(&self) -> Extent {
         self.0.extent
     }
 
     /// The items. They are copied only if the list is shared.
     #[must_use]
-    pub fn into_items(self) -> Vec<Value> {
+    pub(crate) fn into_items(self) -> Vec<Value> {
         match Arc::try_unwrap(self.0) {
             Ok(list) => list.items,
             Err(shared) => shared.items.clone(),
@@ -44,7 +44,7 @@ impl List {
 
     /// Whether `self` and `other` are the same list in memory.
     #[must_use]
-    pub fn is(&self, other: &Self) -> bool {
+    pub(crate) fn is(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 }

@@ -8,11 +8,11 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-pub use extent::Extent;
+pub(crate) use extent::Extent;
 pub(crate) use lazy::ITEM;
 #[doc(hidden)]
 pub use lazy::{ChangedNumber, LazyMap};
-pub use list::List;
+pub(crate) use list::List;
 #[doc(hidden)]
 pub use misleading::Misleading;
 pub use name_map::NameMap;
@@ -23,8 +23,7 @@ pub use paged::Paged;
 #[doc(hidden)]
 pub use path_map::{PathMap, PathSet};
 pub use record::{Member, Shown};
-#[doc(hidden)]
-pub use secret_reads::SecretReads;
+pub(crate) use secret_reads::SecretReads;
 
 use crate::collect::CollectSmall;
 use lazy::Content;
@@ -204,7 +203,7 @@ impl Int {
 
     /// The number as `i128`.
     #[must_use]
-    pub fn as_i128(self) -> i128 {
+    pub(crate) fn as_i128(self) -> i128 {
         if self.negative {
             i128::from(self.bits as i64)
         } else {
@@ -214,13 +213,13 @@ impl Int {
 
     /// The low 64 bits, as Go converts to a 64-bit integer.
     #[must_use]
-    pub fn wrapping_i64(self) -> i64 {
+    pub(crate) fn wrapping_i64(self) -> i64 {
         self.bits as i64
     }
 
     /// The number in decimal, without an allocation.
     #[must_use]
-    pub fn digits(self) -> heapless::String<20> {
+    pub(crate) fn digits(self) -> heapless::String<20> {
         let mut text = heapless::String::new();
         let _ = write!(text, "{self}");
         text
@@ -241,7 +240,7 @@ impl Int {
     /// Parses an integer in canonical decimal form: `10` or `-3`, but not `010`, which could mean
     /// eight or ten.
     #[must_use]
-    pub fn exactly(text: &str) -> Option<Self> {
+    pub(crate) fn exactly(text: &str) -> Option<Self> {
         let signed = text.parse::<i64>().map(Self::from);
         let int = signed.or_else(|_| text.parse::<u64>().map(Self::from)).ok();
         int.filter(|int| alloc::string::ToString::to_string(int) == text)
@@ -451,7 +450,7 @@ impl Map {
 
     /// The size of the map with all that is in it.
     #[must_use]
-    pub fn extent(&self) -> Extent {
+    pub(crate) fn extent(&self) -> Extent {
         match &*self.0 {
             Content::Stored(entries) => entries.extent,
             Content::Lazy(source) => source.extent(),
@@ -521,7 +520,7 @@ impl Map {
 
     /// Whether `self` and `other` are the same map in memory.
     #[must_use]
-    pub fn is(&self, other: &Self) -> bool {
+    pub(crate) fn is(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 

@@ -49,13 +49,13 @@ impl<V> NameMap<V> {
 
     /// The index of a name: how many names were inserted before it.
     #[must_use]
-    pub fn index_of(&self, name: &str) -> Option<usize> {
+    pub(crate) fn index_of(&self, name: &str) -> Option<usize> {
         self.indices.get(name).copied()
     }
 
     /// The name as the map stores it, and its value.
     #[must_use]
-    pub fn get_full(&self, name: &str) -> Option<(&Text, &V)> {
+    pub(crate) fn get_full(&self, name: &str) -> Option<(&Text, &V)> {
         let (name, index) = self.indices.get_key_value(name)?;
         Some((name, self.values.get(*index)?))
     }

@@ -41,7 +41,7 @@ impl NameSet {
     /// The number of names.
     #[inline]
     #[must_use]
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.0.len()
     }
 

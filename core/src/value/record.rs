@@ -65,7 +65,7 @@ fn is_empty(value: &Value) -> bool {
 impl Map {
     /// The value of a key, unless the member is omitted from JSON.
     #[must_use]
-    pub fn shown(&self, key: &str) -> Option<&Value> {
+    pub(crate) fn shown(&self, key: &str) -> Option<&Value> {
         let value = self.get(key)?;
         match self.shape() {
             Shape::Record(members) => match members.iter().find(|member| member.key == key) {
@@ -78,7 +78,7 @@ impl Map {
 
     /// Keys and values as JSON shows them. The members of a record come in the order of their
     /// declaration, then all other keys, sorted.
-    pub fn document(&self) -> impl Iterator<Item = (&Text, &Value)> {
+    pub(crate) fn document(&self) -> impl Iterator<Item = (&Text, &Value)> {
         let members = match self.shape() {
             Shape::Record(members) => members,
             _ => &[],

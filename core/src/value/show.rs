@@ -67,7 +67,7 @@ pub fn text(value: &Value) -> Text {
 }
 
 /// Appends the text of a value.
-pub fn append(out: &mut String, value: &Value) {
+pub(crate) fn append(out: &mut String, value: &Value) {
     match value {
         Value::Text(text) => out.push_str(text),
         other => {
@@ -78,14 +78,14 @@ pub fn append(out: &mut String, value: &Value) {
 
 /// Called before a text grows, with its old and its new capacity in bytes. An error stops the
 /// writing.
-pub type MayGrow<'a> = &'a dyn Fn(usize, usize) -> Result<()>;
+pub(crate) type MayGrow<'a> = &'a dyn Fn(usize, usize) -> Result<()>;
 
 /// Makes room for more bytes at the end of a text. Its capacity is at least doubled if it has to
 /// grow.
 ///
 /// # Errors
 /// The error of `may_grow`.
-pub fn reserve(out: &mut String, more: usize, may_grow: MayGrow<'_>) -> Result<()> {
+pub(crate) fn reserve(out: &mut String, more: usize, may_grow: MayGrow<'_>) -> Result<()> {
     let (capacity, needed) = (out.capacity(), out.len().saturating_add(more));
     if needed > capacity {
         let wider = needed.max(capacity.saturating_mul(2)).max(64);
@@ -99,7 +99,11 @@ pub fn reserve(out: &mut String, more: usize, may_grow: MayGrow<'_>) -> Result<(
 ///
 /// # Errors
 /// The error of `may_grow`; the text is then incomplete.
-pub fn append_bounded(out: &mut String, shown: &dyn Display, may_grow: MayGrow<'_>) -> Result<()> {
+pub(crate) fn append_bounded(
+    out: &mut String,
+    shown: &dyn Display,
+    may_grow: MayGrow<'_>,
+) -> Result<()> {
     let mut bounded = Bounded {
         out,
         may_grow,

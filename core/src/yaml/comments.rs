@@ -32,7 +32,7 @@ pub enum Placement {
 impl Comment {
     /// The text after the `#`.
     #[must_use]
-    pub fn text<'a>(&self, source: &'a str) -> &'a str {
+    pub(crate) fn text<'a>(&self, source: &'a str) -> &'a str {
         let text = self.span.of(source);
         text.strip_prefix('#').unwrap_or(text)
     }
@@ -40,7 +40,7 @@ impl Comment {
 
 /// A comment and the key that it belongs to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Annotation {
+pub(crate) struct Annotation {
     /// The path of the commented key, relative to the top-level key passed to `annotations`.
     pub path: Vec<Text>,
     /// The comment.
@@ -51,7 +51,7 @@ impl Document {
     /// The comments under a top-level key for which `wanted` accepts the text after the `#`, in
     /// source order.
     #[must_use]
-    pub fn annotations(&self, key: &str, wanted: impl Fn(&str) -> bool) -> Vec<Annotation> {
+    pub(crate) fn annotations(&self, key: &str, wanted: impl Fn(&str) -> bool) -> Vec<Annotation> {
         let mut binder = Binder {
             document: self,
             wanted: &wanted,

@@ -41,7 +41,7 @@ use crate::text::bytes::is_same_key;
 use crate::value::{Map, Text, Value, show};
 
 pub use ccm_parser::Style;
-pub use comments::{Annotation, Comment, Placement};
+pub(crate) use comments::{Annotation, Comment, Placement};
 pub use read::read;
 pub(crate) use write::inline;
 pub use write::write;
@@ -96,7 +96,7 @@ impl Document {
 
     /// The source of the document.
     #[must_use]
-    pub fn source(&self) -> &Source {
+    pub(crate) fn source(&self) -> &Source {
         &self.source
     }
 
@@ -120,7 +120,7 @@ impl Document {
 
     /// The source text of a span, with quotes and escapes.
     #[must_use]
-    pub fn raw(&self, span: Span) -> &str {
+    pub(crate) fn raw(&self, span: Span) -> &str {
         span.of(self.source.text())
     }
 }
@@ -271,7 +271,7 @@ impl Node {
 
     /// As [`Node::text`], but shared.
     #[must_use]
-    pub fn shared_text(&self) -> Option<&Text> {
+    pub(crate) fn shared_text(&self) -> Option<&Text> {
         match &self.content {
             Content::Scalar { text, .. } => Some(text),
             Content::Result(result) => result.node.shared_text(),
@@ -281,7 +281,7 @@ impl Node {
 
     /// The style of a scalar.
     #[must_use]
-    pub fn style(&self) -> Option<Style> {
+    pub(crate) fn style(&self) -> Option<Style> {
         match self.content {
             Content::Scalar { style, .. } => Some(style),
             Content::Result(_) | Content::List(_) | Content::Map(_) => None,
@@ -317,7 +317,7 @@ impl Node {
 
     /// The entry of a key in a mapping, as [`Node::get`].
     #[must_use]
-    pub fn entry(&self, key: &str) -> Option<&Entry> {
+    pub(crate) fn entry(&self, key: &str) -> Option<&Entry> {
         let is_key = |entry: &&Entry| is_same_key(&entry.key, key);
         self.entries()?.iter().find(is_key)
     }
@@ -338,7 +338,7 @@ impl Node {
 
     /// The name of the type in messages, as [`Value::kind`].
     #[must_use]
-    pub fn kind(&self) -> &'static str {
+    pub(crate) fn kind(&self) -> &'static str {
         match &self.content {
             Content::Scalar { text, style, tag } => scalar::value(text, *style, *tag).kind(),
             Content::List(_) => "list",

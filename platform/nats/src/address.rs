@@ -33,7 +33,7 @@ impl ServerAddress {
     ///
     /// # Errors
     /// When the URL does not have this form. The error omits the user and password.
-    pub fn parse(url: &str) -> Result<Self> {
+    pub(crate) fn parse(url: &str) -> Result<Self> {
         let invalid = |reason| {
             let address = url.rsplit('@').next().unwrap_or_default();
             Error::Url(address.to_owned(), reason)

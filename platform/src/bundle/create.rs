@@ -49,7 +49,7 @@ impl NewBundle<'_> {
 /// # Errors
 /// If the folder holds something that a bundle cannot hold, or if a file cannot be read or written.
 /// The output is unchanged then.
-pub fn create(
+pub(crate) fn create(
     machine: &mut Linux,
     new: &NewBundle<'_>,
     key: &SecretKey,

@@ -55,7 +55,7 @@ impl PublicKey {
     ///
     /// # Errors
     /// If it is not a public key of minisign.
-    pub fn parse(text: &str) -> Result<Self> {
+    pub(crate) fn parse(text: &str) -> Result<Self> {
         let bytes: [u8; 42] =
             decoded(text).ok_or_else(|| Error::invalid("is not a minisign public key"))?;
         let (kind, id, key) = (&bytes[..2], &bytes[2..10], &bytes[10..]);
@@ -71,7 +71,7 @@ impl PublicKey {
 
     /// The content of the key file.
     #[must_use]
-    pub fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let bytes = [PLAIN, &self.id.0, &*self.key].concat();
         format!(
             "untrusted comment: minisign public key {}\n{}\n",
@@ -84,7 +84,7 @@ impl PublicKey {
 impl SecretKey {
     /// Creates a key from random bytes.
     #[must_use]
-    pub fn new(seed: [u8; 32], id: [u8; 8]) -> Self {
+    pub(crate) fn new(seed: [u8; 32], id: [u8; 8]) -> Self {
         Self {
             id: KeyId(id),
             pair: ed25519::KeyPair::from_seed(ed25519::Seed::new(seed)),
@@ -118,7 +118,7 @@ impl SecretKey {
 
     /// The content of the key file.
     #[must_use]
-    pub fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let sum = Blake2b256::new()
             .chain_update(PLAIN)
             .chain_update(self.id.0)

@@ -31,10 +31,12 @@ use crate::unpack::member::Tree;
 use crate::unpack::{Limits, Unpacked};
 use crate::{Linux, read_up_to, trusted};
 
-pub use self::create::{NewBundle, create, generate};
+pub(crate) use self::create::create;
+pub use self::create::{NewBundle, generate};
 pub(crate) use self::members::{list_ignored, members, named_members};
-pub use self::minisign::{KeyId, PublicKey, SecretKey};
-pub use self::single::{for_machine, of_manifest, unverified_manifest};
+pub(crate) use self::minisign::KeyId;
+pub use self::minisign::{PublicKey, SecretKey};
+pub(crate) use self::single::{for_machine, of_manifest, unverified_manifest};
 #[doc(hidden)]
 pub use self::{
     contents::Contents,
@@ -170,7 +172,7 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 /// # Errors
 /// If the index is not signed by one of the keys, or if anything in the bundle differs from the
 /// index.
-pub fn unpack(
+pub(crate) fn unpack(
     machine: &Linux,
     name: &str,
     stream: &mut dyn Read,

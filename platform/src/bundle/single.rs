@@ -13,7 +13,12 @@ use crate::Linux;
 ///
 /// # Errors
 /// If `name` is not a valid machine name, or the manifest is too large.
-pub fn for_machine(name: &str, manifest: &str, version: u64, key: &SecretKey) -> Result<Vec<u8>> {
+pub(crate) fn for_machine(
+    name: &str,
+    manifest: &str,
+    version: u64,
+    key: &SecretKey,
+) -> Result<Vec<u8>> {
     Contents::of_manifest(manifest)?.for_machine(name, version, key)
 }
 
@@ -49,7 +54,7 @@ pub fn unverified_outline(mut bundle: &[u8]) -> Option<String> {
 /// Extracts a bundle's manifest for display, without verifying anything. Returns `None` if the
 /// bytes are not a bundle.
 #[must_use]
-pub fn unverified_manifest(mut bundle: &[u8]) -> Option<String> {
+pub(crate) fn unverified_manifest(mut bundle: &[u8]) -> Option<String> {
     let mut stream = Stream { inner: &mut bundle };
     stream.small(INDEX, LARGEST).ok()?;
     stream.small(SIGNATURE, KEY).ok()?;
@@ -61,7 +66,7 @@ pub fn unverified_manifest(mut bundle: &[u8]) -> Option<String> {
 ///
 /// # Errors
 /// If `before` is not signed with this key.
-pub fn of_manifest(
+pub(crate) fn of_manifest(
     machine: &mut Linux,
     name: &str,
     manifest: &str,

@@ -55,7 +55,7 @@ pub struct Merged {
 
 /// Reads the facts files in `directories` and merges them over `facts`.
 #[must_use]
-pub fn read(facts: Map, directories: &[String]) -> Merged {
+pub(crate) fn read(facts: Map, directories: &[String]) -> Merged {
     let mut facts = facts.into();
     let mut merged = read_into(&mut facts, directories);
     merged.facts = facts.into_map();

@@ -21,7 +21,7 @@ use crate::os::{clock, entropy};
 /// The certificate and key files for a connection. Defaults come from the environment and the
 /// system.
 #[derive(Clone, Debug, Default)]
-pub struct Files {
+pub(crate) struct Files {
     /// Trusted authorities, in place of those of the system.
     pub authorities: Option<String>,
     /// The certificate and the private key of this client.
@@ -43,7 +43,7 @@ impl Files {
     /// The files that the environment names: `SSL_CERT_FILE`, `CCM_CLIENT_CERT` and
     /// `CCM_CLIENT_KEY`.
     #[must_use]
-    pub fn from_environment() -> Self {
+    pub(crate) fn from_environment() -> Self {
         Self {
             authorities: environment::SSL_CERT_FILE.value(),
             identity: environment::CCM_CLIENT_CERT
@@ -58,7 +58,7 @@ impl Files {
     /// # Errors
     /// If a file cannot be read, or holds no certificate or key. If the kernel has no random
     /// numbers.
-    pub fn config(&self) -> Result<Arc<ClientConfig>> {
+    pub(crate) fn config(&self) -> Result<Arc<ClientConfig>> {
         // The hash map of rustls would panic. Do not wait, since plain HTTP comes here too.
         if !clock::try_random(&mut [0]) {
             return Err(Error::invalid("TLS needs random numbers: mount /dev"));

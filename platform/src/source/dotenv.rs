@@ -28,7 +28,7 @@ const LARGEST: u64 = 1 << 20;
 ///
 /// # Errors
 /// If the file cannot be read, is not a regular file, or is larger than 1 MiB.
-pub fn read_here() -> Result<Dotenv> {
+pub(crate) fn read_here() -> Result<Dotenv> {
     read_with_references().map(|(found, _)| found)
 }
 

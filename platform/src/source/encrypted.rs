@@ -17,7 +17,7 @@ use crate::remote::received;
 use crate::{Linux, process, root, trusted};
 
 /// The [`Error::property`] of a file that was read, but could not be decrypted.
-pub const UNDECRYPTED: &str = "identity";
+pub(crate) const UNDECRYPTED: &str = "identity";
 
 thread_local! {
     static ANSWERS: RefCell<Answers> = RefCell::default();

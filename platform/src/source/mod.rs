@@ -40,7 +40,8 @@ pub use folder::manifest_of;
 use input::{Input, Summed};
 pub(crate) use private::owned_source;
 pub use private::{data_source, is_private};
-pub use remote::{Offer, Remote, Revision, answers, is_offered, load_changed, load_newer};
+pub use remote::{Offer, Revision, answers, is_offered, load_changed};
+pub(crate) use remote::{Remote, load_newer};
 
 #[cfg(feature = "nats")]
 pub use crate::net::nats::{News, watch_objects};
@@ -91,7 +92,7 @@ pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
 ///
 /// # Errors
 /// As [`load`].
-pub fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
+pub(crate) fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
     load_chosen(machine, source, trust, None)
 }
 

@@ -16,7 +16,7 @@ use crate::{Linux, read_up_to};
 
 /// The answer of a server.
 #[derive(Debug)]
-pub enum Remote {
+pub(crate) enum Remote {
     /// The known version is the latest.
     Unchanged,
     /// The manifest does not exist on the server.
@@ -29,7 +29,7 @@ pub enum Remote {
 ///
 /// # Errors
 /// As [`super::load`].
-pub fn load_newer(
+pub(crate) fn load_newer(
     machine: &Linux,
     source: &str,
     known: Option<String>,

@@ -14,7 +14,7 @@ use crate::reader::Reader;
 
 /// How much an archive may hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Limits {
+pub(crate) struct Limits {
     /// The maximum total size of all members in bytes.
     pub bytes: u64,
     /// The maximum number of members, and of directories created for them.

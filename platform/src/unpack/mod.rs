@@ -41,7 +41,7 @@ mod zstd;
 
 pub(crate) use archive::into_directory;
 pub(crate) use compression::Compression;
-pub use member::Limits;
+pub(crate) use member::Limits;
 pub(crate) use probe::{is_never_unpacked, list_members};
 pub(crate) use tarball::{BLOCK, begins as begins_tar};
 
@@ -192,7 +192,7 @@ impl Unpacked {
 
     /// The path of the shallowest `manifest.yaml`. If several are equally deep, the first one wins.
     #[must_use]
-    pub fn manifest(&self) -> Option<&Path> {
+    pub(crate) fn manifest(&self) -> Option<&Path> {
         self.manifest.as_deref()
     }
 
@@ -259,7 +259,7 @@ impl Tree for Unpacked {
 /// # Errors
 /// [`ccm_core::error::Kind::Limit`] if the archive exceeds `limits`, or an error that names the
 /// invalid member. No unpacked files remain after an error.
-pub fn unpack(
+pub(crate) fn unpack(
     machine: &Linux,
     name: &str,
     tar: &mut dyn Read,

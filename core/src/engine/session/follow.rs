@@ -37,7 +37,7 @@ pub(in crate::engine) enum Refresh {
 impl Session {
     /// Whether the referenced resource has already run in this session.
     #[must_use]
-    pub fn knows(&self, reference: &Reference) -> bool {
+    pub(crate) fn knows(&self, reference: &Reference) -> bool {
         self.history_of(reference).get(reference).is_some() || self.held.has(reference.as_str())
     }
 
@@ -150,7 +150,7 @@ impl Session {
     ///
     /// # Errors
     /// When the resource has no event.
-    pub fn is_met(&self, reference: &Reference) -> Result<bool> {
+    pub(crate) fn is_met(&self, reference: &Reference) -> Result<bool> {
         self.is_match_met(reference, reference)
     }
 
@@ -195,7 +195,7 @@ impl Session {
     ///
     /// # Errors
     /// When the resource has no event, and no unreadable event could belong to it.
-    pub fn has_changed(&self, reference: &Reference) -> Result<bool> {
+    pub(crate) fn has_changed(&self, reference: &Reference) -> Result<bool> {
         self.has_changed_since(reference, self.history_of(reference), None)
     }
 

@@ -204,7 +204,7 @@ impl Session {
     }
 
     /// Keeps the values of private data out of the errors of all further events.
-    pub fn hide(&mut self, private: Secrets) {
+    pub(crate) fn hide(&mut self, private: Secrets) {
         self.private = private;
     }
 
@@ -279,12 +279,12 @@ impl Session {
 
     /// Whether events are recorded in a directory.
     #[must_use]
-    pub fn keeps_events(&self) -> bool {
+    pub(crate) fn keeps_events(&self) -> bool {
         self.directory.is_some()
     }
 
     /// Makes the id of the next event.
-    pub fn next_id(&mut self, clock: &dyn Clock) -> EventId {
+    pub(crate) fn next_id(&mut self, clock: &dyn Clock) -> EventId {
         let salt = *self.salt.get_or_insert_with(|| clock.random());
         self.last = EventId::after(self.last, clock.now(), salt);
         self.last
@@ -295,7 +295,7 @@ impl Session {
     /// # Errors
     /// When the event cannot be written. It is still counted, and [`Summary::exit_code`] reports
     /// the failure.
-    pub fn record(&mut self, event: &Event, files: &mut dyn Files) -> Result<()> {
+    pub(crate) fn record(&mut self, event: &Event, files: &mut dyn Files) -> Result<()> {
         let record = event.record();
         self.own.count(&record);
         if let Some(Properties::Resolved(resource)) = &event.properties

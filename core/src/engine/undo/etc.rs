@@ -62,7 +62,7 @@ impl LeftOut {
 }
 
 /// Calls a function, and reverts its changes below `/etc` and to the given key files.
-pub type Preserve = fn(&[String], &mut dyn FnMut()) -> Result<()>;
+pub(crate) type Preserve = fn(&[String], &mut dyn FnMut()) -> Result<()>;
 
 impl Etc {
     /// Converts this state to a journal entry.

@@ -22,7 +22,7 @@ pub fn back_up(path: &str, host: &mut dyn Host) -> Result<Option<String>> {
 /// Describes how an undo would change the file in a journal entry, in `--diff` format. `content`
 /// returns the saved content, unless it exceeds the given size limit.
 #[must_use]
-pub fn difference(
+pub(crate) fn difference(
     entry: Stored<'_>,
     content: &dyn Fn(u64) -> Option<Vec<u8>>,
     host: &dyn Host,

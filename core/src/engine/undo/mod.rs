@@ -51,9 +51,11 @@ pub use crate::resource::undo::{Stored, texts};
 pub use boot::{needs_ccm_at_boot, require_not_hook};
 #[doc(hidden)]
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
+pub(crate) use etc::Preserve;
 #[doc(hidden)]
-pub use etc::{Etc, LeftOut, Preserve, account_entry};
-pub use files::{back_up, difference, size};
+pub use etc::{Etc, LeftOut, account_entry};
+pub(crate) use files::difference;
+pub use files::{back_up, size};
 #[doc(hidden)]
 pub use keys::key_paths;
 #[doc(hidden)]
@@ -148,11 +150,11 @@ pub struct Changes {
 }
 
 /// Restores the file saved in the journal entry with the given index.
-pub type Restore<'a> = dyn FnMut(usize) -> Result<()> + 'a;
+pub(crate) type Restore<'a> = dyn FnMut(usize) -> Result<()> + 'a;
 
 /// Returns the content saved in the journal entry with the given index, up to a size.
 #[doc(hidden)]
-pub type SavedContent<'a> = dyn Fn(usize, u64) -> Option<Vec<u8>> + 'a;
+pub(crate) type SavedContent<'a> = dyn Fn(usize, u64) -> Option<Vec<u8>> + 'a;
 
 /// Combines a host and a file-restoring callback into a [`Rollback`].
 struct Handles<'a, 'b>(&'a mut dyn Host, &'a mut Restore<'b>);
@@ -282,7 +284,7 @@ impl Changes {
     /// Like [`Changes::undo`], with a more detailed result. The network is also restored if
     /// `is_on_trial` is set, meaning that the run is unconfirmed and the machine has not rebooted.
     #[doc(hidden)]
-    pub fn roll_back(
+    pub(crate) fn roll_back(
         &self,
         is_on_trial: bool,
         restore: &mut Restore<'_>,

@@ -42,7 +42,7 @@ pub const TABLE: &[Builtin] = &[
 ];
 
 /// Methods of times, durations, zones, months and weekdays.
-pub const METHODS: &[Method] = &[
+pub(crate) const METHODS: &[Method] = &[
     of_time("Add", &[DURATION], TIME, |call| {
         let (moment, nanos) = (receiver(call)?, nanos(call, 1)?);
         Ok(time(moment.at.plus(nanos), &moment.zone))

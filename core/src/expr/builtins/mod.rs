@@ -81,7 +81,7 @@ pub struct Overload(pub &'static [Type], pub Type);
 
 /// A method of a value that is not plain data.
 #[derive(Debug)]
-pub struct Method {
+pub(crate) struct Method {
     /// The type that has the method.
     pub receiver: Type,
     /// The name in an expression.
@@ -111,7 +111,7 @@ pub struct Call<'a> {
 impl<'a> Call<'a> {
     /// The argument at `index`, or nil if there is none.
     #[must_use]
-    pub fn argument(&self, index: usize) -> &'a Val {
+    pub(crate) fn argument(&self, index: usize) -> &'a Val {
         const NIL: &Val = &Val::NIL;
         self.arguments.get(index).unwrap_or(NIL)
     }
@@ -120,7 +120,7 @@ impl<'a> Call<'a> {
     ///
     /// # Errors
     /// [`ExprFault::WrongType`] if it is not text.
-    pub fn text(&self, index: usize) -> Result<&'a str> {
+    pub(crate) fn text(&self, index: usize) -> Result<&'a str> {
         self.argument(index).expect_text()
     }
 
@@ -128,14 +128,14 @@ impl<'a> Call<'a> {
     ///
     /// # Errors
     /// [`ExprFault::Conversion`] if it is not a number.
-    pub fn int(&self, index: usize) -> Result<i64> {
+    pub(crate) fn int(&self, index: usize) -> Result<i64> {
         self.argument(index).to_int()
     }
 
     /// Builds the error for an argument of the wrong type.
     #[cold]
     #[must_use]
-    pub fn wrong(&self, index: usize) -> crate::error::Error {
+    pub(crate) fn wrong(&self, index: usize) -> crate::error::Error {
         ExprFault::ArgumentType(self.name.into(), self.argument(index).kind()).into()
     }
 
@@ -144,7 +144,7 @@ impl<'a> Call<'a> {
     ///
     /// # Errors
     /// [`ExprFault::Memory`] if the budget is exceeded.
-    pub fn charge(&mut self, units: usize) -> Result<()> {
+    pub(crate) fn charge(&mut self, units: usize) -> Result<()> {
         self.budget.charge(units)
     }
 }
@@ -160,11 +160,11 @@ const TABLES: &[&[Builtin]] = &[
 ];
 
 /// All methods of values.
-pub const METHODS: &[Method] = dates::METHODS;
+pub(crate) const METHODS: &[Method] = dates::METHODS;
 
 /// The function with this name.
 #[must_use]
-pub fn find(name: &str) -> Option<&'static Builtin> {
+pub(crate) fn find(name: &str) -> Option<&'static Builtin> {
     TABLES
         .iter()
         .flat_map(|table| table.iter())
@@ -183,7 +183,11 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 ///
 /// # Errors
 /// [`ExprFault::ArgumentCount`].
-pub fn counted(name: &'static str, arguments: &[Type], wanted: usize) -> Result<(), ExprFault> {
+pub(crate) fn counted(
+    name: &'static str,
+    arguments: &[Type],
+    wanted: usize,
+) -> Result<(), ExprFault> {
     if arguments.len() == wanted {
         Ok(())
     } else {
@@ -194,6 +198,6 @@ pub fn counted(name: &'static str, arguments: &[Type], wanted: usize) -> Result<
 /// Builds the error for an unsupported argument type, for use in a [`Check::Rule`].
 #[cold]
 #[must_use]
-pub fn refused(name: &'static str, ty: Type) -> ExprFault {
+pub(crate) fn refused(name: &'static str, ty: Type) -> ExprFault {
     ExprFault::ArgumentType(name.into(), ty.name())
 }

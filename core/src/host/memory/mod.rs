@@ -221,7 +221,7 @@ impl Memory {
     }
 
     /// Like [`Memory::with_account`], but in place, to simulate a command's side effect.
-    pub fn add_account(&mut self, name: &str, id: u32) {
+    pub(crate) fn add_account(&mut self, name: &str, id: u32) {
         self.users.push((name.to_owned(), id));
         self.groups.push((name.to_owned(), id));
     }

@@ -26,7 +26,7 @@ mod wants;
 use paths::NeededPaths;
 use postponed::Postponed;
 pub(crate) use run::RunConflicts;
-pub use wants::Wants;
+pub(crate) use wants::Wants;
 use wants::{ACCOUNTS, Detail, Setting, Want};
 pub(crate) use wants::{BLOCK, Copied, Edit, STICKY};
 

@@ -14,7 +14,7 @@ use crate::value::Text;
 /// creates something, is left out.
 #[derive(Debug, Default)]
 #[doc(alias = "DesiredState")]
-pub struct Wants(pub(super) Vec<Want>, pub(super) Detail);
+pub(crate) struct Wants(pub(super) Vec<Want>, pub(super) Detail);
 
 /// How much of its desired state a resource lists.
 #[derive(Debug, Default)]

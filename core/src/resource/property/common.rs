@@ -67,7 +67,7 @@ impl Common {
 
     /// The position of a property, or of the resource if it does not have the property.
     #[must_use]
-    pub fn place(&self, property: &str) -> Site {
+    pub(crate) fn place(&self, property: &str) -> Site {
         let mut maps = self.written.iter().flatten();
         match maps.find_map(|map| map.get(property)) {
             Some(value) => self.site.source.at(value.span),
@@ -233,7 +233,7 @@ pub struct Reference {
 impl Reference {
     /// Reads `type#name`; `None` if the type, the `#` or the name is missing.
     #[must_use]
-    pub fn parse(text: impl Into<Text>) -> Option<Self> {
+    pub(crate) fn parse(text: impl Into<Text>) -> Option<Self> {
         let text = text.into();
         let hash = text.find('#')?;
         (hash > 0 && hash + 1 < text.len()).then_some(Self { text, hash })
@@ -249,13 +249,13 @@ impl Reference {
 
     /// The type, which may be unknown.
     #[must_use]
-    pub fn kind(&self) -> &str {
+    pub(crate) fn kind(&self) -> &str {
         self.text.get(..self.hash).unwrap_or("")
     }
 
     /// The name or alias.
     #[must_use]
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         self.text.get(self.hash + 1..).unwrap_or("")
     }
 
@@ -400,7 +400,7 @@ impl HealthCheck {
 
     /// The name of a check without `name`: the part of the command line after the last `/`.
     #[must_use]
-    pub fn label(probe: &Probe) -> String {
+    pub(crate) fn label(probe: &Probe) -> String {
         match probe {
             Probe::Nagios { command } => path::name(&hide_credentials(command)).into(),
             Probe::Goss { .. } => "goss".into(),

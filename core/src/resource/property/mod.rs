@@ -26,9 +26,9 @@ pub mod regex;
 pub mod tables;
 mod types;
 
-pub use mode::Mode;
+pub(crate) use mode::Mode;
 pub(crate) use types::bytes;
-pub use types::{LocalPath, Path, RawText, Size, TextValue, Time};
+pub(crate) use types::{LocalPath, Path, RawText, Size, TextValue, Time};
 
 /// The description of a property.
 #[derive(Debug)]
@@ -91,7 +91,7 @@ impl Schema {
 
 /// Why a value is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
+pub(crate) enum Purpose {
     /// For an event, in which secrets are hidden.
     Event,
     /// For a rendered manifest, which can be applied.
@@ -99,10 +99,10 @@ pub enum Purpose {
 }
 
 /// Keys and values in the order in which they are shown.
-pub type Fields = Vec<(&'static str, Value)>;
+pub(crate) type Fields = Vec<(&'static str, Value)>;
 
 /// A type that a field in `properties!` can have.
-pub trait PropertyType: Sized + Clone + Debug + 'static {
+pub(crate) trait PropertyType: Sized + Clone + Debug + 'static {
     /// The possible values.
     const SCHEMA: Schema;
     /// Whether the property can be omitted. Its value is then that of [`PropertyType::missing`].
@@ -164,7 +164,7 @@ pub trait PropertyType: Sized + Clone + Debug + 'static {
 }
 
 /// The struct with all properties of a resource type, made by `properties!`.
-pub trait Properties: Sized + Debug + 'static {
+pub(crate) trait Properties: Sized + Debug + 'static {
     /// The struct after templates have been evaluated.
     type Resolved;
     /// What the type does: one sentence, then an example.
@@ -193,7 +193,7 @@ pub trait Properties: Sized + Debug + 'static {
 }
 
 /// A struct of evaluated properties.
-pub trait Resolved: Sized {
+pub(crate) trait Resolved: Sized {
     /// The struct before templates are evaluated.
     type Read: Properties<Resolved = Self>;
 }
@@ -211,7 +211,7 @@ pub trait Resolved: Sized {
 macro_rules! properties {
     (
         $(#[doc = $about:literal])+
-        pub struct $name:ident $(<$t:ident>)? {
+        pub(crate) struct $name:ident $(<$t:ident>)? {
             $(
                 $(#[doc = $help:literal])+
                 $(#[flag($flag:literal $(, $letter:literal)?)])?
@@ -223,9 +223,9 @@ macro_rules! properties {
     ) => {
         $(#[doc = $about])+
         #[derive(Clone, Debug)]
-        pub struct $name $(<$t = $crate::value::Text>)? {
-            $($(#[doc = $help])+ pub $key: $kind,)+
-            $($(#[doc = $why])+ pub $kept: $kept_kind,)*
+        pub(crate) struct $name $(<$t = $crate::value::Text>)? {
+            $($(#[doc = $help])+ pub(crate) $key: $kind,)+
+            $($(#[doc = $why])+ pub(crate) $kept: $kept_kind,)*
         }
 
         const _: () = {
@@ -490,19 +490,19 @@ pub(crate) fn shown(table: &[Property], all: &mut [Option<Value>]) -> Fields {
 macro_rules! keywords {
     (
         $(#[$meta:meta])*
-        pub enum $name:ident {
+        pub(crate) enum $name:ident {
             $($(#[doc = $about:literal])+ $variant:ident = $word:literal,)+
         }
         $(None = $none:literal)?
     ) => {
         $(#[$meta])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum $name { $($(#[doc = $about])+ $variant,)+ }
+        pub(crate) enum $name { $($(#[doc = $about])+ $variant,)+ }
 
         impl $name {
             /// The word in a manifest.
             #[must_use]
-            pub fn word(self) -> &'static str {
+            pub(crate) fn word(self) -> &'static str {
                 match self { $(Self::$variant => $word,)+ }
             }
         }
@@ -528,7 +528,7 @@ pub(crate) use keywords;
 
 keywords! {
     /// The wanted state of most types.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// The resource exists.
         Present = "present",
         /// The resource does not exist.

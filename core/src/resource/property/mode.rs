@@ -4,13 +4,13 @@ use core::fmt;
 
 /// Permission bits with setuid, setgid and sticky: at most 07777.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Mode(u16);
+pub(crate) struct Mode(u16);
 
 impl Mode {
     /// Parses three or four octal digits, with or without a leading zero or `0o`: `644`, `0644`,
     /// `0o644`, `4755`, `04755`.
     #[must_use]
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let digits = text
             .strip_prefix("0o")
             .or_else(|| text.strip_prefix("0O"))
@@ -30,13 +30,13 @@ impl Mode {
 
     /// The permission bits, at most 07777.
     #[must_use]
-    pub fn bits(self) -> u32 {
+    pub(crate) fn bits(self) -> u32 {
         u32::from(self.0)
     }
 
     /// The permission bits for a directory: adds the execute bit wherever read or write is set.
     #[must_use]
-    pub fn of_directory(self) -> u32 {
+    pub(crate) fn of_directory(self) -> u32 {
         let bits = self.bits();
         bits | (bits >> 2 & 0o111) | (bits >> 1 & 0o111)
     }

@@ -11,7 +11,7 @@ use crate::value::{Text, Value};
 
 /// A regular expression in the syntax of Go.
 #[derive(Clone)]
-pub struct Regex(pub Pattern);
+pub(crate) struct Regex(pub Pattern);
 
 impl fmt::Debug for Regex {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

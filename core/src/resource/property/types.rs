@@ -15,7 +15,7 @@ use crate::text::secret::Secrets;
 use crate::value::{Map, Text, Value};
 
 /// Text, or a template: the type `T` in `properties!`.
-pub trait TextValue: PropertyType<Resolved = Text> + AsRef<str> {
+pub(crate) trait TextValue: PropertyType<Resolved = Text> + AsRef<str> {
     /// Makes a value from text that is not a template.
     fn ready(text: Text) -> Self;
     /// The text; `None` for a template.
@@ -96,7 +96,7 @@ impl TextValue for Field<Text> {
 
 /// A text property for which an empty string is a real value, rather than counting as omitted.
 #[derive(Clone, Debug)]
-pub struct RawText<T>(pub T);
+pub(crate) struct RawText<T>(pub T);
 
 impl<T: TextValue> PropertyType for RawText<T> {
     const SCHEMA: Schema = Schema::Text;
@@ -117,7 +117,7 @@ impl<T: TextValue> PropertyType for RawText<T> {
 /// A path, in which `~` is a home directory. Each property that is a path has this type,
 /// [`LocalPath`] or a type made of them.
 #[derive(Clone, Debug)]
-pub struct Path<T = Text>(T);
+pub(crate) struct Path<T = Text>(T);
 
 impl<T: TextValue> Path<T> {
     /// Expands a leading `~`. A path that is still a template is kept as written.
@@ -164,7 +164,7 @@ impl<T: TextValue> PropertyType for Path<T> {
 
 /// A path relative to the directory of the manifest.
 #[derive(Clone, Debug)]
-pub struct LocalPath<T>(pub T);
+pub(crate) struct LocalPath<T>(pub T);
 
 impl<T: TextValue> PropertyType for LocalPath<T> {
     const SCHEMA: Schema = Schema::Form("a path");
@@ -191,7 +191,7 @@ impl<T: TextValue> PropertyType for LocalPath<T> {
 
 /// A duration.
 #[derive(Clone, Debug)]
-pub struct Time {
+pub(crate) struct Time {
     /// The duration as written.
     text: Text,
     /// The duration.
@@ -214,7 +214,7 @@ impl PropertyType for Time {
 
 /// A number of bytes.
 #[derive(Clone, Debug)]
-pub struct Size {
+pub(crate) struct Size {
     /// The size as written.
     text: Text,
     /// The number of bytes.

@@ -16,7 +16,7 @@ const READ_ONLY: [&str; 2] = ["Read-only file system", "read only lock file"];
 
 /// The environment of all commands. Of the environment of ccm itself, it has only
 /// `SOURCE_DATE_EPOCH`, and only with `--root`.
-pub fn environment(host: &dyn Host) -> Vec<String> {
+pub(crate) fn environment(host: &dyn Host) -> Vec<String> {
     environment_of(host.current().0, host)
 }
 

@@ -28,7 +28,7 @@ const UNPARSED: &str =
 
 /// A file before or after a change.
 #[derive(Debug, PartialEq)]
-pub enum Side {
+pub(crate) enum Side {
     /// The file does not exist.
     Missing,
     /// The file's content.
@@ -48,7 +48,7 @@ pub enum Side {
 
 /// A human-readable description of a change.
 #[derive(Debug)]
-pub struct Difference(Vec<Part>);
+pub(crate) struct Difference(Vec<Part>);
 
 /// One section of a diff: a header that is always shown, and file content that may be hidden.
 #[derive(Debug)]
@@ -61,7 +61,7 @@ struct Part {
 
 /// The content of a file before and after a change.
 #[derive(Debug)]
-pub struct FileChange {
+pub(crate) struct FileChange {
     path: String,
     old: Side,
     new: Side,
@@ -72,7 +72,7 @@ pub struct FileChange {
 impl Side {
     /// Reads the content at a path.
     #[must_use]
-    pub fn of(path: &str, host: &dyn Host) -> Self {
+    pub(crate) fn of(path: &str, host: &dyn Host) -> Self {
         Self::without_digest(path, host).with_digest(path, host)
     }
 
@@ -163,7 +163,7 @@ impl Side {
 impl Difference {
     /// Describes the changes in a directory: first the removed paths, then the written paths, each
     /// formatted by `show`. Long lists are truncated.
-    pub fn in_directory<P>(
+    pub(crate) fn in_directory<P>(
         removed: &[String],
         written: &[P],
         show: impl FnMut(&P) -> Self,
@@ -216,7 +216,7 @@ impl Difference {
 
     /// A one-line description of an action that does not change file content.
     #[must_use]
-    pub fn of_path(verb: &str, path: &str) -> Self {
+    pub(crate) fn of_path(verb: &str, path: &str) -> Self {
         let head = format!("{verb} {}\n", in_one_line(path));
         Self(
             [Part {
@@ -293,7 +293,7 @@ impl FileChange {
     /// Describes a change to the file at `path`. Its content is hidden if `is_private` is set or
     /// the existing file is not world-readable.
     #[must_use]
-    pub fn new(path: &str, old: Side, new: Side, is_private: bool, host: &dyn Host) -> Self {
+    pub(crate) fn new(path: &str, old: Side, new: Side, is_private: bool, host: &dyn Host) -> Self {
         Self {
             path: path.into(),
             old,

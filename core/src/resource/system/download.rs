@@ -66,12 +66,12 @@ pub(crate) fn headers(given: &Map) -> Vec<(String, String)> {
 
 /// A SHA-256 digest in lower-case hexadecimal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Digest(Text);
+pub(crate) struct Digest(Text);
 
 impl Digest {
     /// The digest as 64 hexadecimal digits.
     #[must_use]
-    pub fn as_str(&self) -> &str {
+    pub(crate) fn as_str(&self) -> &str {
         &self.0
     }
 }

@@ -25,7 +25,7 @@ use crate::value::Text;
 
 /// What the content of a file is made of, as far as that decides its mode.
 #[derive(Clone, Debug, Default)]
-pub struct Privacy {
+pub(crate) struct Privacy {
     /// Whether a template has read a value of `secrets` or `kvGet`.
     pub(crate) is_secret: bool,
     /// The paths of the sources and templates.

@@ -29,7 +29,7 @@ pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A command line in which `%` is the path of the new file.
 #[derive(Clone, Debug)]
-pub struct Validate(Arc<Parsed>);
+pub(crate) struct Validate(Arc<Parsed>);
 
 /// The parsed command. It is behind a pointer, since most resources have no `validate`.
 #[derive(Debug)]

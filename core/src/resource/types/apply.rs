@@ -28,7 +28,7 @@ properties! {
     /// The name is a source as for `ccm apply`, relative to this manifest. The child's `data`
     /// declares its parameters. The child inherits `fail_on_error`, unless it sets that key
     /// itself. See also docs/reference/roles.md.
-    pub struct Apply {
+    pub(crate) struct Apply {
         /// always present
         ensure: Ensure = Ensure::Present,
         /// the child runs as a dry run
@@ -51,7 +51,7 @@ properties! {
 
 keywords! {
     /// The states of a child manifest.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// The manifest is applied.
         Present = "present",
     }
@@ -59,7 +59,7 @@ keywords! {
 
 keywords! {
     /// How a list in `data` is merged with the same list of the child manifest.
-    pub enum Lists {
+    pub(crate) enum Lists {
         /// The given items are appended to the child's list.
         Join = "join",
         /// The given list replaces the child's list.
@@ -69,7 +69,7 @@ keywords! {
 
 /// The result of a child manifest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct State {
+pub(crate) struct State {
     /// The number of its resources.
     pub resources: u64,
     /// The number of resources that changed.
@@ -81,7 +81,7 @@ pub struct State {
 impl State {
     /// The details of an event.
     #[must_use]
-    pub fn details(self) -> Details {
+    pub(crate) fn details(self) -> Details {
         Details::Beside(alloc::vec![
             ("resource_count", self.resources.into()),
             ("changed_count", self.changed.into()),

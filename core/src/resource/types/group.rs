@@ -39,7 +39,7 @@ properties! {
     /// the run gets the number of their homes, unless the homes differ or another group has that
     /// `gid`. ccm warns if a home's dotfiles differ. Other numbers follow the order of accounts, so
     /// give `gid` to a group that owns shared files, and list it first.
-    pub struct Group {
+    pub(crate) struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// the number; by default the next free one in the range of /etc/login.defs that no home in
@@ -54,7 +54,7 @@ properties! {
 
 /// The current and desired content of the account files.
 #[derive(Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     found: Tables,
     wanted: Tables,
     exists: bool,

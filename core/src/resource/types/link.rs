@@ -43,7 +43,7 @@ properties! {
     /// `remove_directory` moves nothing to the target. It is refused if the directory contains
     /// a mount, the target, ccm's state or a path of an earlier resource. After any resource
     /// has failed, only an empty directory is removed.
-    pub struct Link<T> {
+    pub(crate) struct Link<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// where the link leads; a relative path starts from the directory of the link
@@ -59,7 +59,7 @@ properties! {
 
 /// The observed state of the link's path.
 #[derive(Debug, PartialEq, Eq)]
-pub enum State {
+pub(crate) enum State {
     /// The path does not exist.
     Missing,
     /// A symlink to this target.
@@ -70,7 +70,7 @@ pub enum State {
 
 /// The change to make to the link.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Action {
+pub(crate) enum Action {
     /// Make the link.
     Create,
     /// Point the link at the wanted target.

@@ -123,12 +123,12 @@ impl fmt::Display for PatternFault {
 
 impl Pattern {
     /// Maximum depth of nested groups, as in Go.
-    pub const DEPTH: usize = 1000;
+    pub(crate) const DEPTH: usize = 1000;
     /// Maximum number of steps in an automaton. This bounds memory, at eight bytes per step, and
     /// the time needed to reject a pattern.
-    pub const STEPS: usize = 64 << 10;
+    pub(crate) const STEPS: usize = 64 << 10;
     /// Maximum length of a pattern in bytes.
-    pub const LENGTH: usize = 32 << 10;
+    pub(crate) const LENGTH: usize = 32 << 10;
 
     /// Compiles a pattern.
     ///
@@ -151,14 +151,14 @@ impl Pattern {
 
     /// The pattern as written.
     #[must_use]
-    pub fn source(&self) -> &str {
+    pub(crate) fn source(&self) -> &str {
         &self.0.source
     }
 
     /// An upper bound for the time of a search in a text of this many bytes, in steps of
     /// [`crate::names::Fuel`].
     #[must_use]
-    pub fn steps(&self, bytes: usize) -> u64 {
+    pub(crate) fn steps(&self, bytes: usize) -> u64 {
         let steps = self.0.program.len() as u64;
         steps.saturating_mul(bytes as u64) / 3 + 1
     }

@@ -186,7 +186,7 @@ pub fn truncate(nanos: i64, unit: i64) -> i64 {
 /// Rounds `nanos` to the nearest multiple of `unit`, halfway away from zero, as Go's `Round`.
 /// Saturates instead of overflowing.
 #[must_use]
-pub fn round(nanos: i64, unit: i64) -> i64 {
+pub(crate) fn round(nanos: i64, unit: i64) -> i64 {
     if unit <= 0 {
         return nanos;
     }

@@ -36,7 +36,7 @@ const CYCLE_DAYS: i64 = 146_097;
 
 impl Timestamp {
     /// The first second of the year 1, which is Go's zero time.
-    pub const YEAR_ONE: Self = Self {
+    pub(crate) const YEAR_ONE: Self = Self {
         seconds: -62_135_596_800,
         nanos: 0,
     };
@@ -72,7 +72,7 @@ impl Timestamp {
 
     /// This time plus a number of nanoseconds, which may be negative.
     #[must_use]
-    pub fn plus(self, nanos: i64) -> Self {
+    pub(crate) fn plus(self, nanos: i64) -> Self {
         let below = i64::from(self.nanos) + nanos.rem_euclid(SECOND);
         Self {
             seconds: self
@@ -164,7 +164,7 @@ pub struct Moment {
 impl Moment {
     /// A time in UTC.
     #[must_use]
-    pub fn utc(at: Timestamp) -> Self {
+    pub(crate) fn utc(at: Timestamp) -> Self {
         Self {
             at,
             zone: Zone::utc(),
@@ -197,7 +197,7 @@ impl Moment {
 
     /// Adds years, months and days, keeping the time of day.
     #[must_use]
-    pub fn add_date(&self, years: i64, months: i64, days: i64) -> Self {
+    pub(crate) fn add_date(&self, years: i64, months: i64, days: i64) -> Self {
         let now = self.civil();
         let date = (
             now.year.saturating_add(years),
@@ -232,7 +232,7 @@ pub struct Civil {
 impl Civil {
     /// Date and time of a number of seconds since 1970-01-01 00:00:00.
     #[must_use]
-    pub fn at(seconds: i64) -> Self {
+    pub(crate) fn at(seconds: i64) -> Self {
         let (days, rest) = (seconds.div_euclid(DAY), seconds.rem_euclid(DAY));
         let (year, month, day) = date_of(days);
         Self {
@@ -249,7 +249,7 @@ impl Civil {
 
     /// Seconds after midnight.
     #[must_use]
-    pub fn second_of_day(self) -> i64 {
+    pub(crate) fn second_of_day(self) -> i64 {
         i64::from(self.hour) * 3600 + i64::from(self.minute) * 60 + i64::from(self.second)
     }
 
@@ -264,7 +264,7 @@ impl Civil {
 }
 
 /// The English names of the months.
-pub const MONTHS: [&str; 12] = [
+pub(crate) const MONTHS: [&str; 12] = [
     "January",
     "February",
     "March",
@@ -280,7 +280,7 @@ pub const MONTHS: [&str; 12] = [
 ];
 
 /// The English names of the days of the week, from Sunday.
-pub const WEEKDAYS: [&str; 7] = [
+pub(crate) const WEEKDAYS: [&str; 7] = [
     "Sunday",
     "Monday",
     "Tuesday",
@@ -292,7 +292,7 @@ pub const WEEKDAYS: [&str; 7] = [
 
 /// The number of days in a month.
 #[must_use]
-pub fn days_in(year: i64, month: u8) -> u8 {
+pub(crate) fn days_in(year: i64, month: u8) -> u8 {
     match month {
         2 if is_leap(year) => 29,
         2 => 28,

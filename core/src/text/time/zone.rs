@@ -116,7 +116,7 @@ impl Zone {
     /// Converts a local time to UTC, both in seconds since 1970. Ambiguous and skipped local times
     /// are resolved as in Go.
     #[must_use]
-    pub fn utc_of_local(&self, local: i64) -> i64 {
+    pub(crate) fn utc_of_local(&self, local: i64) -> i64 {
         let with_offset_at = |seconds| local.saturating_sub(self.at(seconds).offset.into());
         with_offset_at(with_offset_at(local))
     }

@@ -26,7 +26,7 @@ impl Category {
 
 /// A script, such as Greek.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Script(u8);
+pub(crate) struct Script(u8);
 
 /// The category of a character.
 #[must_use]
@@ -45,7 +45,7 @@ pub fn category(character: char) -> Category {
 /// Whether a character can be printed, as Go's `unicode.IsPrint`. Of all spaces only the ASCII
 /// space can.
 #[must_use]
-pub fn is_print(character: char) -> bool {
+pub(crate) fn is_print(character: char) -> bool {
     match character {
         ' '..='~' => true,
         _ if character.is_ascii() => false,
@@ -59,7 +59,7 @@ pub fn is_print(character: char) -> bool {
 }
 
 /// The categories of all code points in order, as runs with their lengths.
-pub fn categories() -> impl Iterator<Item = (Category, u32)> {
+pub(crate) fn categories() -> impl Iterator<Item = (Category, u32)> {
     let mut table = Numbers(CATEGORIES);
     core::iter::from_fn(move || {
         let head = table.byte()?;
@@ -72,7 +72,7 @@ pub fn categories() -> impl Iterator<Item = (Category, u32)> {
 }
 
 /// The scripts of all code points in order, as runs with their lengths.
-pub fn scripts() -> impl Iterator<Item = (Option<Script>, u32)> {
+pub(crate) fn scripts() -> impl Iterator<Item = (Option<Script>, u32)> {
     let mut table = Numbers(SCRIPTS);
     core::iter::from_fn(move || {
         let script = table.byte()?;
@@ -82,7 +82,7 @@ pub fn scripts() -> impl Iterator<Item = (Option<Script>, u32)> {
 
 /// The category with this name, such as `lu` or `uppercaseletter`: in lower case and without `_`.
 #[must_use]
-pub fn named_category(name: &str) -> Option<Category> {
+pub(crate) fn named_category(name: &str) -> Option<Category> {
     let known = |(short, long): &(&str, &str)| short.eq_ignore_ascii_case(name) || *long == name;
     CATEGORY_NAMES
         .iter()
@@ -93,7 +93,7 @@ pub fn named_category(name: &str) -> Option<Category> {
 
 /// The first letter of all categories in a group: `L` for `l` and `letter`.
 #[must_use]
-pub fn group(name: &str) -> Option<&'static str> {
+pub(crate) fn group(name: &str) -> Option<&'static str> {
     let known = |(long, letter): &&(&str, &str)| *long == name || letter.eq_ignore_ascii_case(name);
     CATEGORY_GROUPS
         .iter()
@@ -103,7 +103,7 @@ pub fn group(name: &str) -> Option<&'static str> {
 
 /// The script with this name, in lower case and without `_`.
 #[must_use]
-pub fn named_script(name: &str) -> Option<Script> {
+pub(crate) fn named_script(name: &str) -> Option<Script> {
     let at = SCRIPT_NAMES
         .split_ascii_whitespace()
         .position(|script| script == name)?;
@@ -202,7 +202,7 @@ impl Iterator for Numbers {
 
 /// A run of characters whose case variants are all `distance` code points higher.
 #[derive(Clone, Copy, Debug)]
-pub struct Fold {
+pub(crate) struct Fold {
     start: u32,
     count: u32,
     step: u32,
@@ -211,7 +211,7 @@ pub struct Fold {
 
 impl Fold {
     /// All pairs of characters in the run, lower code point first.
-    pub fn pairs(self) -> impl Iterator<Item = (u32, u32)> {
+    pub(crate) fn pairs(self) -> impl Iterator<Item = (u32, u32)> {
         (0..self.count)
             .map(move |at| self.start + at * self.step)
             .map(move |from| (from, from + self.distance))
@@ -229,7 +229,7 @@ impl Fold {
 
 /// All pairs of characters that differ only in case. Three or more variants of one letter form a
 /// chain of pairs.
-pub fn folds() -> impl Iterator<Item = Fold> {
+pub(crate) fn folds() -> impl Iterator<Item = Fold> {
     let mut table = Numbers(FOLDS);
     let mut start = 0;
     core::iter::from_fn(move || {
@@ -245,7 +245,7 @@ pub fn folds() -> impl Iterator<Item = Fold> {
 
 /// A character and all its case variants.
 #[must_use]
-pub fn orbit(character: char) -> Vec<char> {
+pub(crate) fn orbit(character: char) -> Vec<char> {
     let mut all = alloc::vec![character];
     let mut at = 0;
     while let Some(&member) = all.get(at) {

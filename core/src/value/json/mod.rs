@@ -4,6 +4,8 @@ mod read;
 mod write;
 
 pub(in crate::value) use read::escape;
-pub use read::{DEPTH, VALUES, integral, is_valid, number, parse, parse_floats, read};
+pub(crate) use read::{DEPTH, VALUES, integral, parse_floats};
 pub(crate) use read::{first_fault, read_data};
-pub use write::{JsonStyle, quote, to_string, to_string_bounded};
+pub use read::{is_valid, number, parse, read};
+pub(crate) use write::to_string_bounded;
+pub use write::{JsonStyle, quote, to_string};

@@ -14,10 +14,10 @@ use crate::span::{Source, Span};
 use crate::value::{Int, Map, Text, Value};
 
 /// Maximum depth of lists and maps.
-pub const DEPTH: u8 = 128;
+pub(crate) const DEPTH: u8 = 128;
 
 /// Maximum number of values and keys in a document.
-pub const VALUES: u32 = 125_000;
+pub(crate) const VALUES: u32 = 125_000;
 
 /// Reads a JSON document. Only white space may follow it.
 ///
@@ -46,7 +46,7 @@ pub fn parse(text: &str) -> Result<Value> {
 ///
 /// # Errors
 /// As [`read`].
-pub fn parse_floats(text: &str) -> Result<Value> {
+pub(crate) fn parse_floats(text: &str) -> Result<Value> {
     document(text, Reading::Floats).map_err(|fault| fault.in_source(&Source::anonymous(text)))
 }
 
@@ -71,7 +71,7 @@ pub fn number(float: f64) -> Value {
 
 /// The integer that a float is equal to, if there is one with 64 bits.
 #[must_use]
-pub fn integral(float: f64) -> Option<Int> {
+pub(crate) fn integral(float: f64) -> Option<Int> {
     // Both bounds are powers of two and so exact. NaN is not in the range.
     const LEAST: f64 = -9_223_372_036_854_775_808.0;
     const PAST: f64 = 18_446_744_073_709_551_616.0;

@@ -61,7 +61,7 @@ pub fn to_string(data: &(impl Serialize + ?Sized), style: JsonStyle) -> Result<S
 ///
 /// # Errors
 /// As [`to_string`], and the error of `may_grow`.
-pub fn to_string_bounded(
+pub(crate) fn to_string_bounded(
     data: &(impl Serialize + ?Sized),
     style: JsonStyle,
     may_grow: MayGrow<'_>,

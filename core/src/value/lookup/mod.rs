@@ -58,7 +58,7 @@ pub fn find(roots: &[(&str, &Value)], path: &str) -> Result<Option<Value>> {
 ///
 /// # Errors
 /// As [`find`].
-pub fn find_counted(roots: &[(&str, &Value)], path: &str) -> Result<(Option<Value>, usize)> {
+pub(crate) fn find_counted(roots: &[(&str, &Value)], path: &str) -> Result<(Option<Value>, usize)> {
     let budget = Budget::new();
     if is_plain(path) {
         budget.spend(path.len() / 16)?;

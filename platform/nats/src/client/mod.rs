@@ -169,7 +169,7 @@ impl Client {
 
     /// Ends a subscription and drops its unread messages. UNSUB is sent with the next command;
     /// messages that arrive until then are dropped too.
-    pub fn unsubscribe(&mut self, subscription: Subscription) {
+    pub(crate) fn unsubscribe(&mut self, subscription: Subscription) {
         self.queues.remove(subscription.0);
         self.add_command(|out| command::unsubscribe(out, subscription.0));
     }

@@ -47,7 +47,7 @@ impl Credentials {
 
     /// Authenticates with a user JWT and that user's seed. JWTs that are marked as bearer tokens
     /// need no key.
-    pub fn jwt(jwt: &str, seed: Option<Seed>) -> Self {
+    pub(crate) fn jwt(jwt: &str, seed: Option<Seed>) -> Self {
         Credentials {
             jwt: Some(Secret(jwt.to_owned())),
             seed,

@@ -109,7 +109,7 @@ impl Consumer {
     }
 
     /// Asks for this many messages at a time. The default is 64.
-    pub fn with_batch(self, messages: u32) -> Self {
+    pub(crate) fn with_batch(self, messages: u32) -> Self {
         let batch = messages.max(1);
         Consumer { batch, ..self }
     }
@@ -174,7 +174,7 @@ impl Consumer {
 
     /// Removes the consumer from the server. The request is sent with the next command of the
     /// client. Without this call the server removes the consumer after a minute.
-    pub fn release(&mut self, client: &mut Client) {
+    pub(crate) fn release(&mut self, client: &mut Client) {
         let Some(remote) = self.remote.take() else {
             return;
         };

@@ -19,7 +19,7 @@ pub struct Headers {
 
 /// The status that a server sends instead of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Status<'a> {
+pub(crate) struct Status<'a> {
     /// `100` heartbeat, `204` end of a batch, `404` none, `408` expired, `503` no responders.
     pub code: u16,
     /// Its description.
@@ -90,7 +90,7 @@ impl Headers {
     }
 
     /// The status, if the server sent one.
-    pub fn status(&self) -> Option<Status<'_>> {
+    pub(crate) fn status(&self) -> Option<Status<'_>> {
         let first = self.lines.split("\r\n").next()?;
         let rest = first.strip_prefix(VERSION)?.trim();
         let (code, text) = rest.split_once(' ').unwrap_or((rest, ""));
@@ -101,17 +101,17 @@ impl Headers {
     }
 
     /// The code of the status.
-    pub fn code(&self) -> Option<u16> {
+    pub(crate) fn code(&self) -> Option<u16> {
         self.status().map(|status| status.code)
     }
 
     /// Whether there is neither a field nor a status.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.lines.is_empty()
     }
 
     /// The size of the encoded header block in bytes.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         if self.is_empty() {
             0
         } else {

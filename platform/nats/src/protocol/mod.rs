@@ -14,7 +14,8 @@ mod tests;
 
 use std::fmt;
 
-pub use headers::{Headers, Status};
+pub use headers::Headers;
+pub(crate) use headers::Status;
 pub(crate) use info::Cluster;
 pub use info::ServerInfo;
 
@@ -51,7 +52,7 @@ pub struct Message {
 
 impl Message {
     /// The total size of the subject, reply subject, headers and payload in bytes.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         let reply = self.reply.as_ref().map_or(0, String::len);
         self.subject.len() + reply + self.headers.size() + self.payload.len()
     }
@@ -59,7 +60,7 @@ impl Message {
 
 /// An event from the server.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Event {
+pub(crate) enum Event {
     /// The server's initial `INFO` message, or a later update.
     Info(Box<ServerInfo>),
     /// A message for the subscription with this number.
@@ -131,7 +132,7 @@ impl std::error::Error for Invalid {}
 
 /// A parser of what a server sends.
 #[derive(Debug, Default)]
-pub struct Protocol {
+pub(crate) struct Protocol {
     limits: Limits,
     buffer: Vec<u8>,
     /// Bytes of the buffer that belong to events already returned.
@@ -157,7 +158,7 @@ struct Head {
 
 impl Protocol {
     /// A parser with these limits.
-    pub fn new(limits: Limits) -> Self {
+    pub(crate) fn new(limits: Limits) -> Self {
         Protocol {
             limits,
             ..Protocol::default()
@@ -165,7 +166,7 @@ impl Protocol {
     }
 
     /// Adds bytes from the server.
-    pub fn receive(&mut self, bytes: &[u8]) {
+    pub(crate) fn receive(&mut self, bytes: &[u8]) {
         self.buffer.drain(..self.used);
         self.used = 0;
         if self.buffer.is_empty() {
@@ -179,7 +180,7 @@ impl Protocol {
     ///
     /// # Errors
     /// When the bytes are not those of a NATS server.
-    pub fn next_event(&mut self) -> Result<Option<Event>, Violation> {
+    pub(crate) fn next_event(&mut self) -> Result<Option<Event>, Violation> {
         let head = match self.head.take() {
             Some(head) => head,
             None => match self.line()? {
@@ -199,7 +200,7 @@ impl Protocol {
     }
 
     /// Whether every byte received so far belongs to an event already returned.
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.head.is_none() && self.used == self.buffer.len()
     }
 

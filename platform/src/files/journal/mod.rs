@@ -33,6 +33,7 @@ mod writer;
 
 pub use contents::Contents;
 pub use limits::Limits;
+pub(crate) use runs::Claim;
 pub(crate) use runs::directory;
-pub use runs::{Claim, Run, State, remove_leftovers};
-pub use writer::Writer;
+pub use runs::{Run, State, remove_leftovers};
+pub(crate) use writer::Writer;

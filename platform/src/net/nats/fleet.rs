@@ -255,7 +255,7 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers, or it refuses.
-    pub fn remove(&self, name: &str) -> Result<()> {
+    pub(crate) fn remove(&self, name: &str) -> Result<()> {
         self.ask(self.manifests, |client, deadline| {
             client.remove_object(self.manifests, name, deadline)
         })

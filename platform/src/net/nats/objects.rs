@@ -17,7 +17,7 @@ impl Linux {
     ///
     /// # Errors
     /// If no server answers, or the object is damaged.
-    pub fn object(&self, bucket: &str, name: &str) -> Result<Option<Vec<u8>>> {
+    pub(crate) fn object(&self, bucket: &str, name: &str) -> Result<Option<Vec<u8>>> {
         self.nats.with_client(|client| {
             match self
                 .nats
@@ -39,7 +39,7 @@ impl Linux {
     ///
     /// # Errors
     /// If no server answers, or it refuses the object.
-    pub fn store_object(&self, bucket: &str, name: &str, content: &[u8]) -> Result<()> {
+    pub(crate) fn store_object(&self, bucket: &str, name: &str, content: &[u8]) -> Result<()> {
         // Retry temporary errors, since the server may be restarting. The old revision stays until
         // the new one is complete.
         let put = |client: &mut Client| {

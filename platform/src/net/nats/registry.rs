@@ -66,7 +66,7 @@ impl Registry<'_> {
     ///
     /// # Errors
     /// If no server answers, or it refuses the settings.
-    pub fn init(&self, replicas: u8, max_age: Duration) -> Result<Vec<String>> {
+    pub(crate) fn init(&self, replicas: u8, max_age: Duration) -> Result<Vec<String>> {
         let (subjects, _) = self.set_up(Some(replicas), Some(max_age))?;
         Ok(subjects)
     }
@@ -176,7 +176,7 @@ impl Registry<'_> {
     ///
     /// # Errors
     /// If no server answers, or the stream does not exist.
-    pub fn remove(&self, entry: &Entry) -> Result<()> {
+    pub(crate) fn remove(&self, entry: &Entry) -> Result<()> {
         self.remove_if_known(entry).map(drop)
     }
 

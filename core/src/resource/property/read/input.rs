@@ -17,7 +17,7 @@ use crate::value::{Int, Map, Text, Value};
 use crate::yaml::Node;
 
 /// The value of a property, or an item of a list.
-pub struct Input<'a> {
+pub(crate) struct Input<'a> {
     block: &'a Block<'a>,
     node: Node,
     /// The key of the property.
@@ -27,7 +27,7 @@ pub struct Input<'a> {
 impl<'a> Block<'a> {
     /// The value of a property; `None` if it is omitted.
     #[must_use]
-    pub fn at(&'a self, key: &'static str) -> Option<Input<'a>> {
+    pub(crate) fn at(&'a self, key: &'static str) -> Option<Input<'a>> {
         Some(Input {
             block: self,
             node: self.node(key)?.clone(),
@@ -44,7 +44,7 @@ impl Input<'_> {
     /// An error about the value, with its position.
     #[cold]
     #[must_use]
-    pub fn fault(&self, text: impl Into<String>) -> Error {
+    pub(crate) fn fault(&self, text: impl Into<String>) -> Error {
         let quotes = self.node.text().map_or("", typographic_quotes);
         Error::invalid(text.into() + quotes).at(self.block.reading.site(self.node.span))
     }
@@ -61,28 +61,28 @@ impl Input<'_> {
 
     /// The environment that texts are evaluated in.
     #[must_use]
-    pub fn env(&self) -> &Env<'_> {
+    pub(crate) fn env(&self) -> &Env<'_> {
         &self.block.reading.env
     }
 
     /// The value as text, with templates evaluated. A number is kept exactly as written.
-    pub fn text(&self) -> Result<Text> {
+    pub(crate) fn text(&self) -> Result<Text> {
         self.block.resolve(self.key, &self.node)
     }
 
     /// Reports a broken rule of the schema.
-    pub fn break_rule(&self, fault: Error) -> Result<()> {
+    pub(crate) fn break_rule(&self, fault: Error) -> Result<()> {
         self.block.reading.break_rule(fault)
     }
 
     /// The position of the value in the manifest.
     #[must_use]
-    pub fn site(&self) -> Site {
+    pub(crate) fn site(&self) -> Site {
         self.block.reading.site(self.node.span)
     }
 
     /// Reads the value as literal text, without evaluating templates.
-    pub fn literal(&self) -> Result<Text> {
+    pub(crate) fn literal(&self) -> Result<Text> {
         self.node
             .shared_text()
             .cloned()
@@ -90,7 +90,7 @@ impl Input<'_> {
     }
 
     /// Evaluates a text, which can result in any type.
-    pub fn typed(&self, text: &str) -> Result<Value> {
+    pub(crate) fn typed(&self, text: &str) -> Result<Value> {
         self.block
             .reading
             .env
@@ -99,23 +99,23 @@ impl Input<'_> {
     }
 
     /// Reads the value as text whose templates are evaluated when the resource runs.
-    pub fn field(&self) -> Result<Field<Text>> {
+    pub(crate) fn field(&self) -> Result<Field<Text>> {
         self.block.defer(self.key, &self.node)
     }
 
     /// Reads the value as a boolean.
-    pub fn flag(&self) -> Result<bool> {
+    pub(crate) fn flag(&self) -> Result<bool> {
         self.block.boolean(self.key, &self.node)
     }
 
     /// Reads the value as an integer.
-    pub fn integer(&self) -> Result<Int> {
+    pub(crate) fn integer(&self) -> Result<Int> {
         self.block.int(self.key, &self.node)
     }
 
     /// Reads the value as a duration, and also returns its text. An empty or negative duration
     /// counts as zero.
-    pub fn duration(&self) -> Result<(Text, Duration)> {
+    pub(crate) fn duration(&self) -> Result<(Text, Duration)> {
         let text = self.text()?;
         if text.is_empty() {
             return Ok((text, Duration::ZERO));
@@ -130,17 +130,17 @@ impl Input<'_> {
 
     /// Reads the value as a `type#name` reference. A template that fails to evaluate is an error if
     /// `templated` is true, and is otherwise kept as written.
-    pub fn reference(&self, templated: bool) -> Result<Reference> {
+    pub(crate) fn reference(&self, templated: bool) -> Result<Reference> {
         self.block.reference(self.key, &self.node, templated)
     }
 
     /// Reads the property as a map with arbitrary keys.
-    pub fn data(&self) -> Result<Map> {
+    pub(crate) fn data(&self) -> Result<Map> {
         self.block.data(self.key).map(Option::unwrap_or_default)
     }
 
     /// The entries of a map, in the order written.
-    pub fn entries(&self) -> Result<impl Iterator<Item = (&str, Input<'_>)>> {
+    pub(crate) fn entries(&self) -> Result<impl Iterator<Item = (&str, Input<'_>)>> {
         let entries = self
             .node
             .entries()
@@ -170,7 +170,7 @@ impl Input<'_> {
     }
 
     /// The items of a list. An item that evaluates to a list is spliced in.
-    pub fn items(&self) -> Result<impl Iterator<Item = Input<'_>>> {
+    pub(crate) fn items(&self) -> Result<impl Iterator<Item = Input<'_>>> {
         Ok(self.list(false)?.into_iter())
     }
 

@@ -36,8 +36,8 @@ mod input;
 mod slips;
 mod typed;
 
-pub use self::Keys as Known;
-pub use input::Input;
+pub(crate) use self::Keys as Known;
+pub(crate) use input::Input;
 
 /// The context for reading properties: the source, the template environment and the collected
 /// warnings.
@@ -85,12 +85,12 @@ impl<'a> Reading<'a> {
     }
 
     /// Returns the warnings so far, and forgets them.
-    pub fn take_warnings(&self) -> Vec<Error> {
+    pub(crate) fn take_warnings(&self) -> Vec<Error> {
         self.warnings.take()
     }
 
     /// Adds a warning.
-    pub fn warn(&self, warning: Error) {
+    pub(crate) fn warn(&self, warning: Error) {
         self.warnings.borrow_mut().push(warning);
     }
 
@@ -116,7 +116,7 @@ impl<'a> Reading<'a> {
     ///
     /// # Errors
     /// Returns `fault`, unless schema validation is turned off.
-    pub fn break_rule(&self, fault: Error) -> Result<()> {
+    pub(crate) fn break_rule(&self, fault: Error) -> Result<()> {
         if self.strict {
             return Err(fault);
         }
@@ -130,7 +130,7 @@ impl<'a> Reading<'a> {
 }
 
 /// The keys that a map can have.
-pub trait Keys {
+pub(crate) trait Keys {
     /// Whether a key is known.
     fn has(&self, key: &str) -> bool;
     /// All known keys.
@@ -160,7 +160,7 @@ impl Keys for &'static [Property] {
 }
 
 /// A map of properties, with their defaults.
-pub struct Block<'a> {
+pub(crate) struct Block<'a> {
     reading: &'a Reading<'a>,
     /// See [`Keys::type_name`].
     type_name: Option<&'static str>,
@@ -177,7 +177,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the node is not a map, or a key is unknown.
-    pub fn open(
+    pub(crate) fn open(
         node: &'a Node,
         defaults: Option<&'a Node>,
         known: &dyn Keys,
@@ -210,13 +210,13 @@ impl<'a> Block<'a> {
 
     /// The context in which these properties are read.
     #[must_use]
-    pub fn reading(&self) -> &'a Reading<'a> {
+    pub(crate) fn reading(&self) -> &'a Reading<'a> {
         self.reading
     }
 
     /// The node of a property or of its default. Null counts as omitted.
     #[must_use]
-    pub fn node(&self, key: &str) -> Option<&'a Node> {
+    pub(crate) fn node(&self, key: &str) -> Option<&'a Node> {
         if self.mask & bit_of(key) == 0 {
             return None;
         }
@@ -231,7 +231,7 @@ impl<'a> Block<'a> {
 
     /// The position of a property, or of the whole map if the property is omitted.
     #[must_use]
-    pub fn site(&self, key: &str) -> Site {
+    pub(crate) fn site(&self, key: &str) -> Site {
         self.reading
             .site(self.node(key).map_or(self.span, |node| node.span))
     }
@@ -239,7 +239,7 @@ impl<'a> Block<'a> {
     /// An error about a property, with its position.
     #[cold]
     #[must_use]
-    pub fn fault(&self, key: &str, text: impl Into<String>) -> Error {
+    pub(crate) fn fault(&self, key: &str, text: impl Into<String>) -> Error {
         Error::invalid(text).at(self.site(key))
     }
 
@@ -247,7 +247,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not text.
-    pub fn literal(&self, key: &str) -> Result<Option<Text>> {
+    pub(crate) fn literal(&self, key: &str) -> Result<Option<Text>> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
@@ -261,7 +261,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not text, or an expression fails.
-    pub fn text(&self, key: &str) -> Result<Option<Text>> {
+    pub(crate) fn text(&self, key: &str) -> Result<Option<Text>> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
@@ -272,7 +272,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When an expression fails.
-    pub fn key_text(&self, text: &Text, site: &Site) -> Result<Text> {
+    pub(crate) fn key_text(&self, text: &Text, site: &Site) -> Result<Text> {
         if !slips::may_have_code(text) {
             return Ok(text.clone());
         }
@@ -291,7 +291,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// As [`Block::text`].
-    pub fn filled(&self, key: &str) -> Result<Option<Text>> {
+    pub(crate) fn filled(&self, key: &str) -> Result<Option<Text>> {
         match self.text(key)? {
             Some(text) if text.is_empty() => {
                 self.warn_of_empty(key);
@@ -305,7 +305,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not text.
-    pub fn field(&self, key: &str) -> Result<Option<Field<Text>>> {
+    pub(crate) fn field(&self, key: &str) -> Result<Option<Field<Text>>> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
@@ -316,7 +316,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not a list of texts, or an expression fails.
-    pub fn texts(&self, key: &str) -> Result<Vec<Text>> {
+    pub(crate) fn texts(&self, key: &str) -> Result<Vec<Text>> {
         self.list(key)?
             .iter()
             .map(|node| self.resolve(key, node))
@@ -328,7 +328,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// As [`Block::texts`].
-    pub fn fields(&self, key: &str) -> Result<Vec<Field<Text>>> {
+    pub(crate) fn fields(&self, key: &str) -> Result<Vec<Field<Text>>> {
         self.items(key)?
             .iter()
             .map(|node| self.defer(key, node))
@@ -339,7 +339,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not a list.
-    pub fn items(&self, key: &str) -> Result<&'a [Node]> {
+    pub(crate) fn items(&self, key: &str) -> Result<&'a [Node]> {
         let Some(node) = self.node(key) else {
             return Ok(&[]);
         };
@@ -350,7 +350,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not `true` or `false`.
-    pub fn flag(&self, key: &str) -> Result<Option<bool>> {
+    pub(crate) fn flag(&self, key: &str) -> Result<Option<bool>> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
@@ -361,7 +361,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not a whole number.
-    pub fn integer(&self, key: &str) -> Result<Option<Int>> {
+    pub(crate) fn integer(&self, key: &str) -> Result<Option<Int>> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
@@ -372,7 +372,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not a list of whole numbers.
-    pub fn integers(&self, key: &str) -> Result<Vec<Int>> {
+    pub(crate) fn integers(&self, key: &str) -> Result<Vec<Int>> {
         self.list(key)?
             .iter()
             .map(|node| self.int(key, node))
@@ -384,7 +384,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the text is not a duration.
-    pub fn duration(&self, key: &str) -> Result<Option<(Text, Duration)>> {
+    pub(crate) fn duration(&self, key: &str) -> Result<Option<(Text, Duration)>> {
         let Some(text) = self.filled(key)? else {
             return Ok(None);
         };
@@ -401,7 +401,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When one of them does not have the form `type#name`.
-    pub fn references(&self, key: &str, templated: bool) -> Result<Vec<Reference>> {
+    pub(crate) fn references(&self, key: &str, templated: bool) -> Result<Vec<Reference>> {
         self.list(key)?
             .iter()
             .map(|node| self.reference(key, node, templated))
@@ -450,7 +450,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// As [`Block::open`].
-    pub fn block(&self, key: &str, known: &dyn Keys) -> Result<Option<Block<'a>>> {
+    pub(crate) fn block(&self, key: &str, known: &dyn Keys) -> Result<Option<Block<'a>>> {
         match (find(self.own, key), find(self.beneath, key)) {
             (Some(own), beneath) => Self::open(own, beneath, known, self.reading).map(Some),
             (None, Some(beneath)) => Self::open(beneath, None, known, self.reading).map(Some),
@@ -463,7 +463,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When the value is not a map, or an expression fails.
-    pub fn data(&self, key: &str) -> Result<Option<Map>> {
+    pub(crate) fn data(&self, key: &str) -> Result<Option<Map>> {
         let Some(node) = self.node(key) else {
             return Ok(None);
         };
@@ -562,7 +562,7 @@ impl<'a> Block<'a> {
 }
 
 /// The context for an error in a template.
-pub fn resolving(key: &str) -> Cow<'static, str> {
+pub(crate) fn resolving(key: &str) -> Cow<'static, str> {
     format!("resolving property {key}").into()
 }
 

@@ -30,7 +30,7 @@ pub(crate) use undo::Lines;
 
 /// What is to be done with a user or a group.
 #[derive(Debug)]
-pub enum Action {
+pub(crate) enum Action {
     /// Add the account.
     Create,
     /// Change the account, or what belongs to it.

@@ -34,9 +34,9 @@ mod owner;
 mod read;
 mod record;
 
-pub use crate::resource::system::download::Digest;
+pub(crate) use crate::resource::system::download::Digest;
 use brought::Need;
-pub use read::Location;
+pub(crate) use read::Location;
 
 properties! {
     /// Downloads an archive and unpacks it.
@@ -92,7 +92,7 @@ properties! {
     ///   alone changes nothing.
     /// - `purge` of a directory below `extract_parent` removes unpacked files, unless `creates`
     ///   is among them. ccm warns of that; name them in `keep`.
-    pub struct Archive {
+    pub(crate) struct Archive {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// where it comes from: a path, or an address with `http:`, `https:`, `obj:` or `file:`
@@ -440,7 +440,7 @@ impl Resource for Archive {
 
 /// The observed state of an archive and its unpacked files.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     /// The status of the archive.
     found: Option<Stat>,
     /// The archive's SHA-256 digest, computed only if it must be compared with `checksum`.
@@ -459,7 +459,7 @@ pub struct State {
 
 /// A step of the change. Steps run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
+pub(crate) enum Step {
     /// Remove the archive.
     Remove,
     /// Download the archive.

@@ -114,12 +114,12 @@ pub(super) fn headers(of: &Archive) -> Vec<(String, String)> {
 
 /// A path or an address. A path is relative to the directory of the manifest.
 #[derive(Clone, Debug, Default)]
-pub struct Location(Text);
+pub(crate) struct Location(Text);
 
 impl Location {
     /// The path or address as text.
     #[must_use]
-    pub fn as_str(&self) -> &str {
+    pub(crate) fn as_str(&self) -> &str {
         &self.0
     }
 }

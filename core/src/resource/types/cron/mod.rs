@@ -76,7 +76,7 @@ properties! {
     ///   builds of BusyBox.
     /// - As a day of the month, `*/2` means even days to BusyBox and odd days elsewhere. Write
     ///   `1-31/2`.
-    pub struct Cron<T> {
+    pub(crate) struct Cron<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// minute, hour, day, month and day of the week, or a word such as @daily
@@ -90,7 +90,7 @@ properties! {
 
 /// The observed state of a cron job.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     path: String,
     /// The files that must change.
     wrong: Vec<String>,

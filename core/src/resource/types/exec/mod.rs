@@ -40,11 +40,11 @@ use act::{carry_out, foresee, verify};
 use guards::{decide, observe, refuse_misread};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
-pub use crate::resource::system::command::environment;
+pub(crate) use crate::resource::system::command::environment;
 #[doc(inline)]
 pub use crate::text::words;
 pub(crate) use reboot::RebootCommand;
-pub use shell::{SHELLS, Shell};
+pub(crate) use shell::{SHELLS, Shell};
 pub(crate) use undo::Stored;
 
 properties! {
@@ -128,7 +128,7 @@ properties! {
     ///   below `cwd`, the resource fails.
     /// - `unchanged_if` searches the last MiB of the output, without the values of
     ///   `environment`.
-    pub struct Exec<T> {
+    pub(crate) struct Exec<T> {
         /// absent is refused unless the command is refreshonly, since it does not stop the command.
         /// To skip it, use control
         ensure: Ensure = Ensure("present".into()),
@@ -185,7 +185,7 @@ properties! {
 /// The `ensure` property, which has no effect on a command. Values other than `present` and
 /// `absent` are rejected only if schema validation is enabled.
 #[derive(Clone, Debug)]
-pub struct Ensure(Text);
+pub(crate) struct Ensure(Text);
 
 impl PropertyType for Ensure {
     const SCHEMA: Schema = Schema::Words(&["present", "absent"], None);
@@ -426,7 +426,7 @@ fn has_shell(common: &Common) -> bool {
 
 /// The facts that decide whether the command runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct State {
+pub(crate) struct State {
     /// The exit code of the command, after it has run.
     pub exit_code: Option<i32>,
     /// Whether the path of `creates` exists.
@@ -445,7 +445,7 @@ pub struct State {
 
 /// What to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub(crate) enum Action {
     /// Run the command.
     Run {
         /// Whether the reason is a change of a resource in `subscribe`.
@@ -459,7 +459,7 @@ pub enum Action {
 impl Action {
     /// What a dry run reports.
     #[must_use]
-    pub fn would(self) -> &'static str {
+    pub(crate) fn would(self) -> &'static str {
         match self {
             Self::Run { refresh: false } => "Would have executed",
             Self::Run { refresh: true } => "Would have executed via subscribe",

@@ -47,7 +47,7 @@ pub(super) fn refuse_absent(exec: &Exec<Field<Text>>, common: &Common, block: &B
 /// The command line, or empty to use the resource name. Events include it even when it is empty, as
 /// the Go reference does.
 #[derive(Clone, Debug)]
-pub struct CommandLine<T>(T);
+pub(crate) struct CommandLine<T>(T);
 
 impl CommandLine<Field<Text>> {
     pub(super) fn written(&self) -> &str {
@@ -85,7 +85,7 @@ impl<T: TextValue> PropertyType for CommandLine<T> {
 
 /// The working directory, and the folder of the manifest, which may have scripts.
 #[derive(Clone, Debug)]
-pub struct Directory<T> {
+pub(crate) struct Directory<T> {
     written: Option<Path<T>>,
     folder: Folder,
     /// Whether the manifest came in a tarball or bundle.
@@ -274,7 +274,7 @@ impl<T: TextValue> PropertyType for Directory<T> {
 
 /// Directories to search for a program, separated by `:`.
 #[derive(Clone, Debug)]
-pub struct SearchPath(Text);
+pub(crate) struct SearchPath(Text);
 
 impl Deref for SearchPath {
     type Target = str;
@@ -310,7 +310,7 @@ impl PropertyType for SearchPath {
 
 /// How a command says that it has changed nothing.
 #[derive(Clone, Debug)]
-pub enum Unchanged {
+pub(crate) enum Unchanged {
     /// The command exits with this code.
     Code(i32),
     /// The command's output matches this pattern.
@@ -368,7 +368,7 @@ impl PropertyType for Unchanged {
 
 /// `NAME=value`. The value can be empty. Only the value is a secret.
 #[derive(Clone, Debug)]
-pub struct Variable<T>(pub(super) T);
+pub(crate) struct Variable<T>(pub(super) T);
 
 impl Variable<Text> {
     fn checked(entry: Text) -> Result<Self> {

@@ -37,7 +37,7 @@ impl Planned {
     /// Whether this is a command with `reboots: true`.
     #[must_use]
     #[doc(hidden)]
-    pub fn reboots(&self) -> bool {
+    pub(crate) fn reboots(&self) -> bool {
         need!("reboots", false);
         let exec = || (&*self.own as &dyn Any).downcast_ref::<Exec<Field<Text>>>();
         self.kind.behaviour.is_command && exec().is_some_and(|exec| exec.reboots)

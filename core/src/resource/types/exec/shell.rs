@@ -9,7 +9,7 @@ use crate::error::Result;
 use crate::text::words;
 
 /// A provider of `exec`.
-pub trait Shell: fmt::Debug + Sync {
+pub(crate) trait Shell: fmt::Debug + Sync {
     /// The name of the provider.
     fn name(&self) -> &'static str;
 
@@ -24,7 +24,7 @@ pub trait Shell: fmt::Debug + Sync {
 }
 
 /// The providers. The first one is the default.
-pub const SHELLS: [&dyn Shell; 2] = [&Posix, &Bourne];
+pub(crate) const SHELLS: [&dyn Shell; 2] = [&Posix, &Bourne];
 
 /// Splits the line into words like a shell, and starts the program without a shell. There are no
 /// variables, patterns or pipes.

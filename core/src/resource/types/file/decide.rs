@@ -10,7 +10,7 @@ use crate::value::Text;
 
 /// The action that brings the path to its desired state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Action {
+pub(crate) enum Action {
     /// Make a directory.
     MakeDirectory,
     /// Replace a symlink by an empty directory.
@@ -36,7 +36,7 @@ pub enum Action {
 
 /// What writing the content does to the path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Change {
+pub(crate) enum Change {
     /// The file does not exist yet.
     Create,
     /// The file does not exist yet, and has no content.
@@ -61,7 +61,7 @@ impl Action {
 
     /// What a dry run says.
     #[must_use]
-    pub fn would(&self) -> Cow<'static, str> {
+    pub(crate) fn would(&self) -> Cow<'static, str> {
         let text = match self {
             Self::MakeDirectory => "Would have created directory",
             Self::ReplaceLink => "Would have replaced the symlink by a directory",

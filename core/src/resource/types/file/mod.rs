@@ -72,12 +72,12 @@ mod words;
 use decide::{attributes_differ, difference, if_accepted};
 use state::Bytes;
 
-pub use crate::resource::property::Mode;
-pub use crate::resource::system::validate::Validate;
-pub use decide::{Action, Change};
-pub use source::Source;
-pub use state::State;
-pub use values::Values;
+pub(crate) use crate::resource::property::Mode;
+pub(crate) use crate::resource::system::validate::Validate;
+pub(crate) use decide::{Action, Change};
+pub(crate) use source::Source;
+pub(crate) use state::State;
+pub(crate) use values::Values;
 
 properties! {
     /// Manages a file or directory.
@@ -152,7 +152,7 @@ properties! {
     /// - `purge` and copies with `recurse` refuse names that are not UTF-8.
     /// - The backups hold the latest 16 MiB. A run never removes its own backups. With `backup`, a
     ///   file above 16 MiB is not replaced, and a directory that holds a file is not removed.
-    pub struct File<T> {
+    pub(crate) struct File<T> {
         /// the wanted state; required with recurse, or without content, source or values
         ensure: Ensure = Ensure::Present,
         /// the content, a template
@@ -220,7 +220,7 @@ properties! {
 
 keywords! {
     /// The wanted state of a path.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// A regular file.
         Present = "present",
         /// The path does not exist.
@@ -232,7 +232,7 @@ keywords! {
 
 keywords! {
     /// The part of the file that is managed.
-    pub enum Into {
+    pub(crate) enum Into {
         /// A region between marks.
         Block = "block",
     }
@@ -241,7 +241,7 @@ keywords! {
 keywords! {
     /// The part of the file that is managed.
     #[non_exhaustive]
-    pub enum Part {
+    pub(crate) enum Part {
         /// A region between marks.
         Block = "block",
         /// Keys of an INI file.
@@ -255,7 +255,7 @@ keywords! {
 
 keywords! {
     /// Where a new region goes.
-    pub enum Position {
+    pub(crate) enum Position {
         /// Before everything else.
         Start = "start",
         /// After everything else.
@@ -604,7 +604,7 @@ impl Resource for File {
 impl<T> File<T> {
     /// Whether the content of the file is managed.
     #[must_use]
-    pub fn manages_content(&self) -> bool {
+    pub(crate) fn manages_content(&self) -> bool {
         self.content.is_some() || self.source.is_some() || self.values.is_some()
     }
 

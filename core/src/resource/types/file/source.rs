@@ -24,7 +24,7 @@ use crate::value::{Text, Value};
 
 /// A path relative to the directory of the manifest, or the address of a file on a server.
 #[derive(Clone, Debug)]
-pub struct Source<T>(pub T);
+pub(crate) struct Source<T>(pub T);
 
 impl<T: TextValue> PropertyType for Source<T> {
     const SCHEMA: Schema = Schema::Form("a path, or an address as https://example.net/motd");

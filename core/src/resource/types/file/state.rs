@@ -8,7 +8,7 @@ use crate::host::{FileKind, Modeless, Stat, Survey};
 
 /// The observed state of the managed path.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     /// The status of the path itself; `None` if nothing exists there.
     pub(super) found: Option<Stat>,
     /// The status of what a symlink at the path leads to, if that exists.
@@ -39,7 +39,7 @@ pub(super) enum Bytes {
 impl State {
     /// The status of the path after following symlinks.
     #[must_use]
-    pub fn met(&self) -> Option<&Stat> {
+    pub(crate) fn met(&self) -> Option<&Stat> {
         match &self.found {
             Some(Stat {
                 kind: FileKind::Symlink,
@@ -61,7 +61,7 @@ impl State {
 
     /// The value of `ensure` that corresponds to the state.
     #[must_use]
-    pub fn ensure(&self) -> Ensure {
+    pub(crate) fn ensure(&self) -> Ensure {
         match self.met() {
             None if self.is_link() => Ensure::Present,
             None => Ensure::Absent,

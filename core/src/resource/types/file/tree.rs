@@ -33,7 +33,7 @@ const DEPTH: usize = 100;
 
 /// The number of paths to write and to remove in a directory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Changes {
+pub(crate) struct Changes {
     pub(super) written: usize,
     pub(super) removed: usize,
 }

@@ -17,7 +17,7 @@ use crate::value::{NameSet, Text, Value, json, show};
 
 /// The settings of a resource. Keys and texts are templates until the resource runs.
 #[derive(Clone, Debug)]
-pub struct Values<T = Text>(
+pub(crate) struct Values<T = Text>(
     pub(super) Box<Setting>,
     /// Whether the manifest has `strict`.
     pub(super) bool,

@@ -60,7 +60,7 @@ properties! {
     ///
     /// cloud-init can bring the old name back at the next boot, as on a card from Raspberry Pi
     /// Imager. To switch it off, create the empty file `/etc/cloud/cloud-init.disabled`.
-    pub struct Hostname {
+    pub(crate) struct Hostname {
         /// the only possible state
         ensure: Ensure = Ensure::Present,
         /// keep the name after a reboot
@@ -70,7 +70,7 @@ properties! {
 
 keywords! {
     /// The states of a hostname.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// The machine has this name.
         Present = "present",
     }
@@ -83,7 +83,7 @@ const STORED: &str = "/etc/hostname";
 
 /// The running and stored hostnames; each is `None` if its file does not exist.
 #[derive(Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     kernel: Option<String>,
     stored: Option<String>,
     /// Whether the running kernel's hostname must match too.

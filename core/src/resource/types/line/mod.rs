@@ -65,7 +65,7 @@ properties! {
     ///
     /// A match above `before`, or above a `Match` block of sshd, wins over any below. See also
     /// docs/reference/editing.md.
-    pub struct Line<T> {
+    pub(crate) struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,
         /// the file; by default the name of the resource
@@ -102,7 +102,7 @@ properties! {
 
 keywords! {
     /// How many of several matching lines are replaced.
-    pub enum Matches {
+    pub(crate) enum Matches {
         /// One matching line.
         First = "first",
         /// All matching lines.
@@ -113,7 +113,7 @@ keywords! {
 keywords! {
     /// Which of several matching lines are replaced.
     #[non_exhaustive]
-    pub enum Choice {
+    pub(crate) enum Choice {
         /// The first matching line.
         First = "first",
         /// All matching lines.
@@ -127,7 +127,7 @@ keywords! {
 
 keywords! {
     /// Where a new line goes.
-    pub enum Position {
+    pub(crate) enum Position {
         /// Before everything else.
         Start = "start",
         /// After everything else.
@@ -137,7 +137,7 @@ keywords! {
 
 /// Whether the file is in the desired state.
 #[derive(Debug, PartialEq, Eq)]
-pub enum State {
+pub(crate) enum State {
     /// The file needs no change.
     Right,
     /// The file's lines must change.

@@ -44,7 +44,7 @@ properties! {
     /// - A module that is built into the kernel counts as present.
     /// - `absent` removes the module from all lists in `/etc`. To keep a device from loading
     ///   it, add a `blacklist` line in `/etc/modprobe.d`.
-    pub struct Module {
+    pub(crate) struct Module {
         /// whether it is loaded
         ensure: Ensure = Ensure::Present,
         /// load it at boot too
@@ -54,7 +54,7 @@ properties! {
 
 /// The observed state of a kernel module, and the changes it needs.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     is_loaded: bool,
     /// Whether the module must be loaded or unloaded.
     live: bool,

@@ -81,7 +81,7 @@ properties! {
     ///   path.
     /// - Do not mount in a directory that other users can write to: they could redirect the
     ///   mount with a symlink.
-    pub struct Mount {
+    pub(crate) struct Mount {
         /// the wanted state; present only writes the entry, and unmounted keeps it
         ensure: Ensure = Ensure::Mounted,
         /// the device, or a label such as LABEL=data
@@ -99,7 +99,7 @@ properties! {
 
 keywords! {
     /// The states of a mount.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// In `/etc/fstab`, and mounted.
         Mounted = "mounted",
         /// In `/etc/fstab`, whether it is mounted or not.
@@ -113,7 +113,7 @@ keywords! {
 
 /// The observed state of a mount, and the changes it needs.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     is_mounted: bool,
     /// The mount, remount or unmount that the running system needs, if any.
     live: Option<Live>,

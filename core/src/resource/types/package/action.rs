@@ -17,7 +17,7 @@ use crate::value::Text;
 
 /// The change that a package resource needs.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Action {
+pub(crate) struct Action {
     pub(super) verb: Verb,
     /// The wanted state.
     pub(super) ensure: Text,

@@ -11,7 +11,7 @@ use crate::value::{Text, Value};
 
 /// The wanted state of a package.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ensure {
+pub(crate) enum Ensure {
     /// Any version is installed.
     Present,
     /// No version is installed.
@@ -28,7 +28,7 @@ const WORDS: [&str; 4] = ["present", "absent", "latest", "purged"];
 impl Ensure {
     /// Whether the package is removed with its configuration files.
     #[must_use]
-    pub fn is_purged(&self) -> bool {
+    pub(crate) fn is_purged(&self) -> bool {
         matches!(self, Self::Version(word) if &**word == "purged")
     }
 

@@ -24,7 +24,7 @@ use crate::value::{NameMap, Text};
 
 /// The package state cached during a run.
 #[derive(Debug, Default)]
-pub struct Known {
+pub(crate) struct Known {
     current: AssertUnwindSafe<RefCell<Option<Rc<Snapshot>>>>,
     /// The packages before the transactions of this run, the oldest state first.
     original: AssertUnwindSafe<RefCell<Vec<Rc<Snapshot>>>>,

@@ -23,7 +23,7 @@ use crate::resource::offer::Offer;
 
 /// A package manager.
 #[derive(Debug)]
-pub struct Manager {
+pub(crate) struct Manager {
     /// The manager's name and required programs. The first program is the one that makes changes.
     pub offer: Offer,
     /// Lists the installed versions of a package.
@@ -121,7 +121,7 @@ pub(super) static ALL_MANAGERS: &[Manager] = &[APT, DNF, APK, OPKG];
 
 /// The package managers apt, dnf, apk and opkg. The length is part of this public type, so later
 /// managers are only in [`Resource::PROVIDERS`](crate::resource::Resource::PROVIDERS).
-pub static MANAGERS: [Manager; 4] = [APT, DNF, APK, OPKG];
+pub(crate) static MANAGERS: [Manager; 4] = [APT, DNF, APK, OPKG];
 
 const APT: Manager = Manager {
     offer: Offer {

@@ -73,12 +73,12 @@ mod upgrade;
 pub mod version;
 mod world;
 
-pub use action::Action;
-pub use ensure::Ensure;
-pub use known::Known;
-pub use manager::{MANAGERS, Manager};
-pub use preseed::Answers;
-pub use state::State;
+pub(crate) use action::Action;
+pub(crate) use ensure::Ensure;
+pub(crate) use known::Known;
+pub(crate) use manager::{MANAGERS, Manager};
+pub(crate) use preseed::Answers;
+pub(crate) use state::State;
 pub(crate) use upgrade::ALL;
 
 use action::Verb;
@@ -184,7 +184,7 @@ properties! {
     /// - `hold: true` stops the system's upgrades, but not `ensure`. If `hold` is omitted, ccm
     ///   respects an existing hold, except with apk. dnf 4 needs its versionlock plugin.
     /// - A virtual name means the package that provides it, and costs a query in each run.
-    pub struct Package {
+    pub(crate) struct Package {
         /// the wanted version
         ensure: Ensure = Ensure::Present,
         /// before a change, fetch package lists that are older than this; 24h for latest

@@ -16,7 +16,7 @@ use crate::value::{NameSet, Text, Value};
 
 /// Debconf questions and their answers, in debconf's format.
 #[derive(Clone, Debug, Default)]
-pub struct Answers(Arc<[Answer]>);
+pub(crate) struct Answers(Arc<[Answer]>);
 
 #[derive(Debug)]
 struct Answer {

@@ -18,7 +18,7 @@ use crate::resource::system::optional::any;
 
 /// The state of a package.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     pub(super) manager: &'static Manager,
     /// The version in the package database, whether fully installed or not.
     pub(super) found: Option<Found>,
@@ -86,7 +86,7 @@ impl State {
     /// The value of `ensure` in events: the version, or `absent`. For all packages it is `latest` or
     /// `outdated`.
     #[must_use]
-    pub fn ensure(&self) -> &str {
+    pub(crate) fn ensure(&self) -> &str {
         match self.installed() {
             Some(found) if self.manager.splits_version => version::parts(&found.version).1,
             Some(found) => &found.version,

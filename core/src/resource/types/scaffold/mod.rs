@@ -40,8 +40,8 @@ mod target;
 mod things;
 mod tree;
 
-pub use post::Post;
-pub use tree::Templates;
+pub(crate) use post::Post;
+pub(crate) use tree::Templates;
 
 use post::Processed;
 use record::Record;
@@ -74,7 +74,7 @@ properties! {
     ///   and `skip_empty: true`.
     /// - A template that is not UTF-8 is an error. Such a file without code is copied.
     /// - A directory is never replaced by a file, or the reverse.
-    pub struct Scaffold {
+    pub(crate) struct Scaffold {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// the directory of the templates, relative to the manifest
@@ -101,7 +101,7 @@ properties! {
 
 keywords! {
     /// The language of the templates.
-    pub enum Engine {
+    pub(crate) enum Engine {
         /// Jet.
         Jet = "jet",
         /// Go's `text/template`, with the functions of sprig.
@@ -412,11 +412,11 @@ impl Resource for Scaffold {
 
 /// The observed state of the target directory.
 #[derive(Debug, PartialEq)]
-pub struct State(Found);
+pub(crate) struct State(Found);
 
 /// The change to make, with the number of files affected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub(crate) enum Action {
     /// Write rendered files, and remove others with `purge`.
     Render(usize),
     /// Remove the rendered files.

@@ -23,7 +23,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A command for the files whose names match a pattern.
 #[derive(Clone, Debug)]
-pub struct Post {
+pub(crate) struct Post {
     pattern: Text,
     pub(super) command: Text,
 }

@@ -21,7 +21,7 @@ use crate::value::{NameMap, Text, Value};
 
 /// The directory of the templates, and their rendered output.
 #[derive(Clone, Debug, Default)]
-pub struct Templates {
+pub(crate) struct Templates {
     directory: Text,
     /// The directory as an expression has given it. `None` if it is written out.
     computed: Option<Text>,

@@ -20,7 +20,7 @@ use crate::resource::{Context, Done, Occasion};
 
 /// The changes that a service needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Action {
+pub(crate) struct Action {
     pub(super) run: Option<Verb>,
     pub(super) enable: Option<Boot>,
     pub(super) mask: Option<bool>,

@@ -18,7 +18,7 @@ use crate::value::{NameMap, Text, Value, json};
 
 /// The cache and other state that the services of a run share.
 #[derive(Debug, Default)]
-pub struct Known {
+pub(crate) struct Known {
     /// The state of services by name.
     states: known::Memo<NameMap<Reported>>,
     pub(super) later: RefCell<Later>,

@@ -14,7 +14,7 @@ use crate::resource::offer::Offer;
 
 /// An init system.
 #[derive(Debug)]
-pub struct Init {
+pub(crate) struct Init {
     /// The init system's name and required programs.
     pub offer: Offer,
     /// The names of the programs that `/sbin/init` may resolve to with this init system.

@@ -53,14 +53,14 @@ mod state;
 mod undo;
 mod unit;
 
-pub use action::Action;
-pub use all::Known;
+pub(crate) use action::Action;
+pub(crate) use all::Known;
 pub(crate) use capture::capture;
 pub use hook::Hook;
-pub use init::Init;
-pub use inits::INITS;
+pub(crate) use init::Init;
+pub(crate) use inits::INITS;
 pub(crate) use inits::systemd::ssh::running_dependents;
-pub use state::State;
+pub(crate) use state::State;
 pub(crate) use undo::{Before, Services, load_units};
 
 use action::{Boot, Verb};
@@ -150,7 +150,7 @@ properties! {
     ///   a health check.
     /// - If a script names neither a pid file nor a process, ccm misses a start or stop by
     ///   hand.
-    pub struct Service {
+    pub(crate) struct Service {
         /// whether it runs now; left alone with `unmanaged`, or with only `enable: false`
         ensure: Option<Ensure>,
         /// whether it starts at boot; left alone by default
@@ -164,7 +164,7 @@ properties! {
 
 keywords! {
     /// The wanted state of a service.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// The service runs.
         Running = "running",
         /// The service does not run.
@@ -176,7 +176,7 @@ keywords! {
 keywords! {
     /// How a running service learns of a change.
     #[non_exhaustive]
-    pub enum OnChange {
+    pub(crate) enum OnChange {
         /// The service is stopped and started.
         Restart = "restart",
         /// The service reads its configuration again, and keeps running.

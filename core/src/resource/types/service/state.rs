@@ -15,7 +15,7 @@ use crate::resource::{Context, Occasion};
 
 /// The state of a service.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     pub(super) init: &'static Init,
     pub(super) runs: Report,
     pub(super) boots: Report,
@@ -48,7 +48,7 @@ impl State {
 
     /// `running` or `stopped`.
     #[must_use]
-    pub fn ensure(&self) -> &'static str {
+    pub(crate) fn ensure(&self) -> &'static str {
         if self.runs.answer == Answer::Yes {
             "running"
         } else {

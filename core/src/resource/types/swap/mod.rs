@@ -38,8 +38,8 @@ mod size;
 mod space;
 mod undo;
 
-pub use plan::State;
-pub use size::FileSize;
+pub(crate) use plan::State;
+pub(crate) use size::FileSize;
 pub(crate) use undo::Before;
 
 use live::Active;
@@ -75,7 +75,7 @@ properties! {
     ///   `rc_before="!localmount"` and `rc_need="localmount"`.
     /// - With `--root` or in a chroot, nothing is switched on or off, and a device only gets
     ///   its entry. Name the device as an existing entry does.
-    pub struct Swap {
+    pub(crate) struct Swap {
         /// the wanted state; present does not switch it on now
         ensure: Ensure = Ensure::Active,
         /// the size of the file; required for a new file
@@ -88,7 +88,7 @@ properties! {
 
 keywords! {
     /// The states of swap.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// Has a boot entry, and is switched on.
         Active = "active",
         /// Has a boot entry, whether it is switched on or not.

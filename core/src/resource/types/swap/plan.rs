@@ -18,7 +18,7 @@ use crate::resource::system::fstab::is_running;
 
 /// The current state of a swap area, and the changes that it needs.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     /// The resolved path; `None` for the name `*` and for an unavailable device.
     pub(super) path: Option<String>,
     pub(super) header: Option<Header>,

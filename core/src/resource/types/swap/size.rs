@@ -9,7 +9,7 @@ use crate::value::{Text, Value};
 
 /// The size of a swap file.
 #[derive(Clone, Debug)]
-pub struct FileSize {
+pub(crate) struct FileSize {
     /// The size as written.
     text: Text,
     pub(super) bytes: u64,

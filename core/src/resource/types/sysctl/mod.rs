@@ -43,7 +43,7 @@ properties! {
     ///   change.
     /// - A write-only parameter is set when its line changes, or with `persist: false` in every
     ///   run.
-    pub struct Sysctl<T> {
+    pub(crate) struct Sysctl<T> {
         /// whether the parameter is set; absent only removes it from the file
         ensure: Ensure = Ensure::Present,
         /// the value
@@ -60,7 +60,7 @@ const PARAMETERS: &str = "/proc/sys";
 
 /// Where the parameter differs from the desired state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wrong {
+pub(crate) struct Wrong {
     /// Whether the running kernel's value differs.
     live: bool,
     /// Whether a file that is read at boot must change.

@@ -43,7 +43,7 @@ properties! {
     /// `/etc/localtime` becomes a link to the zone. `/etc/timezone` and `/etc/TZ` change if
     /// they exist. OpenWrt stores the zone in `/etc/config/system`, and needs LuCI or a
     /// `zoneinfo` package for any zone but `UTC`.
-    pub struct Timezone {
+    pub(crate) struct Timezone {
         /// the only possible state
         ensure: Ensure = Ensure::Present,
     }
@@ -51,7 +51,7 @@ properties! {
 
 keywords! {
     /// The states of a time zone.
-    pub enum Ensure {
+    pub(crate) enum Ensure {
         /// The machine has this time zone.
         Present = "present",
     }
@@ -66,7 +66,7 @@ const RULE: &str = "/etc/TZ";
 
 /// Which time zone settings differ from the desired state.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     localtime: bool,
     files: bool,
 }

@@ -43,7 +43,7 @@ mod status;
 mod things;
 
 pub(crate) use declared::{Declared, Progress};
-pub use options::Options;
+pub(crate) use options::Options;
 use path::{Path, is_line, is_name};
 use purge::Purge;
 #[doc(hidden)]
@@ -118,7 +118,7 @@ properties! {
     /// - `purge` removes nothing while a child manifest cannot be read.
     /// - `--diff` and `ccm status` show only values that are known to be harmless, such as
     ///   addresses.
-    pub struct Uci<T> {
+    pub(crate) struct Uci<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// the value of an option; an empty value removes it
@@ -142,7 +142,7 @@ properties! {
 
 /// Whether the file must change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct State {
+pub(crate) struct State {
     is_wrong: bool,
 }
 

@@ -19,7 +19,7 @@ use crate::value::{NameSet, Text, Value, show};
 
 /// Options of a section, in the order written.
 #[derive(Clone, Debug, Default)]
-pub struct Options(Vec<Entry>);
+pub(crate) struct Options(Vec<Entry>);
 
 #[derive(Clone, Debug)]
 struct Entry {

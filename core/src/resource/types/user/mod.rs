@@ -130,7 +130,7 @@ properties! {
     ///   under `PASS_MAX_DAYS`.
     /// - OpenWrt's `sysupgrade` empties a home directory except for its keys, and gives it to
     ///   root. The next run corrects the owner.
-    pub struct User {
+    pub(crate) struct User {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// the number; by default the next free one above those of all users and groups. If it
@@ -169,7 +169,7 @@ properties! {
 
 /// The account and its home directory.
 #[derive(Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     found: Tables,
     wanted: Tables,
     exists: bool,

@@ -11,18 +11,19 @@ use core::fmt::Write as _;
 use self::element::{Element, Offset, Pad, Quantity, elements};
 use super::{Civil, MONTHS, Moment, WEEKDAYS};
 
-pub use read::{LayoutFault, parse};
+pub(crate) use read::LayoutFault;
+pub use read::parse;
 
 /// RFC 3339, `2006-01-02T15:04:05Z07:00`.
-pub const RFC3339: &str = "2006-01-02T15:04:05Z07:00";
+pub(crate) const RFC3339: &str = "2006-01-02T15:04:05Z07:00";
 /// RFC 822, `02 Jan 06 15:04 MST`.
-pub const RFC822: &str = "02 Jan 06 15:04 MST";
+pub(crate) const RFC822: &str = "02 Jan 06 15:04 MST";
 /// RFC 850, `Monday, 02-Jan-06 15:04:05 MST`.
-pub const RFC850: &str = "Monday, 02-Jan-06 15:04:05 MST";
+pub(crate) const RFC850: &str = "Monday, 02-Jan-06 15:04:05 MST";
 /// RFC 1123, `Mon, 02 Jan 2006 15:04:05 MST`.
-pub const RFC1123: &str = "Mon, 02 Jan 2006 15:04:05 MST";
+pub(crate) const RFC1123: &str = "Mon, 02 Jan 2006 15:04:05 MST";
 /// The layout in which Go prints a time.
-pub const STRING: &str = "2006-01-02 15:04:05.999999999 -0700 MST";
+pub(crate) const STRING: &str = "2006-01-02 15:04:05.999999999 -0700 MST";
 
 /// Formats a time according to a layout, like Go's `Time.Format`.
 #[must_use]

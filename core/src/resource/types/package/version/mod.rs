@@ -69,7 +69,7 @@ pub fn apk(a: &str, b: &str) -> Ordering {
 
 /// Splits `epoch:version-revision` into its parts.
 #[must_use]
-pub fn parts(text: &str) -> (Option<&str>, &str, Option<&str>) {
+pub(crate) fn parts(text: &str) -> (Option<&str>, &str, Option<&str>) {
     let (epoch, rest) = match text.split_once(':') {
         Some((epoch, rest)) => (Some(epoch), rest),
         None => (None, text),

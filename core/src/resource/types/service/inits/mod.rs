@@ -39,7 +39,7 @@ pub(super) static ALL_INITS: &[Init] = &[
 
 /// The init systems systemd, OpenRC, procd, SysV and runit. The length is part of this public type,
 /// so later init systems are only in [`Resource::PROVIDERS`](crate::resource::Resource::PROVIDERS).
-pub static INITS: [Init; 5] = [
+pub(crate) static INITS: [Init; 5] = [
     systemd::INIT,
     openrc::INIT,
     procd::INIT,
