@@ -475,7 +475,7 @@ impl Fuel {
     }
 
     /// The steps that are left. Tests count work with this instead of measuring time.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) fn steps_left(&self) -> u64 {
         self.steps.get()
     }

@@ -59,6 +59,8 @@ pub struct KeptSeal {
     pub key: String,
     /// The digest of its index. Releases up to 0.9.0 have not stored it.
     pub digest: Option<String>,
+    /// The only machine that may apply it. Releases up to 0.5.0 have not stored it.
+    pub machine: Option<String>,
 }
 
 /// The name of the metadata file in each version's folder.
@@ -136,7 +138,6 @@ impl Cache {
             .manifest()
             .and_then(|path| path.strip_prefix(tree.folder()).ok());
         let manifest = manifest.unwrap_or(Path::new("manifest.yaml"));
-        let machine = loaded.seal.as_ref().and_then(|seal| seal.machine.clone());
         let kept = Kept {
             folder: String::new(),
             manifest: manifest.to_string_lossy().into_owned(),
@@ -144,12 +145,13 @@ impl Cache {
             digest,
             seal: loaded.seal.map(|seal| KeptSeal {
                 name: seal.name,
+                machine: seal.machine,
                 version: seal.version,
                 key: seal.key.to_string(),
                 digest: Some(seal.digest),
             }),
         };
-        write(&tree.folder().join(ABOUT), &kept.to_json(machine)?).map_err(|error| fail(&error))?;
+        write(&tree.folder().join(ABOUT), &kept.to_json()?).map_err(|error| fail(&error))?;
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
         // Flush the whole version before it becomes visible. Not every system supports this call.
         let _ = syncfs(&directory);
@@ -326,6 +328,7 @@ fn about(folder: &Path) -> Option<Kept> {
                 version: version?,
                 key: text("key")?,
                 digest: text("index"),
+                machine: text("machine"),
             }),
             None => None,
         },
@@ -337,19 +340,8 @@ fn description(folder: &str) -> Option<Value> {
 }
 
 impl Kept {
-    /// The only machine that may apply this bundle. Releases up to 0.5.0 have not stored it.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn machine(&self) -> Option<String> {
-        let description = description(&self.folder)?;
-        Some(description.as_map()?.get("machine")?.as_text()?.to_owned())
-    }
-
-    fn to_json(&self, machine: Option<String>) -> Result<String> {
+    fn to_json(&self) -> Result<String> {
         let mut map = Map::new();
-        if let Some(machine) = machine {
-            map.insert("machine", machine);
-        }
         map.insert("manifest", &*self.manifest);
         map.insert("digest", &*self.digest);
         if let Some(version) = &self.version {
@@ -360,8 +352,12 @@ impl Kept {
             version,
             key,
             digest,
+            machine,
         }) = &self.seal
         {
+            if let Some(machine) = machine {
+                map.insert("machine", &**machine);
+            }
             if let Some(digest) = digest {
                 map.insert("index", &**digest);
             }

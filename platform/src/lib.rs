@@ -85,7 +85,6 @@ pub use os::clock::{now, random_number, time_since_boot};
 #[doc(hidden)]
 pub use os::entropy;
 pub use os::signals::Progress;
-pub(crate) use os::signals::Signals;
 pub use os::stream;
 #[doc(hidden)]
 pub use os::syslog::syslog;
@@ -297,20 +296,10 @@ impl Linux {
         self.signals.ignore_hangups();
     }
 
-    /// Calls a function once a second while this process waits: for a command, a download, a lock.
+    /// Calls a function at an interval while this process waits: for a command, a download, a lock.
     /// It is not called while waiting for the reader of a [`stream`], so it may safely write
     /// output. Call this after [`Linux::watch_signals`].
-    pub(crate) fn while_waiting(&self, tick: impl Fn(Option<Progress>) + 'static) {
-        self.while_waiting_every(Duration::from_secs(1), tick);
-    }
-
-    /// As [`Linux::while_waiting`], at another interval.
-    #[doc(hidden)]
-    pub fn while_waiting_every(
-        &self,
-        interval: Duration,
-        tick: impl Fn(Option<Progress>) + 'static,
-    ) {
+    pub fn while_waiting(&self, interval: Duration, tick: impl Fn(Option<Progress>) + 'static) {
         self.signals.while_waiting(interval, tick);
     }
 

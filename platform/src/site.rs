@@ -73,16 +73,7 @@ impl Site {
     ///
     /// # Errors
     /// If the folder holds something that a bundle cannot hold, or cannot be read.
-    pub(crate) fn of_folder(machine: &Linux, folder: &str, left_out: &[&str]) -> Result<Self> {
-        Self::of_folder_without(machine, folder, &LeftOut::of(left_out))
-    }
-
-    /// As [`Site::of_folder`].
-    ///
-    /// # Errors
-    /// As [`Site::of_folder`].
-    #[doc(hidden)]
-    pub fn of_folder_without(machine: &Linux, folder: &str, left_out: &LeftOut) -> Result<Self> {
+    pub fn of_folder(machine: &Linux, folder: &str, left_out: &LeftOut) -> Result<Self> {
         let mut site = Self::default();
         members(machine, folder, left_out, &mut |from, name, meta| {
             site.add_member(folder, from, name, meta)

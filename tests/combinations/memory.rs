@@ -71,7 +71,7 @@ impl Machine for InMemory {
     }
 
     fn undo(&mut self) -> Vec<String> {
-        let errors = self.changes.undo_on(&mut self.host);
+        let errors = self.changes.undo(Default::default(), &mut self.host).errors;
         errors.iter().map(ToString::to_string).collect()
     }
 

@@ -30,7 +30,7 @@ fn check(envs: &Envs, case: &Case) -> Result<(), String> {
                 matched = Some(counts);
                 Value::from(text)
             }),
-        "expand" => env.expand(&typed::decode(&json["value"]).expect("a value")),
+        "expand" => expand(&env, &typed::decode(&json["value"]).expect("a value")),
         "field" => field(&env, json),
         mode => return Err(format!("mode {mode}")),
     };
@@ -105,23 +105,32 @@ fn field(env: &Env<'_>, json: &Json) -> Outcome<Value> {
         ("nested-struct", Value::Text(text)) => Ok(Value::list(vec![strict(text)?, strict(text)?])),
         ("string" | "any" | "string-second-pass", Value::Text(text)) => strict(text),
         ("string-list", Value::List(items)) => texts(env, items),
-        ("any-list" | "any-list-flat", Value::List(items)) => env.items(items).map(Value::list),
-        ("any-list-in-any" | "any-map-in-any", value) => env.property(value),
+        ("any-list" | "any-list-flat", Value::List(items)) => items
+            .iter()
+            .map(|item| property(env, item))
+            .collect::<Outcome<_>>()
+            .map(Value::list),
+        ("any-list-in-any" | "any-map-in-any", value) => property(env, value),
         ("any-map" | "any-map-flat" | "any-map-nested" | "any-map-list", Value::Map(map)) => {
             env.expand_members(map).map(Value::Map)
         }
         ("string-map", Value::Map(map)) => members(map, |key| Ok(key.clone()), strict),
         ("string-map-keys", Value::Map(map)) => {
-            let texts = map
-                .iter()
-                .map(|(key, text)| (&**key, text.as_text().expect("text")));
-            let texts = env
-                .keyed_texts(texts)?
-                .into_iter()
-                .map(|(key, text)| (key, Value::Text(text)));
-            Ok(Value::Map(texts.collect()))
+            let mut members = Map::new();
+            for (key, text) in map.iter() {
+                let value = env.strict_typed(text.as_text().expect("text"))?;
+                if value != Value::Null {
+                    members.insert(env.strict_text(key)?, only_text(value)?);
+                }
+            }
+            Ok(Value::Map(members))
         }
-        ("any-map-keys", Value::Map(map)) => env.keyed_members(map).map(Value::Map),
+        ("any-map-keys", Value::Map(map)) => env
+            .expand_members(map)?
+            .iter()
+            .map(|(key, value)| Ok((env.strict_text(key)?.into(), value.clone())))
+            .collect::<Outcome<_>>()
+            .map(Value::Map),
         ("list-map", Value::Map(map)) => map
             .iter()
             .map(|(key, list)| {
@@ -129,15 +138,8 @@ fn field(env: &Env<'_>, json: &Json) -> Outcome<Value> {
                     .as_list()
                     .unwrap()
                     .iter()
-                    .map(|item| env.only_text(item.as_text().unwrap()));
-                Ok((
-                    key.clone(),
-                    Value::list(
-                        texts
-                            .map(|text| text.map(Value::Text))
-                            .collect::<Outcome<_>>()?,
-                    ),
-                ))
+                    .map(|item| only_text(env.typed(item.as_text().unwrap())?));
+                Ok((key.clone(), Value::list(texts.collect::<Outcome<_>>()?)))
             })
             .collect::<Outcome<Map>>()
             .map(Value::Map),
@@ -158,8 +160,55 @@ fn field(env: &Env<'_>, json: &Json) -> Outcome<Value> {
 }
 
 fn texts(env: &Env<'_>, items: &[Value]) -> Outcome<Value> {
-    let texts = env.texts(items.iter().map(|item| item.as_text().expect("text")))?;
-    Ok(Value::list(texts.into_iter().map(Value::from).collect()))
+    let text = |item: &Value| {
+        env.strict_text(item.as_text().expect("text"))
+            .map(Value::from)
+    };
+    items
+        .iter()
+        .map(text)
+        .collect::<Outcome<_>>()
+        .map(Value::list)
+}
+
+/// The reference does not convert a number in some fields.
+fn only_text(value: Value) -> Outcome<Value> {
+    match value {
+        Value::Text(_) => Ok(value),
+        _ => Err(Error::invalid("not a text")),
+    }
+}
+
+/// Evaluates a field without a type, in which a text stays a text.
+fn property(env: &Env<'_>, value: &Value) -> Outcome<Value> {
+    if let Value::Text(text) = value {
+        return env.strict_text(text).map(Value::from);
+    }
+    let mut map = Map::new();
+    map.insert("field", value.clone());
+    Ok(env
+        .expand_members(&map)?
+        .get("field")
+        .cloned()
+        .expect("the field"))
+}
+
+/// Evaluates each text in a value.
+fn expand(env: &Env<'_>, value: &Value) -> Outcome<Value> {
+    match value {
+        Value::Text(text) => env.typed(text),
+        Value::List(items) => items
+            .iter()
+            .map(|item| expand(env, item))
+            .collect::<Outcome<_>>()
+            .map(Value::list),
+        Value::Map(map) => map
+            .iter()
+            .map(|(key, member)| Ok((key.clone(), expand(env, member)?)))
+            .collect::<Outcome<_>>()
+            .map(Value::Map),
+        plain => Ok(plain.clone()),
+    }
 }
 
 fn members(

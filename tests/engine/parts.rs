@@ -42,7 +42,7 @@ fn words(resources: &[&str], host: &mut Memory) -> String {
 fn calls(resources: &[&str], host: &mut Memory) -> String {
     host.place_directory("/s");
     let call = |resource: &&str| {
-        let (mut session, _) = Session::open("/s", host).unwrap();
+        let (mut session, _) = Session::open("/s", true, host).unwrap();
         let case = Case::new(&[("m.yaml", &manifest(&[resource]))]);
         let (_, told) = case.run_in(&mut session, Mode::default(), host).unwrap();
         told.lines[0].rsplit(' ').next().unwrap().to_owned()

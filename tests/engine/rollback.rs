@@ -47,7 +47,7 @@ impl Applied {
 
     /// Takes all steps of the undo. That can be repeated.
     pub(crate) fn undo(&self, host: &mut Memory) -> Undone {
-        let errors = self.changes.undo_on(host);
+        let errors = self.changes.undo(Default::default(), host).errors;
         Undone {
             errors: errors.iter().map(ToString::to_string).collect(),
             differences: self.differences(host),

@@ -10,7 +10,7 @@ use super::machine::{Case, machine};
 /// All that a run of one resource says, and all that it records in a session.
 fn shown(resource: &str, host: Memory) -> String {
     let mut host = host.with_directory("/s");
-    let (mut session, _) = Session::open("/s", &host).unwrap();
+    let (mut session, _) = Session::open("/s", true, &host).unwrap();
     let text = format!("ccm: {{resources: [{resource}]}}");
     let case = Case::new(&[("m.yaml", &text)]);
     let mut shown = match case.run_in(&mut session, Mode::default(), &mut host) {
@@ -122,7 +122,7 @@ fn a_token_in_a_name_is_not_saved_and_a_later_call_finds_the_event() {
         format!("name: '{name}'"),
         format!("name: /bin/true, require: ['exec#{name}']"),
     ] {
-        let (mut session, _) = Session::open("/s", &host).unwrap();
+        let (mut session, _) = Session::open("/s", true, &host).unwrap();
         let text = format!("ccm: {{resources: [exec: {{{properties}}}]}}");
         let run = Case::new(&[("m.yaml", &text)]).run_in(&mut session, Mode::default(), &mut host);
         assert_eq!(run.unwrap().0.changed, 1);

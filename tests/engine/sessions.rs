@@ -11,7 +11,7 @@ use ccm_core::host::{Clock, Files, Timestamp};
 /// One call of a single resource in the session of `/s`: its line, and how many warnings the past
 /// gave.
 fn call(resource: &str, host: &mut Memory) -> (String, usize) {
-    let (mut session, warnings) = Session::open("/s", host).unwrap();
+    let (mut session, warnings) = Session::open("/s", true, host).unwrap();
     let text = format!("ccm: {{resources: [{resource}]}}");
     let (_, told) = Case::new(&[("m.yaml", &text)])
         .run_in(&mut session, Mode::default(), host)
@@ -38,7 +38,7 @@ fn triggers_and_requirements_reach_from_call_to_call_and_the_latest_event_counts
         "exec#/bin/false failed"
     );
     assert_eq!(call(NEEDY, &mut host).0, "exec#/bin/true unmet");
-    let (session, _) = Session::open("/s", &host).unwrap();
+    let (session, _) = Session::open("/s", true, &host).unwrap();
     let summary = session.summary();
     assert_eq!(
         (
@@ -74,7 +74,7 @@ fn a_session_goes_on_past_2038_and_2106() {
             record.contains(date),
             "the names keep their order: {record}"
         );
-        let (session, _) = Session::open("/s", &host).unwrap();
+        let (session, _) = Session::open("/s", true, &host).unwrap();
         assert_eq!(session.summary().end, then);
     }
     assert_eq!(
@@ -122,7 +122,7 @@ fn a_record_that_cannot_be_read_is_told_of_and_makes_triggers_fire() {
 fn a_session_that_is_not_there_is_refused() {
     let host = machine().with_file("/s", "");
     assert!(
-        Session::open("/s", &host)
+        Session::open("/s", true, &host)
             .unwrap_err()
             .to_string()
             .contains("session store /s does not exist")
@@ -134,7 +134,7 @@ fn a_session_that_cannot_be_written_is_refused_before_the_change() {
     let mut host = machine()
         .with_directory("/s")
         .refusing("/s/.writable", Cause::Full);
-    let (session, _) = Session::open("/s", &host).unwrap();
+    let (session, _) = Session::open("/s", true, &host).unwrap();
     let error = session.check_writable(&mut host).unwrap_err();
     assert!(error.to_string().contains("/s cannot be written"));
     assert!(host.journal().is_empty());
@@ -143,7 +143,7 @@ fn a_session_that_cannot_be_written_is_refused_before_the_change() {
 #[test]
 fn an_event_that_cannot_be_saved_ends_the_call_with_exit_code_4() {
     let mut host = machine().with_directory("/s").read_only();
-    let (mut session, _) = Session::open("/s", &host).unwrap();
+    let (mut session, _) = Session::open("/s", true, &host).unwrap();
     let text = "ccm: {resources: [{exec: {name: /bin/true}}]}";
     let case = Case::new(&[("m.yaml", text)]);
     let (_, told) = case

@@ -54,14 +54,11 @@ fn every_operation_on_files_is_taken_back_alone_and_after_every_other() {
     };
     const NEW: Content<'_> = Content::Bytes(b"new");
     fn unpack(host: &mut dyn Host, archive: &str, into: &str) -> ccm_core::Result<()> {
-        let (last, uid, gid) = (None, None, None);
         let how = Unpack {
             into,
-            last,
-            uid,
-            gid,
+            ..Unpack::default()
         };
-        host.unpack(Archive::File(archive), &how)
+        host.unpack(Archive::File(archive), &how).map(drop)
     }
     let operations: &[Operation] = &[
         |host| host.write("/srv/a", NEW, MODE).map(drop),
@@ -114,7 +111,7 @@ fn every_operation_on_files_is_taken_back_alone_and_after_every_other() {
             let changes = Changes::read(host.end_journal());
             // An undo that was interrupted is repeated.
             for _ in 0..2 {
-                let errors = changes.undo_on(&mut host);
+                let errors = changes.undo(Default::default(), &mut host).errors;
                 assert!(errors.is_empty(), "{row}, {column}: {errors:?}");
                 assert_eq!(host.snapshot(), before, "{row}, {column}");
             }

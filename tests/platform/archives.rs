@@ -47,15 +47,14 @@ pub(crate) fn unpack(folder: &Folder, archive: &[u8]) -> ccm_core::Result<()> {
     let _ = fs::remove_dir_all(into);
     let how = Unpack {
         into,
-        last: None,
-        uid: None,
-        gid: None,
+        ..Unpack::default()
     };
     let path = folder.file("archive", archive);
     let _lock = crate::run_lock();
     Linux::new()
         .without_sync()
         .unpack(Archive::File(&path), &how)
+        .map(drop)
 }
 
 /// Each script packs the directory `in` to its standard output. The archive must give the same

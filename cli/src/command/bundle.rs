@@ -138,7 +138,7 @@ impl Create {
             machine: self.node,
         };
         let contents = contents(&new, &host, console)?;
-        let (seal, files) = bundle::create_with(&mut host, &new, &contents, &key)?;
+        let (seal, files) = bundle::create(&mut host, &new, &contents, &key)?;
         let list: String = files
             .iter()
             .map(|file| format!("\n  {file}"))

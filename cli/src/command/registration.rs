@@ -174,7 +174,7 @@ impl Init {
         }
         let max_age = self.max_age.as_deref().map(age).transpose()?;
         let registry = host.registry();
-        let (subjects, replicas) = registry.set_up(self.replicas, max_age)?;
+        let (subjects, replicas) = registry.init(self.replicas, max_age)?;
         let pairs = [
             ("stream", registry.stream().to_owned()),
             ("subjects", format!("[{}]", subjects.join(" "))),
@@ -272,7 +272,7 @@ impl Remove {
         if !self.force && !is_confirmed(&entry, console)? {
             return Ok(());
         }
-        if !host.registry().remove_if_known(&entry)? {
+        if !host.registry().remove(&entry)? {
             let text =
                 "there was no such entry: `ccm registration query` lists the existing entries";
             console.diagnose(Level::Warn, text, &[]);

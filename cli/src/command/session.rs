@@ -98,7 +98,7 @@ impl Report {
         let summary = match host.stat_target(&directory)? {
             None => Summary::default(),
             Some(_) => {
-                let (events, warnings) = Events::open(&directory, &host)?;
+                let (events, warnings) = Events::open(&directory, true, &host)?;
                 for warning in &warnings {
                     problem::warn(console, warning);
                 }

@@ -127,7 +127,7 @@ fn whole_seconds(time: Duration) -> String {
 /// Installs a callback that shows the running task whenever ccm is waiting.
 pub(super) fn follow(console: Console, host: &Linux) {
     let quiet = quiet(&console);
-    host.while_waiting_every(quiet.min(BRIEF), move |progress| {
+    host.while_waiting(quiet.min(BRIEF), move |progress| {
         show(&console, quiet, progress);
     });
 }

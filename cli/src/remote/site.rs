@@ -7,7 +7,7 @@ use ccm_core::remote::Request;
 use ccm_core::span::Source;
 use ccm_core::text::{address, path};
 use ccm_core::yaml::{self, Limits};
-use ccm_platform::remote::Site;
+use ccm_platform::site::Site;
 use ccm_platform::{Linux, source};
 
 use super::Call;

@@ -114,7 +114,7 @@ const OVERRIDES: [(&str, &str); 11] = [
 impl Ssh {
     pub(super) fn new(flag: Option<String>, has_terminal: bool) -> Result<Self> {
         let line = flag.or_else(|| CCM_SSH.value());
-        let words = ccm_core::resource::split_words(line.as_deref().unwrap_or("ssh"));
+        let words = ccm_core::text::words::split(line.as_deref().unwrap_or("ssh"));
         let words = words.map_err(|error| error.doing("--ssh"))?;
         let program = words
             .first()

@@ -352,7 +352,10 @@ pub(crate) fn is_too_old(error: &str) -> bool {
 
 /// Refuses a bundle in the agent's cache, if it is not for the machine with the name `own`.
 pub(crate) fn check_kept(kept: &Kept, own: &str) -> Result<()> {
-    let restricted = kept.seal.as_ref().zip(kept.machine());
+    let restricted = kept
+        .seal
+        .as_ref()
+        .and_then(|seal| Some((seal, seal.machine.clone()?)));
     restricted.map_or(Ok(()), |(seal, machine)| {
         check_name(&seal.name, &machine, own, "")
     })

@@ -91,7 +91,7 @@ fn with_files(mut facts: Lazy, began: Instant, console: &Console) -> Lazy {
     if let Some(reason) = facts::missing() {
         console.diagnose(Level::Warn, &reason, &[]);
     }
-    let merged = facts::files::read_into(&mut facts, &facts::files::directories());
+    let merged = facts::files::read(&mut facts, &facts::files::directories());
     for warning in &merged.warnings {
         problem::report(console, Level::Error, warning);
     }
@@ -343,7 +343,7 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
     if !read_env {
         return Ok(Map::from_entries(variables));
     }
-    let (dotenv, with_references) = dotenv::read_with_references()?;
+    let (dotenv, with_references) = dotenv::read_here()?;
     for warning in &dotenv.warnings {
         console.diagnose(Level::Warn, warning, &[]);
     }

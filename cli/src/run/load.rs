@@ -261,7 +261,7 @@ impl Loader {
         let chosen = self.chosen.as_deref().filter(|_| is_named);
         let mut loaded = read(console, &reference, || {
             if is_named {
-                source::load_chosen(host, &reference, &trust, chosen)
+                source::load_named(host, &reference, &trust, chosen)
             } else {
                 source::load(host, &reference, &trust)
             }

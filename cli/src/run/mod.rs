@@ -429,7 +429,7 @@ impl<'a> Setup<'a> {
             None => Session::memory(&self.host),
             Some(path) => {
                 let path = ccm_platform::root::share_session(path)?;
-                let (session, warnings) = Session::open_with(&path, names_others, &self.host)?;
+                let (session, warnings) = Session::open(&path, names_others, &self.host)?;
                 session.check_writable(&mut self.host)?;
                 for warning in &warnings {
                     problem::warn(self.console, warning);

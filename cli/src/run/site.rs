@@ -66,7 +66,7 @@ impl Collection {
             folder,
         } = self;
         if !origin.is_alone {
-            *site = Site::of_folder_without(host, &path::clean(&origin.shown), left_out)?;
+            *site = Site::of_folder(host, &path::clean(&origin.shown), left_out)?;
         }
         let add = &mut |path: &str| site.add_named(host, (folder, origin), path, left_out);
         let unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;

@@ -15,7 +15,7 @@ use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disk, Disks,
     DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless,
     NetlinkFilter, NetlinkRequest, Network, OnChange, Operation, Output, Owners, PathChange,
-    Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, UnpackOptions, Volume, Written,
+    Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, Volume, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::value::{Text, Value};
@@ -225,43 +225,21 @@ impl Files for Traced<'_> {
         self.did("new content checked", path, check)
     }
 
-    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
-        self.unpack_with(archive, how, &UnpackOptions::default())
-            .map(drop)
-    }
-
-    fn unpack_with(
-        &mut self,
-        archive: Archive<'_>,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<Option<String>> {
+    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<Option<String>> {
         let path = match archive {
             Archive::File(path) | Archive::Download { beside: path, .. } => path,
         };
-        self.did("archive unpacked", path, |host| {
-            host.unpack_with(archive, how, options)
-        })
+        self.did("archive unpacked", path, |host| host.unpack(archive, how))
     }
 
-    fn list_members(
-        &self,
-        archive: &str,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<Vec<String>> {
-        let list = |host: &Linux| host.list_members(archive, how, options);
+    fn list_members(&self, archive: &str, how: &Unpack<'_>) -> Result<Vec<String>> {
+        let list = |host: &Linux| host.list_members(archive, how);
         let count = |names: &Vec<String>| format!("{} members", names.len());
         self.saw("archive listed", archive, list, count)
     }
 
-    fn is_never_unpacked(
-        &self,
-        archive: &str,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<bool> {
-        let look = |host: &Linux| host.is_never_unpacked(archive, how, options);
+    fn is_never_unpacked(&self, archive: &str, how: &Unpack<'_>) -> Result<bool> {
+        let look = |host: &Linux| host.is_never_unpacked(archive, how);
         let seen = |is_new: &bool| {
             if *is_new {
                 "not unpacked"
@@ -372,7 +350,6 @@ impl Files for Traced<'_> {
     }
 
     forward_to_host! {
-        fn disk_errors(&self) -> usize;
         fn state_directory(&self) -> Option<String>;
         fn volatile_directory(&self) -> Option<String>;
         fn free(&self, path: &str) -> Result<u64>;
@@ -548,17 +525,8 @@ impl Network for Traced<'_> {
         self.saw("value read", &path, read, bytes)
     }
 
-    fn is_current(&self, path: &str, address: &str) -> Result<bool> {
-        self.is_current_with(path, address, &[])
-    }
-
-    fn is_current_with(
-        &self,
-        path: &str,
-        address: &str,
-        headers: &[(String, String)],
-    ) -> Result<bool> {
-        let compare = |host: &Linux| host.is_current_with(path, address, headers);
+    fn is_current(&self, path: &str, address: &str, headers: &[(String, String)]) -> Result<bool> {
+        let compare = |host: &Linux| host.is_current(path, address, headers);
         self.saw("version compared", address, compare, |same| is_same(*same))
     }
 

@@ -74,11 +74,6 @@ macro_rules! words {
         impl $name {
             const WORDS: &'static [(&'static str, Self)] = &[$(($word, Self::$variant),)*];
 
-            /// Returns this variant's keyword in the configuration file.
-            #[must_use]
-            pub(crate) fn word(self) -> &'static str {
-                match self { $(Self::$variant => $word,)* }
-            }
         }
     };
 }

@@ -33,16 +33,7 @@ impl Request {
     ///
     /// # Errors
     /// If the request is not complete, or has more than one resource.
-    pub(crate) fn read(text: &str) -> Result<Self> {
-        Self::of_text(text.into())
-    }
-
-    /// As [`Request::read`], without a copy of the text.
-    ///
-    /// # Errors
-    /// As [`Request::read`].
-    #[doc(hidden)]
-    pub fn of_text(text: String) -> Result<Self> {
+    pub fn read(text: String) -> Result<Self> {
         let source = Source::of_file("request".into(), text);
         let text = source.text();
         // Distinguish JSON from flow-style YAML, in which the first key is unquoted.
@@ -144,7 +135,7 @@ mod tests {
         let request = format!(
             "protocol: {REQUEST}\ntype: file\nproperties: {{mode: 0644, x: {{y: 0644}}}}\n"
         );
-        let properties = Request::read(&request).unwrap().properties;
+        let properties = Request::read(request).unwrap().properties;
         let text = json::to_string(&properties, JsonStyle::COMPACT).unwrap();
         assert_eq!(text, r#"{"mode":"0644","x":{"y":420}}"#);
     }
@@ -153,9 +144,11 @@ mod tests {
     fn a_request_must_be_complete() {
         let refusal = |more: &str| {
             let request = format!("protocol: {REQUEST}\n{more}");
-            Request::read(&request).err().unwrap().to_string()
+            Request::read(request).err().unwrap().to_string()
         };
-        assert!(Request::read("").is_err() && Request::read("protocol: x.y").is_err());
+        assert!(
+            Request::read("".into()).is_err() && Request::read("protocol: x.y".into()).is_err()
+        );
         assert!(refusal("").contains("missing type"));
         assert!(refusal("type: exec").contains("missing properties"));
         assert!(refusal("type: exec\nproperties: {name: a, each: []}").contains("each"));

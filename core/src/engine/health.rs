@@ -15,9 +15,10 @@ use crate::error::{Error, Result};
 use crate::host::{Command, Host};
 use crate::render::Env;
 use crate::resource::HealthCheck;
-use crate::resource::exec;
 use crate::resource::property::common::Probe;
+use crate::resource::system::command;
 use crate::text::secret::{Secrets, hide_user_info};
+use crate::text::words;
 
 /// The results of all checks of one resource.
 #[derive(Debug, Default)]
@@ -111,7 +112,7 @@ fn attempts(
 /// Validates a health check without running it.
 pub(super) fn read(check: &HealthCheck, env: &Env<'_>) -> Result<()> {
     match &check.probe {
-        Probe::Nagios { command } => exec::words::split(command).map(drop),
+        Probe::Nagios { command } => words::split(command).map(drop),
         Probe::Goss { rules } => goss::read(&goss::resolve(rules, env)?),
     }
 }
@@ -132,7 +133,7 @@ fn probe(
             return goss::check(&goss::resolve(rules, env)?, env.world().folder(), host);
         }
     };
-    let mut words = exec::words::split(command)?.into_iter();
+    let mut words = words::split(command)?.into_iter();
     let program = words
         .next()
         .filter(|program| !program.is_empty())
@@ -140,7 +141,7 @@ fn probe(
     let output = host.ask(&Command {
         program,
         arguments: words.collect_small(),
-        environment: exec::environment(host),
+        environment: command::environment(host),
         directory: env.world().unpacked().map(Into::into),
         timeout,
         secrets: secrets.clone(),

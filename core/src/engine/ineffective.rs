@@ -54,8 +54,8 @@ pub(super) fn note_event(resource: &Ready, event: &Event, run: &Run, stage: &mut
     let (known, watched) = (&stage.session.known, &mut stage.session.watched);
     let watch = watched.unreported.remove(&event.id);
     let (review, index) = (&known.run.review, watched.reported.len());
-    let is_cause =
-        event.outcome.changed && review.note_change(resource, index, known, &mut *stage.host);
+    let is_cause = event.outcome.changed
+        && review.note_change(resource, &event.deltas, index, known, &mut *stage.host);
     let watch = watch.filter(|_| !event.outcome.failed);
     if is_cause || watch.is_some() {
         (watched.reported).push((Reported::new(resource, event, run), watch));

@@ -4,11 +4,14 @@ use alloc::string::String;
 
 /// The kinds of missing things.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum LackKind {
+pub enum LackKind {
+    /// A file or a directory.
     Path,
     /// A program or a service.
     Program,
+    /// A user.
     User,
+    /// A group.
     Group,
     /// Any entry of a file.
     Entry,
@@ -44,7 +47,7 @@ impl Lack {
         Self { kind, text }
     }
 
-    /// Finds the kind of a text from [`super::Error::with_missing`] or from the system.
+    /// Finds the kind of an object that the system has not found.
     pub(super) fn parse(text: &str) -> Self {
         let mut prefixed = [
             LackKind::User,

@@ -14,7 +14,8 @@ pub use hiera::HieraFault;
 pub use jet::JetFault;
 #[doc(hidden)]
 pub use lint::{Allowed, Lint, Severity};
-pub(crate) use missing::{Lack, LackKind};
+pub(crate) use missing::Lack;
+pub use missing::LackKind;
 pub use render::RenderFault;
 pub(crate) use yaml::YamlFault;
 
@@ -272,15 +273,8 @@ impl Error {
     }
 
     /// Adds the name of a path, program, user or service that does not exist.
-    #[must_use]
-    pub fn with_missing(mut self, name: &str) -> Self {
-        self.0.missing = Some(Lack::parse(name));
-        self
-    }
-
-    /// As [`Error::with_missing`], where the kind is known.
     #[cold]
-    pub(crate) fn lacking(mut self, kind: LackKind, name: &str) -> Self {
+    pub fn lacking(mut self, kind: LackKind, name: &str) -> Self {
         self.0.missing = Some(Lack::new(kind, name));
         self
     }

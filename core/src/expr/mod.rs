@@ -287,8 +287,14 @@ mod tests {
     #[test]
     fn missing_members_are_nil() {
         assert_eq!(run("Data.os.family").unwrap().as_text(), Some("debian"));
-        assert!(run("Data.os.nothing").unwrap().is_nil());
-        assert!(run("Data.name?.first.second").unwrap().is_nil());
+        assert!(matches!(
+            run("Data.os.nothing").unwrap(),
+            Val::Plain(Value::Null)
+        ));
+        assert!(matches!(
+            run("Data.name?.first.second").unwrap(),
+            Val::Plain(Value::Null)
+        ));
     }
 
     /// Each expression would fail if it were evaluated as it is written.

@@ -213,10 +213,13 @@ mod tests {
 
     #[test]
     fn times_and_durations_show_in_their_own_form_at_any_depth() {
-        let moment = Moment::utc(Timestamp {
-            seconds: 1_709_164_800,
-            nanos: 0,
-        });
+        let moment = Moment {
+            at: Timestamp {
+                seconds: 1_709_164_800,
+                nanos: 0,
+            },
+            zone: crate::text::time::Zone::utc(),
+        };
         let list = Val::list(alloc::vec![
             Val::Time(Arc::new(moment)),
             Val::Duration(1_500_000_000),

@@ -270,16 +270,6 @@ impl Type {
         self.kind() == other.kind()
     }
 
-    /// The type of the result of `+`, `-` and `*` for two numbers.
-    #[must_use]
-    pub(crate) fn promoted(self, other: Self) -> Self {
-        if self == Self::FLOAT || other == Self::FLOAT {
-            Self::FLOAT
-        } else {
-            Self::INT
-        }
-    }
-
     /// The name of the type in messages.
     #[must_use]
     pub(crate) fn name(self) -> Words {

@@ -190,12 +190,6 @@ impl Val {
         }
     }
 
-    /// Whether the value is nil.
-    #[must_use]
-    pub(crate) fn is_nil(&self) -> bool {
-        matches!(self, Self::Plain(Value::Null))
-    }
-
     /// The items of a list or of bytes.
     #[must_use]
     pub fn items(&self) -> Option<Items<'_>> {

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::hierarchy::{self, Hierarchy, Level, Merge};
 use super::mistakes::use_of_data;
 use super::{Document, Part, Resolved};
-use crate::error::{Error, Lint, Severity};
+use crate::error::{Error, LackKind, Lint, Severity};
 use crate::names::Fuel;
 use crate::render::{Env, Known, Mark, Slip, World, value_mistake};
 use crate::text::nearest::is_one_edit;
@@ -45,7 +45,7 @@ impl Resolved {
         );
         self.warn_of_level(
             level,
-            Error::invalid(text).with_missing(&path),
+            Error::invalid(text).lacking(LackKind::Other, &path),
             near.is_some(),
         );
         true

@@ -96,12 +96,6 @@ pub trait Files {
     /// When the path cannot be examined.
     fn is_mount_point(&self, path: &str) -> Result<bool>;
 
-    /// How many operations have failed because of a disk or a damaged file system. ccm does not use
-    /// this number: each operation returns its own error.
-    fn disk_errors(&self) -> usize {
-        0
-    }
-
     /// The names in a directory, sorted, without `.` and `..`.
     ///
     /// # Errors
@@ -183,56 +177,31 @@ pub trait Files {
         }
     }
 
-    /// Unpacks an archive into a directory, either completely or not at all. See [`Unpack`].
+    /// Unpacks an archive into a directory, either completely or not at all. Returns the path of its
+    /// main file if the host knows it: [`Unpack::last`] if that is a file, else the largest program
+    /// or the largest file.
     ///
     /// # Errors
     /// When the archive cannot be downloaded or is damaged, a member is not allowed, or an
     /// operation fails.
-    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()>;
+    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<Option<String>>;
 
-    /// As [`Files::unpack`], with options. Returns the path of the archive's main file if the host
-    /// knows it: [`Unpack::last`] if that is a file, else the largest program or the largest file.
-    ///
-    /// # Errors
-    /// As [`Files::unpack`], and when the host does not support an option.
-    fn unpack_with(
-        &mut self,
-        archive: Archive<'_>,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<Option<String>> {
-        if options.strip > 0 {
-            return Err(Error::invalid("this host does not support `strip`"));
-        }
-        self.unpack(archive, how).map(|()| None)
-    }
-
-    /// Whether [`Files::unpack_with`] would only add files, since none of the archive's files
+    /// Whether [`Files::unpack`] would only add files, since none of the archive's files
     /// exists. Reading ends at the first one that exists. False if nothing can be read.
     ///
     /// # Errors
     /// When only missing files were found, but the archive cannot be unpacked.
     #[doc(hidden)]
-    fn is_never_unpacked(
-        &self,
-        _archive: &str,
-        _how: &Unpack<'_>,
-        _options: &UnpackOptions<'_>,
-    ) -> Result<bool> {
+    fn is_never_unpacked(&self, _archive: &str, _how: &Unpack<'_>) -> Result<bool> {
         Ok(false)
     }
 
-    /// The names that [`Files::unpack_with`] gives the members of an archive, below its directory.
+    /// The names that [`Files::unpack`] gives the members of an archive, below its directory.
     ///
     /// # Errors
     /// When the archive cannot be read.
     #[doc(hidden)]
-    fn list_members(
-        &self,
-        _archive: &str,
-        _how: &Unpack<'_>,
-        _options: &UnpackOptions<'_>,
-    ) -> Result<Vec<String>> {
+    fn list_members(&self, _archive: &str, _how: &Unpack<'_>) -> Result<Vec<String>> {
         Ok(Vec::new())
     }
 
@@ -497,7 +466,7 @@ pub enum Archive<'a> {
 /// Members must stay inside the target directory. Links that point outside it (except to an
 /// installed program), device nodes, and setuid or setgid programs are rejected. Existing files are
 /// replaced if the archive contains them, and kept otherwise.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Unpack<'a> {
     /// The target directory. It is created if it is missing.
     pub into: &'a str,
@@ -507,12 +476,6 @@ pub struct Unpack<'a> {
     pub uid: Option<u32>,
     /// The group of everything that is unpacked.
     pub gid: Option<u32>,
-}
-
-/// The options of [`Files::unpack_with`].
-#[derive(Debug, Clone, Copy, Default)]
-#[non_exhaustive]
-pub struct UnpackOptions<'a> {
     /// How many leading directories are removed from each name.
     pub strip: u32,
     /// Whether symlinks may point outside the target directory. Nothing is unpacked through them.

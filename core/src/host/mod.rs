@@ -34,7 +34,7 @@ pub use disks::{Disk, Disks, Volume};
 pub(crate) use files::Edit;
 pub use files::{
     Archive, Attributes, Check, Content, Download, FileKind, FileLock, FileVersion, Files,
-    Modeless, Special, Stat, Storage, Unpack, UnpackOptions, Written,
+    Modeless, Special, Stat, Storage, Unpack, Written,
 };
 pub(crate) use journal::Rollback;
 pub use journal::{Journal, is_own_state};
@@ -150,28 +150,20 @@ pub trait Network {
     fn add_private(&self, _value: &Value) {}
 
     /// Whether the regular file at `path` has the same content as the remote file at `address`.
-    /// `false` if the local file does not exist.
+    /// `false` if the local file does not exist. `headers` are added to a request of HTTP.
     ///
     /// # Errors
     /// If no server answers or it does not have the file, if the file at the path cannot be read,
     /// or if this host has no network.
-    fn is_current(&self, _path: &str, address: &str) -> Result<bool> {
-        Err(Error::invalid(format!(
-            "{address} cannot be read: this host has no network"
-        )))
-    }
-
-    /// Like [`Network::is_current`], but sends additional HTTP headers.
-    ///
-    /// # Errors
-    /// As [`Network::is_current`].
-    fn is_current_with(
+    fn is_current(
         &self,
-        path: &str,
+        _path: &str,
         address: &str,
         _headers: &[(String, String)],
     ) -> Result<bool> {
-        self.is_current(path, address)
+        Err(Error::invalid(format!(
+            "{address} cannot be read: this host has no network"
+        )))
     }
 
     /// Queries the service registry by cluster, protocol, service and address. An empty field or

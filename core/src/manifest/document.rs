@@ -273,16 +273,6 @@ impl Resources {
 }
 
 impl Items {
-    /// Reads a list of resources, such as `ccm.resources`.
-    ///
-    /// # Errors
-    /// If an item is neither a single resource nor a list of named resources.
-    pub(crate) fn of(list: &Node, source: &Source) -> Result<Self> {
-        let mut faults = Vec::new();
-        let items = Self::written(list, source, &mut faults)?;
-        first_fault(faults).map(|()| items)
-    }
-
     fn written(list: &Node, source: &Source, faults: &mut Vec<Error>) -> Result<Self> {
         let items = list
             .items()

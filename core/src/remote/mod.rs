@@ -16,7 +16,6 @@ mod request;
 pub use greeting::{COMMAND, Greeting, Prompt, script, sudo_script};
 pub use message::{Input, Message, PIECE};
 pub use output::{Lines, printable, with_host};
-pub(crate) use processor::ELF_HEADER;
 pub use processor::{is_static, target_of};
 pub use request::{Given, Origin, Question, Request, Terminal};
 

@@ -7,7 +7,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
-use core::panic::RefUnwindSafe;
 
 use super::Env;
 use super::functions::between;
@@ -29,9 +28,6 @@ pub(crate) struct Commands {
     runs: Cell<u64>,
     calls: Cell<usize>,
 }
-
-// `World` must stay `UnwindSafe`. An empty cache is valid with any other cell.
-impl RefUnwindSafe for Commands {}
 
 /// What a call does.
 #[derive(Clone, Copy, Debug, Default)]

@@ -4,7 +4,6 @@
 //! asks the machine fails, since an earlier resource may change the answer.
 
 use core::cell::{Cell, RefCell};
-use core::panic::RefUnwindSafe;
 
 use super::Env;
 use crate::error::{Error, Result};
@@ -21,9 +20,6 @@ pub(crate) struct Early {
     /// The bytes that templates have produced.
     bytes: Cell<usize>,
 }
-
-// `World` must stay `UnwindSafe`. No invariant spans several cells.
-impl RefUnwindSafe for Early {}
 
 impl Early {
     /// Runs the check before a run.

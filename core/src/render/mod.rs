@@ -37,7 +37,6 @@ pub use files::{FileTemplates, Language};
 pub(crate) use flaws::Flaws;
 pub(crate) use flaws::{Flaw, Mark};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
-pub(crate) use functions::Offered;
 pub(crate) use functions::is_function;
 pub(crate) use nearest::Known;
 #[doc(hidden)]
@@ -45,7 +44,7 @@ pub use nearest::meant_fact;
 pub(crate) use quoted_code::slip_in_condition;
 pub(crate) use reboot::running_kernel;
 pub(crate) use scan::without_texts;
-pub(crate) use scan::{expressions, has_expression, literal, probable_mistake};
+pub(crate) use scan::{expressions, has_expression, literal};
 pub(crate) use scan::{is_plain, mistake_in};
 pub(crate) use slips::{Slip, Slips};
 pub(crate) use target::Target;

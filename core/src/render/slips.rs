@@ -10,7 +10,6 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
-use core::panic::RefUnwindSafe;
 
 use super::ciphertext::Ciphertext;
 use super::numbers::Readable;
@@ -168,9 +167,6 @@ pub(super) struct Collected {
     /// The same for plain warnings, which must not use up the time for other notices.
     plain: u32,
 }
-
-// `World` must stay `UnwindSafe`. No invariant spans several cells.
-impl RefUnwindSafe for Slips {}
 
 impl Slips {
     /// The slips of a manifest that `caller` applies, if it is a child.

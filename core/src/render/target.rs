@@ -8,7 +8,6 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
-use core::panic::RefUnwindSafe;
 
 use super::{Env, Known, World};
 use crate::error::{Error, Result};
@@ -39,10 +38,6 @@ pub(crate) struct Target {
     /// Whether the latest error was caused by information that only the target has.
     is_unknown: Cell<bool>,
 }
-
-// `World` holds a `Target` in an `Rc` and must stay `UnwindSafe`. This is sound because no
-// invariant spans several cells.
-impl RefUnwindSafe for Target {}
 
 impl Target {
     pub(crate) fn new(has_sample_facts: bool) -> Self {

@@ -47,21 +47,13 @@ pub(crate) fn templates_in(node: &Node) -> Value {
 }
 
 impl Env<'_> {
-    /// Evaluates each text in a value as [`Env::typed`] does. Keys are not evaluated.
+    /// Evaluates each text in a map as [`Env::typed`] does. Keys are not evaluated. A value that
+    /// results in null is removed with its key.
     ///
     /// # Errors
-    /// As [`Env::typed`]. The error names the path to the text.
-    pub fn expand(&self, value: &Value) -> Result<Value> {
-        self.walk(value, Nulls::Kept, 0)
-    }
-
-    /// As [`Env::expand`] for a map in a property of a resource. A value that results in null is
-    /// removed with its key.
-    ///
-    /// # Errors
-    /// As [`Env::expand`], and if an item of a list results in null.
+    /// As [`Env::typed`], and if an item of a list results in null. The error names its path.
     pub fn expand_members(&self, map: &Map) -> Result<Map> {
-        self.walk_map(map, Nulls::Removed, 0)
+        self.walk_map(map, 0)
     }
 
     /// As [`Env::expand_members`] for a list.
@@ -69,32 +61,28 @@ impl Env<'_> {
     /// # Errors
     /// As [`Env::expand_members`].
     pub(crate) fn expand_items(&self, items: &[Value]) -> Result<Vec<Value>> {
-        self.walk_list(items, Nulls::Removed, 0)
+        self.walk_list(items, 0)
     }
 
-    fn walk(&self, value: &Value, nulls: Nulls, depth: usize) -> Result<Value> {
+    fn walk(&self, value: &Value, depth: usize) -> Result<Value> {
         match value {
             Value::Text(text) => {
-                let null = match nulls {
-                    Nulls::Kept => Printed::AsNil,
-                    Nulls::Removed => Printed::Refused,
-                };
-                self.typed_with(text, &Pass::of_other(&Fuel::new(), null))
+                self.typed_with(text, &Pass::of_other(&Fuel::new(), Printed::Refused))
             }
-            Value::List(items) => self.walk_list(items, nulls, depth).map(Value::list),
-            Value::Map(map) => self.walk_map(map, nulls, depth).map(Value::Map),
+            Value::List(items) => self.walk_list(items, depth).map(Value::list),
+            Value::Map(map) => self.walk_map(map, depth).map(Value::Map),
             plain => Ok(plain.clone()),
         }
     }
 
-    fn walk_list(&self, items: &[Value], nulls: Nulls, depth: usize) -> Result<Vec<Value>> {
+    fn walk_list(&self, items: &[Value], depth: usize) -> Result<Vec<Value>> {
         let depth = deeper(depth)?;
         let mut walked = Vec::with_capacity(items.len());
         for (at, item) in items.iter().enumerate() {
             let value = self
-                .walk(item, nulls, depth)
+                .walk(item, depth)
                 .map_err(|fault| within(fault, format!("[{at}]")))?;
-            if nulls == Nulls::Removed && became_null(item, &value) {
+            if became_null(item, &value) {
                 return Err(within(nil_item(item), format!("[{at}]")));
             }
             walked.push(value);
@@ -102,28 +90,19 @@ impl Env<'_> {
         Ok(walked)
     }
 
-    fn walk_map(&self, map: &Map, nulls: Nulls, depth: usize) -> Result<Map> {
+    fn walk_map(&self, map: &Map, depth: usize) -> Result<Map> {
         let depth = deeper(depth)?;
         let mut walked: Vec<(Text, Value)> = Vec::with_capacity(map.len());
         for (key, member) in map.iter() {
             let value = self
-                .walk(member, nulls, depth)
+                .walk(member, depth)
                 .map_err(|fault| within(fault, key.as_ref().into()))?;
-            if !(nulls == Nulls::Removed && became_null(member, &value)) {
+            if !became_null(member, &value) {
                 walked.push((key.clone(), value));
             }
         }
         Ok(Map::from_entries(walked).shaped(map.shape()))
     }
-}
-
-/// What to do with an expression that results in null.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Nulls {
-    /// Keep null, and print it as `<nil>` in text.
-    Kept,
-    /// Remove the key. In a list or in text, null is an error.
-    Removed,
 }
 
 fn became_null(before: &Value, after: &Value) -> bool {

@@ -94,6 +94,8 @@ pub struct Taken {
     pub stable: bool,
     /// In a dry run: why the real run would fail, as things are now.
     pub obstacle: Option<Error>,
+    /// Why a dry run cannot tell whether the resource changes.
+    pub(crate) doubt: Option<Doubt>,
     /// The result of the change.
     pub done: Done,
     /// The details of the state, if they were requested.
@@ -142,10 +144,10 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
     if decision.is_some() && listener.keeps_journal() {
         listener.record(phases.undo(host)?, host)?;
     }
-    let (mut done, mut obstacle) = (Done::default(), None);
+    let (mut done, mut obstacle, mut doubt) = (Done::default(), None, None);
     if occasion.noop {
         obstacle = phases.foresee(host);
-        deltas.set_doubt(phases.doubt());
+        doubt = phases.doubt();
     } else if decision.is_some() {
         done = change(phases, listener, host)?;
         // The state after the change may give a new warning.
@@ -177,9 +179,10 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
         reached: phases.state_name(),
         details: step.details.then(|| phases.details(host)),
         diff: diff
-            .map(|diff| diff.into_text_with(&placeholder))
+            .map(|diff| diff.into_text(&placeholder))
             .filter(|text| !text.is_empty()),
         obstacle,
+        doubt,
         done,
     })
 }
@@ -250,7 +253,7 @@ impl<R: Resource> Phases for Observed<'_, R> {
 
     fn decision(&self) -> Option<Decision> {
         self.action.as_ref().map(|action| Decision {
-            would: self.resource.dry_run_text(action),
+            would: self.resource.dry_run_message(action),
             is_refresh: R::refreshes(action),
             is_stable_when_done: R::STABLE_WHEN_DONE,
             is_listed_later: R::TOGETHER,

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
-use super::{Doubt, Reference};
+use super::Reference;
 use crate::host::{Host, Stat};
 use crate::text::secret::Secrets;
 
@@ -47,9 +47,9 @@ impl Serialize for Delta {
     }
 }
 
-/// All differences found for one resource and, in a dry run, why the outcome is uncertain.
+/// All differences found for one resource.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Deltas(pub(crate) Vec<Delta>, Option<Doubt>);
+pub(crate) struct Deltas(pub(crate) Vec<Delta>);
 
 impl Deltas {
     /// Adds an action without values. `what` is empty for the resource as a whole.
@@ -116,15 +116,6 @@ impl Deltas {
             let [old, new] = [found.mode, mode].map(|bits| format!("{bits:04o}"));
             self.value("mode", &old, &new);
         }
-    }
-
-    /// Why a dry run cannot tell whether the resource changes.
-    pub(crate) fn doubt(&self) -> Option<Doubt> {
-        self.1
-    }
-
-    pub(crate) fn set_doubt(&mut self, doubt: Option<Doubt>) {
-        self.1 = doubt;
     }
 
     /// Records which changed resources triggered the refresh, which is the first action.

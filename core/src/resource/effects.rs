@@ -63,7 +63,7 @@ impl Foreseen<'_> {
 
 impl Effects {
     /// The effects of the change that a dry run has found for `resource`.
-    pub(crate) fn of(resource: &Ready, known: &Known, host: &dyn Host) -> Self {
+    pub(crate) fn of(resource: &Ready, deltas: &Deltas, known: &Known, host: &dyn Host) -> Self {
         let (kind, name) = (resource.kind, &*resource.common.name);
         let mut effects = Self {
             writes: resource.writes(known, host),
@@ -72,7 +72,7 @@ impl Effects {
         };
         let change = Foreseen {
             common: &resource.common,
-            deltas: &resource.deltas,
+            deltas,
             host,
         };
         (kind.behaviour.effects)(resource, &change, &mut effects);

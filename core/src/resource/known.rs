@@ -13,7 +13,6 @@ use alloc::vec::Vec;
 use core::any::Any;
 use core::cell::{OnceCell, RefCell};
 use core::fmt::Debug;
-use core::panic::AssertUnwindSafe;
 
 use super::behaviour::Resolve;
 use super::conflicts::RunConflicts;
@@ -32,7 +31,7 @@ use super::system::parsed::{ParsedFiles, Read};
 use super::system::text_file;
 use super::types::service::later;
 use super::types::{cron, hostname, package, service, uci};
-use super::{Planned, Ready, Type};
+use super::{Planned, Ready};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
@@ -50,9 +49,9 @@ pub struct Known {
     /// Maps each cron job name to whether more than one resource uses that name.
     jobs: RefCell<NameMap<bool>>,
     /// The files in which an earlier `line` resource set an OpenSSH `Match` line.
-    pub(super) with_match: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    pub(super) with_match: RefCell<BTreeSet<Text>>,
     /// The state that lasts for one run of the session.
-    pub(crate) run: AssertUnwindSafe<RunState>,
+    pub(crate) run: RunState,
     /// The provider of the latest resource.
     pub(super) choice: super::offer::Choice,
     /// The installed packages.
@@ -60,9 +59,9 @@ pub struct Known {
     /// The state of the services.
     pub(super) services: service::Known,
     /// The cache of parsed files in which many resources manage entries.
-    pub(super) files: AssertUnwindSafe<ParsedFiles>,
+    pub(super) files: ParsedFiles,
     /// Edits to the parsed files that have not been written to disk yet.
-    pub(crate) drafts: AssertUnwindSafe<Drafts>,
+    pub(crate) drafts: Drafts,
     /// The progress of the system's boot.
     pub(super) boot: Boot,
     layout: OnceCell<&'static Layout>,
@@ -162,14 +161,6 @@ impl Known {
     pub(crate) fn end_run(&self, host: &mut dyn Host) -> Result<()> {
         self.packages.end_run(host);
         later::of(self).load_new_units(host)
-    }
-
-    /// Announces that a resource of type `kind` named `name` is about to run, by calling the type's
-    /// `on_name` hook.
-    pub(crate) fn expect(&self, kind: &'static str, name: &Text) {
-        if let Some(kind) = Type::from_name(kind) {
-            (kind.behaviour.on_name)(name, self);
-        }
     }
 
     /// Registers a resource name, for types that query the state of all their resources at once.

@@ -49,8 +49,6 @@ pub struct Ready {
     pub(super) own: Arc<dyn DynReady>,
     /// The unevaluated properties, kept if they always evaluate to the same result.
     pub(super) literal: Option<Arc<dyn DynPlanned>>,
-    /// The differences found when the resource ran, which its event reports.
-    pub(crate) deltas: Deltas,
 }
 
 // Print only the id, because the code to format all properties would enlarge the binary.
@@ -73,7 +71,6 @@ pub(super) trait DynPlanned: Any {
     fn resolve(&self, of: &Common, env: &Env<'_>, is_preview: bool) -> Result<Arc<dyn DynReady>>;
     fn shown(&self, purpose: Purpose) -> Fields;
     fn secrets(&self) -> Secrets;
-    fn claims(&self) -> Vec<(&'static str, String)>;
     fn entry_file(&self, common: &Common, known: &Known, host: &dyn Host) -> Option<String>;
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
 }
@@ -103,10 +100,6 @@ impl<R: Properties<Resolved: Behaviour<Read = R>>> DynPlanned for R {
 
     fn secrets(&self) -> Secrets {
         Properties::secrets(self)
-    }
-
-    fn claims(&self) -> Vec<(&'static str, String)> {
-        R::Resolved::claims(self)
     }
 
     fn entry_file(&self, common: &Common, known: &Known, host: &dyn Host) -> Option<String> {
@@ -302,12 +295,6 @@ impl Planned {
         title(self.kind, &name, self.common.alias.as_deref())
     }
 
-    /// The reference to this resource.
-    #[must_use]
-    pub(crate) fn reference(&self) -> Option<Reference> {
-        Reference::parse(self.id())
-    }
-
     /// Whether `reference` refers to this resource, by name or by alias.
     #[must_use]
     pub(crate) fn is(&self, reference: &Reference) -> bool {
@@ -332,7 +319,6 @@ impl Planned {
             own,
             literal: self.own.is_literal().then(|| self.own.clone()),
             common,
-            deltas: Deltas::default(),
         })
     }
 
@@ -357,7 +343,6 @@ impl Planned {
             own: self.own.resolve(&common, env, true)?,
             literal: None,
             common,
-            deltas: Deltas::default(),
         })
     }
 
@@ -387,18 +372,6 @@ impl Planned {
     #[must_use]
     pub(crate) fn secrets(&self) -> Secrets {
         self.own.secrets()
-    }
-
-    /// Whether this resource and another one of the same name contradict each other, so that each
-    /// run changes both.
-    #[must_use]
-    pub(crate) fn contests(&self, other: &Self) -> bool {
-        let others = other.own.claims();
-        let differs = |(about, value): &(&str, String)| {
-            let mut others = others.iter();
-            others.any(|(other, wanted)| other == about && wanted != value)
-        };
-        self.own.claims().iter().any(differs)
     }
 }
 
@@ -445,22 +418,11 @@ impl Ready {
         id(self.kind, &self.common.name)
     }
 
-    /// The reference to this resource.
-    #[must_use]
-    pub(crate) fn reference(&self) -> Option<Reference> {
-        Reference::parse(self.id())
-    }
-
     /// The name of the provider.
     ///
     /// # Errors
     /// When the provider is unknown or does not work on this machine.
-    pub fn provider(&self, host: &dyn Host) -> Result<&'static str> {
-        self.provider_in(&Known::default(), host)
-    }
-
-    /// Like [`Ready::provider`], but uses the provider choice cached in `known`.
-    pub(crate) fn provider_in(&self, known: &Known, host: &dyn Host) -> Result<&'static str> {
+    pub fn provider(&self, known: &Known, host: &dyn Host) -> Result<&'static str> {
         self.own.provider(&self.common, known, host)
     }
 

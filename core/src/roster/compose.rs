@@ -13,7 +13,6 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 use super::aliases::Aliases;
 use super::as_written::AsWritten;
 use super::home::{Homes, directory_of};
-use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::{Machine, Record};
 use super::view::{SHAPE, View};
@@ -36,7 +35,6 @@ pub struct Mesh {
     modules: NameMap<Module>,
     aliases: Aliases,
     view: View,
-    logins: Logins,
     homes: Homes,
     /// The resource that follows the WireGuard configuration.
     drop_in: Option<Node>,
@@ -82,33 +80,19 @@ impl Mesh {
     /// Everything that is wrong: modules that do not exist, files with two owners, and templates
     /// that fail for this mesh, for an empty one or for a mesh of one machine.
     pub fn new(record: Record, modules: Vec<Module>, found: &[&str]) -> Result<Self, Vec<Error>> {
-        Self::with_logins(record, &Logins::default(), modules, found)
-    }
-
-    /// As [`Mesh::new`], with the host keys and accounts from [`Record::read_with_logins`].
-    ///
-    /// # Errors
-    /// As [`Mesh::new`].
-    pub fn with_logins(
-        record: Record,
-        logins: &Logins,
-        modules: Vec<Module>,
-        found: &[&str],
-    ) -> Result<Self, Vec<Error>> {
         let mut named = NameMap::default();
         for module in modules {
             named.insert(module.name.clone(), module);
         }
-        let view = record.view_with(logins);
+        let view = record.view();
         let mut mesh = Self {
             aliases: Aliases::of(&record, &named),
-            homes: Homes::of(&record, logins, &named),
+            homes: Homes::of(&record, &named),
             drop_in: wireguard::drop_in(&[]),
             hub_drop_in: wireguard::drop_in(&Network::of(&record).forwarding()),
             record,
             modules: named,
             view,
-            logins: logins.clone(),
             common: NameMap::default(),
         };
         let mut faults = mesh.missing_modules(found);
@@ -124,21 +108,23 @@ impl Mesh {
     /// The SSH login account for the machine `node`, if the record has one.
     #[must_use]
     pub fn account(&self, node: &str) -> Option<Text> {
-        Some(self.logins.of(node).account).filter(|it| !it.is_empty())
+        Some(self.record.machine(node)?.login.account.clone()).filter(|it| !it.is_empty())
     }
 
     /// A machine's SSH host key as `TYPE BASE64`, if the record has one.
     #[must_use]
     pub fn host_key(&self, node: &str) -> Option<Text> {
-        Some(self.logins.of(node).host_key).filter(|it| !it.is_empty())
+        Some(self.record.machine(node)?.login.host_key.clone()).filter(|it| !it.is_empty())
     }
 
     /// The path of a machine's own manifest, as the record has it.
     #[must_use]
     #[doc(hidden)]
     pub fn manifest(&self, node: &str) -> Option<&str> {
-        self.logins
-            .manifest(node)?
+        self.record
+            .machine(node)?
+            .manifest
+            .as_ref()?
             .get("apply")?
             .get("name")?
             .text()
@@ -178,7 +164,7 @@ impl Mesh {
             };
             resources.extend(drop_in.iter().map(Resource::Carried));
         }
-        let account = self.logins.of(node).account;
+        let account = &machine.login.account;
         let rewritten = self.aliases.rewritten(machine);
         for (name, _) in &machine.modules {
             let Some(module) = self.modules.get(name) else {
@@ -186,7 +172,7 @@ impl Mesh {
             };
             for (at, fact) in module.facts.iter().enumerate() {
                 let id = fact_id(module, fact);
-                let Some((fact, directory)) = self.homes.place(&id, fact, &account) else {
+                let Some((fact, directory)) = self.homes.place(&id, fact, account) else {
                     continue;
                 };
                 resources.extend(directory.map(Resource::Carried));
@@ -198,7 +184,7 @@ impl Mesh {
                 .unwrap_or(&module.resources);
             resources.extend_small(own.iter().map(Resource::Carried));
         }
-        resources.extend(self.logins.manifest(node).map(Resource::Carried));
+        resources.extend(machine.manifest.iter().map(Resource::Carried));
         Ok(Composition {
             node: &machine.name,
             resources,

@@ -4,7 +4,6 @@
 use alloc::format;
 
 use super::compose::fact_id;
-use super::login::Logins;
 use super::module::{Fact, Module};
 use super::record::Record;
 use crate::span::Source;
@@ -17,13 +16,13 @@ use crate::yaml::{self, Limits, Node};
 pub(super) struct Homes(NameMap<(Fact, Option<Node>)>);
 
 impl Homes {
-    pub(super) fn of(record: &Record, logins: &Logins, modules: &NameMap<Module>) -> Self {
+    pub(super) fn of(record: &Record, modules: &NameMap<Module>) -> Self {
         let mut homes = Self::default();
         for machine in &record.machines {
-            let account = logins.of(&machine.name).account;
+            let account = &machine.login.account;
             for (name, _) in machine.modules.iter().filter(|_| !account.is_empty()) {
                 if let Some(module) = modules.get(name) {
-                    homes.add(module, &account);
+                    homes.add(module, account);
                 }
             }
         }

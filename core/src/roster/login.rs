@@ -7,13 +7,8 @@ use alloc::format;
 
 use super::strict::Strict;
 use crate::text::ssh_key;
-use crate::value::{NameMap, Text};
+use crate::value::Text;
 use crate::yaml::{Entry, Node};
-
-/// The host keys and accounts of a mesh, indexed by machine name or route (an additional name for a
-/// machine).
-#[derive(Debug, Clone, Default)]
-pub struct Logins(NameMap<Login>);
 
 /// The login of one machine. A field that the record does not give is empty.
 #[derive(Debug, Clone, Default)]
@@ -23,40 +18,19 @@ pub(super) struct Login {
     pub(super) account: Text,
     /// The public key with which the account logs in to other machines, in the form of `host_key`.
     pub(super) account_key: Text,
-    /// The resource that applies the machine's `manifest`. It is here because the fields of
-    /// [`super::record::Machine`] are fixed.
-    pub(super) manifest: Option<Node>,
-}
-
-impl Logins {
-    /// A login for one machine, to test templates with.
-    pub(super) fn sample(name: &str) -> Self {
-        let key: Text = format!("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{}", "A".repeat(43)).into();
-        let login = Login {
-            host_key: key.clone(),
-            account: "root".into(),
-            account_key: key,
-            manifest: None,
-        };
-        let mut logins = Self::default();
-        logins.insert(&name.into(), login);
-        logins
-    }
-
-    pub(super) fn insert(&mut self, name: &Text, login: Login) {
-        self.0.insert(name.clone(), login);
-    }
-
-    pub(super) fn manifest(&self, name: &str) -> Option<&Node> {
-        self.0.get(name)?.manifest.as_ref()
-    }
-
-    pub(super) fn of(&self, name: &str) -> Login {
-        self.0.get(name).cloned().unwrap_or_default()
-    }
 }
 
 impl Login {
+    /// A login to test templates with.
+    pub(super) fn sample() -> Self {
+        let key: Text = format!("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{}", "A".repeat(43)).into();
+        Self {
+            host_key: key.clone(),
+            account: "root".into(),
+            account_key: key,
+        }
+    }
+
     /// Validates and stores `host_key` or `account_key`, which must be one line in the format of a
     /// `.pub` file.
     pub(super) fn read_key(&mut self, strict: &mut Strict<'_>, machine: &str, entry: &Entry) {

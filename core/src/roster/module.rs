@@ -110,12 +110,6 @@ impl Module {
             .map(|fault| fault.doing(format!("module {name}")))
             .collect_small())
     }
-
-    /// The fact of this name.
-    #[must_use]
-    pub(crate) fn fact(&self, name: &str) -> Option<&Fact> {
-        self.facts.iter().find(|fact| &*fact.name == name)
-    }
 }
 
 const KEYS: [&str; 6] = ["path", "template", "shared", "owner", "group", "mode"];
@@ -294,7 +288,8 @@ mod tests {
     fn built_in_modules_are_valid() {
         for (name, text) in BUILT_IN {
             let module = Module::parse(name, &Source::new(name, text)).unwrap();
-            assert_eq!(&*module.fact("node-names").unwrap().path, "/etc/hosts");
+            let fact = module.facts.iter().find(|fact| &*fact.name == "node-names");
+            assert_eq!(&*fact.unwrap().path, "/etc/hosts");
         }
     }
 

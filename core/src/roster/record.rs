@@ -3,14 +3,14 @@
 //! Reading a record reports all of its faults at once, each with its line.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use super::login::{Login, Logins};
+use super::login::Login;
 use super::own_manifest;
 use super::strict::Strict;
-use super::view::View;
+use super::view::{Listed, View};
 use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::span::{Site, Span};
@@ -41,6 +41,9 @@ pub struct Machine {
     pub modules: Vec<(Text, Site)>,
     /// The machine's WireGuard settings.
     pub wireguard: Option<Wireguard>,
+    pub(super) login: Login,
+    /// The resource that applies the machine's `manifest`.
+    pub(super) manifest: Option<Node>,
 }
 
 /// An address as written and as a number.
@@ -85,24 +88,15 @@ impl Record {
     /// # Errors
     /// All errors found in the record.
     pub fn read(document: &Document) -> Result<Self, Vec<Error>> {
-        Self::read_with_logins(document).map(|(record, _)| record)
-    }
-
-    /// Reads a record, and the host keys, accounts and manifests in it.
-    ///
-    /// # Errors
-    /// All errors found in the record.
-    pub fn read_with_logins(document: &Document) -> Result<(Self, Logins), Vec<Error>> {
         let mut reader = Reader {
             strict: Strict::new(document),
             names: NameMap::default(),
             addresses: NameMap::default(),
             keys: NameMap::default(),
-            logins: Logins::default(),
         };
         let record = reader.record(document.root());
         if reader.strict.faults.is_empty() {
-            Ok((record, reader.logins))
+            Ok(record)
         } else {
             Err(reader.strict.faults)
         }
@@ -127,28 +121,26 @@ impl Record {
     /// by their additional names (routes).
     #[must_use]
     pub fn view(&self) -> View {
-        self.view_with(&Logins::default())
-    }
-
-    pub(super) fn view_with(&self, logins: &Logins) -> View {
-        let place =
-            |machine: &Machine| machine.address.as_ref().map(|address| address.text.clone());
-        let placed: Vec<(&str, Text)> = self
+        fn listed<'m>(name: &'m str, machine: &'m Machine) -> Option<Listed<'m>> {
+            Some(Listed {
+                name,
+                address: &machine.address.as_ref()?.text,
+                login: &machine.login,
+            })
+        }
+        let machines = self
             .machines
             .iter()
-            .filter_map(|machine| Some((&*machine.name, place(machine)?)))
-            .collect_small();
-        let routed = self
+            .filter_map(|machine| listed(&machine.name, machine));
+        let routes = self
             .routes
             .iter()
-            .filter_map(|route| Some((&*route.name, place(self.machine(&route.machine)?)?)));
-        let names: Vec<(&str, Text)> = placed.iter().cloned().chain(routed).collect_small();
-        let pairs = |list: &[(&str, Text)]| -> Vec<(String, Text)> {
-            list.iter()
-                .map(|(name, address)| ((*name).to_string(), address.clone()))
-                .collect_small()
-        };
-        View::with_logins(&self.suffix, &pairs(&placed), &pairs(&names), logins)
+            .filter_map(|route| listed(&route.name, self.machine(&route.machine)?));
+        View::new(
+            &self.suffix,
+            &machines.collect_small::<Vec<_>>(),
+            &routes.collect_small::<Vec<_>>(),
+        )
     }
 }
 
@@ -161,7 +153,6 @@ struct Reader<'d> {
     addresses: NameMap<(Text, Span)>,
     /// Machines by public key.
     keys: NameMap<Text>,
-    logins: Logins,
 }
 
 impl<'d> Reader<'d> {
@@ -261,9 +252,10 @@ impl<'d> Reader<'d> {
             address: None,
             modules: Vec::new(),
             wireguard: None,
+            login: Login::default(),
+            manifest: None,
         };
         let what = format!("machine {name}");
-        let mut login = Login::default();
         let keys = [
             "address",
             "modules",
@@ -275,10 +267,12 @@ impl<'d> Reader<'d> {
         ];
         for entry in self.strict.known(node, &what, &keys) {
             match &*entry.key {
-                "host_key" | "account_key" => login.read_key(&mut self.strict, name, entry),
-                "account" => login.read_account(&mut self.strict, name, &entry.value),
+                "host_key" | "account_key" => machine.login.read_key(&mut self.strict, name, entry),
+                "account" => machine
+                    .login
+                    .read_account(&mut self.strict, name, &entry.value),
                 "manifest" => {
-                    login.manifest = own_manifest::read(&mut self.strict, name, &entry.value)
+                    machine.manifest = own_manifest::read(&mut self.strict, name, &entry.value)
                 }
                 "address" => machine.address = self.address(name, &entry.value),
                 "modules" => machine.modules = self.modules(&entry.value, &what),
@@ -288,7 +282,6 @@ impl<'d> Reader<'d> {
                 _ => {}
             }
         }
-        self.logins.insert(name, login);
         machine
     }
 
@@ -465,7 +458,6 @@ impl<'d> Reader<'d> {
                 );
                 continue;
             }
-            self.logins.insert(&entry.key, self.logins.of(machine));
             record.routes.push(Route {
                 name: entry.key.clone(),
                 machine: machine.clone(),
@@ -495,6 +487,7 @@ mod tests {
     use super::*;
     use crate::span::Source;
     use crate::yaml::{self, Limits};
+    use alloc::string::String;
 
     fn read(text: &str) -> Result<Record, Vec<String>> {
         let document = yaml::read(&Source::new("mesh.yaml", text), &Limits::default()).unwrap();

@@ -1,11 +1,10 @@
 //! The data that templates of modules see. It is typed, so that a misspelt field is an error.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::login::{Login, Logins};
+use super::login::Login;
 use crate::collect::CollectSmall;
 use crate::gotmpl::shape::{Record, Type};
 use crate::value::{Map, Shape, StructType, Text, Value};
@@ -58,40 +57,39 @@ pub struct View {
     machines: Value,
 }
 
-impl View {
-    /// Creates a view from `(name, address)` pairs. `machines` lists the machines, sorted by name,
-    /// and `names` also includes their additional names. A name with dots gets no suffix.
-    #[must_use]
-    pub(crate) fn new(suffix: &str, machines: &[(String, Text)], names: &[(String, Text)]) -> Self {
-        Self::with_logins(suffix, machines, names, &Logins::default())
-    }
+/// A name in the lists of a [`View`]. A name with dots gets no suffix.
+pub(super) struct Listed<'a> {
+    pub(super) name: &'a str,
+    pub(super) address: &'a str,
+    pub(super) login: &'a Login,
+}
 
-    /// As [`View::new`], with the host keys and accounts of the names.
-    pub(super) fn with_logins(
-        suffix: &str,
-        machines: &[(String, Text)],
-        names: &[(String, Text)],
-        logins: &Logins,
-    ) -> Self {
-        let entries = |pairs: &[(String, Text)]| -> Value {
-            pairs
-                .iter()
-                .map(|(name, address)| entry(name, suffix, address, logins.of(name)))
-                .collect_small::<Vec<_>>()
-                .into()
-        };
+impl View {
+    /// Creates a view of `machines`, which are sorted by name, and their additional names.
+    pub(super) fn new(suffix: &str, machines: &[Listed<'_>], routes: &[Listed<'_>]) -> Self {
+        let entry = |listed| entry(listed, suffix);
+        let machines: Vec<Value> = machines.iter().map(entry).collect_small();
+        let names: Vec<Value> = machines
+            .iter()
+            .cloned()
+            .chain(routes.iter().map(entry))
+            .collect_small();
         Self {
             suffix: suffix.into(),
-            names: entries(names),
-            machines: entries(machines),
+            names: names.into(),
+            machines: machines.into(),
         }
     }
 
     /// The view of a mesh of one machine, to test templates with.
     #[must_use]
     pub(crate) fn single(suffix: &str) -> Self {
-        let machine = [("node".into(), "192.0.2.1".into())];
-        Self::with_logins(suffix, &machine, &machine, &Logins::sample("node"))
+        let machine = Listed {
+            name: "node",
+            address: "192.0.2.1",
+            login: &Login::sample(),
+        };
+        Self::new(suffix, &[machine], &[])
     }
 
     /// The template data for the machine named `node`.
@@ -109,18 +107,23 @@ impl View {
     }
 }
 
-fn entry(name: &str, suffix: &str, address: &str, login: Login) -> Value {
+fn entry(listed: &Listed<'_>, suffix: &str) -> Value {
+    let Listed {
+        name,
+        address,
+        login,
+    } = *listed;
     let full_name = if name.contains('.') {
         name.into()
     } else {
         format!("{name}.{suffix}")
     };
     let members = vec![
-        ("Account".into(), Value::Text(login.account)),
-        ("AccountKey".into(), Value::Text(login.account_key)),
+        ("Account".into(), Value::Text(login.account.clone())),
+        ("AccountKey".into(), Value::Text(login.account_key.clone())),
         ("Address".into(), Value::from(address)),
         ("FQDN".into(), full_name.into()),
-        ("HostKey".into(), Value::Text(login.host_key)),
+        ("HostKey".into(), Value::Text(login.host_key.clone())),
         ("Name".into(), Value::from(name)),
     ];
     Map::from_entries(members)

@@ -42,7 +42,7 @@ pub(crate) fn js(text: &[u8]) -> Vec<u8> {
                 let (character, length) = quote::decode(rest);
                 width = length;
                 match character {
-                    Some(character) if !quote::is_print(character) => {
+                    Some(character) if !crate::text::unicode::is_print(character) => {
                         out.extend_from_slice(
                             format!("\\u{:04X}", u32::from(character)).as_bytes(),
                         );

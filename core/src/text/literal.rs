@@ -220,12 +220,6 @@ pub(crate) struct Numbers {
     pub imaginary: bool,
 }
 
-/// Moves past a number and returns its text. This only finds the end of the number: [`integer`] and
-/// [`super::float::parse`] check whether it is valid. The caller checks what follows.
-pub(crate) fn take_number<'a>(cursor: &mut Cursor<'a>, rule: &Numbers) -> &'a str {
-    super::scan::number(cursor, rule)
-}
-
 /// An integer without a sign, in a base from 2 to 36. Base 0 stands for the syntax of a literal:
 /// the prefix `0x`, `0o`, `0b` or `0` selects the base, and `_` may separate digits.
 ///
@@ -368,7 +362,7 @@ mod tests {
             ("1.e3", "1.e3"),
         ] {
             assert_eq!(
-                take_number(&mut Cursor::new(text), &NUMBERS),
+                crate::text::scan::number(&mut Cursor::new(text), &NUMBERS),
                 wanted,
                 "{text}"
             );

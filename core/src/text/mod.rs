@@ -204,7 +204,7 @@ mod tests {
                 );
                 let _ = (
                     nearest(&text, [other.as_str()]),
-                    quote::is_print(text.chars().next().unwrap_or('a')),
+                    crate::text::unicode::is_print(text.chars().next().unwrap_or('a')),
                 );
                 let _ = time::duration::parse_extended(&text).map(time::duration::format);
                 let moment = time::layout::parse(&text, &other, &zone);

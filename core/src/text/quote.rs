@@ -3,7 +3,7 @@
 use alloc::string::String;
 use core::fmt::Write;
 
-pub(crate) use super::unicode::is_print;
+use super::unicode::is_print;
 
 /// How text is quoted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

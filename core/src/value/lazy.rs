@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::{self, Debug};
-use core::panic::RefUnwindSafe;
 
 use super::{Entries, Extent, Map, Shape, Text, Value};
 use crate::span::Site;
@@ -47,7 +46,7 @@ impl ChangedNumber {
 
 /// The source of a [`Map::lazy`]. It computes each value at most once.
 #[doc(hidden)]
-pub trait LazyMap: Send + Sync + RefUnwindSafe {
+pub trait LazyMap: Send + Sync {
     /// The value of a key, which must match its value in [`LazyMap::all`].
     fn get(&self, key: &str) -> Option<&Value>;
 

@@ -33,15 +33,6 @@ impl List {
         self.0.extent
     }
 
-    /// The items. They are copied only if the list is shared.
-    #[must_use]
-    pub(crate) fn into_items(self) -> Vec<Value> {
-        match Arc::try_unwrap(self.0) {
-            Ok(list) => list.items,
-            Err(shared) => shared.items.clone(),
-        }
-    }
-
     /// Whether `self` and `other` are the same list in memory.
     #[must_use]
     pub(crate) fn is(&self, other: &Self) -> bool {

@@ -7,7 +7,6 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
-use core::panic::{RefUnwindSafe, UnwindSafe};
 use core::sync::atomic::AtomicBool;
 use core::sync::atomic::Ordering::Relaxed;
 
@@ -23,7 +22,7 @@ pub struct Misleading {
 }
 
 /// Returns the slip for the read of a path, if there is one.
-type Explain = dyn Fn(&str) -> Option<Error> + Send + Sync + UnwindSafe + RefUnwindSafe;
+type Explain = dyn Fn(&str) -> Option<Error> + Send + Sync;
 
 impl Misleading {
     /// Each of the `paths` has its keys joined by dots.

@@ -8,11 +8,10 @@ use std::path::Path;
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::{Error, Result};
 
-use super::index::{Index, MANIFEST};
+use super::index::Index;
 use super::{Contents, LeftOut, Seal, SecretKey, verify};
 use crate::open::open_regular;
 use crate::os::errno::{io_fault, is_missing};
-use crate::site::Site;
 use crate::unpack::{PrivateFolder, remove_abandoned};
 use crate::{Linux, environment, now};
 
@@ -44,26 +43,11 @@ impl NewBundle<'_> {
     }
 }
 
-/// Creates a bundle of a folder. Returns its name and version, and the paths of the files in it.
+/// Creates a bundle of `contents`. Returns its name and version, and the paths of the files in it.
 ///
 /// # Errors
-/// If the folder holds something that a bundle cannot hold, or if a file cannot be read or written.
-/// The output is unchanged then.
-pub(crate) fn create(
-    machine: &mut Linux,
-    new: &NewBundle<'_>,
-    key: &SecretKey,
-) -> Result<(Seal, Vec<String>)> {
-    let site = Site::of_folder_without(machine, new.folder, &new.left_out())?;
-    let contents = Contents::of_site(site, "/", MANIFEST, MANIFEST)?;
-    create_with(machine, new, &contents, key)
-}
-
-/// As [`create`], with these contents in place of the folder's.
-///
-/// # Errors
-/// As [`create`].
-pub fn create_with(
+/// If a file cannot be read or written. The output is unchanged then.
+pub fn create(
     machine: &mut Linux,
     new: &NewBundle<'_>,
     contents: &Contents,

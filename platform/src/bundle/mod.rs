@@ -27,20 +27,18 @@ use tar::Header;
 use self::index::{Entry, Index};
 use self::minisign::Signature;
 use crate::os::errno::io_fault;
+use crate::unpack::Unpacked;
 use crate::unpack::member::Tree;
-use crate::unpack::{Limits, Unpacked};
 use crate::{Linux, read_up_to, trusted};
 
-pub(crate) use self::create::create;
 pub use self::create::{NewBundle, generate};
 pub(crate) use self::members::{list_ignored, members, named_members};
 pub(crate) use self::minisign::KeyId;
 pub use self::minisign::{PublicKey, SecretKey};
-pub(crate) use self::single::{for_machine, of_manifest, unverified_manifest};
 #[doc(hidden)]
 pub use self::{
     contents::Contents,
-    create::create_with,
+    create::create,
     members::{LeftOut, looks_private},
     single::unverified_outline,
 };
@@ -165,23 +163,6 @@ pub(crate) fn begins(head: &[u8]) -> bool {
     head.strip_prefix(INDEX.as_bytes())
         .is_some_and(|rest| rest.starts_with(&[0]))
         && head.get(257..262) == Some(b"ustar")
-}
-
-/// Verifies a bundle and unpacks it.
-///
-/// # Errors
-/// If the index is not signed by one of the keys, or if anything in the bundle differs from the
-/// index.
-pub(crate) fn unpack(
-    machine: &Linux,
-    name: &str,
-    stream: &mut dyn Read,
-    keys: &[PublicKey],
-) -> Result<(Unpacked, Seal)> {
-    let mut tree = Unpacked::empty()?;
-    let most = Limits::default().bytes;
-    let seal = unpack_into(&mut tree, machine, name, stream, keys, most)?;
-    Ok((tree, seal))
 }
 
 /// As [`unpack`], into an empty `tree`. The files may have `most` bytes.

@@ -20,7 +20,7 @@ fn made(folder: &Folder) -> Vec<u8> {
         version: Some(7),
         machine: None,
     };
-    create(&mut Linux::new(), &new, &key(1)).unwrap();
+    of_folder(&new, &key(1)).unwrap();
     std::fs::read(output).unwrap()
 }
 
@@ -47,8 +47,7 @@ fn a_new_bundle_is_verified_and_unpacked() {
         digest: verified(&bytes).unwrap().digest,
     };
     assert_eq!(verified(&bytes).unwrap(), seal);
-    let (tree, unpacked) =
-        unpack(&Linux::new(), "site.ccm", &mut &*bytes, &[key(1).public()]).unwrap();
+    let (tree, unpacked) = unpack(&bytes).unwrap();
     assert_eq!(unpacked, seal);
     assert_eq!(
         std::fs::read(tree.folder().join("files/motd")).unwrap(),
@@ -153,7 +152,7 @@ fn the_next_version_is_counted_from_the_bundle_that_is_replaced() {
         version: None,
         machine: None,
     };
-    let version = |new| create(&mut Linux::new(), new, &key(1)).unwrap().0.version;
+    let version = |new| of_folder(new, &key(1)).unwrap().0.version;
     let ahead = NewBundle {
         name: None,
         version: Some(1 << 40),
@@ -162,12 +161,12 @@ fn the_next_version_is_counted_from_the_bundle_that_is_replaced() {
     };
     assert_eq!([version(&ahead), version(&new)], [1 << 40, (1 << 40) + 1]);
     assert!(
-        create(&mut Linux::new(), &new, &key(2)).is_err(),
+        of_folder(&new, &key(2)).is_err(),
         "a bundle that is signed with another key"
     );
     std::os::unix::fs::symlink("x", folder.path("site/link")).unwrap();
     assert!(
-        create(&mut Linux::new(), &new, &key(1))
+        of_folder(&new, &key(1))
             .unwrap_err()
             .to_string()
             .contains("site/link")
@@ -215,7 +214,29 @@ fn version_control_ignored_files_the_key_and_the_bundle_itself_are_left_out() {
         machine: None,
     };
     for _ in 0..2 {
-        let (_, files) = create(&mut Linux::new(), &new, &key(1)).unwrap();
+        let (_, files) = of_folder(&new, &key(1)).unwrap();
         assert_eq!(files, ["manifest.yaml"]);
     }
+}
+
+/// Creates a bundle of all of `new.folder`.
+pub(super) fn of_folder(new: &NewBundle<'_>, key: &SecretKey) -> Result<(Seal, Vec<String>)> {
+    let mut machine = Linux::new();
+    let site = crate::site::Site::of_folder(&machine, new.folder, &new.left_out())?;
+    let contents = Contents::of_site(site, "/", index::MANIFEST, index::MANIFEST)?;
+    create(&mut machine, new, &contents, key)
+}
+
+fn unpack(mut bytes: &[u8]) -> Result<(Unpacked, Seal)> {
+    let (mut tree, keys) = (Unpacked::empty()?, [key(1).public()]);
+    let most = crate::unpack::Limits::default().bytes;
+    let seal = unpack_into(
+        &mut tree,
+        &Linux::new(),
+        "site.ccm",
+        &mut bytes,
+        &keys,
+        most,
+    )?;
+    Ok((tree, seal))
 }

@@ -40,12 +40,10 @@ pub fn directories() -> Vec<String> {
         .collect_small()
 }
 
-/// Facts merged from several files.
+/// What [`read`] has found.
 #[derive(Default)]
 pub struct Merged {
-    /// The facts.
-    pub facts: Map,
-    /// The files that they came from.
+    /// The files that were merged.
     pub files: Vec<String>,
     /// Why other files, or parts of these, were skipped.
     pub warnings: Vec<Error>,
@@ -54,17 +52,7 @@ pub struct Merged {
 }
 
 /// Reads the facts files in `directories` and merges them over `facts`.
-#[must_use]
-pub(crate) fn read(facts: Map, directories: &[String]) -> Merged {
-    let mut facts = facts.into();
-    let mut merged = read_into(&mut facts, directories);
-    merged.facts = facts.into_map();
-    merged
-}
-
-/// Like [`read`], but merges into `facts` in place. [`Merged::facts`] stays empty.
-#[doc(hidden)]
-pub fn read_into(facts: &mut Lazy, directories: &[String]) -> Merged {
+pub fn read(facts: &mut Lazy, directories: &[String]) -> Merged {
     let mut merged = Merged::default();
     for path in directories {
         if !path.starts_with('/') {

@@ -54,12 +54,11 @@ fn files_of_facts_are_merged_in_order() {
     folder.file("facts.d/c.yml", "a: 9\n");
     folder.file("facts.d/site", "berlin\n");
     folder.file("facts.d/site~", "");
+    let mut facts = Map::new().into();
     let files::Merged {
-        facts,
-        warnings,
-        ignored,
-        ..
-    } = files::read(Map::new(), &[folder.path("")]);
+        warnings, ignored, ..
+    } = files::read(&mut facts, &[folder.path("")]);
+    let facts = facts.into_map();
     assert!(warnings.is_empty(), "{warnings:?}");
     assert_eq!(ignored.len(), 1);
     let ignored = &ignored[0];
@@ -83,9 +82,10 @@ fn files_that_others_could_have_made_are_refused() {
     let open = folder.file("facts.yaml", "evil: 1\n");
     std::fs::set_permissions(open, std::fs::Permissions::from_mode(0o666)).unwrap();
     symlink(outside.path(""), folder.path("facts.d")).unwrap();
-    let files::Merged {
-        facts, warnings, ..
-    } = files::read(Map::new(), &[folder.path(""), "relative".to_owned()]);
+    let mut facts = Map::new().into();
+    let files::Merged { warnings, .. } =
+        files::read(&mut facts, &[folder.path(""), "relative".to_owned()]);
+    let facts = facts.into_map();
     assert!(facts.is_empty());
     let told: Vec<String> = warnings.iter().map(ToString::to_string).collect();
     assert_eq!(told.len(), 4, "{told:?}");
@@ -105,7 +105,7 @@ fn a_fifo_among_the_facts_holds_nobody_up() {
         nix::sys::stat::Mode::S_IRUSR,
     )
     .unwrap();
-    let files::Merged { warnings, .. } = files::read(Map::new(), &[folder.path("")]);
+    let files::Merged { warnings, .. } = files::read(&mut Map::new().into(), &[folder.path("")]);
     assert!(
         warnings[0].to_string().contains("not a regular file"),
         "{warnings:?}"

@@ -30,7 +30,7 @@ use std::sync::OnceLock;
 
 use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
-    Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, UnpackOptions, Written,
+    Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, Written,
 };
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
@@ -239,17 +239,7 @@ impl Files for Linux {
         Ok(written)
     }
 
-    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
-        self.unpack_with(archive, how, &UnpackOptions::default())
-            .map(drop)
-    }
-
-    fn unpack_with(
-        &mut self,
-        archive: Archive<'_>,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<Option<String>> {
+    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<Option<String>> {
         ccm_core::need!("archive");
         self.reach(how.into)?;
         let file = match archive {
@@ -262,31 +252,21 @@ impl Files for Linux {
                 replace::nameless(self, &self.target(beside)?, download)?
             }
         };
-        unpack::into_directory(self, file, how, options)
+        unpack::into_directory(self, file, how)
     }
 
-    fn is_never_unpacked(
-        &self,
-        archive: &str,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<bool> {
+    fn is_never_unpacked(&self, archive: &str, how: &Unpack<'_>) -> Result<bool> {
         ccm_core::need!("archive");
         self.reach(archive)?;
         open::open_regular(archive).map_or(Ok(false), |(file, _)| {
-            unpack::is_never_unpacked(self, file, how, options)
+            unpack::is_never_unpacked(self, file, how)
         })
     }
 
-    fn list_members(
-        &self,
-        archive: &str,
-        how: &Unpack<'_>,
-        options: &UnpackOptions<'_>,
-    ) -> Result<Vec<String>> {
+    fn list_members(&self, archive: &str, how: &Unpack<'_>) -> Result<Vec<String>> {
         ccm_core::need!("archive");
         self.reach(archive)?;
-        unpack::list_members(self, open::open_regular(archive)?.0, how, options)
+        unpack::list_members(self, open::open_regular(archive)?.0, how)
     }
 
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {

@@ -25,19 +25,11 @@ const LARGEST: u64 = 1 << 20;
 
 /// Reads `.env` in the working directory. The result is empty if the file does not exist. A file
 /// that another user could have written is ignored with a warning.
+/// Also returns the names of the values in which a shell would expand an earlier variable.
 ///
 /// # Errors
 /// If the file cannot be read, is not a regular file, or is larger than 1 MiB.
-pub(crate) fn read_here() -> Result<Dotenv> {
-    read_with_references().map(|(found, _)| found)
-}
-
-/// As [`read_here`], with the names of the values in which a shell would expand an earlier variable.
-///
-/// # Errors
-/// As [`read_here`].
-#[doc(hidden)]
-pub fn read_with_references() -> Result<(Dotenv, NameSet)> {
+pub fn read_here() -> Result<(Dotenv, NameSet)> {
     let mut ignored = Vec::new();
     let text = text_here(&mut ignored)?.unwrap_or_default();
     let mut found = parse(".env", &text);

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use ccm_core::error::LackKind;
 use ccm_core::text::address::{has_scheme, local_path};
 use ccm_core::{Error, Result};
 
@@ -25,7 +26,7 @@ pub fn manifest_of(source: &str) -> Result<String> {
             "create one, or pass the path of a manifest file".to_owned()
         };
         let text = format!("the folder {folder} has no manifest.yaml: {hint}");
-        return Err(Error::invalid(text).with_missing(&manifest));
+        return Err(Error::invalid(text).lacking(LackKind::Path, &manifest));
     }
     if has_scheme(source) {
         return Ok(format!("{}/manifest.yaml", source.trim_end_matches('/')));

@@ -41,7 +41,6 @@ use input::{Input, Summed};
 pub(crate) use private::owned_source;
 pub use private::{data_source, is_private};
 pub use remote::{Offer, Revision, answers, is_offered, load_changed};
-pub(crate) use remote::{Remote, load_newer};
 
 #[cfg(feature = "nats")]
 pub use crate::net::nats::{News, watch_objects};
@@ -89,19 +88,11 @@ pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
 
 /// As [`load`], for a source that the user has named on the command line. With `--root`, the path
 /// is resolved on the running machine, and not below the root.
+/// `chosen` is the value of `--manifest`: a path inside a tarball.
 ///
 /// # Errors
 /// As [`load`].
-pub(crate) fn load_named(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
-    load_chosen(machine, source, trust, None)
-}
-
-/// As [`load_named`]. `chosen` is the value of `--manifest`: a path inside a tarball.
-///
-/// # Errors
-/// As [`load`], and if the source is not a tarball with that manifest.
-#[doc(hidden)]
-pub fn load_chosen(
+pub fn load_named(
     machine: &Linux,
     source: &str,
     trust: &Trust,
@@ -373,16 +364,7 @@ impl Network for Linux {
         self.private.borrow_mut().add_value(value);
     }
 
-    fn is_current(&self, path: &str, address: &str) -> Result<bool> {
-        self.is_current_with(path, address, &[])
-    }
-
-    fn is_current_with(
-        &self,
-        path: &str,
-        address: &str,
-        headers: &[(String, String)],
-    ) -> Result<bool> {
+    fn is_current(&self, path: &str, address: &str, headers: &[(String, String)]) -> Result<bool> {
         if const { !ccm_core::parts::has("archive") } {
             ccm_core::need!("file");
         }

@@ -8,45 +8,11 @@ use ccm_core::agent::fleet::revision;
 
 use super::address::Address;
 use super::input::{Input, Summed};
-use super::{Loaded, load_input, load_rest};
+use super::{Loaded, load_rest};
 use crate::bundle::Trust;
 use crate::os::errno::is_missing;
 use crate::unpack::Limits;
 use crate::{Linux, read_up_to};
-
-/// The answer of a server.
-#[derive(Debug)]
-pub(crate) enum Remote {
-    /// The known version is the latest.
-    Unchanged,
-    /// The manifest does not exist on the server.
-    Gone,
-    /// A new manifest, and its version if the server gives a version.
-    New(Box<Loaded>, Option<String>),
-}
-
-/// Loads a manifest, as [`super::load`] does, unless its server still has the known version.
-///
-/// # Errors
-/// As [`super::load`].
-pub(crate) fn load_newer(
-    machine: &Linux,
-    source: &str,
-    known: Option<String>,
-    trust: &Trust,
-) -> Result<Remote> {
-    let mut input = Input::open_later(machine, Address::parse(source)?, known)?;
-    let loaded = load_input(machine, &mut input, trust, None);
-    // The server sent no content, so ignore the result of loading.
-    if input.answer.is_unchanged {
-        return Ok(Remote::Unchanged);
-    }
-    match loaded {
-        Ok(loaded) => Ok(Remote::New(Box::new(loaded), input.answer.version.take())),
-        Err(error) if is_missing(&error) => Ok(Remote::Gone),
-        Err(error) => Err(error),
-    }
-}
 
 /// Identifies the content of a source.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

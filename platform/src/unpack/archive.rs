@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{BufReader, Read, Seek};
 
-use ccm_core::host::{Unpack, UnpackOptions};
+use ccm_core::host::Unpack;
 use ccm_core::{Error, Result};
 
 use super::member::{Budget, Limits, Tree, reason, stoppable};
@@ -22,12 +22,11 @@ pub(crate) fn into_directory(
     machine: &mut Linux,
     archive: File,
     how: &Unpack<'_>,
-    options: &UnpackOptions<'_>,
 ) -> Result<Option<String>> {
     let mut main = None;
     Staging::fill(machine, how, |machine, tree| {
-        let mut tree = Placed::new(tree, how, options);
-        read(machine, archive, options.single_name, &mut tree)?;
+        let mut tree = Placed::new(tree, how);
+        read(machine, archive, how.single_name, &mut tree)?;
         main = tree.finish()?;
         Ok(())
     })?;

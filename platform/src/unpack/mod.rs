@@ -254,22 +254,6 @@ impl Tree for Unpacked {
     }
 }
 
-/// Unpacks a tar stream into a private folder. `name` is used in errors.
-///
-/// # Errors
-/// [`ccm_core::error::Kind::Limit`] if the archive exceeds `limits`, or an error that names the
-/// invalid member. No unpacked files remain after an error.
-pub(crate) fn unpack(
-    machine: &Linux,
-    name: &str,
-    tar: &mut dyn Read,
-    limits: &Limits,
-) -> Result<Unpacked> {
-    let mut tree = Unpacked::empty()?;
-    tree.add_tar(machine, name, tar, limits)?;
-    Ok(tree)
-}
-
 /// Whether a member may be a manifest, data or a template of resources.
 fn is_document(name: &str) -> bool {
     matches!(

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::collect::CollectSmall;
-use ccm_core::host::{Unpack, UnpackOptions};
+use ccm_core::host::Unpack;
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 
@@ -14,7 +14,6 @@ use super::member::{Link, Tree};
 pub(super) struct Placed<'a> {
     tree: &'a mut dyn Tree,
     how: &'a Unpack<'a>,
-    options: &'a UnpackOptions<'a>,
     /// The file with the highest rank so far.
     main: Option<(Rank, String)>,
 }
@@ -28,25 +27,20 @@ struct Rank {
 }
 
 impl<'a> Placed<'a> {
-    pub(super) fn new(
-        tree: &'a mut dyn Tree,
-        how: &'a Unpack<'a>,
-        options: &'a UnpackOptions<'a>,
-    ) -> Self {
+    pub(super) fn new(tree: &'a mut dyn Tree, how: &'a Unpack<'a>) -> Self {
         Self {
             tree,
             how,
-            options,
             main: None,
         }
     }
 
-    /// The path of the main file. See [`ccm_core::host::Files::unpack_with`].
+    /// The path of the main file. See [`ccm_core::host::Files::unpack`].
     ///
     /// # Errors
     /// If all files were stripped.
     pub(super) fn finish(self) -> Result<Option<String>> {
-        let strip = self.options.strip;
+        let strip = self.how.strip;
         if self.main.is_none() && strip > 0 {
             return Err(Error::invalid(format!(
                 "`strip: {strip}` removes every file from the archive"
@@ -56,13 +50,13 @@ impl<'a> Placed<'a> {
     }
 
     fn is_stripped(&self, name: &str) -> bool {
-        name.is_empty() && self.options.strip > 0
+        name.is_empty() && self.how.strip > 0
     }
 
     fn allows_link(&self, name: &str, target: &str) -> bool {
         let below = target.strip_prefix(self.how.into.trim_end_matches('/'));
         let is_below = below.is_some_and(|rest| rest.starts_with('/')) && path::is_clean(target);
-        self.options.outside_links || stays_inside(name, target) || is_below || is_program(target)
+        self.how.outside_links || stays_inside(name, target) || is_below || is_program(target)
     }
 }
 
@@ -71,12 +65,12 @@ impl Tree for Placed<'_> {
     /// --strip-components`, a leading `.` counts as one.
     fn member_name(&self, name: &[u8]) -> Result<String> {
         let whole = self.tree.member_name(name)?;
-        if self.options.strip == 0 {
+        if self.how.strip == 0 {
             return Ok(whole);
         }
         let name = String::from_utf8_lossy(name);
         let parts = name.split('/').filter(|part| !part.is_empty());
-        let rest: Vec<&str> = parts.skip(self.options.strip as usize).collect_small();
+        let rest: Vec<&str> = parts.skip(self.how.strip as usize).collect_small();
         self.tree.member_name(rest.join("/").as_bytes())
     }
 

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 
-use ccm_core::host::{FileKind, Files, Unpack, UnpackOptions};
+use ccm_core::host::{FileKind, Files, Unpack};
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 
@@ -12,23 +12,18 @@ use super::placed::Placed;
 use crate::Linux;
 
 /// See [`Files::is_never_unpacked`].
-pub(crate) fn is_never_unpacked(
-    machine: &Linux,
-    archive: File,
-    how: &Unpack<'_>,
-    options: &UnpackOptions<'_>,
-) -> Result<bool> {
+pub(crate) fn is_never_unpacked(machine: &Linux, archive: File, how: &Unpack<'_>) -> Result<bool> {
     let mut probe = Probe {
         machine,
         into: how.into,
         found: Found::Nothing,
     };
-    let mut tree = Placed::new(&mut probe, how, options);
-    let read = archive::read(machine, archive, options.single_name, &mut tree);
+    let mut tree = Placed::new(&mut probe, how);
+    let read = archive::read(machine, archive, how.single_name, &mut tree);
     match probe.found {
         Found::Nothing | Found::ExistingFile => Ok(false),
         // Unpacking fails if `strip` leaves no file.
-        Found::MissingDirectory => read.map(|()| options.strip == 0),
+        Found::MissingDirectory => read.map(|()| how.strip == 0),
         Found::MissingFile => read.map(|()| true),
     }
 }
@@ -38,11 +33,10 @@ pub(crate) fn list_members(
     machine: &Linux,
     archive: File,
     how: &Unpack<'_>,
-    options: &UnpackOptions<'_>,
 ) -> Result<Vec<String>> {
     let mut names = Names(Vec::new());
-    let mut tree = Placed::new(&mut names, how, options);
-    archive::read(machine, archive, options.single_name, &mut tree)?;
+    let mut tree = Placed::new(&mut names, how);
+    archive::read(machine, archive, how.single_name, &mut tree)?;
     Ok(names.0)
 }
 

@@ -271,13 +271,12 @@ fn unpack_into(folder: &Folder, archive: &[u8]) -> Option<String> {
     let path = folder.file("archive", archive);
     let how = Unpack {
         into: &folder.path("x"),
-        last: None,
-        uid: None,
-        gid: None,
+        ..Unpack::default()
     };
     let result = Linux::new()
         .without_sync()
-        .unpack(Archive::File(&path), &how);
+        .unpack(Archive::File(&path), &how)
+        .map(drop);
     result.err().map(|error| error.to_string())
 }
 
@@ -454,4 +453,10 @@ fn a_zip_file_is_unpacked_or_refused_like_a_tarball() {
     for length in [10, good.len() / 2, good.len() - 5] {
         assert!(unpack_into(&folder, &good[..length]).is_some(), "{length}");
     }
+}
+
+fn unpack(machine: &Linux, name: &str, tar: &mut dyn Read, limits: &Limits) -> Result<Unpacked> {
+    let mut tree = Unpacked::empty()?;
+    tree.add_tar(machine, name, tar, limits)?;
+    Ok(tree)
 }

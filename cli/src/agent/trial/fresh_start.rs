@@ -377,7 +377,7 @@ fn facts(name: &str) -> Map {
     inputs::nest(&mut named, "host.info.hostname", name);
     facts.merge(named);
     // `check_facts` reports a file that cannot be used.
-    let _ = files::read_into(&mut facts, &files::directories());
+    let _ = files::read(&mut facts, &files::directories());
     facts.into_map()
 }
 

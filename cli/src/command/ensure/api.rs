@@ -56,7 +56,7 @@ impl Ensure {
         let mut setup = Setup::new(options, &quiet)?;
         setup.catch_up()?;
         let request = source::load_data(setup.host(), "-")?;
-        let Request { kind, properties } = Request::of_text(request.text)?;
+        let Request { kind, properties } = Request::read(request.text)?;
         let mut seen = Seen {
             console: &quiet,
             event: None,

@@ -207,7 +207,7 @@ impl Compose {
                         version: Some(signing::next_version(output, before, now.max(counter))?),
                         machine: Some((*node).into()),
                     };
-                    bundle::create_with(&mut host, &new, &contents, &key)?.0
+                    bundle::create(&mut host, &new, &contents, &key)?.0
                 }
             };
             sites.left_out.add(output);

@@ -83,10 +83,10 @@ impl MeshFiles {
             problem::warn(console, warning);
         }
         let known = self.names(host)?;
-        let mesh = Record::read_with_logins(&document).and_then(|(record, logins)| {
+        let mesh = Record::read(&document).and_then(|record| {
             let modules = self.used(&record, &known, host, console)?;
             let names: Vec<&str> = known.iter().map(String::as_str).collect_small();
-            Mesh::with_logins(record, &logins, modules, &names)
+            Mesh::new(record, modules, &names)
         });
         match mesh {
             Ok(mesh) => {

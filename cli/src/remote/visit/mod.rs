@@ -9,7 +9,7 @@ use std::sync::mpsc::SyncSender;
 use std::time::{Duration, Instant};
 
 use ccm_core::remote::{Lines, Message, Question, Request, VERSION};
-use ccm_platform::remote::Site;
+use ccm_platform::site::Site;
 
 use self::upload::Upload;
 use super::connect::Connector;

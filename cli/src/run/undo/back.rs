@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use ccm_core::collect::CollectSmall;
-use ccm_core::engine::undo::{self, Etc, Extent, Options, Reason, Undone};
+use ccm_core::engine::undo::{self, Etc, Extent, Handles, Options, Reason, Undone};
 use ccm_core::host::{Files, Processes};
 use ccm_core::resource::hostname;
 use ccm_core::resource::service::Hook;
@@ -216,7 +216,7 @@ fn carry_out(
             (cause == RollbackCause::AfterBoot || record.has_hook_run()) && Hook::is_early(&host);
         options.preserve = Some(etc::preserving);
         let stored = hostname::at_boot(&host);
-        undone = changes.roll_back_with(options, &mut restore, &mut host);
+        undone = changes.undo(options, &mut Handles(&mut host, &mut restore));
         if is_on_trial {
             restore_name(record, stored.as_deref(), &mut host);
         }

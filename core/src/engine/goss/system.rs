@@ -14,7 +14,7 @@ use super::network;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Special, Stat};
-use crate::resource::exec;
+use crate::resource::system::command;
 use crate::resource::system::processes;
 use crate::resource::{self, Details};
 use crate::text::passwd::{self, GID, HOME, ID, NAME, SHELL};
@@ -206,7 +206,7 @@ fn command(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
     let output = host.ask(&Command {
         program: "/bin/sh".into(),
         arguments: Vec::from(["-c".into(), line.into()]),
-        environment: exec::environment(host),
+        environment: command::environment(host),
         timeout: Some(timeout(given, 10_000)),
         ..Command::default()
     })?;

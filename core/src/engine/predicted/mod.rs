@@ -106,7 +106,7 @@ impl PredictedState {
             && (event.kind.behaviour.copied_directory)(resource)
                 .is_some_and(|source| self.writes(source, host));
         (event.outcome.changed || awaits_source).then(|| {
-            let mut effects = Effects::of(resource, known, host);
+            let mut effects = Effects::of(resource, &event.deltas, known, host);
             if awaits_source {
                 effects.trees.push((*resource.common.name).into());
             }

@@ -180,7 +180,7 @@ impl Session {
             return Vec::new();
         }
         if event.outcome.changed {
-            for key in edits::keys(resource, &resource.deltas) {
+            for key in edits::keys(resource, &event.deltas) {
                 self.edits.by_key.or_default(&key).push(Edit {
                     name: resource.id(),
                     event: event.id,
@@ -189,7 +189,7 @@ impl Session {
                 self.edits.by_end.insert(reversed(&key).into(), key.into());
             }
         }
-        let names = self.edit_names(resource, &resource.deltas);
+        let names = self.edit_names(resource, &event.deltas);
         self.remember_edits(&event.record(), &names, event.noop, Identity::default());
         names
     }
@@ -295,7 +295,7 @@ pub(in crate::engine) fn warn_of_missed_edits(
     }
     let refreshed = match event.and_then(|event| Some((event, event.properties.as_ref()?))) {
         Some((event, Properties::Resolved(ready))) => {
-            let mut actions = ready.deltas.0.iter().map(|delta| delta.action);
+            let mut actions = event.deltas.0.iter().map(|delta| delta.action);
             if event.outcome.refreshed || actions.any(|action| matches!(action, "start" | "run")) {
                 return;
             }

@@ -203,30 +203,13 @@ impl Session {
         &self.recorder.irreversible
     }
 
-    /// Keeps the values of private data out of the errors of all further events.
-    pub(crate) fn hide(&mut self, private: Secrets) {
-        self.private = private;
-    }
-
     /// Opens the session in a directory. Also returns an error for each event that cannot be read.
+    /// Without `reads_events`, it only adds events after the earlier ones, which is enough for
+    /// resources that name no others.
     ///
     /// # Errors
     /// When the directory does not exist.
-    pub fn open(path: &str, files: &dyn Files) -> Result<(Self, Vec<Error>)> {
-        Self::open_with(path, true, files)
-    }
-
-    /// As [`Session::open`]. Without `reads_events`, the session only adds events after the earlier
-    /// ones, which is enough for resources that name no others.
-    ///
-    /// # Errors
-    /// When the directory does not exist.
-    #[doc(hidden)]
-    pub fn open_with(
-        path: &str,
-        reads_events: bool,
-        files: &dyn Files,
-    ) -> Result<(Self, Vec<Error>)> {
+    pub fn open(path: &str, reads_events: bool, files: &dyn Files) -> Result<(Self, Vec<Error>)> {
         match files.stat_target(path)? {
             Some(stat) if stat.kind == FileKind::Directory => {}
             _ => {
@@ -461,13 +444,13 @@ fn identity(event: &Event) -> Identity {
 
 /// See [`contents::differ`]. `None` if the resource neither copies nor purges a directory.
 fn contents_differ(event: &Event) -> Option<bool> {
-    let (common, deltas) = match event.properties.as_ref()? {
-        Properties::Resolved(resource) => (&resource.common, Some(&resource.deltas)),
-        Properties::Written(resource) => (&resource.common, None),
+    let common = match event.properties.as_ref()? {
+        Properties::Resolved(resource) => &resource.common,
+        Properties::Written(resource) => &resource.common,
     };
     contents::name(event.kind, common)?;
     // A dry run lists no differences for a source that is yet to be created.
-    let deltas = deltas.filter(|deltas| !deltas.0.is_empty());
+    let deltas = Some(&event.deltas).filter(|deltas| !deltas.0.is_empty());
     Some(deltas.map_or(event.outcome.changed, contents::differ))
 }
 

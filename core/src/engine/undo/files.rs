@@ -19,17 +19,6 @@ pub fn back_up(path: &str, host: &mut dyn Host) -> Result<Option<String>> {
     Backups::default().keep(path, host)
 }
 
-/// Describes how an undo would change the file in a journal entry, in `--diff` format. `content`
-/// returns the saved content, unless it exceeds the given size limit.
-#[must_use]
-pub(crate) fn difference(
-    entry: Stored<'_>,
-    content: &dyn Fn(u64) -> Option<Vec<u8>>,
-    host: &dyn Host,
-) -> String {
-    compare(entry, content, host).into_text()
-}
-
 pub(super) fn compare(
     entry: Stored<'_>,
     content: &dyn Fn(u64) -> Option<Vec<u8>>,

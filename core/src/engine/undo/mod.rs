@@ -54,7 +54,6 @@ pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 pub(crate) use etc::Preserve;
 #[doc(hidden)]
 pub use etc::{Etc, LeftOut, account_entry};
-pub(crate) use files::difference;
 pub use files::{back_up, size};
 #[doc(hidden)]
 pub use keys::key_paths;
@@ -157,7 +156,7 @@ pub(crate) type Restore<'a> = dyn FnMut(usize) -> Result<()> + 'a;
 pub(crate) type SavedContent<'a> = dyn Fn(usize, u64) -> Option<Vec<u8>> + 'a;
 
 /// Combines a host and a file-restoring callback into a [`Rollback`].
-struct Handles<'a, 'b>(&'a mut dyn Host, &'a mut Restore<'b>);
+pub struct Handles<'a, 'b>(pub &'a mut dyn Host, pub &'a mut Restore<'b>);
 
 impl Rollback for Handles<'_, '_> {
     fn host(&mut self) -> &mut dyn Host {
@@ -269,43 +268,9 @@ impl Changes {
         self.passes().finish_offline(host);
     }
 
-    /// Runs all undo steps. Returns the steps that have failed, and the changes that cannot be
-    /// undone.
-    pub fn undo(&self, restore: &mut Restore<'_>, host: &mut dyn Host) -> Vec<Error> {
-        self.undo_on(&mut Handles(host, restore))
-    }
-
-    /// As [`Changes::undo`], for a machine that restores its own files.
-    #[doc(hidden)]
-    pub fn undo_on(&self, machine: &mut dyn Rollback) -> Vec<Error> {
-        steps::take(self, Options::default(), machine).errors
-    }
-
-    /// Like [`Changes::undo`], with a more detailed result. The network is also restored if
-    /// `is_on_trial` is set, meaning that the run is unconfirmed and the machine has not rebooted.
-    #[doc(hidden)]
-    pub(crate) fn roll_back(
-        &self,
-        is_on_trial: bool,
-        restore: &mut Restore<'_>,
-        host: &mut dyn Host,
-    ) -> Undone {
-        let options = Options {
-            is_on_trial,
-            ..Options::default()
-        };
-        self.roll_back_with(options, restore, host)
-    }
-
-    /// As [`Changes::roll_back`], with all options.
-    #[doc(hidden)]
-    pub fn roll_back_with(
-        &self,
-        options: Options,
-        restore: &mut Restore<'_>,
-        host: &mut dyn Host,
-    ) -> Undone {
-        steps::take(self, options, &mut Handles(host, restore))
+    /// Runs all undo steps.
+    pub fn undo(&self, options: Options, machine: &mut dyn Rollback) -> Undone {
+        steps::take(self, options, machine)
     }
 
     /// Whether the run or its undo may have changed the kernel's network state.

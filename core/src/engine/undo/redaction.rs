@@ -137,7 +137,7 @@ impl Redaction {
             }
             (is_private && !self.shows_private).then_some(PRIVATE)
         };
-        let diff = files::compare(entry, content, host).into_text_with(&placeholder);
+        let diff = files::compare(entry, content, host).into_text(&placeholder);
         let hidden = self.secrets.hide(&diff);
         if hidden == diff {
             return diff;

@@ -466,7 +466,7 @@ impl<'o> Printer<'o> {
         let character = u32::try_from(code)
             .ok()
             .and_then(char::from_u32)
-            .filter(|&next| quote::is_print(next));
+            .filter(|&next| crate::text::unicode::is_print(next));
         if let (true, Some(character)) = (self.flags.sharp, character) {
             text.push_str(" '");
             text.push(character);

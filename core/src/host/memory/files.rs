@@ -342,7 +342,10 @@ impl Files for Memory {
     }
 
     /// Unpacks a mock archive, which is text with one `NAME: CONTENT` line per file.
-    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()> {
+    fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<Option<String>> {
+        if how.strip > 0 {
+            return Err(Error::invalid("this host does not support `strip`"));
+        }
         let bytes = match archive {
             Archive::File(path) => self.bytes(path, true)?.to_vec(),
             Archive::Download { download, beside } => {
@@ -359,7 +362,7 @@ impl Files for Memory {
             self.place_file(&path, content);
             self.journal.push(format!("unpack {path}"));
         }
-        Ok(())
+        Ok(None)
     }
 
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>> {

@@ -402,7 +402,7 @@ impl Network for Memory {
         self.private.borrow_mut().add_value(value);
     }
 
-    fn is_current(&self, path: &str, address: &str) -> Result<bool> {
+    fn is_current(&self, path: &str, address: &str, _: &[(String, String)]) -> Result<bool> {
         let wanted = self.download(address)?;
         match self.stat_target(path)? {
             None => Ok(false),

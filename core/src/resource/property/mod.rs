@@ -205,9 +205,7 @@ pub(crate) trait Resolved: Sized {
 /// `#[flag("name", 'n')]` gives the flag another name. `#[secret]` marks a value that must not be
 /// shown. `#[secret(method)]` does so if a method of the struct returns true.
 ///
-/// The type of a released field must not change. If its property needs to accept more values, add a
-/// new field that reads the same key (`field as "key"`). Declare the old field after the struct
-/// with `kept`, and set it in `check`.
+/// A field that is not a property follows the struct, after `derived`, with its initial value.
 macro_rules! properties {
     (
         $(#[doc = $about:literal])+
@@ -216,16 +214,16 @@ macro_rules! properties {
                 $(#[doc = $help:literal])+
                 $(#[flag($flag:literal $(, $letter:literal)?)])?
                 $(#[secret $(($when:ident))?])?
-                $key:ident $(as $written:literal)?: $kind:ty $(= $default:expr)?,
+                $key:ident: $kind:ty $(= $default:expr)?,
             )+
         }
-        $($(#[doc = $why:literal])+ kept $kept:ident: $kept_kind:ty = $initial:expr;)*
+        $($(#[doc = $why:literal])+ derived $derived:ident: $derived_kind:ty = $initial:expr;)*
     ) => {
         $(#[doc = $about])+
         #[derive(Clone, Debug)]
         pub(crate) struct $name $(<$t = $crate::value::Text>)? {
             $($(#[doc = $help])+ pub(crate) $key: $kind,)+
-            $($(#[doc = $why])+ pub(crate) $kept: $kept_kind,)*
+            $($(#[doc = $why])+ pub(crate) $derived: $derived_kind,)*
         }
 
         const _: () = {
@@ -235,7 +233,7 @@ macro_rules! properties {
                 type Resolved = $name $(<$t::Resolved>)?;
                 const ABOUT: &'static str = concat!($($about, "\n"),+);
                 const TABLE: &'static [property::Property] = &[$(property::Property {
-                    name: property::key!($key $($written)?),
+                    name: stringify!($key),
                     about: concat!($($help),+),
                     flag: Some(property::flag!($key $(, $flag $(, $letter)?)?)),
                     schema: <$kind as property::PropertyType>::SCHEMA,
@@ -254,10 +252,10 @@ macro_rules! properties {
                     block: &$crate::resource::property::read::Block<'_>,
                 ) -> $crate::error::Result<Self> {
                     Ok(Self {$(
-                        $key: property::read(block, property::key!($key $($written)?), || {
+                        $key: property::read(block, stringify!($key), || {
                             property::optional!($($default)?)
                         })?,
-                    )+ $($kept: $initial,)*})
+                    )+ $($derived: $initial,)*})
                 }
 
                 fn resolve(
@@ -268,10 +266,10 @@ macro_rules! properties {
                     Ok($name {$(
                         $key: PropertyType::resolve(
                             &self.$key,
-                            property::key!($key $($written)?),
+                            stringify!($key),
                             env,
                         )?,
-                    )+ $($kept: Clone::clone(&self.$kept),)*})
+                    )+ $($derived: Clone::clone(&self.$derived),)*})
                 }
 
                 fn ensure(&self) -> $crate::value::Text {
@@ -305,16 +303,6 @@ macro_rules! properties {
     };
 }
 pub(crate) use properties;
-
-macro_rules! key {
-    ($field:ident) => {
-        stringify!($field)
-    };
-    ($field:ident $written:literal) => {
-        $written
-    };
-}
-pub(crate) use key;
 
 macro_rules! flag {
     ($key:ident) => {

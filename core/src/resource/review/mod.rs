@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::system::{default_validate, volatile};
-use super::{Known, Ready, access, profiles, sshd};
+use super::{Deltas, Known, Ready, access, profiles, sshd};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::parts;
@@ -145,13 +145,14 @@ impl Review {
     pub(crate) fn note_change(
         &self,
         resource: &Ready,
+        deltas: &Deltas,
         number: usize,
         known: &Known,
         host: &mut dyn Host,
     ) -> bool {
         let mut is_cause = false;
         if let Some(netifd) = &mut *self.netifd.borrow_mut() {
-            is_cause |= netifd.note_change(resource, number, host);
+            is_cause |= netifd.note_change(resource, deltas, number, host);
         }
         if let (Some(fw4), Some(line)) =
             (&mut *self.fw4.borrow_mut(), access::command_line(resource))
@@ -159,7 +160,7 @@ impl Review {
             fw4.note_command(line, host);
         }
         if let Some(ram) = &mut *self.ram.borrow_mut() {
-            is_cause |= ram.note_change(resource, number, known, host);
+            is_cause |= ram.note_change(resource, deltas, number, known, host);
         }
         if let Some(files) = &mut *self.cloud_init.borrow_mut() {
             is_cause |= files.note_change(resource, number, known, host);

@@ -22,7 +22,7 @@ use crate::resource::system::optional::exists;
 use crate::resource::system::uci::{self, Config, Section};
 use crate::resource::system::{acting, boot, command, text_file};
 use crate::resource::undo::Step;
-use crate::resource::{Known, Ready, short_digest};
+use crate::resource::{Deltas, Known, Ready, short_digest};
 use crate::value::{NameMap, Value};
 
 /// What netifd is assumed to have read.
@@ -93,13 +93,14 @@ impl Loaded {
     pub(super) fn note_change(
         &mut self,
         resource: &Ready,
+        deltas: &Deltas,
         number: usize,
         host: &mut dyn Host,
     ) -> bool {
         if let Some(line) = command_line(resource) {
             self.note_command(line, host);
         } else if is_service(resource) {
-            for delta in &resource.deltas.0 {
+            for delta in &deltas.0 {
                 self.note_command(&format!("network {}", delta.action), host);
             }
         }

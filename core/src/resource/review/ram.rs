@@ -17,7 +17,7 @@ use crate::resource::system::layout::{Layout, Settings};
 use crate::resource::system::optional::exists;
 use crate::resource::system::volatile::VOLATILE;
 use crate::resource::system::{acting, boot, real_path};
-use crate::resource::{Extent, Known, Ready};
+use crate::resource::{Deltas, Extent, Known, Ready};
 use crate::text::path;
 
 /// Whether the run has changed something in RAM.
@@ -51,13 +51,14 @@ impl Changes {
     pub(super) fn note_change(
         &mut self,
         resource: &Ready,
+        deltas: &Deltas,
         number: usize,
         known: &Known,
         host: &mut dyn Host,
     ) -> bool {
         let is_command = command_line(resource).is_some();
         let left_out = (self.storage == Storage::Ram && !is_command)
-            .then(|| self.tell_lbu(resource, known, host))
+            .then(|| self.tell_lbu(resource, deltas, known, host))
             .flatten();
         let left_out = left_out.filter(|finding| !resource.common.allowed.hides(finding));
         let is_left_out = left_out.is_some();
@@ -86,7 +87,13 @@ impl Changes {
     }
 
     /// Lists the paths of a changed resource for lbu. Returns the finding if a commit loses some.
-    fn tell_lbu(&self, resource: &Ready, known: &Known, host: &mut dyn Host) -> Option<Error> {
+    fn tell_lbu(
+        &self,
+        resource: &Ready,
+        deltas: &Deltas,
+        known: &Known,
+        host: &mut dyn Host,
+    ) -> Option<Error> {
         let (mut lists, mut unpacked) = (lbu::Lists::read(host), None);
         let is_new_home = |path: &str| known.run.review.created_homes.borrow().contains(path);
         let is_archive = resource.common.gives("url");
@@ -109,12 +116,7 @@ impl Changes {
                 _ => {}
             }
         }
-        if resource
-            .deltas
-            .0
-            .iter()
-            .any(|delta| delta.action == "remove")
-        {
+        if deltas.0.iter().any(|delta| delta.action == "remove") {
             lists.prune(host);
         }
         if let Err(error) = lists.write(host) {

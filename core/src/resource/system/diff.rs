@@ -70,12 +70,6 @@ pub(crate) struct FileChange {
 }
 
 impl Side {
-    /// Reads the content at a path.
-    #[must_use]
-    pub(crate) fn of(path: &str, host: &dyn Host) -> Self {
-        Self::without_digest(path, host).with_digest(path, host)
-    }
-
     /// Reads the content that `new` replaces. A large file is read only if the sizes are equal.
     pub(crate) fn before(new: &Self, path: &str, host: &dyn Host) -> Self {
         match Self::without_digest(path, host) {
@@ -233,14 +227,9 @@ impl Difference {
         Self(all.into_iter().flat_map(|it| it.0).collect_small())
     }
 
-    /// Formats the diff, without the content of private files.
-    pub(crate) fn into_text(self) -> String {
-        self.into_text_with(&|_, is_private| is_private.then_some(PRIVATE))
-    }
-
     /// Formats the diff. `placeholder` gets each file's path and whether it is private, and may
     /// return a text that replaces its content.
-    pub(crate) fn into_text_with(
+    pub(crate) fn into_text(
         self,
         placeholder: &dyn Fn(&str, bool) -> Option<&'static str>,
     ) -> String {

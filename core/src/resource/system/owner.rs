@@ -5,7 +5,7 @@ use core::cell::RefCell;
 
 use super::managed::with_parents;
 use super::text_file;
-use crate::error::{Error, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, Host, Owners};
 use crate::text::passwd;
 use crate::value::NameMap;
@@ -123,20 +123,19 @@ pub(crate) fn attributes(
     group: Option<&str>,
     host: &dyn Host,
 ) -> Result<Attributes> {
-    let known = |property, what: &str, name: &str, id: Option<u32>| {
+    let known = |property, kind, what: &str, name: &str, id: Option<u32>| {
         id.ok_or_else(|| {
-            let missing = format!("{what} {name}");
             let hint = if name.contains(':') {
                 ": write `owner` and `group` separately"
             } else {
                 ""
             };
-            let fault = Error::invalid(format!("unknown {missing}{hint}"));
-            fault.with_missing(&missing).about(property)
+            let fault = Error::invalid(format!("unknown {what} {name}{hint}"));
+            fault.lacking(kind, name).about(property)
         })
     };
-    let uid = owner.map(|name| known("owner", "user", name, host.user(name)?));
-    let gid = group.map(|name| known("group", "group", name, host.group(name)?));
+    let uid = owner.map(|name| known("owner", LackKind::User, "user", name, host.user(name)?));
+    let gid = group.map(|name| known("group", LackKind::Group, "group", name, host.group(name)?));
     Ok(Attributes {
         uid: uid.transpose()?,
         gid: gid.transpose()?,

@@ -140,7 +140,7 @@ impl Resource for Apply {
         match *action {}
     }
 
-    fn dry_run_message(action: &Infallible) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Infallible) -> Cow<'static, str> {
         match *action {}
     }
 

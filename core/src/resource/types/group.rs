@@ -225,7 +225,7 @@ impl Resource for Group {
         }
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         let text = match action {
             Action::Create => "Would have created the group",
             Action::Change => "Would have changed the group",

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::{CollectSmall, ExtendSmall};
+use crate::collect::ExtendSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::behaviour::Behaviour;
@@ -129,12 +129,6 @@ impl Resource for Link {
             )),
             _ => Ok(()),
         }
-    }
-
-    fn claims(read: &Self::Read) -> Vec<(&'static str, String)> {
-        let target = read.target.as_deref();
-        let target = target.map(|target| ("target", target.into()));
-        target.into_iter().collect_small()
     }
 
     fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
@@ -265,28 +259,24 @@ impl Resource for Link {
         Doubt::of_missing(&cx.common.name).filter(|_| is_moot)
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         let text = match action {
             Action::Create => "Would have created the link",
             Action::Change => "Would have changed the target of the link",
+            Action::Replace if self.remove_directory && self.force => {
+                "Would have replaced the file or directory by a link"
+            }
+            Action::Replace if self.remove_directory => {
+                "Would have replaced the directory by a link"
+            }
             Action::Replace => "Would have replaced the file by a link",
             Action::Remove => "Would have removed the link",
         };
         text.into()
     }
 
-    fn dry_run_text(&self, action: &Action) -> Cow<'static, str> {
-        match (action, self.remove_directory, self.force) {
-            (Action::Replace, true, false) => "Would have replaced the directory by a link".into(),
-            (Action::Replace, true, true) => {
-                "Would have replaced the file or directory by a link".into()
-            }
-            _ => Self::dry_run_message(action),
-        }
-    }
-
     fn unseen(&self) -> Cow<'static, str> {
-        Self::dry_run_message(&Action::Create)
+        self.dry_run_message(&Action::Create)
     }
 
     fn may_create(path: &str, missing: &str) -> bool {

@@ -162,15 +162,6 @@ pub struct Moment {
 }
 
 impl Moment {
-    /// A time in UTC.
-    #[must_use]
-    pub(crate) fn utc(at: Timestamp) -> Self {
-        Self {
-            at,
-            zone: Zone::utc(),
-        }
-    }
-
     /// Creates a moment from a local date (year, month, day) and time of day in `zone`. Values out
     /// of range carry over: the 32nd of January is the 1st of February.
     #[must_use]
@@ -398,8 +389,11 @@ mod tests {
     fn the_first_and_the_last_time_do_not_panic() {
         for seconds in [i64::MIN, i64::MAX] {
             let _ = Civil::at(seconds).iso_week();
-            let _ =
-                Moment::utc(Timestamp { seconds, nanos: 0 }).add_date(seconds, seconds, seconds);
+            let _ = Moment {
+                at: Timestamp { seconds, nanos: 0 },
+                zone: Zone::utc(),
+            }
+            .add_date(seconds, seconds, seconds);
         }
     }
 

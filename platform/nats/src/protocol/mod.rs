@@ -15,7 +15,6 @@ mod tests;
 use std::fmt;
 
 pub use headers::Headers;
-pub(crate) use headers::Status;
 pub(crate) use info::Cluster;
 pub use info::ServerInfo;
 

@@ -33,7 +33,6 @@ mod writer;
 
 pub use contents::Contents;
 pub use limits::Limits;
-pub(crate) use runs::Claim;
 pub(crate) use runs::directory;
 pub use runs::{Run, State, remove_leftovers};
 pub(crate) use writer::Writer;

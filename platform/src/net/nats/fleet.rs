@@ -251,16 +251,6 @@ impl Buckets<'_> {
         })
     }
 
-    /// Removes an object.
-    ///
-    /// # Errors
-    /// If no server answers, or it refuses.
-    pub(crate) fn remove(&self, name: &str) -> Result<()> {
-        self.ask(self.manifests, |client, deadline| {
-            client.remove_object(self.manifests, name, deadline)
-        })
-    }
-
     /// Finds the chunks of uploads that were interrupted, and removes them unless `is_dry`. Returns
     /// the number of these uploads.
     ///

@@ -63,20 +63,12 @@ impl Registry<'_> {
     }
 
     /// Creates the stream, or changes the settings of an existing one. Returns its subjects.
+    /// It also returns the number of replicas. A setting that is `None` keeps its current value, or
+    /// gets the default in a new stream.
     ///
     /// # Errors
     /// If no server answers, or it refuses the settings.
-    pub(crate) fn init(&self, replicas: u8, max_age: Duration) -> Result<Vec<String>> {
-        let (subjects, _) = self.set_up(Some(replicas), Some(max_age))?;
-        Ok(subjects)
-    }
-
-    /// Like [`Registry::init`], but a setting that is `None` keeps its current value, or gets the
-    /// default in a new stream. Returns the subjects and the number of replicas.
-    ///
-    /// # Errors
-    /// If no server answers, or it refuses the settings.
-    pub fn set_up(
+    pub fn init(
         &self,
         replicas: Option<u8>,
         max_age: Option<Duration>,
@@ -173,18 +165,11 @@ impl Registry<'_> {
     }
 
     /// Removes an entry. It is not an error if the entry does not exist.
+    /// Returns whether the stream had a message about it.
     ///
     /// # Errors
     /// If no server answers, or the stream does not exist.
-    pub(crate) fn remove(&self, entry: &Entry) -> Result<()> {
-        self.remove_if_known(entry).map(drop)
-    }
-
-    /// As [`Registry::remove`]. Returns whether the stream had a message about the entry.
-    ///
-    /// # Errors
-    /// If no server answers, or the stream does not exist.
-    pub fn remove_if_known(&self, entry: &Entry) -> Result<bool> {
+    pub fn remove(&self, entry: &Entry) -> Result<bool> {
         let subject = entry.subject();
         self.ask(|client, deadline| {
             // Look the entry up first: a retried purge reports nothing removed even if its first

@@ -296,7 +296,9 @@ const PRESENT: &str = "package: {name: zsh, ensure: present}";
 #[test]
 fn the_manager_is_the_one_asked_for_or_the_one_at_home() {
     let provider = |text: &str, host: &Memory| {
-        let chosen = read(text, host).unwrap().provider(host);
+        let chosen = read(text, host)
+            .unwrap()
+            .provider(&Default::default(), host);
         chosen.map_or_else(|error| error.to_string(), |provider| provider.to_owned())
     };
     let both = || equipped(machine(&APT, ""), &DNF, "");

@@ -277,7 +277,12 @@ fn runit_starts_what_is_linked_and_not_held_down() {
 #[test]
 fn of_several_init_systems_the_one_that_runs_acts() {
     let text = "service: {name: web, ensure: stopped}";
-    let name = |host: &Memory| read(text, host).unwrap().provider(host).unwrap();
+    let name = |host: &Memory| {
+        read(text, host)
+            .unwrap()
+            .provider(&Default::default(), host)
+            .unwrap()
+    };
     let both = || systemd().with_command("/etc/init.d/rcS", Reply::exits(0));
     assert_eq!(name(&both()), "systemd");
     assert_eq!(name(&both().with_special("/run/initctl")), "sysv");

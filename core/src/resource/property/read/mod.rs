@@ -36,7 +36,6 @@ mod input;
 mod slips;
 mod typed;
 
-pub(crate) use self::Keys as Known;
 pub(crate) use input::Input;
 
 /// The context for reading properties: the source, the template environment and the collected
@@ -301,51 +300,6 @@ impl<'a> Block<'a> {
         }
     }
 
-    /// Reads the property `key` as text whose templates are evaluated when the resource runs.
-    ///
-    /// # Errors
-    /// When the value is not text.
-    pub(crate) fn field(&self, key: &str) -> Result<Option<Field<Text>>> {
-        let Some(node) = self.node(key) else {
-            return Ok(None);
-        };
-        self.defer(key, node).map(Some)
-    }
-
-    /// Reads the property `key` as a list of strings, with templates evaluated.
-    ///
-    /// # Errors
-    /// When the value is not a list of texts, or an expression fails.
-    pub(crate) fn texts(&self, key: &str) -> Result<Vec<Text>> {
-        self.list(key)?
-            .iter()
-            .map(|node| self.resolve(key, node))
-            .collect_small()
-    }
-
-    /// Reads the property `key` as a list of strings whose templates are evaluated when the
-    /// resource runs.
-    ///
-    /// # Errors
-    /// As [`Block::texts`].
-    pub(crate) fn fields(&self, key: &str) -> Result<Vec<Field<Text>>> {
-        self.items(key)?
-            .iter()
-            .map(|node| self.defer(key, node))
-            .collect_small()
-    }
-
-    /// The items of a list as written. An omitted list is empty.
-    ///
-    /// # Errors
-    /// When the value is not a list.
-    pub(crate) fn items(&self, key: &str) -> Result<&'a [Node]> {
-        let Some(node) = self.node(key) else {
-            return Ok(&[]);
-        };
-        node.items().ok_or_else(|| self.wrong(key, node, "a list"))
-    }
-
     /// Reads the property `key` as a boolean.
     ///
     /// # Errors
@@ -366,17 +320,6 @@ impl<'a> Block<'a> {
             return Ok(None);
         };
         self.int(key, node).map(Some)
-    }
-
-    /// Reads the property `key` as a list of integers.
-    ///
-    /// # Errors
-    /// When the value is not a list of whole numbers.
-    pub(crate) fn integers(&self, key: &str) -> Result<Vec<Int>> {
-        self.list(key)?
-            .iter()
-            .map(|node| self.int(key, node))
-            .collect_small()
     }
 
     /// Reads the property `key` as a duration, and also returns its text. A negative duration
@@ -443,19 +386,6 @@ impl<'a> Block<'a> {
         let kind = Type::from_name(reference.kind());
         let at_home = kind.and_then(|kind| kind.at_home(reference.name(), &self.reading.env));
         Ok(at_home.map_or_else(|| reference.clone(), |name| reference.with_name(&name)))
-    }
-
-    /// Opens the nested map of properties under `key`, with its defaults. `known` lists the allowed
-    /// keys.
-    ///
-    /// # Errors
-    /// As [`Block::open`].
-    pub(crate) fn block(&self, key: &str, known: &dyn Keys) -> Result<Option<Block<'a>>> {
-        match (find(self.own, key), find(self.beneath, key)) {
-            (Some(own), beneath) => Self::open(own, beneath, known, self.reading).map(Some),
-            (None, Some(beneath)) => Self::open(beneath, None, known, self.reading).map(Some),
-            (None, None) => Ok(None),
-        }
     }
 
     /// Reads a free-form map, merges it over the same property in `defaults`, and evaluates its

@@ -19,7 +19,7 @@ use crate::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks, DnsQuestion,
     FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Journal, Modeless, NetlinkFilter,
     NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes, Processes, Stat, Stop,
-    Storage, Survey, Timestamp, Unpack, UnpackOptions, Written,
+    Storage, Survey, Timestamp, Unpack, Written,
 };
 use crate::text::secret::Secrets;
 use crate::text::{path, sha256};
@@ -149,7 +149,6 @@ impl Files for Preview<'_> {
 
     forward_to_host! {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
-        fn disk_errors(&self) -> usize;
         fn storage(&self, directory: &str) -> Storage;
         fn list_unsent(&self, directory: &str) -> Vec<String>;
         fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
@@ -158,10 +157,10 @@ impl Files for Preview<'_> {
         fn volatile_directory(&self) -> Option<String>;
         fn survey(&self, path: &str, owners: &Owners<'_>) -> Result<Survey>;
         fn is_never_unpacked(
-            &self, archive: &str, how: &Unpack<'_>, options: &UnpackOptions<'_>
+            &self, archive: &str, how: &Unpack<'_>
         ) -> Result<bool>;
         fn list_members(
-            &self, archive: &str, how: &Unpack<'_>, options: &UnpackOptions<'_>
+            &self, archive: &str, how: &Unpack<'_>
         ) -> Result<Vec<String>>;
         fn usage(&self, path: &str) -> Result<u8>;
         fn free(&self, path: &str) -> Result<u64>;
@@ -173,9 +172,8 @@ impl Files for Preview<'_> {
 
     forward_to_host! {
         fn lock_file(&mut self, path: &str) -> Result<Option<Box<dyn FileLock>>>;
-        fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<()>;
-        fn unpack_with(
-            &mut self, archive: Archive<'_>, how: &Unpack<'_>, options: &UnpackOptions<'_>
+        fn unpack(
+            &mut self, archive: Archive<'_>, how: &Unpack<'_>
         ) -> Result<Option<String>>;
         fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>>;
         fn write_state(&mut self, path: &str, content: &[u8]) -> Result<()>;
@@ -275,8 +273,7 @@ impl Network for Preview<'_> {
         fn key_value(&self, bucket: &str, key: &str) -> Result<Vec<u8>>;
         fn private_values(&self) -> Secrets;
         fn add_private(&self, value: &Value) -> ();
-        fn is_current(&self, path: &str, address: &str) -> Result<bool>;
-        fn is_current_with(
+        fn is_current(
             &self, path: &str, address: &str, headers: &[(String, String)]
         ) -> Result<bool>;
         fn registrations(&self, filter: [&str; 4]) -> Result<Value>;

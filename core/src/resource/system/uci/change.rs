@@ -100,7 +100,7 @@ impl Change<'_> {
                     }
                 };
                 let text = format!("{missing} does not exist{hint}");
-                let mut error = Error::invalid(text).with_missing(&missing);
+                let mut error = Error::invalid(text).lacking(LackKind::Other, &missing);
                 if let Selector::Numbered(kind, _) = name {
                     error = error.or_missing(LackKind::Other, &of_kind(kind));
                 }

@@ -11,8 +11,7 @@ use core::cell::Cell;
 use super::{Archive, Digest, Step, read, record};
 use crate::error::Result;
 use crate::host::{
-    Archive as Source, Attributes, Content, Download, FileKind, Host, Unpack, UnpackOptions,
-    Written,
+    Archive as Source, Attributes, Content, Download, FileKind, Host, Unpack, Written,
 };
 use crate::resource::property::Mode;
 use crate::resource::system::owner::Inherited;
@@ -41,7 +40,7 @@ impl Archive {
                 .stat(path)?
                 .is_some_and(|found| found.kind == FileKind::Regular)
             && !record::is_outdated(self, path, known, host)?
-            && host.is_current_with(path, url, &read::headers(self))?)
+            && host.is_current(path, url, &read::headers(self))?)
     }
 
     /// Downloads the archive, and unpacks it if `extract_parent` is set. Returns the main unpacked
@@ -97,19 +96,22 @@ impl Archive {
         let Attributes { uid, gid, .. } = inherited.owning(self.attributes(host)?);
         let last = self.creates.as_deref();
         let how = Unpack {
-            into,
             last,
             uid,
             gid,
+            ..self.unpacking(path, into)
         };
-        host.unpack_with(archive, &how, &self.unpack_options(path))
+        host.unpack(archive, &how)
     }
 
-    pub(super) fn unpack_options<'a>(&self, path: &'a str) -> UnpackOptions<'a> {
-        UnpackOptions {
+    /// How the archive at `path` is unpacked into a directory, without owners.
+    pub(super) fn unpacking<'a>(&self, path: &'a str, into: &'a str) -> Unpack<'a> {
+        Unpack {
+            into,
             strip: self.strip.map_or(0, i32::unsigned_abs),
             outside_links: self.outside_links,
             single_name: read::single_name(path),
+            ..Unpack::default()
         }
     }
 }

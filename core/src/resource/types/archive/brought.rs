@@ -9,7 +9,7 @@ use alloc::string::String;
 
 use super::{Archive, record};
 use crate::error::Result;
-use crate::host::{FileKind, Host, Unpack};
+use crate::host::{FileKind, Host};
 use crate::resource::Known;
 use crate::text::address;
 
@@ -34,14 +34,8 @@ pub(super) fn need(wanted: &Archive, name: &str, known: &Known, host: &dyn Host)
     if record::exists(name, known, host)? {
         return Ok(Need::Nothing);
     }
-    let how = Unpack {
-        into,
-        last: None,
-        uid: None,
-        gid: None,
-    };
-    let options = wanted.unpack_options(name);
-    let look = |archive: &str, need| match host.is_never_unpacked(archive, &how, &options) {
+    let how = wanted.unpacking(name, into);
+    let look = |archive: &str, need| match host.is_never_unpacked(archive, &how) {
         Ok(true) => need,
         Ok(false) => Need::Nothing,
         Err(error) => Need::Warning(format!(
@@ -90,14 +84,8 @@ pub(super) fn is_other_release(
 /// Whether the stored file is not an archive. It may have been replaced to save room.
 fn is_stub(wanted: &Archive, name: &str, host: &dyn Host) -> bool {
     // No member exists below a directory that is missing.
-    let how = Unpack {
-        into: "/nonexistent/ccm",
-        last: None,
-        uid: None,
-        gid: None,
-    };
-    let options = wanted.unpack_options(name);
-    !matches!(host.is_never_unpacked(name, &how, &options), Ok(true))
+    let how = wanted.unpacking(name, "/nonexistent/ccm");
+    !matches!(host.is_never_unpacked(name, &how), Ok(true))
 }
 
 /// The path of a local source, if only its content identifies the release, and the stored archive is

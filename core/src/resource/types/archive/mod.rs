@@ -34,7 +34,7 @@ mod owner;
 mod read;
 mod record;
 
-pub(crate) use crate::resource::system::download::Digest;
+use crate::resource::system::download::Digest;
 use brought::Need;
 pub(crate) use read::Location;
 
@@ -400,7 +400,7 @@ impl Resource for Archive {
         delta::list(self, seen, steps, host, deltas);
     }
 
-    fn dry_run_message(steps: &Vec<Step>) -> Cow<'static, str> {
+    fn dry_run_message(&self, steps: &Vec<Step>) -> Cow<'static, str> {
         let words: Vec<&str> = steps.iter().map(|step| step.would()).collect_small();
         words.join(". ").into()
     }

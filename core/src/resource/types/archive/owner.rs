@@ -8,7 +8,7 @@ use alloc::string::String;
 
 use super::{Archive, record};
 use crate::error::{Error, Result, Severity};
-use crate::host::{FileKind, Host, Owners, Unpack};
+use crate::host::{FileKind, Host, Owners};
 use crate::resource::Known;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
@@ -28,14 +28,9 @@ pub(super) fn pass_on(wanted: &Archive, name: &str, host: &mut dyn Host) -> Resu
     if (new.uid, new.gid) == (None, None) || host.stat_target(into)?.is_none() {
         return Ok(None);
     }
-    let how = Unpack {
-        into,
-        last: None,
-        uid: None,
-        gid: None,
-    };
+    let how = wanted.unpacking(name, into);
     let mut members = NameSet::default();
-    match host.list_members(name, &how, &wanted.unpack_options(name)) {
+    match host.list_members(name, &how) {
         Ok(names) => {
             (names.iter().flat_map(|name| with_parents(name))).for_each(|name| members.add(name))
         }

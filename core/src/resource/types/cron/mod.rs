@@ -324,7 +324,7 @@ impl Resource for Cron {
         deltas.or_name(&seen.path);
     }
 
-    fn dry_run_message(to: &State) -> Cow<'static, str> {
+    fn dry_run_message(&self, to: &State) -> Cow<'static, str> {
         match to.ensure {
             Ensure::Present => "Would have set the job".into(),
             Ensure::Absent => "Would have removed the job".into(),

@@ -40,9 +40,6 @@ use act::{carry_out, foresee, verify};
 use guards::{decide, observe, refuse_misread};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
-pub(crate) use crate::resource::system::command::environment;
-#[doc(inline)]
-pub use crate::text::words;
 pub(crate) use reboot::RebootCommand;
 pub(crate) use shell::{SHELLS, Shell};
 pub(crate) use undo::Stored;
@@ -356,7 +353,7 @@ impl Resource for Exec {
         Some(Doubt::Because(reason))
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         action.would().into()
     }
 

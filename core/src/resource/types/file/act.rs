@@ -142,7 +142,7 @@ pub(super) fn difference(
     };
     let new = match action {
         Action::RemoveFile => Side::Missing,
-        Action::Write { .. } if wanted.part.is_some() => {
+        Action::Write { .. } if wanted.into.is_some() => {
             let found = host.stat(path).ok()?;
             let near_change = || {
                 found
@@ -242,7 +242,7 @@ pub(super) fn find_download(
 ) -> Result<()> {
     match wanted.source.as_ref().and_then(Source::address) {
         Some(address) if matches!(action, Action::Write { .. }) => host
-            .is_current_with(path, address, &wanted.request_headers())
+            .is_current(path, address, &wanted.request_headers())
             .map(drop),
         _ => Ok(()),
     }
@@ -257,7 +257,7 @@ fn write(
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
-    if wanted.part.is_some() {
+    if wanted.into.is_some() {
         return write_block(wanted, common, attributes, check, known, host);
     }
     let headers = wanted.request_headers();

@@ -148,7 +148,7 @@ pub(super) fn difference(wanted: &File, seen: &State) -> Option<(Action, Differe
 }
 
 fn to_remove(wanted: &File, seen: &State) -> Option<Action> {
-    if wanted.part.is_some() {
+    if wanted.into.is_some() {
         return (seen.content == Bytes::Other).then(|| Action::write(wanted, Change::RemoveBlock));
     }
     Some(match seen.found.as_ref()?.kind {

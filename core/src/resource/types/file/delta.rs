@@ -40,10 +40,10 @@ pub(super) fn list(
         Action::SetAttributes(_) | Action::Copy(_) => {}
     }
     if seen.content == Bytes::Other {
-        match (&wanted.values, wanted.into) {
+        match (&wanted.values, wanted.is_block()) {
             (Some(values), _) => keys(wanted, &values.0, cx, host, deltas),
-            (None, Some(_)) => deltas.name("block"),
-            (None, None) => deltas.name("content"),
+            (None, true) => deltas.name("block"),
+            (None, false) => deltas.name("content"),
         }
     }
     if let Some(found) = seen.met().filter(|_| seen.modeless.is_none()) {

@@ -57,7 +57,7 @@ pub(super) fn observe(
         owners: Survey::default(),
     };
     if wanted.ensure == Ensure::Absent {
-        if wanted.part.is_some() {
+        if wanted.into.is_some() {
             state.content = compare(wanted, common, &state, known, host)?;
         }
         return Ok(state);
@@ -131,7 +131,7 @@ fn compare(
     host: &dyn Host,
 ) -> Result<Bytes> {
     let path = &*common.name;
-    if wanted.part.is_some() {
+    if wanted.into.is_some() {
         return compare_block(wanted, common, seen, known, host);
     }
     let Some(met) = seen.met() else {
@@ -169,7 +169,7 @@ fn compare(
         }
         (None, Some(source)) if source.address().is_some() => {
             let address = source.address().unwrap_or_default();
-            host.is_current_with(path, address, &wanted.request_headers())?
+            host.is_current(path, address, &wanted.request_headers())?
         }
         (None, Some(Source(source))) => {
             met.size == source_size(source, host)?

@@ -21,12 +21,12 @@ pub(super) fn of(wanted: &File, cx: &Context<'_, File>, seen: &State, host: &dyn
         .and_then(|_| match &wanted.content {
             Some(RawText(content))
                 if seen.content == Bytes::Same
-                    && wanted.part.is_none()
+                    && wanted.into.is_none()
                     && wanted.ensure == Ensure::Present =>
             {
                 Some(sha256(content.as_bytes()))
             }
-            _ if wanted.part.is_some() && seen.content != Bytes::Unmanaged => {
+            _ if wanted.into.is_some() && seen.content != Bytes::Unmanaged => {
                 let file = place::followed(wanted, cx.common, host)
                     .and_then(|it| SharedFile::at(&it.name, cx.known, host));
                 file.ok().map(|it| it.checksum())

@@ -72,8 +72,8 @@ mod words;
 use decide::{attributes_differ, difference, if_accepted};
 use state::Bytes;
 
-pub(crate) use crate::resource::property::Mode;
-pub(crate) use crate::resource::system::validate::Validate;
+use crate::resource::property::Mode;
+use crate::resource::system::validate::Validate;
 pub(crate) use decide::{Action, Change};
 pub(crate) use source::Source;
 pub(crate) use state::State;
@@ -189,7 +189,7 @@ properties! {
         replace: bool = true,
         /// manage only a part of the file: a marked block with the content, or the keys in values
         #[flag("into")]
-        part as "into": Option<Part>,
+        into: Option<Part>,
         /// the keys for into: ini, json or words; null removes a key. In INI, a map is a section
         /// and a list is a repeated key
         #[secret(is_private)]
@@ -212,10 +212,8 @@ properties! {
         /// keep the old content in /var/lib/ccm/backups
         backup: bool = false,
     }
-    /// Set only for `into: block`. [`File::part`] covers all `into` modes.
-    kept into: Option<Into> = None;
     /// What the content is made of, if `mode` is not given.
-    kept privacy: Privacy = Privacy::default();
+    derived privacy: Privacy = Privacy::default();
 }
 
 keywords! {
@@ -227,14 +225,6 @@ keywords! {
         Absent = "absent",
         /// A directory.
         Directory = "directory",
-    }
-}
-
-keywords! {
-    /// The part of the file that is managed.
-    pub(crate) enum Into {
-        /// A region between marks.
-        Block = "block",
     }
 }
 
@@ -360,19 +350,6 @@ impl Resource for File {
         read.check(common, block)
     }
 
-    fn claims(read: &Self::Read) -> Vec<(&'static str, String)> {
-        if read.part.is_some() {
-            return Vec::new();
-        }
-        let content = read.content.as_ref().map(|content| content.0.as_ref());
-        let source = read.source.as_ref().map(|source| source.0.as_ref());
-        let mut claims = Vec::from([("ensure", read.ensure.word().into())]);
-        if read.manages_content() && read.replace {
-            claims.push(("content", format!("{source:?} {content:?}")));
-        }
-        claims
-    }
-
     fn is_literal(read: &Self::Read) -> bool {
         let has_template = matches!(read.content, Some(RawText(Field::Deferred(_))));
         !has_template && read.source.is_none() && read.values.is_none()
@@ -387,7 +364,7 @@ impl Resource for File {
     }
 
     fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
-        read.part.map(|_| String::from(&*common.name))
+        read.into.map(|_| String::from(&*common.name))
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
@@ -474,7 +451,7 @@ impl Resource for File {
             return seen.tree_warnings.clone();
         }
         if seen.is_link()
-            && self.part.is_none()
+            && self.into.is_none()
             && matches!(self.decide(cx, seen), Some(Action::Write { .. }))
         {
             let text = "a file replaces this symlink, which the system may put back: `follow: true` \
@@ -575,11 +552,7 @@ impl Resource for File {
         Doubt::of_missing(&cx.common.name).filter(|_| is_moot)
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
-        action.would()
-    }
-
-    fn dry_run_text(&self, action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         settings::would(self, action).unwrap_or_else(|| action.would())
     }
 

@@ -3,7 +3,7 @@
 use alloc::borrow::Cow;
 use alloc::format;
 
-use super::{Ensure, File, Into, Part, keep, settings, words};
+use super::{Ensure, File, Part, keep, settings, words};
 use crate::error::Result;
 use crate::render::{Field, Template, has_expression, literal};
 use crate::resource::Common;
@@ -13,10 +13,15 @@ use crate::resource::system::download;
 use crate::resource::system::paths::require_path;
 use crate::value::{Text, Value};
 
+impl<T> File<T> {
+    pub(super) fn is_block(&self) -> bool {
+        self.into == Some(Part::Block)
+    }
+}
+
 impl File<Field<Text>> {
     pub(super) fn check(&mut self, common: &Common, block: &Block<'_>) -> Result<()> {
         require_path(common)?;
-        self.into = (self.part == Some(Part::Block)).then_some(Into::Block);
         self.check_values(block)?;
         if self.template
             && let Some(RawText(Field::Ready(text))) = &self.content
@@ -39,7 +44,7 @@ impl File<Field<Text>> {
         if self.backup && self.ensure == Ensure::Directory {
             return Err(block.fault("backup", "`backup` is only for single files"));
         }
-        if self.into.is_some()
+        if self.is_block()
             && (self.comment.trim().is_empty() || self.comment.contains(['\n', '\r']))
         {
             return Err(block.fault(
@@ -61,7 +66,7 @@ impl File<Field<Text>> {
         if self.ensure == Ensure::Present && (self.content.is_some() || self.source.is_some()) {
             super::slips::refuse_force(common, block);
         }
-        if self.validate.is_some() && self.ensure == Ensure::Directory && self.part.is_none() {
+        if self.validate.is_some() && self.ensure == Ensure::Directory && self.into.is_none() {
             let text = "`validate` is only for the content of a file";
             return Err(block.fault("validate", text).clashing_with(&["ensure"]));
         }
@@ -69,7 +74,7 @@ impl File<Field<Text>> {
             return Err(block.fault("force", "`force` cannot be used on /"));
         }
         for key in ["comment", "position", "after", "before"] {
-            if self.into.is_none() && block.node(key).is_some() {
+            if !self.is_block() && block.node(key).is_some() {
                 return Err(block
                     .fault(key, format!("`{key}` is only for `into: block`"))
                     .clashing_with(&["into"]));
@@ -80,12 +85,12 @@ impl File<Field<Text>> {
                 .fault("before", "`after` and `before` cannot be used together")
                 .clashing_with(&["after"]));
         }
-        if self.into.is_some() && (self.ensure == Ensure::Directory || self.source.is_some()) {
+        if self.is_block() && (self.ensure == Ensure::Directory || self.source.is_some()) {
             return Err(block
                 .fault("into", "`into: block` is only for the content of a file")
                 .clashing_with(&["ensure", "source"]));
         }
-        if self.into.is_some() && self.ensure == Ensure::Present && self.content.is_none() {
+        if self.is_block() && self.ensure == Ensure::Present && self.content.is_none() {
             let text = "`into: block` needs `content`";
             return Err(block.fault("into", text).needing(&["content"]));
         }
@@ -106,7 +111,7 @@ impl File<Field<Text>> {
     /// Checks the properties of `into: ini`, `into: json` and `into: words`.
     fn check_values(&mut self, block: &Block<'_>) -> Result<()> {
         if let Some(name) = &self.variable {
-            if self.part != Some(Part::Words) {
+            if self.into != Some(Part::Words) {
                 return Err(block
                     .fault("variable", "`variable` needs `into: words`")
                     .needing(&["into"])
@@ -117,7 +122,7 @@ impl File<Field<Text>> {
                 return Err(block.fault("variable", text));
             }
         }
-        let Some(part @ (Part::Ini | Part::Json | Part::Words)) = self.part else {
+        let Some(part @ (Part::Ini | Part::Json | Part::Words)) = self.into else {
             return match self.values {
                 Some(_) => Err(block
                     .fault("values", "`values` needs `into: ini`, `json` or `words`")

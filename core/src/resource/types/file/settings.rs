@@ -56,7 +56,7 @@ pub(super) fn cautions(
     known: &Known,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
-    let (Some(values), Some(Part::Ini | Part::Words)) = (&wanted.values, wanted.part) else {
+    let (Some(values), Some(Part::Ini | Part::Words)) = (&wanted.values, wanted.into) else {
         return Ok(block::caution(wanted, common, known, host)
             .into_iter()
             .collect_small());
@@ -73,7 +73,7 @@ pub(super) fn cautions(
         None => Rc::default(),
     };
     let (old, edit) = (file.text(), Edit::of(wanted, &values.0, path)?);
-    let format = Format::of(wanted.part)?;
+    let format = Format::of(wanted.into)?;
     (format.warnings)(old, index(wanted, edit, &file).as_deref(), edit)
 }
 
@@ -82,13 +82,13 @@ pub(super) fn overridden(wanted: &File, common: &Common, host: &dyn Host) -> Opt
     let path = &*place::followed(wanted, common, host).ok()?.name.clone();
     let edit = Edit::of(wanted, &wanted.values.as_ref()?.0, path).ok()?;
     let own = text_file::read(path, host).ok()?;
-    (Format::of(wanted.part).ok()?.overridden)(&own, edit, host)
+    (Format::of(wanted.into).ok()?.overridden)(&own, edit, host)
 }
 
 /// Refuses to create a file that would be harmful with only these keys, such as a kernel command
 /// line without `root`.
 pub(super) fn require_whole(wanted: &File, path: &str) -> Result<()> {
-    match (&wanted.values, wanted.part) {
+    match (&wanted.values, wanted.into) {
         (Some(values), Some(Part::Words)) => {
             words::require_root(Edit::of(wanted, &values.0, path)?)
         }
@@ -98,9 +98,9 @@ pub(super) fn require_whole(wanted: &File, path: &str) -> Result<()> {
 
 /// Refuses values that the format cannot hold. Templates are skipped.
 pub(super) fn check<T>(wanted: &File<T>) -> Result<()> {
-    match (&wanted.values, wanted.part) {
+    match (&wanted.values, wanted.into) {
         (Some(values), Some(Part::Ini | Part::Json | Part::Words)) => {
-            (Format::of(wanted.part)?.check)(values.0.members()?)
+            (Format::of(wanted.into)?.check)(values.0.members()?)
         }
         (None, _) | (_, None | Some(Part::Block)) => Ok(()),
     }
@@ -117,8 +117,8 @@ pub(super) fn put(
     before: Option<&[u8]>,
 ) -> Result<Vec<u8>> {
     let edit = Edit::of(wanted, values, path)?;
-    let is_json = wanted.part == Some(Part::Json);
-    let put = Format::of(wanted.part)?.put;
+    let is_json = wanted.into == Some(Part::Json);
+    let put = Format::of(wanted.into)?.put;
     let missing: &[u8] = if is_json { b"{}\n" } else { b"" };
     let (mark, old) = lines::split_mark(before.unwrap_or(missing));
     if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {
@@ -164,15 +164,15 @@ pub(super) fn splices(
     let Some(index) = index(wanted, edit, file) else {
         return Ok(None);
     };
-    let splices = (Format::of(wanted.part)?.splices)(text, &index, edit)?;
+    let splices = (Format::of(wanted.into)?.splices)(text, &index, edit)?;
     // Check the round trip of JSON on an empty object only: if it succeeds there, it succeeds for
     // any object.
-    let reads_back = || wanted.part != Some(Part::Json) || put(wanted, values, path, None).is_ok();
+    let reads_back = || wanted.into != Some(Part::Json) || put(wanted, values, path, None).is_ok();
     Ok(splices.filter(|it| it.is_empty() || reads_back()))
 }
 
 fn index(wanted: &File, edit: Edit<'_>, file: &SharedFile) -> Option<Rc<Index>> {
-    let index = Format::of(wanted.part).ok()?.index;
+    let index = Format::of(wanted.into).ok()?.index;
     file.index(&index_name(wanted, edit.path), &|text| {
         if text.contains(&0) {
             None
@@ -185,7 +185,7 @@ fn index(wanted: &File, edit: Edit<'_>, file: &SharedFile) -> Option<Rc<Index>> 
 /// The name under which the index for `wanted` is cached. It includes the path, which determines
 /// the dialect.
 pub(super) fn index_name(wanted: &File, path: &str) -> String {
-    let part = wanted.part.map_or("", Part::word);
+    let part = wanted.into.map_or("", Part::word);
     let variable = wanted.variable.as_deref().unwrap_or_default();
     [part, "\0", variable, "\0", path, "\0"].concat()
 }

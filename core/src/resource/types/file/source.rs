@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::block::{self, After};
 use super::look::source_size;
-use super::{Ensure, File, tree};
+use super::{Ensure, File, Part, tree};
 use crate::error::{Allowed, Error, Result};
 use crate::host::{Content, Download, FileKind, Files, Host};
 use crate::render::Env;
@@ -93,8 +93,8 @@ impl File {
         };
         let is_in_place = || self.is_in_place(common, files) == Some(true);
         let is_kept = || match self.into {
-            Some(_) => is_in_place(),
-            None => matches!(files.stat_target(&common.name), Ok(Some(_))),
+            Some(Part::Block) => is_in_place(),
+            _ => matches!(files.stat_target(&common.name), Ok(Some(_))),
         };
         if self.content.is_some()
             && (self.ensure != Ensure::Present || (!self.replace && is_kept()))
@@ -108,7 +108,7 @@ impl File {
     /// Whether `content` or `values` leave the file as it is. `None` if that is not known.
     fn is_in_place(&self, common: &Common, files: &dyn Files) -> Option<bool> {
         let old = files.read(&common.name, block::LIMIT).ok()?;
-        if self.part.is_none() {
+        if self.into.is_none() {
             return Some(old == self.content.as_ref()?.0.as_bytes());
         }
         // The marks of a block have the path that the symlinks lead to.

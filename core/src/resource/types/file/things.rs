@@ -20,7 +20,7 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
     if is_wanted && file.parents {
         to.names_parents(path);
     }
-    match (file.part, file.ensure) {
+    match (file.into, file.ensure) {
         (Some(Part::Block), _) => {
             let own = key(&[path, "block", &block::marks(file, common)]);
             to.entry(Noun::The("block"), &own, path, is_wanted);
@@ -77,7 +77,7 @@ fn list_settings(file: &File, part: Part, path: &str, to: &mut Things) -> Result
     let Some(values) = &file.values else {
         return Ok(());
     };
-    let (edit, format) = (Edit::of(file, &values.0, path)?, Format::of(file.part)?);
+    let (edit, format) = (Edit::of(file, &values.0, path)?, Format::of(file.into)?);
     for member @ (first, setting) in edit.members {
         let members = core::slice::from_ref(member);
         for (name, value) in (format.claims)(Edit { members, ..edit }) {

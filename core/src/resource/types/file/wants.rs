@@ -16,10 +16,10 @@ use crate::text::{path, sha256};
 
 pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
     let (path, is_wanted) = (&*common.name, file.ensure != Ensure::Absent);
-    if file.ensure == Ensure::Present && file.part.is_none() && !file.follow && to.postpones(path) {
+    if file.ensure == Ensure::Present && file.into.is_none() && !file.follow && to.postpones(path) {
         return;
     }
-    if is_wanted || file.part.is_none() {
+    if is_wanted || file.into.is_none() {
         to.exists(path, is_wanted);
     }
     if is_wanted {
@@ -31,7 +31,7 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
     if file.ensure == Ensure::Present && !file.follow {
         to.replaces(path, false);
     }
-    if let Some(part) = file.part {
+    if let Some(part) = file.into {
         to.content(path, conflicts::Edit::Entries(part.word()));
         return list_part(file, common, to);
     }
@@ -55,7 +55,7 @@ fn owners(file: &File) -> [Option<&str>; 2] {
 
 fn list_part(file: &File, common: &Common, to: &mut Wants) {
     let path = &*common.name;
-    if file.into.is_some() && (file.replace || file.ensure == Ensure::Absent) {
+    if file.is_block() && (file.replace || file.ensure == Ensure::Absent) {
         let name = [BLOCK, &block::marks(file, common)].concat();
         match file
             .content
@@ -118,7 +118,7 @@ pub(super) fn edited(
     old: &[u8],
     files: Option<&dyn Files>,
 ) -> Option<Vec<u8>> {
-    if file.part.is_some() {
+    if file.into.is_some() {
         return Some(
             match block::changed(file, common, Some(old).filter(|it| !it.is_empty())).ok()? {
                 After::Same => old.into(),
@@ -154,5 +154,5 @@ fn keys(file: &File, path: &str) -> Result<Vec<(String, String)>> {
         return Ok(Vec::new());
     };
     let edit = Edit::of(file, &values.0, path)?;
-    Ok((Format::of(file.part)?.claims)(edit))
+    Ok((Format::of(file.into)?.claims)(edit))
 }

@@ -305,7 +305,7 @@ impl Resource for Hostname {
         }
     }
 
-    fn dry_run_message(_: &Self::Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, _: &Self::Action) -> Cow<'static, str> {
         "Would have set the hostname".into()
     }
 

@@ -78,7 +78,7 @@ properties! {
         /// which of several matching lines are replaced; active is the first that is not a comment,
         /// else the first
         #[flag("matches")]
-        choice as "matches": Choice = Choice::Active,
+        matches: Choice = Choice::Active,
         /// replace \1 to \9 in the line by the groups of the pattern; without a match, nothing is
         /// changed
         backrefs: Option<bool>,
@@ -94,20 +94,8 @@ properties! {
         /// sshd, sudo and dnsmasq have a default
         validate: Option<Validate>,
     }
-    /// Whether one matching line is replaced, or all. [`Line::choice`] says which one.
-    kept matches: Matches = Matches::First;
     /// What the line is made of.
-    kept privacy: Privacy = Privacy::default();
-}
-
-keywords! {
-    /// How many of several matching lines are replaced.
-    pub(crate) enum Matches {
-        /// One matching line.
-        First = "first",
-        /// All matching lines.
-        All = "all",
-    }
+    derived privacy: Privacy = Privacy::default();
 }
 
 keywords! {
@@ -152,7 +140,7 @@ impl Behaviour for Line {
 
     fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
         self.ensure == Ensure::Present
-            && self.choice == Choice::Active
+            && self.matches == Choice::Active
             && self.pattern.is_some()
             && shell::is_of_variables(self.path.as_deref().unwrap_or(&common.name))
     }
@@ -232,9 +220,6 @@ impl Resource for Line {
             return Err(block
                 .fault("before", "`after` and `before` cannot be used together")
                 .clashing_with(&["after"]));
-        }
-        if read.choice == Choice::All {
-            read.matches = Matches::All;
         }
         if read.backrefs == Some(true) && read.pattern.is_none() {
             let text = "`backrefs` needs a `pattern`";
@@ -362,7 +347,7 @@ impl Resource for Line {
             return Vec::new();
         };
         let place = |at: usize| format!("{}:{}", self.path(cx), at + 1);
-        let rival = (self.choice == Choice::Active).then(|| edit.rival(&lines));
+        let rival = (self.matches == Choice::Active).then(|| edit.rival(&lines));
         let rival = rival.flatten().map(|at| {
             let remedy = "choose with `matches: first`, `last` or `all`";
             format!(
@@ -434,7 +419,7 @@ impl Resource for Line {
         Doubt::of_missing(self.path(cx)).filter(|_| is_moot)
     }
 
-    fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Ensure) -> Cow<'static, str> {
         match action {
             Ensure::Present => "Would have set the line".into(),
             Ensure::Absent => "Would have removed the line".into(),
@@ -544,7 +529,7 @@ impl Line {
             line,
             pattern: self.pattern.as_ref().map(|pattern| &pattern.0),
             is_present: self.ensure == Ensure::Present,
-            matches: self.choice,
+            matches: self.matches,
             backrefs: self.backrefs == Some(true),
             place,
             reader: self.reader(path),

@@ -235,7 +235,7 @@ impl Resource for Module {
         }
     }
 
-    fn dry_run_message(to: &State) -> Cow<'static, str> {
+    fn dry_run_message(&self, to: &State) -> Cow<'static, str> {
         match (to.live, to.is_loaded) {
             (true, false) => "Would have loaded the module",
             (true, true) => "Would have unloaded the module",

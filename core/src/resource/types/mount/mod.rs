@@ -458,7 +458,7 @@ impl Resource for Mount {
         }
     }
 
-    fn dry_run_message(to: &State) -> Cow<'static, str> {
+    fn dry_run_message(&self, to: &State) -> Cow<'static, str> {
         match to.live {
             Some(Live::Mount) if to.format => "Would have formatted the device and mounted it",
             _ if to.format => "Would have formatted the device",

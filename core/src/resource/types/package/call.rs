@@ -7,7 +7,7 @@ use core::time::Duration;
 
 use super::debconf::Given;
 use super::known::Scope;
-use super::manager::ALL_MANAGERS;
+use super::manager::MANAGERS;
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
@@ -110,7 +110,7 @@ pub(super) fn run_command(mut command: Command, host: &mut dyn Host) -> Result<O
 fn patience(program: &str, seconds: u64) -> Vec<String> {
     // Use at least 1, because dnf treats 0 as unlimited.
     let (timeout, attempts) = (seconds.clamp(1, 30), (seconds / 30).max(1));
-    let manager = ALL_MANAGERS.iter().find(|it| it.program() == program);
+    let manager = MANAGERS.iter().find(|it| it.program() == program);
     let patience = manager.and_then(|it| it.patience.as_ref());
     let Some(patience) = patience.filter(|it| attempts < it.usual_attempts) else {
         return Vec::new();

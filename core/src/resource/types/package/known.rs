@@ -6,7 +6,6 @@ use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
-use core::panic::AssertUnwindSafe;
 
 use super::action::Verb;
 use super::answers::Found;
@@ -25,34 +24,34 @@ use crate::value::{NameMap, Text};
 /// The package state cached during a run.
 #[derive(Debug, Default)]
 pub(crate) struct Known {
-    current: AssertUnwindSafe<RefCell<Option<Rc<Snapshot>>>>,
+    current: RefCell<Option<Rc<Snapshot>>>,
     /// The packages before the transactions of this run, the oldest state first.
-    original: AssertUnwindSafe<RefCell<Vec<Rc<Snapshot>>>>,
-    entries: AssertUnwindSafe<RefCell<NameMap<Entry>>>,
+    original: RefCell<Vec<Rc<Snapshot>>>,
+    entries: RefCell<NameMap<Entry>>,
     /// The latest attempt of this run to fetch the lists of available packages.
     pub(super) fetch: RefCell<Option<Fetch>>,
     /// The packages that were downloaded before a removal, and are yet to be installed.
-    pub(super) downloaded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    pub(super) downloaded: RefCell<BTreeSet<Text>>,
     /// The packages that this run has installed from a repository, without their architectures.
-    fetched: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    fetched: RefCell<BTreeSet<Text>>,
     /// The packages declared in any manifest of the run, as of the last [`Known::survey`].
-    anywhere: AssertUnwindSafe<RefCell<Vec<Declared>>>,
+    anywhere: RefCell<Vec<Declared>>,
     /// The changes made by the last resource's full upgrade or `autoremove`.
     pub(super) made: RefCell<Vec<Step>>,
     /// The packages whose answers were set for their installation.
-    pub(super) preseeded: AssertUnwindSafe<RefCell<BTreeSet<Text>>>,
+    pub(super) preseeded: RefCell<BTreeSet<Text>>,
     /// Whether this run has tried the daily fetch of the lists.
-    pub(super) has_tried_daily: AssertUnwindSafe<Cell<bool>>,
+    pub(super) has_tried_daily: Cell<bool>,
     /// Whether the run is a trial.
-    pub(crate) is_trial: AssertUnwindSafe<Cell<bool>>,
+    pub(crate) is_trial: Cell<bool>,
     /// Whether the run refuses changes that cannot be undone.
-    pub(crate) is_reversible_only: AssertUnwindSafe<Cell<bool>>,
+    pub(crate) is_reversible_only: Cell<bool>,
     /// Whether a resource has used apt, other than in a dry run.
     pub(super) uses_apt: Cell<bool>,
     /// Warnings for the next package that reports a change.
     pub(super) warnings: RefCell<Vec<String>>,
     /// The warnings and errors that the manager has printed while it succeeded, for the same package.
-    pub(super) printed: AssertUnwindSafe<RefCell<Vec<String>>>,
+    pub(super) printed: RefCell<Vec<String>>,
 }
 
 #[derive(Debug, Default)]

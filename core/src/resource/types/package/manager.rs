@@ -1,7 +1,7 @@
 //! The package managers: their commands, how to read their answers, and the order of their
 //! versions.
 //!
-//! A package manager is a row of [`ALL_MANAGERS`]. In its command lines `<name>` and `<version>`
+//! A package manager is a row of [`MANAGERS`]. In its command lines `<name>` and `<version>`
 //! stand for those of the package.
 
 use alloc::vec::Vec;
@@ -117,11 +117,7 @@ pub(super) struct Query {
 
 /// The supported package managers. If several are installed, the distribution's own is used, or
 /// else the first in this list.
-pub(super) static ALL_MANAGERS: &[Manager] = &[APT, DNF, APK, OPKG];
-
-/// The package managers apt, dnf, apk and opkg. The length is part of this public type, so later
-/// managers are only in [`Resource::PROVIDERS`](crate::resource::Resource::PROVIDERS).
-pub(crate) static MANAGERS: [Manager; 4] = [APT, DNF, APK, OPKG];
+pub(super) static MANAGERS: &[Manager] = &[APT, DNF, APK, OPKG];
 
 const APT: Manager = Manager {
     offer: Offer {

@@ -76,7 +76,7 @@ mod world;
 pub(crate) use action::Action;
 pub(crate) use ensure::Ensure;
 pub(crate) use known::Known;
-pub(crate) use manager::{MANAGERS, Manager};
+pub(crate) use manager::Manager;
 pub(crate) use preseed::Answers;
 pub(crate) use state::State;
 pub(crate) use upgrade::ALL;
@@ -290,7 +290,7 @@ impl Behaviour for Package {
 impl Resource for Package {
     const NAME: &'static str = "package";
     type Provider = Manager;
-    const PROVIDERS: &'static [Manager] = manager::ALL_MANAGERS;
+    const PROVIDERS: &'static [Manager] = manager::MANAGERS;
     const DONE: &'static str = "is installed";
     const TOGETHER: bool = true;
     const OF_THE_SYSTEM: bool = true;
@@ -555,7 +555,7 @@ impl Resource for Package {
         }
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         action.would()
     }
 

@@ -206,7 +206,7 @@ mod tests {
     use super::*;
 
     fn lines(steps: &[Step]) -> String {
-        difference(steps).into_text()
+        difference(steps).into_text(&|_, _| None)
     }
 
     #[test]

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::answers::Found;
 use super::change::Change;
 use super::known::Scope;
-use super::manager::ALL_MANAGERS;
+use super::manager::MANAGERS;
 use super::{Package, State, transaction};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -47,12 +47,7 @@ pub(super) fn change(
     let manager = |it: &Ready| {
         known
             .choice
-            .of(
-                ALL_MANAGERS,
-                it.common.provider.as_deref(),
-                Package::NAME,
-                host,
-            )
+            .of(MANAGERS, it.common.provider.as_deref(), Package::NAME, host)
             .ok()
     };
     let Some(first) = all.first().and_then(manager) else {

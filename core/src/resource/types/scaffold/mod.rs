@@ -372,7 +372,7 @@ impl Resource for Scaffold {
         deltas.or_name("directories");
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         match action {
             Action::Render(count) => format!("Would have changed {count} scaffold files"),
             Action::Remove(count) => format!("Would have removed {count} scaffold files"),

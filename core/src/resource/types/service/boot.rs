@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use super::action::Verb;
 use super::all::Reported;
 use super::init::{Answer, Report};
-use super::inits::{ALL_INITS, procd};
+use super::inits::{INITS, procd};
 use super::state::{self, State};
 use super::unit::{Unit, text_of};
 use super::{Ensure, Service, later, mark};
@@ -122,7 +122,7 @@ pub fn finish(host: &mut dyn Host) -> Vec<Error> {
 fn take(name: &str, host: &mut dyn Host) -> Result<Option<(String, (Unit, bool))>> {
     let note = read(name, host)?;
     host.remove(&path(name))?;
-    let init = |provider: &str| ALL_INITS.iter().find(|it| it.offer.name == provider);
+    let init = |provider: &str| INITS.iter().find(|it| it.offer.name == provider);
     let Some((Some(init), is_due)) = note.map(|(provider, is_due)| (init(&provider), is_due))
     else {
         return Ok(None);

@@ -15,7 +15,7 @@ pub(crate) fn capture(name: &str, host: &dyn Host, answer: &mut Answer<'_>) -> R
         mask: None,
         on_change: OnChange::Restart,
     };
-    let init = choose(inits::ALL_INITS, None, host)?;
+    let init = choose(inits::INITS, None, host)?;
     let seen = state::observe(&unmanaged, name, init, Reported::default(), host)?;
     // A static or partly enabled service is neither enabled nor disabled.
     let starts_at_boot = matches!(seen.boots.answer, Yes | Outdated);

@@ -11,7 +11,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::inits::{ALL_INITS, runit};
+use super::inits::{INITS, runit};
 use super::unit::{MAX_SCRIPT, Unit, is_started_in, text_of};
 use super::{fstab, links};
 use crate::error::{Error, Result};
@@ -96,7 +96,7 @@ impl Hook {
             );
             return Err(Error::invalid(text));
         }
-        let init = offer::choose(ALL_INITS, None, host).map(|init| init.offer.name);
+        let init = offer::choose(INITS, None, host).map(|init| init.offer.name);
         // Detect BusyBox init by an inittab without a default runlevel. SysV directories prove
         // nothing, since packages may have created them.
         let table = text_of(INITTAB, host)?;

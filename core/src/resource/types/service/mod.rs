@@ -58,7 +58,6 @@ pub(crate) use all::Known;
 pub(crate) use capture::capture;
 pub use hook::Hook;
 pub(crate) use init::Init;
-pub(crate) use inits::INITS;
 pub(crate) use inits::systemd::ssh::running_dependents;
 pub(crate) use state::State;
 pub(crate) use undo::{Before, Services, load_units};
@@ -233,7 +232,7 @@ impl Behaviour for Service {
 impl Resource for Service {
     const NAME: &'static str = "service";
     type Provider = Init;
-    const PROVIDERS: &'static [Init] = inits::ALL_INITS;
+    const PROVIDERS: &'static [Init] = inits::INITS;
     const TRIGGERED: bool = true;
     const OF_THE_SYSTEM: bool = true;
     type State = State;
@@ -403,7 +402,7 @@ impl Resource for Service {
         is_moot.then_some(Doubt::Missing)
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         action.would().into()
     }
 

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::action::{Action, Boot, Verb};
 use super::init::{Answer, Init, SCRIPTS};
-use super::inits::{ALL_INITS, runit, systemd};
+use super::inits::{INITS, runit, systemd};
 use super::unit::Unit;
 use super::{OnChange, Service, State, all, boot, later, links, state};
 use crate::collect::ExtendSmall;
@@ -80,7 +80,7 @@ impl Before {
     /// resources.
     pub(crate) fn of_running(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
         let (wanted, common) = (resource.own::<Service>()?, &resource.common);
-        let init = offer::choose(ALL_INITS, common.provider.as_deref(), host).ok()?;
+        let init = offer::choose(INITS, common.provider.as_deref(), host).ok()?;
         let reported = all::reported(&common.name, init, known, host);
         let seen = state::observe(wanted, &common.name, init, reported, host).ok()?;
         let restart = Action {
@@ -142,7 +142,7 @@ impl Before {
         let provider = step.text("provider")?;
         Some(Self {
             name: step.text("name")?.into(),
-            init: ALL_INITS.iter().find(|init| init.offer.name == provider)?,
+            init: INITS.iter().find(|init| init.offer.name == provider)?,
             ran: step.flag("running"),
             ran_untouched: step.flag("untouched"),
             was_enabled: step.flag("enabled"),
@@ -329,7 +329,7 @@ impl Services {
 
     /// Whether the service `name` is running; `None` if that is not known.
     pub(crate) fn runs(name: &str, host: &dyn Host) -> Option<bool> {
-        let init = offer::choose(ALL_INITS, None, host).ok()?;
+        let init = offer::choose(INITS, None, host).ok()?;
         match Unit::find(name, init, host)
             .ok()?
             .settled(None, host)

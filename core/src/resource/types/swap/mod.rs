@@ -339,7 +339,7 @@ impl Resource for Swap {
         }
     }
 
-    fn dry_run_message(to: &State) -> Cow<'static, str> {
+    fn dry_run_message(&self, to: &State) -> Cow<'static, str> {
         match to.work {
             Some(Work::Make(_)) => "Would have made the swap file",
             Some(Work::Protect) => "Would have made the swap file private",

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::error::{Error, Lint, Result};
+use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::{Attributes, Content, Files, Host};
 use crate::resource::behaviour::Behaviour;
 use crate::resource::property::read::Block;
@@ -249,7 +249,7 @@ impl Resource for Sysctl {
         let name = &*cx.common.name;
         if wrong.live && host.stat_target(&live_path(name))?.is_none() {
             let text = format!("this kernel has no parameter {name}: a module may be missing");
-            return Err(Error::invalid(text).with_missing(name));
+            return Err(Error::invalid(text).lacking(LackKind::Other, name));
         }
         Ok(())
     }
@@ -280,7 +280,7 @@ impl Resource for Sysctl {
         }
     }
 
-    fn dry_run_message(wrong: &Wrong) -> Cow<'static, str> {
+    fn dry_run_message(&self, wrong: &Wrong) -> Cow<'static, str> {
         match wrong {
             Wrong { live: true, .. } => "Would have set the parameter".into(),
             Wrong { live: false, .. } => {

@@ -226,7 +226,7 @@ impl Resource for Timezone {
         });
     }
 
-    fn dry_run_message(_: &State) -> Cow<'static, str> {
+    fn dry_run_message(&self, _: &State) -> Cow<'static, str> {
         "Would have set the time zone".into()
     }
 

@@ -438,7 +438,7 @@ impl Resource for Uci {
         }
     }
 
-    fn dry_run_message(action: &Ensure) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Ensure) -> Cow<'static, str> {
         match action {
             Ensure::Present => "Would have changed the configuration".into(),
             Ensure::Absent => "Would have removed it from the configuration".into(),

@@ -489,7 +489,7 @@ impl Resource for User {
         }
     }
 
-    fn dry_run_message(action: &Action) -> Cow<'static, str> {
+    fn dry_run_message(&self, action: &Action) -> Cow<'static, str> {
         let text = match action {
             Action::Create => "Would have created the user",
             Action::Change => "Would have changed the user",

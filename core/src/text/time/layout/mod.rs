@@ -11,7 +11,6 @@ use core::fmt::Write as _;
 use self::element::{Element, Offset, Pad, Quantity, elements};
 use super::{Civil, MONTHS, Moment, WEEKDAYS};
 
-pub(crate) use read::LayoutFault;
 pub use read::parse;
 
 /// RFC 3339, `2006-01-02T15:04:05Z07:00`.

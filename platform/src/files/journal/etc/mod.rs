@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use ccm_core::collect::ExtendSmall;
 use ccm_core::engine::undo::{Etc, LeftOut, account_entry, key_paths};
+use ccm_core::engine::undo::{Handles, Options};
 use ccm_core::host::{Files, Journal, Output};
 use ccm_core::span::Source;
 use ccm_core::value::{Map, NameSet, Value, json};
@@ -203,7 +204,8 @@ fn restore(copy: &mut EtcCopy, stays: bool) -> Result<Vec<Value>> {
     let contents = Contents::read(journal.map_err(fault)?, &name)?;
     let mut files = Linux::new();
     let mut restore = |at| contents.restore(at, false, &mut files).map(drop);
-    let errors = contents.changes().undo(&mut restore, &mut Linux::new());
+    let machine = &mut Handles(&mut Linux::new(), &mut restore);
+    let errors = contents.changes().undo(Options::default(), machine).errors;
     errors.into_iter().next().map_or(Ok(left_out), Err)
 }
 

@@ -41,7 +41,8 @@ pub(super) enum After {
 
 /// Fails if an earlier resource in the run set different content for the same region.
 pub(super) fn claim(wanted: &File, common: &Common, managed: &Managed) -> Result<()> {
-    let (Some(_), Ensure::Present, Some(content)) = (wanted.into, wanted.ensure, &wanted.content)
+    let (true, Ensure::Present, Some(content)) =
+        (wanted.is_block(), wanted.ensure, &wanted.content)
     else {
         return Ok(());
     };
@@ -131,7 +132,7 @@ pub(super) fn is_gone(
     known: &Known,
     host: &dyn Host,
 ) -> Result<bool> {
-    if wanted.into.is_none() || wanted.ensure != Ensure::Absent {
+    if !wanted.is_block() || wanted.ensure != Ensure::Absent {
         return Ok(false);
     }
     let file = SharedFile::at(&common.name, known, host)?;
@@ -160,7 +161,7 @@ fn refuse_link(wanted: &File, path: &str, found: &Stat, host: &dyn Host) -> Resu
         return Ok(());
     }
     let target = real_path::of(path, host)?;
-    let part = wanted.part.unwrap_or(Part::Block).word();
+    let part = wanted.into.unwrap_or(Part::Block).word();
     Err(Error::invalid(format!(
         "{path} is a symlink to {target}, and `into: {part}` does not follow symlinks: set \
          `follow: true`, or manage {target} itself"
@@ -227,7 +228,7 @@ pub(super) fn caution(
 ) -> Option<String> {
     let path = &*common.name;
     let is_placed = wanted.after.is_some() || wanted.before.is_some();
-    if wanted.into.is_none() || wanted.ensure == Ensure::Absent || is_placed {
+    if !wanted.is_block() || wanted.ensure == Ensure::Absent || is_placed {
         return None;
     }
     let reader = reader(wanted, path).filter(|_| is_general(wanted))?;

@@ -1,4 +1,4 @@
-//! The init systems. Each has a module with its row of [`ALL_INITS`] and its [`Rules`].
+//! The init systems. Each has a module with its row of [`INITS`] and its [`Rules`].
 //!
 //! With `--root`, the target's `/sbin/init` determines the provider. ccm creates the links itself,
 //! so the target may have a different architecture. The target's programs are run only for a SysV
@@ -8,7 +8,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Debug;
-use core::panic::RefUnwindSafe;
 
 use super::action::Verb;
 use super::init::{Init, Report};
@@ -29,17 +28,7 @@ mod sysv;
 
 /// The init systems. If several are installed, ccm uses the running one, or else the first. For a
 /// system that is not running, `/sbin/init` decides.
-pub(super) static ALL_INITS: &[Init] = &[
-    systemd::INIT,
-    openrc::INIT,
-    procd::INIT,
-    sysv::INIT,
-    runit::INIT,
-];
-
-/// The init systems systemd, OpenRC, procd, SysV and runit. The length is part of this public type,
-/// so later init systems are only in [`Resource::PROVIDERS`](crate::resource::Resource::PROVIDERS).
-pub(crate) static INITS: [Init; 5] = [
+pub(super) static INITS: &[Init] = &[
     systemd::INIT,
     openrc::INIT,
     procd::INIT,
@@ -48,7 +37,7 @@ pub(crate) static INITS: [Init; 5] = [
 ];
 
 /// The behaviour of an init system beyond its command lines. The defaults only use those lines.
-pub(super) trait Rules: Debug + Sync + RefUnwindSafe {
+pub(super) trait Rules: Debug + Sync {
     /// Resolves an alias to its service. Any other service is returned unchanged.
     fn resolve(&self, unit: Unit, _host: &dyn Host) -> Result<Unit> {
         Ok(unit)

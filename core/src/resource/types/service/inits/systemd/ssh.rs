@@ -13,7 +13,7 @@ use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::system::optional::leads_somewhere;
 use crate::resource::types::service::action::Verb;
-use crate::resource::types::service::inits::ALL_INITS;
+use crate::resource::types::service::inits::INITS;
 use crate::resource::types::service::unit::Unit;
 use crate::resource::{Done, offer, review};
 
@@ -44,7 +44,7 @@ pub(super) fn ends_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
 /// The running units, such as tunnels, that stop with sshd or its socket.
 pub(crate) fn running_dependents(host: &dyn Host) -> Vec<String> {
     let is_systemd =
-        offer::choose(ALL_INITS, None, host).is_ok_and(|init| init.offer.name == INIT.offer.name);
+        offer::choose(INITS, None, host).is_ok_and(|init| init.offer.name == INIT.offer.name);
     match Unit::find(SERVICE, &INIT, host) {
         Ok(unit) if is_systemd => {
             let names = "ssh.socket ssh.service sshd.socket sshd.service";
