@@ -69,6 +69,7 @@ pub mod error;
 #[doc(hidden)]
 pub mod parts;
 
+#[doc(hidden)]
 pub mod text;
 
 pub mod value;
@@ -85,15 +86,20 @@ pub mod render;
 
 pub mod hiera;
 mod hints;
+#[doc(hidden)]
 pub mod registration;
+#[doc(hidden)]
 pub mod roster;
 
+#[doc(hidden)]
 pub mod manifest;
 
+#[doc(hidden)]
 pub mod resource;
 
 pub mod engine;
 
+#[doc(hidden)]
 pub mod agent;
 #[doc(hidden)]
 pub mod remote;

@@ -54,7 +54,6 @@ pub trait Functions {
 
     /// The first name that `accepts` takes among the functions that jet shares with expressions.
     /// [`Functions::call`] runs them, and also the operator `in`.
-    #[doc(hidden)]
     fn find_shared(&self, _accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {
         None
     }
@@ -78,19 +77,16 @@ pub trait Functions {
     }
 
     /// Called when the code at `site` does something that may be a slip of its author.
-    #[doc(hidden)]
     fn notice(&self, _notice: Notice<'_>, _site: Site) -> Result<()> {
         Ok(())
     }
 
     /// Where a language notes the values that it reads. `None` if no value is a secret.
-    #[doc(hidden)]
     fn secret_reads(&self) -> Option<&crate::value::SecretReads> {
         None
     }
 
     /// The variable whose paths are nil once a key or an item is missing, instead of an error.
-    #[doc(hidden)]
     fn optional_variable(&self) -> Option<&'static str> {
         None
     }
@@ -105,7 +101,6 @@ pub trait Functions {
 }
 
 /// Something that a language allows, but that may be a slip.
-#[doc(hidden)]
 #[derive(Clone, Copy)]
 pub enum Notice<'a> {
     /// A member of this map is missing or null.
@@ -139,7 +134,6 @@ pub enum Notice<'a> {
 }
 
 /// What code does with a value that may be absent.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Usage {
     /// The name is computed, or is in brackets and has a default. It is never taken for a slip.

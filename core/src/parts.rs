@@ -23,19 +23,15 @@ pub const IS_REDUCED: bool = !WITHOUT.is_empty();
 
 /// Whether this is `ccm-mini`, which lacks what only serves the operator's machine. A build for one
 /// site is compiled with `cross/mini.toml` too, but its parts decide what it has.
-#[doc(hidden)]
 pub const IS_MINI: bool = option_env!("CCM_MINI").is_some() && !IS_REDUCED;
 
 /// Whether errors have hints for the words of other tools. Only wording may depend on this.
-#[doc(hidden)]
 pub const HAS_HINTS: bool = !IS_MINI && has("manual");
 
 /// Whether a type of this build examines or formats disks.
-#[doc(hidden)]
 pub const USES_DISKS: bool = has("mount") || has("swap");
 
 /// Whether a type of this build changes the owners of a tree.
-#[doc(hidden)]
 pub const SETS_OWNERS: bool = has("file") || has("user") || has("archive");
 
 /// Whether a type of this build writes text of the author's choice.

@@ -72,14 +72,12 @@ impl Source {
 
     /// As [`Source::new`], without a copy of the text, which may be a large file.
     #[must_use]
-    #[doc(hidden)]
     pub fn of_file(name: String, text: String) -> Self {
         Self::make(name, Shown::Lines, Body::Owned(text))
     }
 
     /// As [`Source::private`], without a copy of the text.
     #[must_use]
-    #[doc(hidden)]
     pub fn of_private_file(name: String, text: String) -> Self {
         Self::make(name, Shown::Positions, Body::Owned(text))
     }
@@ -115,7 +113,6 @@ impl Source {
     /// The same manifest, with the manifest of a mesh's modules to run before its resources.
     /// The relative paths of the modules start at `directory`.
     #[must_use]
-    #[doc(hidden)]
     pub fn after_modules(&self, modules: Self, directory: &str) -> Self {
         let mut copy = self.with_text(self.text());
         if let Some(text) = Arc::get_mut(&mut copy.0) {
@@ -154,7 +151,6 @@ impl Source {
 
     /// Whether the text is the output of a template, so that its lines may have private values.
     #[must_use]
-    #[doc(hidden)]
     pub fn is_printed(&self) -> bool {
         self.0.shown == Shown::PrintedLines
     }
@@ -336,7 +332,6 @@ impl fmt::Display for Site {
 }
 
 /// The directories between a private folder and the top of the archive that is unpacked in it.
-#[doc(hidden)]
 pub const DEEP: &str = "/_/_/_/_/_/_/_/_/";
 
 /// Replaces each path of an unpacked file in a message by its name in the archive. The folder is

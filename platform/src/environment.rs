@@ -66,7 +66,6 @@ pub(crate) fn build_time() -> Result<Option<i64>> {
 ///
 /// # Errors
 /// When the directory has been removed, or its name is not UTF-8.
-#[doc(hidden)]
 pub fn working_directory() -> Result<String> {
     let directory = std::env::current_dir()
         .map_err(|error| Error::invalid(format!("cannot find the working directory: {error}")))?;

@@ -37,26 +37,21 @@ use ccm_core::text::secret::Secrets;
 mod accounts;
 pub mod bundle;
 pub mod cache;
-#[doc(hidden)]
 pub mod detached;
 pub mod environment;
 pub mod facts;
 mod files;
 mod limited;
 pub mod lock;
-#[doc(hidden)]
 pub mod login;
 mod net;
-#[doc(hidden)]
 pub mod new_folder;
 mod open;
 mod os;
 mod process;
 mod reader;
-#[doc(hidden)]
 pub mod remote;
 pub mod root;
-#[doc(hidden)]
 pub mod site;
 pub mod source;
 pub mod state;
@@ -64,7 +59,6 @@ pub mod supervisor;
 pub mod trusted;
 pub mod unpack;
 pub mod watcher;
-#[doc(hidden)]
 pub mod writable;
 
 #[cfg(test)]
@@ -82,11 +76,9 @@ pub use net::nats::{fleet, registry};
 #[cfg(feature = "tls")]
 pub use net::tls;
 pub use os::clock::{now, random_number, time_since_boot};
-#[doc(hidden)]
 pub use os::entropy;
 pub use os::signals::Progress;
 pub use os::stream;
-#[doc(hidden)]
 pub use os::syslog::syslog;
 pub use std::process::id as process_id;
 
@@ -253,7 +245,6 @@ impl Linux {
     /// Shares the set of secrets with the caller, so that it can redact its own output. Every value
     /// read from a key-value bucket is added to the set.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_private(mut self, private: Rc<RefCell<Secrets>>) -> Self {
         self.private = private;
         self

@@ -14,7 +14,6 @@ use crate::process::stat::Stat;
 
 /// A login over ssh.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Login {
     /// Its `SSH_CONNECTION`; empty if that is not known.
     pub connection: String,

@@ -31,10 +31,8 @@ pub struct Site {
     /// The space that the files need on the target, in bytes.
     pub size: u64,
     /// Whether a manifest has a computed path for which nothing is sent.
-    #[doc(hidden)]
     pub lacks_computed: bool,
     /// The folder of the manifest, as messages show it.
-    #[doc(hidden)]
     pub shown: String,
     /// The names of the entries. `true` means that everything below the entry was added too.
     added: NameMap<bool>,
@@ -127,7 +125,6 @@ impl Site {
     }
 
     /// Adds a file that is not on the disk.
-    #[doc(hidden)]
     pub fn add_bytes(&mut self, name: String, bytes: Vec<u8>) {
         self.push(Entry {
             name,
@@ -138,7 +135,6 @@ impl Site {
     }
 
     /// The text of the first file, if that is a manifest and not an archive.
-    #[doc(hidden)]
     #[must_use]
     pub fn text(&self) -> Option<String> {
         let first = self.entries.first()?;
@@ -150,7 +146,6 @@ impl Site {
     }
 
     /// The names of the files.
-    #[doc(hidden)]
     pub fn files(&self) -> impl Iterator<Item = &str> {
         let files = self
             .entries
@@ -160,7 +155,6 @@ impl Site {
     }
 
     /// The local paths of the files that are ccm's own secret keys, each with what the key does.
-    #[doc(hidden)]
     pub fn secret_keys(&self) -> impl Iterator<Item = (&str, &'static str)> {
         self.entries
             .iter()
@@ -177,21 +171,18 @@ impl Site {
     }
 
     /// Whether the site has a file or folder of this name.
-    #[doc(hidden)]
     #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.added.get(name).is_some()
     }
 
     /// The name of the first file or folder after the manifest of a site that began with one file.
-    #[doc(hidden)]
     #[must_use]
     pub fn first_named(&self) -> Option<&str> {
         Some(&self.entries.get(1)?.name)
     }
 
     /// How many levels the site reaches above the manifest's folder.
-    #[doc(hidden)]
     #[must_use]
     pub(crate) fn levels_above(&self) -> usize {
         let levels = |entry: &Entry| entry.name.split('/').filter(|name| *name == "..").count();
@@ -204,7 +195,6 @@ impl Site {
     /// # Errors
     /// As [`Site::of_folder`], and if the path is missing or left out. Nothing is added then: a
     /// `purge` must not see half of a folder.
-    #[doc(hidden)]
     pub fn add_named(
         &mut self,
         machine: &Linux,
@@ -252,7 +242,6 @@ impl Site {
     /// Adds a list of the submodules that are not checked out, unless the site has the
     /// `.gitmodules` that names them. The target needs one to refuse a `purge`. `folder` is the
     /// absolute folder of the manifest.
-    #[doc(hidden)]
     pub fn add_missing_submodules(&mut self, machine: &Linux, folder: &str) {
         let up = "../".repeat(self.levels_above());
         let top = path::join(&[folder, &up]);
@@ -278,7 +267,6 @@ impl Site {
     ///
     /// # Errors
     /// If a folder cannot be read.
-    #[doc(hidden)]
     pub fn left_out(&self, machine: &Linux, folder: &str, origin: &Origin) -> Result<Vec<String>> {
         let is_whole =
             |entry: &&Entry| matches!(entry.content, Content::Folder) && entry.mode != PARTLY_SENT;
@@ -346,7 +334,6 @@ impl Site {
 
     /// A copy for sending, whose small files no longer change with the disk.
     #[must_use]
-    #[doc(hidden)]
     pub fn copy_to_memory(&self) -> Self {
         let (mut entries, mut room) = (self.entries.clone(), COPIED);
         for entry in &mut entries {
@@ -372,7 +359,6 @@ impl Site {
 
     /// The bytes of all files, without rounding to pages.
     #[must_use]
-    #[doc(hidden)]
     pub fn content_size(&self) -> u64 {
         self.entries.iter().map(|entry| entry.size).sum()
     }
@@ -402,7 +388,6 @@ pub struct SiteStream<'a> {
 impl SiteStream<'_> {
     /// A checksum of the content that was sent.
     #[must_use]
-    #[doc(hidden)]
     pub fn checksum(&self) -> u64 {
         self.hasher.finish()
     }

@@ -52,7 +52,6 @@ pub fn text(directory: &str, name: &str, limit: u64) -> Result<Option<String>> {
 }
 
 /// A warning if the file `path`, which ends in `.yaml`, was saved as `.yml`.
-#[doc(hidden)]
 #[must_use]
 pub fn misnamed(path: &str) -> Option<String> {
     let other = format!("{}.yml", path.strip_suffix(".yaml")?);

@@ -46,7 +46,6 @@ pub struct Watcher(#[allow(dead_code, reason = "closing it releases the lock")] 
 
 /// Why a watcher has stopped waiting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verdict {
     /// The run is kept or undone.
     Settled,
@@ -69,7 +68,6 @@ impl Watcher {
     }
 
     /// Waits until no watcher runs. Returns false if a watcher still runs after `limit`.
-    #[doc(hidden)]
     pub fn wait_for_end(limit: Duration, machine: &Linux) -> bool {
         wait_until(machine, limit, &|| !Self::runs())
     }
@@ -160,7 +158,6 @@ impl Watcher {
 
     /// Waits for the end of a run that is not a trial. Signals do not end the wait: a signal that
     /// is meant for the run reaches it directly.
-    #[doc(hidden)]
     pub fn await_end(&self, number: u64, machine: &Linux) -> Verdict {
         if let Some(run) = Run::find(number) {
             run.await_release();
@@ -178,7 +175,6 @@ impl Watcher {
     /// The time since boot of the open trial's last change. `None` for a trial started by ccm
     /// 0.2.0.
     #[must_use]
-    #[doc(hidden)]
     pub fn last_change() -> Option<Duration> {
         let (seconds, millis) = Report::read().changed;
         let millis = u64::try_from(i64::from(seconds) * 1000 + i64::from(millis)).ok()?;
@@ -187,7 +183,6 @@ impl Watcher {
 
     /// Ends the command of a run that has just died, if this process gets there before the watcher.
     /// Does nothing without a watcher: the reported process ids may be stale then.
-    #[doc(hidden)]
     pub fn end_command_of(run: Run, machine: &Linux) {
         if run.has_died() && Self::runs() {
             Report::read().end_command(machine);
@@ -260,7 +255,6 @@ pub(crate) fn program() -> Option<String> {
 ///
 /// # Errors
 /// When sudo must allow each program that this process starts.
-#[doc(hidden)]
 pub fn require_no_intercept() -> Result<()> {
     if process::is_intercepted() {
         return Err(Error::invalid(
@@ -458,14 +452,12 @@ impl Progress {
 
     /// Calls a function before the run changes the file of this program, or as soon as a command has
     /// replaced it.
-    #[doc(hidden)]
     pub fn before_program_changes(&mut self, rescue: Box<Rescue>) {
         self.rescue = program();
         RESCUE.set(Some(rescue));
     }
 
     /// Calls a function after each resource that may have changed the machine.
-    #[doc(hidden)]
     pub fn after_each_change(&mut self, call: Box<dyn Fn()>) {
         self.has_after_change = true;
         AFTER_CHANGE.set(Some(call));
@@ -475,7 +467,6 @@ impl Progress {
     ///
     /// # Errors
     /// The error of `work`.
-    #[doc(hidden)]
     pub fn without_timer(&mut self, work: &mut dyn FnMut() -> Result<()>) -> Result<()> {
         self.command(Some(RunningCommand {
             group: 0,

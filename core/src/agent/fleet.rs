@@ -23,7 +23,6 @@ use crate::{Error, Result};
 /// object bucket (see [`bucket`]), or else to the first one. The state is the worst across all
 /// manifests.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Status {
     /// The outcome of the last attempt.
     pub state: State,
@@ -53,7 +52,6 @@ pub struct Status {
 
 /// A machine's state, as reported by the machine itself.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum State {
     /// The newest fetched revision has not been applied yet, except perhaps in a dry run.
     #[default]
@@ -128,7 +126,6 @@ pub fn printable(text: &str) -> String {
 
 /// Removes terminal colour codes, such as `ESC[1;31m`, from `text`.
 #[must_use]
-#[doc(hidden)]
 pub fn without_colours(text: &str) -> String {
     const START: &str = "\u{1b}[";
     let mut parts = text.split(START);

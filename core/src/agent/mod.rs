@@ -17,13 +17,11 @@ pub mod backoff;
 pub mod config;
 pub mod fleet;
 mod requests;
-#[doc(hidden)]
 pub mod restart;
 mod source;
 pub mod standing;
 #[cfg(test)]
 mod tests;
-#[doc(hidden)]
 pub mod trial;
 
 use alloc::vec::Vec;
@@ -258,7 +256,6 @@ impl Agent {
     /// Sets the time between two polls. For a source that is cached, the pause after failed fetches
     /// then grows to this time or to the interval of the runs, whichever is shorter.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_poll_interval(mut self, poll_interval: Duration) -> Self {
         let sources = self
             .manifests

@@ -13,7 +13,6 @@ use crate::text::path;
 
 /// The names by which a command can refer to the agent.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Identity {
     /// The name of the agent's service, and of any services whose restart also restarts it.
     pub services: Vec<String>,

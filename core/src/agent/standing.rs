@@ -8,7 +8,6 @@ use super::fleet::{State, Status};
 /// A machine's state relative to the revision published for it. The variants are ordered from worst
 /// to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Standing {
     /// The machine's last run or fetch has failed, or its report cannot be read.
     Failed,
@@ -28,7 +27,6 @@ pub enum Standing {
 
 /// A machine's [`Standing`], with an explanation.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Verdict {
     /// The machine's state relative to the published revision.
     pub standing: Standing,

@@ -8,7 +8,6 @@ const MAX_TRIALS: u64 = 3;
 
 /// The outcome of a revision's first run.
 #[derive(Debug, Clone, Copy, Default)]
-#[non_exhaustive]
 pub struct FirstRun<'a> {
     /// The number of the run, if it waits for its confirmation.
     pub waiting: Option<u64>,
@@ -23,7 +22,6 @@ pub struct FirstRun<'a> {
 
 /// The decision on whether to keep a revision.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verdict {
     /// The revision is kept if the run with this number is kept.
     Follow(u64),
@@ -52,7 +50,6 @@ impl FirstRun<'_> {
 
 /// Whether a revision that was undone gets another trial.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Retry {
     /// The revision is not tried again.
     Never,

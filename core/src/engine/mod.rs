@@ -33,10 +33,12 @@
 //! runs the child manifests that `child` reads.
 
 mod announce;
+#[doc(hidden)]
 pub mod api;
 mod apply;
 mod batch;
 mod change;
+#[doc(hidden)]
 pub mod check;
 mod child;
 mod commands;
@@ -71,6 +73,7 @@ mod slips;
 mod step;
 pub mod summary;
 mod together;
+#[doc(hidden)]
 pub mod undo;
 mod wildcard;
 
@@ -180,7 +183,6 @@ pub trait Observer {
     fn at_work(&mut self, _resource: &Planned) {}
 
     /// Called instead of `begin` for a resource that is not selected. No event follows.
-    #[doc(hidden)]
     fn left_out(&mut self) {}
 
     /// Called when a provider has been chosen for the most recently started resource.

@@ -11,7 +11,6 @@ use super::Error;
 use crate::collect::CollectSmall;
 
 /// What a slip makes fail. Each severity includes the earlier ones.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
     /// Nothing is reported, unless more evidence turns up.
@@ -29,11 +28,9 @@ pub enum Severity {
 macro_rules! lints {
     ($($variant:ident $name:literal $severity:ident,)*) => {
         /// A kind of slip that a manifest can allow.
-        #[doc(hidden)]
-        #[non_exhaustive]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Lint {
-            $($variant,)*
+            $(#[doc = concat!("`", $name, "`.")] $variant,)*
         }
 
         /// The names in the order of the variants, each followed by a space.
@@ -152,7 +149,6 @@ impl Lint {
 }
 
 /// The slips that neither fail nor are shown.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Allowed(u128);
 
@@ -168,6 +164,7 @@ impl Allowed {
         Self(self.0 | other.0)
     }
 
+    /// Whether `lint` is allowed.
     #[must_use]
     pub fn has(self, lint: Lint) -> bool {
         self.0 & (1 << lint as u32) != 0

@@ -12,7 +12,6 @@ use core::fmt;
 pub use gotmpl::GotmplFault;
 pub use hiera::HieraFault;
 pub use jet::JetFault;
-#[doc(hidden)]
 pub use lint::{Allowed, Lint, Severity};
 pub(crate) use missing::Lack;
 pub use missing::LackKind;
@@ -311,7 +310,6 @@ impl Error {
 
     /// Makes this error a slip of the kind `lint`, with the usual severity of that kind.
     #[must_use]
-    #[doc(hidden)]
     pub fn named(mut self, lint: Lint) -> Self {
         self.0.lint = Some(lint);
         self.with_severity(lint.severity())
@@ -319,7 +317,6 @@ impl Error {
 
     /// Sets what fails if this error is reported as a slip.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_severity(mut self, severity: Severity) -> Self {
         self.set_severity(severity);
         self
@@ -336,27 +333,23 @@ impl Error {
 
     /// What fails if this error is reported as a slip.
     #[must_use]
-    #[doc(hidden)]
     pub(crate) fn severity(&self) -> Severity {
         self.0.severity
     }
 
     /// The name by which a manifest can allow this slip.
-    #[doc(hidden)]
     #[must_use]
     pub fn lint(&self) -> Option<Lint> {
         self.0.lint
     }
 
     /// Whether this slip is an error in a run, and not a warning.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_fatal(&self) -> bool {
         self.0.severity >= Severity::FailsResource
     }
 
     /// Whether `strict` refuses this slip: a missing name, or a slip that cannot be allowed.
-    #[doc(hidden)]
     #[must_use]
     pub(crate) fn breaks_strict(&self) -> bool {
         matches!(self.0.lint, None | Some(Lint::MissingName))
@@ -366,7 +359,6 @@ impl Error {
     ///
     /// # Errors
     /// The slip, if it is fatal, or if the manifest `is_strict` and refuses it.
-    #[doc(hidden)]
     pub fn tolerate(&self, is_strict: bool) -> Result<()> {
         if self.is_fatal() {
             return Err(self.copy());
@@ -418,7 +410,6 @@ impl Error {
 // Code that decides by an error uses these accessors, so that rewording a message changes no run.
 impl Error {
     /// Marks a failure to decrypt a file that may be intact.
-    #[doc(hidden)]
     #[must_use]
     pub fn locked(mut self) -> Self {
         self.0.is_locked = true;
@@ -426,14 +417,12 @@ impl Error {
     }
 
     /// Whether a file could not be decrypted for lack of a key or a program.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_locked(&self) -> bool {
         self.0.is_locked
     }
 
     /// Marks an error in the content of a source that was reached.
-    #[doc(hidden)]
     #[must_use]
     pub fn bad_content(mut self) -> Self {
         self.0.is_bad_content = true;
@@ -441,14 +430,12 @@ impl Error {
     }
 
     /// Whether a source was reached, but its content cannot be used.
-    #[doc(hidden)]
     #[must_use]
     pub(crate) fn is_bad_content(&self) -> bool {
         self.0.is_bad_content
     }
 
     /// Marks the refusal of a file that another user could have written.
-    #[doc(hidden)]
     #[must_use]
     pub fn untrusted(mut self) -> Self {
         self.0.is_untrusted = true;
@@ -456,7 +443,6 @@ impl Error {
     }
 
     /// Whether ccm has refused a file because another user could have written it.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_untrusted(&self) -> bool {
         self.0.is_untrusted

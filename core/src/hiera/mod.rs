@@ -55,7 +55,6 @@ use crate::value::{Map, NameSet, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
 
 pub use checks::Check;
-#[doc(hidden)]
 pub use origins::Origins;
 pub use rules::{Failure, Reason, Rule};
 
@@ -99,7 +98,6 @@ pub struct Resolved {
     /// Warnings about parts of the document that probably do not do what their author intended.
     pub warnings: Vec<Error>,
     /// The slips that count only where a resource reads their values.
-    #[doc(hidden)]
     pub flaws: Flaws,
 }
 

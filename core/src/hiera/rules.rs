@@ -116,7 +116,6 @@ impl Resolved {
     /// Checks the rules that the specification skips: those of a list or a map, and all but the last
     /// `@validate` of a key. The resources that read a value which breaks one fail. Returns the slips of
     /// the broken rules.
-    #[doc(hidden)]
     pub fn check_skipped_rules(&mut self) -> Vec<Error> {
         let (fuel, data, mut broken) = (Fuel::new(), self.data.clone(), Vec::new());
         for rule in self.rules.clone() {

@@ -30,7 +30,6 @@ impl Resolved {
     }
 
     /// Returns the placeholders, each as `[UNKNOWN]`.
-    #[doc(hidden)]
     #[must_use]
     pub fn unknown_values(&self) -> Map {
         let mut unknown = blanks(&self.data);
@@ -48,7 +47,6 @@ impl Resolved {
     }
 
     /// Removes the rules that would test an unknown value.
-    #[doc(hidden)]
     pub fn skip_rules_of_unknown(&mut self) {
         let is_unknown = |value: &Value| value.as_text().is_some_and(|it| it.contains(UNKNOWN));
         self.rules

@@ -50,7 +50,6 @@ pub trait Disks {
 
 /// A block device or a regular file.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Disk {
     /// The size in bytes.
     pub size: u64,
@@ -64,7 +63,6 @@ pub struct Disk {
 
 /// A mounted file system, seen from one of its directories.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Volume {
     /// The file system's magic number, as in statfs(2).
     pub magic: u32,

@@ -37,7 +37,6 @@ pub trait Files {
     ///
     /// # Errors
     /// When the file cannot be read.
-    #[doc(hidden)]
     fn read_start(&self, path: &str, count: usize) -> Result<Vec<u8>> {
         let mut bytes = self.read(path, u64::MAX)?;
         bytes.truncate(count);
@@ -107,13 +106,11 @@ pub trait Files {
     ///
     /// # Errors
     /// When a directory or a `.ccmignore` cannot be read.
-    #[doc(hidden)]
     fn list_ignored(&self, _site: &str, _directory: &str) -> Result<Vec<String>> {
         Ok(Vec::new())
     }
 
     /// The paths that the sender of `--host` has left out of a sent `directory`, relative to it.
-    #[doc(hidden)]
     fn list_unsent(&self, _directory: &str) -> Vec<String> {
         Vec::new()
     }
@@ -191,7 +188,6 @@ pub trait Files {
     ///
     /// # Errors
     /// When only missing files were found, but the archive cannot be unpacked.
-    #[doc(hidden)]
     fn is_never_unpacked(&self, _archive: &str, _how: &Unpack<'_>) -> Result<bool> {
         Ok(false)
     }
@@ -200,7 +196,6 @@ pub trait Files {
     ///
     /// # Errors
     /// When the archive cannot be read.
-    #[doc(hidden)]
     fn list_members(&self, _archive: &str, _how: &Unpack<'_>) -> Result<Vec<String>> {
         Ok(Vec::new())
     }
@@ -322,7 +317,6 @@ pub trait Files {
     ///
     /// # Errors
     /// When the path is not a symlink, or its owner cannot be set.
-    #[doc(hidden)]
     fn set_link_owner(&mut self, _path: &str, _owner: &Attributes) -> Result<()> {
         Ok(())
     }
@@ -357,7 +351,6 @@ pub trait Files {
     ///
     /// # Errors
     /// The first change that fails. `report` has then been called for all that were made.
-    #[doc(hidden)]
     fn change_all(&mut self, changes: &[PathChange], report: &OnChange<'_>) -> Result<()> {
         changes
             .iter()
@@ -383,13 +376,11 @@ pub trait Files {
     fn modeless(&self, path: &str) -> Option<Modeless>;
 
     /// Where the changes in a directory are stored, or in its nearest parent that exists.
-    #[doc(hidden)]
     fn storage(&self, _directory: &str) -> Storage {
         Storage::Disk
     }
 
     /// The umask of this process.
-    #[doc(hidden)]
     fn umask(&self) -> u32 {
         0o022
     }
@@ -505,7 +496,6 @@ pub enum Written {
 
 /// Where a file system stores its changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Storage {
     /// Anywhere but in RAM, as far as is known.
     Disk,

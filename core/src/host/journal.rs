@@ -31,13 +31,11 @@ pub trait Journal {
     /// Until the end of the resource's step, saves what each program changes below `/etc`, and
     /// flushes the journal before the program starts. `false` if the host cannot do that.
     /// Of a command that stays after an undo, only what a login needs is saved.
-    #[doc(hidden)]
     fn watch_commands(&self, _stays: bool) -> bool {
         false
     }
 
     /// The number of the run, once it has begun to change the machine.
-    #[doc(hidden)]
     fn number(&self) -> Option<u64> {
         None
     }
@@ -63,7 +61,6 @@ pub trait Rollback {
 /// Whether a path belongs to ccm's own state, which the journal excludes so that, for example, an
 /// undo never lowers a bundle's recorded version. `directories` are the state directories, and
 /// `exists` says whether the path exists.
-#[doc(hidden)]
 pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool) -> bool {
     const IN_RAM: [&str; 7] = [
         "/var/run/ccm-boot",

@@ -28,7 +28,6 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
-#[doc(hidden)]
 pub use changes::{OnChange, Operation, PathChange};
 pub use disks::{Disk, Disks, Volume};
 pub(crate) use files::Edit;
@@ -69,18 +68,15 @@ pub trait Accounts {
     /// The home directory of a user.
     fn home(&self, uid: u32) -> Option<String>;
     /// The account that `--host` has logged in to; `None` in any other run.
-    #[doc(hidden)]
     fn remote_login(&self) -> Option<String> {
         None
     }
     /// The client's address, if an ssh connection carries this run.
-    #[doc(hidden)]
     fn login_address(&self) -> Option<core::net::IpAddr> {
         None
     }
     /// Whether somebody has started this run with `--host` or from a login, so that nothing repeats
     /// it after a boot.
-    #[doc(hidden)]
     fn is_from_login(&self) -> bool {
         false
     }
@@ -146,7 +142,6 @@ pub trait Network {
     }
 
     /// Adds the texts of a value that was built from a secret to [`Network::private_values`].
-    #[doc(hidden)]
     fn add_private(&self, _value: &Value) {}
 
     /// Whether the regular file at `path` has the same content as the remote file at `address`.

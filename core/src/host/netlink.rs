@@ -4,7 +4,6 @@ use alloc::vec::Vec;
 
 /// A packet for a netlink socket.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct NetlinkRequest {
     /// Whether the request is for netfilter (the firewall) rather than for links, addresses or
     /// routes.

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 /// The user and group that the entries of a tree should have. `None` keeps the present one.
 #[derive(Clone, Copy, Default)]
-#[non_exhaustive]
 pub struct Owners<'a> {
     /// User id of the owner.
     pub uid: Option<u32>,
@@ -43,7 +42,6 @@ impl Owners<'_> {
 
 /// How a tree differs from its [`Owners`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Survey {
     /// The entries whose owner or group must change.
     pub differing: Sample,
@@ -58,7 +56,6 @@ pub struct Survey {
 
 /// A count of paths, with the first few as examples.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Sample {
     /// The total number of paths.
     pub count: usize,

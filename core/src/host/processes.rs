@@ -36,7 +36,6 @@ pub trait Processes {
     ///
     /// # Errors
     /// When it has been removed, or its name is not UTF-8.
-    #[doc(hidden)]
     fn working_directory(&self) -> Result<String> {
         Ok(".".into())
     }
@@ -58,7 +57,6 @@ pub trait Processes {
 
     /// The time of a reproducible build in seconds since 1970: `SOURCE_DATE_EPOCH`, if
     /// [`Processes::is_offline`] is true.
-    #[doc(hidden)]
     fn build_time(&self) -> Option<i64> {
         None
     }
@@ -86,7 +84,6 @@ pub trait Processes {
     }
 
     /// Whether `path` is on a read-only file system that this run may not remount.
-    #[doc(hidden)]
     fn stays_read_only(&self, _path: &str) -> bool {
         false
     }

@@ -124,7 +124,6 @@ impl Document {
 
     /// Whether the manifest has `strict: true`.
     #[must_use]
-    #[doc(hidden)]
     pub fn is_strict(&self) -> bool {
         let strict = self
             .yaml

@@ -21,7 +21,6 @@ use crate::yaml::{self, Limits, Node};
 
 /// The two parts of a generated manifest.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Handover {
     /// The path of the machine's manifest or its folder, as written.
     main: String,

@@ -37,28 +37,19 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-#[doc(hidden)]
 pub use allowed::allowed_by;
 pub use document::{Document, Unknown};
 pub(crate) use document::{Item, Items, Message, Resources};
 pub(crate) use flaws::passed_flaws;
 pub(crate) use given::{GivenLists, is_all_data};
-#[doc(hidden)]
 pub use handover::Handover;
-#[doc(hidden)]
 pub use needs::{Need, Needs};
-#[doc(hidden)]
 pub use paths::{add_named_files, applied_by};
-#[doc(hidden)]
 pub use secrets::SecretFile;
-#[doc(hidden)]
 pub use shared::SharedFiles;
-#[doc(hidden)]
 pub use slips::resolve_data;
 pub(crate) use unknown_keys::Given;
-#[doc(hidden)]
 pub use unsent::Unsent;
-#[doc(hidden)]
 pub use unused_keys::report_misspelt_keys;
 
 use self::built::{Context, Unit};

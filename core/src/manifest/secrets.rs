@@ -19,7 +19,6 @@ use crate::yaml::{self, Limits, Node};
 
 /// An entry of `secrets`, or of `shared_data`.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct SecretFile {
     /// The path as it is written.
     pub written: String,
@@ -125,7 +124,6 @@ impl SecretFile {
     ///
     /// # Errors
     /// If the file has a known format that ccm cannot read.
-    #[doc(hidden)]
     pub fn require_format(name: &str, content: &[u8]) -> Result<()> {
         let of_sops = |line: &[u8]| {
             let mut marks = OTHER_SOPS_FORMATS.iter();
@@ -143,7 +141,6 @@ impl SecretFile {
     }
 
     /// Whether a file starts as the output of age does.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_age(content: &[u8]) -> bool {
         content.starts_with(b"age-encryption.org/") || content.starts_with(b"-----BEGIN AGE")
@@ -154,7 +151,6 @@ impl SecretFile {
     ///
     /// # Errors
     /// If a value is still encrypted.
-    #[doc(hidden)]
     pub fn require_decrypted(data: &Source) -> Result<()> {
         let is_encrypted = |text: &str| text.starts_with(stand_in::SOPS_VALUE);
         if data.text().contains(stand_in::SOPS_VALUE) && any_text(&root_of(data)?, is_encrypted) {

@@ -10,17 +10,14 @@ use crate::value::{NameMap, NameSet};
 
 /// The files that are not sent, although a run may need them.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Unsent {
     /// Paths that exist, but cannot be sent.
     pub warnings: Vec<Error>,
     /// The number of computed paths for which no folder to send could be determined.
     pub computed: usize,
     /// The content of [`SENT_PATTERNS`](crate::text::address::SENT_PATTERNS), by absolute folder.
-    #[doc(hidden)]
     pub patterns: NameMap<String>,
     /// The plain warnings that the top manifest of the run allows.
-    #[doc(hidden)]
     pub allowed: Allowed,
     /// See [`Unsent::is_literal`].
     pub(super) literal: NameSet,
@@ -43,7 +40,6 @@ pub(super) struct Needed {
 impl Unsent {
     /// Whether a manifest names this absolute path without a template. The search has then decided
     /// whether the site may lack the path.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_literal(&self, path: &str) -> bool {
         self.literal.contains(path)

@@ -131,7 +131,6 @@ fn in_overrides(
 
 /// Reports the keys in the sources of `external` that look like misspelt keys of a manifest or of
 /// its roles.
-#[doc(hidden)]
 pub fn report_misspelt_keys(
     external: &mut Resolved,
     sources: &[Source],

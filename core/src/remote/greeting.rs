@@ -35,7 +35,6 @@ fn one_line(script: &str) -> String {
 
 /// The information that the startup script reported about the target. All strings are untrusted.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Greeting {
     /// The output of `uname -sm`.
     pub system: String,
@@ -62,7 +61,6 @@ pub struct Greeting {
 
 /// A line of the script's output that requires the sender to act.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Prompt {
     /// sudo waits for the password.
     Password,

@@ -13,7 +13,6 @@ pub const PIECE: usize = 32 * 1024;
 /// A protocol message. [`Message::Output`] and the variants after it are numbered: the target
 /// counts them as it sends them, so that a new connection can resume where a broken one stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Message<'a> {
     /// The first message that each side sends, with its protocol [`super::VERSION`].
     Hello(u64),
@@ -49,10 +48,8 @@ pub enum Message<'a> {
     /// From the target: a keepalive.
     Alive,
     /// From the target: a keepalive, with the bytes of the site's files that it has received.
-    #[doc(hidden)]
     Arrived(u64),
     /// To the target: answer with the same message, which shows that all before it has arrived.
-    #[doc(hidden)]
     Receipt,
     /// From the target: it does not know the call that is to be resumed.
     Unknown,
@@ -74,10 +71,8 @@ pub enum Message<'a> {
     Undone(&'a [u8]),
     /// From the target: the run has stopped for a reboot. The text is the boot id, a space, and
     /// the id of the resource.
-    #[doc(hidden)]
     Reboot(&'a [u8]),
     /// From the target: the counts of the run, or the reason of its failure, for a table of machines.
-    #[doc(hidden)]
     Summary(&'a [u8]),
     /// From the target: the call has ended with this exit code.
     End(u64),

@@ -25,7 +25,6 @@ pub const VERSION: u64 = 5;
 
 /// The exit code of a target whose dry run has found only uncertain changes. The sender shows that
 /// on its terminal, and then treats the code as 2.
-#[doc(hidden)]
 pub const MAY_CHANGE: u8 = 10;
 
 /// The text that `ccm --remote-version` prints. It must be identical on the sender and the target.

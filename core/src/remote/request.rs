@@ -10,7 +10,6 @@ use crate::text::path;
 
 /// An invocation of ccm, together with the input that it would read on the sender's machine.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Request {
     /// A random number. The journal of a trial records it, so that no other trial is confirmed.
     pub id: u64,
@@ -25,16 +24,13 @@ pub struct Request {
     /// A question about an earlier trial, which is sent instead of a command line.
     pub question: Option<Question>,
     /// The ids of the resources that have rebooted the machine in this call.
-    #[doc(hidden)]
     pub reboots: Vec<String>,
     /// Instead of a command line: wait for the boot after the one with this id.
-    #[doc(hidden)]
     pub old_boot: Option<String>,
 }
 
 /// A file that the sender has read.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Given {
     /// The file's name as given on the command line.
     pub name: String,
@@ -46,7 +42,6 @@ pub struct Given {
 
 /// The location of a site on the sender's machine.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Origin {
     /// The file of the site that is applied.
     pub file: String,
@@ -57,7 +52,6 @@ pub struct Origin {
     /// Whether the file was sent without the rest of its folder.
     pub is_alone: bool,
     /// The absolute paths on the sender's machine that were left out of the sent folders, sorted.
-    #[doc(hidden)]
     pub left_out: Vec<String>,
 }
 
@@ -76,7 +70,6 @@ impl Origin {
 
 /// The capabilities of the sender's standard output and standard error.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Terminal {
     /// The width of standard output, if it is a terminal.
     pub columns: Option<u16>,
@@ -92,7 +85,6 @@ pub struct Terminal {
 
 /// A question about the trial that an earlier request with the same id has started.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Question {
     /// The number of the run.
     pub trial: u64,

@@ -43,7 +43,6 @@ pub(crate) enum Mark {
 }
 
 /// The flaws of some data.
-#[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct Flaws {
     pub(crate) list: Vec<Flaw>,

@@ -26,7 +26,6 @@ use alloc::string::String;
 
 pub(crate) use absent::variable_of;
 pub(crate) use ciphertext::Ciphertext;
-#[doc(hidden)]
 pub use ciphertext::has_ciphertext;
 pub(crate) use commands::{Commands, Permission, Permit, needs_bash};
 pub(crate) use each::Entry;
@@ -39,7 +38,6 @@ pub(crate) use flaws::{Flaw, Mark};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub(crate) use functions::is_function;
 pub(crate) use nearest::Known;
-#[doc(hidden)]
 pub use nearest::meant_fact;
 pub(crate) use quoted_code::slip_in_condition;
 pub(crate) use reboot::running_kernel;

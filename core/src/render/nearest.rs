@@ -137,7 +137,6 @@ impl Env<'_> {
 
 /// The fact that was probably meant by a missing `path`, such as `Facts.hostname`. `None` for a
 /// path that does not start with `Facts` or `facts`.
-#[doc(hidden)]
 #[must_use]
 pub fn meant_fact(facts: &Value, path: &str) -> Option<String> {
     let Known::Missing(near) = known_in(&[("facts", facts.clone())], path, Use::Value) else {

@@ -15,7 +15,6 @@ use crate::text::secret::Secrets;
 
 /// One thing that differed, such as the mode of a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Delta {
     /// The verb for the action taken: `change`, `create`, `reload`.
     pub action: &'static str,

@@ -440,7 +440,6 @@ impl Ready {
 
     /// The paths that the resource writes: see [`Resource::writes`].
     #[must_use]
-    #[doc(hidden)]
     pub fn writes(&self, known: &Known, host: &dyn Host) -> Writes {
         let mut writes = Writes::default();
         let listed = self.own.writes(&self.common, known, host, &mut writes);

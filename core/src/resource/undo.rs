@@ -134,7 +134,6 @@ impl Step {
 
 /// A map in a journal. A key that is missing or of another type gives `None`.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Stored<'a>(pub &'a Value);
 
 impl<'a> Stored<'a> {

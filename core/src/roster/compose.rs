@@ -119,7 +119,6 @@ impl Mesh {
 
     /// The path of a machine's own manifest, as the record has it.
     #[must_use]
-    #[doc(hidden)]
     pub fn manifest(&self, node: &str) -> Option<&str> {
         self.record
             .machine(node)?
@@ -398,7 +397,6 @@ impl Composition<'_> {
     ///
     /// # Errors
     /// As [`Composition::yaml`].
-    #[doc(hidden)]
     pub fn yaml_from(&self, base: &str) -> Result<String> {
         let head = format!(
             "{COMPOSED_HEAD}{} by ccm mesh. Changes belong into the record and its modules.\n",

@@ -14,25 +14,20 @@ pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 
 /// The directory that mirrors the sender's root directory on a `--host` target. In a bundle,
 /// it holds the files of a site that is more than one folder.
-#[doc(hidden)]
 pub const SENT: &str = "/.ccm-sent";
 
 /// The mode that marks a directory below [`SENT`] as only partly sent. No other directory there has
 /// the sticky bit.
-#[doc(hidden)]
 pub const PARTLY_SENT: u32 = 0o1700;
 
 /// The file in a partly sent directory that lists the patterns of `glob()` whose matches are there.
 /// A slash follows each pattern.
-#[doc(hidden)]
 pub const SENT_PATTERNS: &str = ".ccm-patterns";
 
 /// Marks where the root of an archive ends in the directory of a manifest, as in `/tmp/top/./web`.
-#[doc(hidden)]
 pub const END_OF_TOP: &str = "/./";
 
 /// Like [`END_OF_TOP`], for a manifest whose commands start where those of a local one do.
-#[doc(hidden)]
 pub const END_OF_REPOSITORY: &str = "/././";
 
 /// The scheme of a URL, as written; `None` for a path.

@@ -56,7 +56,6 @@ use core::fmt::Write as _;
 use sha2::{Digest, Sha256};
 
 pub mod address;
-#[doc(hidden)]
 pub mod bytes;
 pub mod case;
 pub mod cursor;
@@ -73,7 +72,6 @@ pub(crate) mod lines;
 pub mod literal;
 pub mod mount_table;
 pub mod nearest;
-#[doc(hidden)]
 pub mod netlink;
 pub(crate) mod operators;
 pub mod os_release;
@@ -93,7 +91,6 @@ pub(crate) mod ssh_key;
 pub(crate) mod stand_in;
 pub mod time;
 pub mod unicode;
-#[doc(hidden)]
 pub mod walk;
 pub(crate) mod wildcard;
 pub mod words;

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 /// A line of `fstab` or `mounts`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Entry {
     /// The device or other source that is mounted.
     pub device: String,
@@ -21,7 +20,6 @@ pub struct Entry {
 
 /// A line of `mountinfo`.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Info<'a> {
     /// The mount, with the options of the mount point.
     pub entry: Entry,
@@ -69,7 +67,6 @@ impl Entry {
 
     /// Whether the entry is for a disk that holds a part of the system, such as `/boot`.
     #[must_use]
-    #[doc(hidden)]
     pub fn is_system_partition(&self) -> bool {
         const PARTS: [&str; 6] = ["/boot", "/efi", "/home", "/root", "/usr", "/var"];
         (PARTS.contains(&&*self.point) || self.point.starts_with("/boot/"))
@@ -117,7 +114,6 @@ pub(crate) fn escaped(text: &str) -> String {
 }
 
 /// Decodes octal escapes, such as `\040` for a space.
-#[doc(hidden)]
 #[must_use]
 pub fn unescaped(text: &str) -> String {
     let mut bytes = Vec::with_capacity(text.len());

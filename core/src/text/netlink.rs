@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 /// A message in a packet.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Message<'a> {
     /// The message type, such as `RTM_NEWLINK`.
     pub kind: u16,

@@ -7,7 +7,6 @@ use crate::collect::CollectSmall;
 
 /// Lines of `NAME=value`. The value can have single or double quotes.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct OsRelease(Vec<(String, String)>);
 
 impl OsRelease {

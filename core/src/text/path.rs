@@ -131,7 +131,6 @@ pub fn is_local(path: &str) -> bool {
 
 /// The relative path that leads from a directory to a file. Both are absolute and clean.
 #[must_use]
-#[doc(hidden)]
 pub fn relative(directory: &str, file: &str) -> String {
     let (mut shared, mut up) = (directory.trim_end_matches('/'), String::from("./"));
     while let Some((above, _)) = shared
@@ -147,7 +146,6 @@ pub fn relative(directory: &str, file: &str) -> String {
 /// The highest folder that a relative path passes on its way from `directory`, with a final slash.
 /// `None` if the path stays below `directory`.
 #[must_use]
-#[doc(hidden)]
 pub fn highest(directory: &str, path: &str) -> Option<String> {
     let levels = clean(path).split('/').filter(|name| *name == "..").count();
     (levels > 0).then(|| join(&[directory, &"../".repeat(levels)]) + "/")

@@ -15,7 +15,6 @@ use crate::span::Site;
 pub(crate) const ITEM: &str = "\0";
 
 /// A number that is printed differently from how it is written.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct ChangedNumber {
     /// The keys that lead to the number, with [`ITEM`] for an item of a list.
@@ -45,7 +44,6 @@ impl ChangedNumber {
 }
 
 /// The source of a [`Map::lazy`]. It computes each value at most once.
-#[doc(hidden)]
 pub trait LazyMap: Send + Sync {
     /// The value of a key, which must match its value in [`LazyMap::all`].
     fn get(&self, key: &str) -> Option<&Value>;
@@ -125,14 +123,12 @@ impl Debug for dyn LazyMap {
 impl Map {
     /// A map that asks its source when a value is needed.
     #[must_use]
-    #[doc(hidden)]
     pub fn lazy(source: Arc<dyn LazyMap>) -> Self {
         Self(Arc::new(Content::Lazy(source)))
     }
 
     /// See [`LazyMap::outline`]. Any other map is its own outline.
     #[must_use]
-    #[doc(hidden)]
     pub fn outline(&self) -> &Self {
         match &*self.0 {
             Content::Stored(_) => self,
@@ -142,7 +138,6 @@ impl Map {
 
     /// See [`LazyMap::keys_read`].
     #[must_use]
-    #[doc(hidden)]
     pub fn keys_read(&self) -> Vec<&str> {
         match &*self.0 {
             Content::Stored(_) => Vec::new(),
@@ -152,7 +147,6 @@ impl Map {
 
     /// See [`LazyMap::node`].
     #[must_use]
-    #[doc(hidden)]
     pub fn node(&self) -> Option<&str> {
         match &*self.0 {
             Content::Stored(_) => None,
@@ -162,7 +156,6 @@ impl Map {
 
     /// See [`LazyMap::changed_numbers`].
     #[must_use]
-    #[doc(hidden)]
     pub fn changed_numbers(&self) -> &[ChangedNumber] {
         match &*self.0 {
             Content::Stored(_) => &[],
@@ -172,7 +165,6 @@ impl Map {
 
     /// See [`LazyMap::misleading`].
     #[must_use]
-    #[doc(hidden)]
     pub(crate) fn misleading(&self) -> Option<Arc<super::Misleading>> {
         match &*self.0 {
             Content::Stored(_) => None,
@@ -198,7 +190,6 @@ impl Map {
 
     /// See [`LazyMap::skipped_family`].
     #[must_use]
-    #[doc(hidden)]
     pub fn skipped_family(&self, key: &str) -> Option<&'static str> {
         match &*self.0 {
             Content::Stored(_) => None,
@@ -208,7 +199,6 @@ impl Map {
 
     /// See [`LazyMap::unread_source`].
     #[must_use]
-    #[doc(hidden)]
     pub fn unread_source(&self) -> Option<&str> {
         match &*self.0 {
             Content::Stored(_) => None,
@@ -218,7 +208,6 @@ impl Map {
 
     /// See [`LazyMap::encrypted_files`].
     #[must_use]
-    #[doc(hidden)]
     pub fn encrypted_files(&self) -> &[(String, Self)] {
         match &*self.0 {
             Content::Stored(_) => &[],

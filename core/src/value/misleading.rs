@@ -14,7 +14,6 @@ use crate::collect::CollectSmall;
 use crate::error::Error;
 
 /// The misleading values of one map, and which of them were read.
-#[doc(hidden)]
 pub struct Misleading {
     paths: Vec<(String, AtomicBool)>,
     has_reads: AtomicBool,

@@ -10,17 +10,12 @@ use core::fmt::Write as _;
 
 pub(crate) use extent::Extent;
 pub(crate) use lazy::ITEM;
-#[doc(hidden)]
 pub use lazy::{ChangedNumber, LazyMap};
 pub(crate) use list::List;
-#[doc(hidden)]
 pub use misleading::Misleading;
 pub use name_map::NameMap;
-#[doc(hidden)]
 pub use name_set::NameSet;
-#[doc(hidden)]
 pub use paged::Paged;
-#[doc(hidden)]
 pub use path_map::{PathMap, PathSet};
 pub use record::{Member, Shown};
 pub(crate) use secret_reads::SecretReads;
@@ -42,7 +37,6 @@ mod paged;
 mod path_map;
 mod private;
 mod record;
-#[doc(hidden)]
 pub mod refused_lookup;
 mod secret_reads;
 pub(crate) mod serializer;

@@ -71,7 +71,6 @@ impl<V> NameMap<V> {
     }
 
     /// The value of a name, which is inserted with the default value if it is new.
-    #[doc(hidden)]
     pub fn or_default(&mut self, name: &str) -> &mut V
     where
         V: Default,

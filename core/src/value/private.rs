@@ -14,14 +14,12 @@ use crate::text::secret::{REDACTED, SHORTEST, Secrets};
 
 impl Secrets {
     /// Adds the texts and numbers of private data. Its keys are not secrets.
-    #[doc(hidden)]
     pub fn add_value(&mut self, value: &Value) {
         self.add_each(&mut |add| give_forms(value, add));
     }
 
     /// Adds a value from a key-value bucket. If it is JSON, its nested values are added too, since
     /// templates may extract them.
-    #[doc(hidden)]
     pub fn add_stored(&mut self, bytes: &[u8]) {
         let text = String::from_utf8_lossy(bytes);
         let parts = json::parse(&text).unwrap_or_default();

@@ -12,7 +12,6 @@ use super::{Int, Text, Value};
 use crate::text::secret::SHORTEST;
 
 /// The secret values of a run, and how often code has read one.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct SecretReads {
     /// The texts by their addresses. Holding them keeps the addresses from being used again.

@@ -37,7 +37,6 @@ pub(crate) fn changed_number(node: &Node, source: &Source) -> Option<ChangedNumb
 
 impl Document {
     /// The numbers in a file of facts that are printed differently from how they are written.
-    #[doc(hidden)]
     #[must_use]
     pub fn changed_facts(&self) -> Vec<ChangedNumber> {
         let mut found = Vec::new();

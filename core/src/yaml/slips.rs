@@ -230,7 +230,6 @@ impl Document {
     ///
     /// # Errors
     /// If a value has a tag whose loss changes its meaning.
-    #[doc(hidden)]
     pub fn slips(&self) -> Result<Vec<Error>> {
         self.slips_except(&[])
     }
@@ -240,7 +239,6 @@ impl Document {
     ///
     /// # Errors
     /// As [`Document::slips`].
-    #[doc(hidden)]
     pub fn slips_in_facts(&self) -> Result<Vec<Error>> {
         self.slips_except(&[Slip::Vault, Slip::Unsafe])
     }
@@ -358,7 +356,6 @@ impl Document {
 
     /// Warns of the keys without a value that are at least `depth` levels below a top-level key.
     /// The only key of a list item is a name, and needs no value.
-    #[doc(hidden)]
     #[must_use]
     pub fn blank_keys(&self, section: &str, depth: usize) -> Vec<Error> {
         let mut warnings = Vec::new();

@@ -36,7 +36,6 @@ pub struct NewBundle<'a> {
 impl NewBundle<'_> {
     /// The bundle and the private keys, which are often in the folder itself.
     #[must_use]
-    #[doc(hidden)]
     pub fn left_out(&self) -> LeftOut {
         let identity = crate::source::encrypted::own_identity().unwrap_or_default();
         LeftOut::of(&[self.output, self.key_file, &identity])

@@ -35,7 +35,6 @@ pub use self::create::{NewBundle, generate};
 pub(crate) use self::members::{list_ignored, members, named_members};
 pub(crate) use self::minisign::KeyId;
 pub use self::minisign::{PublicKey, SecretKey};
-#[doc(hidden)]
 pub use self::{
     contents::Contents,
     create::create,
@@ -44,7 +43,7 @@ pub use self::{
 };
 
 const INDEX: &str = "bundle.index";
-#[doc(hidden)]
+/// The name of the member that has the signature of the index.
 pub const SIGNATURE: &str = "bundle.index.minisig";
 const BLOCK: usize = 512;
 /// Maximum size of an index in bytes, enough for 20,000 files with usual names.
@@ -95,7 +94,6 @@ impl Trust {
     }
 
     /// A warning for each file that [`Trust::keys`] skips.
-    #[doc(hidden)]
     #[must_use]
     pub fn skipped(&self, machine: &Linux) -> Vec<Error> {
         let files = self.key_files(machine).unwrap_or_default().into_iter();
@@ -108,7 +106,6 @@ impl Trust {
     ///
     /// # Errors
     /// If a file cannot be read, or if another user could have written it.
-    #[doc(hidden)]
     pub fn key_files(&self, machine: &Linux) -> Result<Vec<(String, Result<PublicKey>)>> {
         crate::root::outside(|| self.read_keys(machine))
     }
@@ -212,7 +209,6 @@ pub fn verify(
 ///
 /// # Errors
 /// As [`verify`], or if the file cannot be read.
-#[doc(hidden)]
 pub fn verify_file(machine: &Linux, path: &str, keys: &[PublicKey]) -> Result<Seal> {
     let mut file = std::fs::File::open(path).map_err(|error| io_fault("open", path, &error))?;
     verify(machine, path, &mut file, keys)

@@ -18,7 +18,6 @@ use crate::root;
 
 /// A builder for a run's facts, which merges facts from files and flags over the system's.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Lazy {
     /// The facts supplied by the user, merged with the system families that they override.
     known: Map,

@@ -35,7 +35,6 @@ mod usage;
 mod virtualization;
 
 pub use described::FACTS;
-#[doc(hidden)]
 pub use lazy::Lazy;
 pub(crate) use lazy::complete;
 pub(crate) use memory::spare as spare_memory;
@@ -67,7 +66,6 @@ impl Family {
 
     /// The family with this top-level key.
     #[must_use]
-    #[doc(hidden)]
     pub fn from_key(key: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|family| family.key() == key)
     }

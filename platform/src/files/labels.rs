@@ -23,7 +23,6 @@ pub(crate) struct Labels {
 
 impl Linux {
     /// Takes the warning about new files that could not be labelled.
-    #[doc(hidden)]
     pub fn take_label_warning(&self) -> Option<Error> {
         self.labels.warning.take()
     }

@@ -91,7 +91,6 @@ pub fn enter(directory: &str) -> Result<Option<u8>> {
 ///
 /// # Errors
 /// If `SOURCE_DATE_EPOCH` is not a time.
-#[doc(hidden)]
 pub fn assume_not_booted() -> Result<()> {
     let build_time = environment::build_time()?;
     OFFLINE.get_or_init(|| Offline { build_time });
@@ -111,7 +110,6 @@ pub(crate) fn is_assumed_not_booted() -> bool {
 /// Whether there is evidence that this system is an image for another machine. Without any, a
 /// rescue system may be repairing the disk of its own machine.
 #[must_use]
-#[doc(hidden)]
 pub fn is_image() -> bool {
     let is_new = |id: String| matches!(id.trim(), "" | "uninitialized");
     is_assumed_not_booted()

@@ -44,7 +44,6 @@ pub fn read_here() -> Result<(Dotenv, NameSet)> {
 ///
 /// # Errors
 /// As [`read_here`].
-#[doc(hidden)]
 pub fn text_here(warnings: &mut Vec<Error>) -> Result<Option<String>> {
     if received::request().is_some() {
         return Ok(received::file(".env").map(|file| file.text.clone()));

@@ -25,7 +25,6 @@ use crate::{Linux, environment, limited, read_up_to, root, trusted};
 mod address;
 pub(crate) mod copy;
 pub mod dotenv;
-#[doc(hidden)]
 pub mod encrypted;
 mod folder;
 mod input;
@@ -35,7 +34,6 @@ mod remote;
 
 use address::Address;
 pub use address::check_address;
-#[doc(hidden)]
 pub use folder::manifest_of;
 use input::{Input, Summed};
 pub(crate) use private::owned_source;
@@ -258,7 +256,6 @@ pub fn load_data_if_exists(machine: &Linux, source: &str) -> Result<Option<Loade
 ///
 /// # Errors
 /// Any other error of loading.
-#[doc(hidden)]
 pub fn unless_missing<T>(source: &str, loaded: Result<T>) -> Result<Option<T>> {
     let is_local = matches!(Address::parse(source)?, Address::Path(_));
     match loaded {

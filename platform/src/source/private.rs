@@ -34,7 +34,6 @@ pub(crate) fn owned_source(name: String, text: String) -> Source {
 impl Loaded {
     /// As [`data_source`], without a copy of the text.
     #[must_use]
-    #[doc(hidden)]
     pub fn into_data(self) -> Source {
         owned_source(self.name, self.text)
     }

@@ -16,7 +16,6 @@ use crate::{Linux, read_up_to};
 
 /// Identifies the content of a source.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Revision {
     /// The server's identifier of this version, such as an entity tag of HTTP.
     pub version: Option<String>,
@@ -29,7 +28,6 @@ pub struct Revision {
 
 /// The manifest that a server currently has.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Offer {
     /// Its revision.
     pub revision: Revision,
@@ -124,7 +122,6 @@ fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Resu
 ///
 /// # Errors
 /// If the transfer fails.
-#[doc(hidden)]
 pub fn is_offered(machine: &Linux, source: &str, known: Option<String>) -> Result<bool> {
     let begin = || {
         let mut input = Input::open_later(machine, Address::parse(source)?, known)?;

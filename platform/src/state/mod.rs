@@ -92,21 +92,18 @@ pub fn remove(name: &str, host: &mut Linux) -> Result<()> {
 
 /// Whether a boot is known to empty the state directory.
 #[must_use]
-#[doc(hidden)]
 pub fn is_lost_at_boot() -> bool {
     trusted::state().is_some_and(|directory| place::is_lost_at_boot(&directory) == Some(true))
 }
 
 /// Whether a boot is known to remove the file `name`, whose folder may be a link to a disk.
 #[must_use]
-#[doc(hidden)]
 pub fn loses_at_boot(name: &str) -> bool {
     path_of(name).is_some_and(|path| place::storage(&path::parent(&path)) != Storage::Disk)
         && !root::is_offline()
 }
 
 /// Flushes all file systems, also after `--no-sync`.
-#[doc(hidden)]
 pub fn sync_disks() {
     nix::unistd::sync();
 }

@@ -21,7 +21,6 @@ use crate::os::errno::fault;
 use crate::os::signals::{BLOCKED, Signals};
 
 pub mod notify;
-#[doc(hidden)]
 pub mod restart;
 mod server;
 mod watch;

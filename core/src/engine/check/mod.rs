@@ -36,7 +36,6 @@ use crate::value::{NameMap, NameSet, Text};
 use crate::yaml::{self, Limits};
 use fault::Fault;
 use listing::{Listener, NoListener};
-#[doc(hidden)]
 pub use since::{Dropped, Revision, Since};
 
 /// The findings about a manifest, for one or more machines.
@@ -69,7 +68,6 @@ pub struct Check {
 
 /// A mistake, or something that could not be checked.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Finding {
     /// The message and its position.
     pub error: Error,
@@ -98,7 +96,6 @@ impl Check {
 
     /// As [`Check::with_unknown_data`], where only [`Check::files`] matters. The files and folders
     /// that resources copy are not read, since they may be large.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_files() -> Self {
         Self {
@@ -148,13 +145,11 @@ impl Check {
     }
 
     /// The files that the latest machine has named by relative paths.
-    #[doc(hidden)]
     pub fn files(&self) -> impl Iterator<Item = &str> {
         self.beside.iter().map(|path| &**path)
     }
 
     /// Whether a resource copies, renders or applies this path of [`Check::files`].
-    #[doc(hidden)]
     #[must_use]
     pub fn is_source(&self, path: &str) -> bool {
         self.sources.contains(path)
@@ -171,7 +166,6 @@ impl Check {
     }
 
     /// Adds a file of data that cannot be read here. Missing data is not a mistake from now on.
-    #[doc(hidden)]
     pub fn add_unknown_data(&mut self, error: Error) {
         (self.has_unknown_data, self.lacks_secrets) = (true, true);
         self.findings.push(Finding {
@@ -184,7 +178,6 @@ impl Check {
 
     /// The broken rules that are excused because a file of secrets cannot be read. That file may
     /// set their keys.
-    #[doc(hidden)]
     #[must_use]
     pub fn placeholders(&self) -> &[Error] {
         &self.placeholders
@@ -197,7 +190,6 @@ impl Check {
     }
 
     /// Warnings about things that work, but are probably unintended.
-    #[doc(hidden)]
     pub fn warnings(&self) -> impl Iterator<Item = &Error> {
         self.warnings.iter().map(|(_, warning)| warning)
     }

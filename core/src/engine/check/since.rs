@@ -29,7 +29,6 @@ pub struct Since {
 
 /// An old resource that leaves something on the machine.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Dropped {
     /// The `type#name` of the resource.
     pub resource: String,

@@ -15,7 +15,6 @@ use crate::render::{Env, Target};
 
 impl Check {
     /// The errors that `strict` refuses in a manifest, on the machine that is about to run it.
-    #[doc(hidden)]
     pub fn before_run(loaded: &Loaded, run: &Run, host: &dyn Host, load: &Load<'_>) -> Vec<Error> {
         // As in `ccm check`, references cannot name the events of earlier runs.
         let (mut check, empty) = (Self::default(), Session::default());

@@ -104,20 +104,17 @@ pub(super) struct Reboots {
 
 impl Session {
     /// Promises that the caller handles [`Session::take_reboot`]. Otherwise a due reboot fails.
-    #[doc(hidden)]
     pub fn allow_reboots(&mut self, options: Options) {
         self.reboot_options = Some(options);
     }
 
     /// Whether the run has stopped for a reboot.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_reboot(&self) -> bool {
         self.reboots.due.is_some()
     }
 
     /// The reboot at which the run has stopped. It must not start if the run has failed since.
-    #[doc(hidden)]
     pub fn take_reboot(&mut self) -> Option<Reboot> {
         need!("reboots", None);
         self.reboots.due.take()

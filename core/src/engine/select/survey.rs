@@ -61,7 +61,6 @@ impl Stage<'_> {
     ///
     /// # Errors
     /// When a reference matches nothing.
-    #[doc(hidden)]
     pub fn select(&mut self, references: &[String], plan: &Plan, run: &Run) -> Result<()> {
         need!("select");
         let references: Vec<Text> = references

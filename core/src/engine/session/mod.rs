@@ -154,14 +154,12 @@ impl Session {
     /// Sets a fallback `directory` in RAM, which holds the pending refreshes while the directory of
     /// [`Session::with_pending_refreshes`] is read-only.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_spare_directory(mut self, directory: &str) -> Self {
         self.pending.keep_spare_in(directory);
         self
     }
 
     /// Lets diffs show the content of files that not all users may read. Diffs are never stored.
-    #[doc(hidden)]
     pub fn show_private(&mut self) {
         self.shows_private = true;
     }
@@ -410,7 +408,6 @@ impl Session {
 
     /// The name of the latest resource of this type that has changed, or would have in a dry run.
     #[must_use]
-    #[doc(hidden)]
     pub fn changed_name(&self, kind: &str) -> Option<&str> {
         let changes = self.history.notable.iter().filter_map(|id| {
             let name = id.strip_prefix(kind)?.strip_prefix('#')?;

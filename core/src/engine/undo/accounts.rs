@@ -15,7 +15,6 @@ pub(super) const OWN_EDITS: &str = "own_edits";
 impl Changes {
     /// The account files with a field that the run has set, and that has been changed since.
     #[must_use]
-    #[doc(hidden)]
     pub fn edited_accounts(&self, host: &dyn Host) -> Vec<&'static str> {
         let mut paths = Vec::new();
         for (path, digest) in self.edited_fields(host) {
@@ -28,7 +27,6 @@ impl Changes {
 
     /// The journal entry for the fields that differ already at the end of the run, if any.
     #[must_use]
-    #[doc(hidden)]
     pub fn own_edits_entry(&self, host: &dyn Host) -> Option<Value> {
         let (mut digests, mut entry) = (Vec::new(), Map::new());
         for (_, digest) in self.edited_fields(host) {

@@ -54,7 +54,6 @@ fn outlasts_boot(step: &Step) -> bool {
 impl Session {
     /// Whether a trial or its dry run has reached a change that only ccm can undo at boot.
     #[must_use]
-    #[doc(hidden)]
     pub fn needs_ccm_at_boot(&self) -> bool {
         self.recorder.needs_ccm_at_boot
     }

@@ -7,7 +7,6 @@ use super::{Policy, Reason};
 
 /// The state of a journaled run when it ends, used to decide whether to keep it.
 #[derive(Debug, Clone, Copy, Default)]
-#[non_exhaustive]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct EndedRun {
     /// Whether the run changed the machine.
@@ -24,7 +23,6 @@ pub struct EndedRun {
 
 /// The action to take when a run ends.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Ending {
     /// There is nothing to undo, so the journal is removed.
     Discard,
@@ -65,7 +63,6 @@ impl EndedRun {
 
 /// The progress of a run whose journal is still open.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Phase {
     /// The run has not reached its end.
     #[default]
@@ -78,7 +75,6 @@ pub enum Phase {
 
 /// The facts about a run whose journal is open.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct OpenRun {
     /// The run's progress.
     pub phase: Phase,
@@ -93,7 +89,6 @@ pub struct OpenRun {
 
 /// The action to take when the process holding the run lock finds an unfinished run.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Recovery {
     /// The run is still active or awaiting confirmation, so nothing else may change the machine.
     Refuse,
@@ -140,7 +135,6 @@ impl OpenRun {
 /// The steps that an undo attempts. Retries do less, so that an undo that keeps killing ccm cannot
 /// block all later runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Extent {
     /// All steps.
     All,

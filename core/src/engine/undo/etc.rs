@@ -15,7 +15,6 @@ use crate::value::{Map, NameSet, Value};
 
 /// The effect of a command on `/etc`.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Etc {
     /// The command has changed nothing.
     #[default]
@@ -31,7 +30,6 @@ pub enum Etc {
 
 /// Why a file that has changed during a command is not restored.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub enum LeftOut {
     /// The copy of `/etc` had no room for the file.
     Large,
@@ -126,7 +124,6 @@ impl Changes {
 
     /// The paths of [`Etc::keys`].
     #[must_use]
-    #[doc(hidden)]
     pub fn keys(&self) -> &[String] {
         &self.keys
     }
@@ -165,7 +162,6 @@ impl Changes {
 
     /// The highest [`Etc`] value of all commands.
     #[must_use]
-    #[doc(hidden)]
     pub fn etc(&self) -> Etc {
         self.all.iter().map(|it| it.etc).max().unwrap_or_default()
     }

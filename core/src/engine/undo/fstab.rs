@@ -16,7 +16,6 @@ use crate::value::{NameSet, Text};
 impl Changes {
     /// Why the trial must fail, if the next boot would wait for a device that does not exist.
     #[must_use]
-    #[doc(hidden)]
     pub fn missing_device(&self, saved: &SavedContent<'_>, host: &dyn Host) -> Option<String> {
         let real = real_path::of(FSTAB, host).ok()?;
         let mut paths = self.all.iter().flat_map(|change| &change.paths);

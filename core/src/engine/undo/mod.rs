@@ -44,29 +44,20 @@ use crate::resource::undo::Step;
 use crate::roster::wireguard;
 use crate::value::{NameMap, NameSet, Text, Value};
 
-#[doc(hidden)]
 pub use crate::resource::access::is_for_login;
 pub use crate::resource::undo::{Stored, texts};
-#[doc(hidden)]
 pub use boot::{needs_ccm_at_boot, require_not_hook};
-#[doc(hidden)]
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 pub(crate) use etc::Preserve;
-#[doc(hidden)]
 pub use etc::{Etc, LeftOut, account_entry};
 pub use files::{back_up, size};
-#[doc(hidden)]
 pub use keys::key_paths;
-#[doc(hidden)]
 pub use reason::Reason;
-#[doc(hidden)]
 pub use redaction::Redaction;
-#[doc(hidden)]
 pub use steps::{Options, Undone, reboot};
 
 /// How a journaled run handles failures and irreversible changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Policy {
     /// The run goes on after a failure, and warns of changes that cannot be undone.
     Record,
@@ -80,7 +71,6 @@ pub enum Policy {
 
 /// The change of one resource.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Change {
     /// The `type#name` of the changed resource.
     pub resource: String,
@@ -128,7 +118,6 @@ impl Change {
 
 /// The changes of a run, in their order.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Changes {
     /// One entry for each resource that was changed.
     pub all: Vec<Change>,
@@ -152,7 +141,6 @@ pub struct Changes {
 pub(crate) type Restore<'a> = dyn FnMut(usize) -> Result<()> + 'a;
 
 /// Returns the content saved in the journal entry with the given index, up to a size.
-#[doc(hidden)]
 pub(crate) type SavedContent<'a> = dyn Fn(usize, u64) -> Option<Vec<u8>> + 'a;
 
 /// Combines a host and a file-restoring callback into a [`Rollback`].
@@ -282,7 +270,6 @@ impl Changes {
 
     /// If a trial has changed the network, makes the kernel find its neighbours anew, as it must
     /// after a boot. Call it before the trial can be confirmed.
-    #[doc(hidden)]
     pub fn forget_neighbours(&self, host: &mut dyn Host) {
         if let Some(network) = self.network.as_ref().filter(|_| self.acts())
             && (access::has_network(self.programs())
@@ -294,7 +281,6 @@ impl Changes {
     }
 
     /// The name of an optional feature that the undo needs but this build omits.
-    #[doc(hidden)]
     #[must_use]
     pub fn missing_part(&self) -> Option<&'static str> {
         let steps = self.all.iter().flat_map(|change| &change.steps);

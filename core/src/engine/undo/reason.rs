@@ -5,7 +5,6 @@ use core::fmt;
 
 /// Why a run is undone. Journals store its text, so the texts never change.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reason {
     /// The user has asked for the undo.
     Requested,

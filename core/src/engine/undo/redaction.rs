@@ -34,7 +34,6 @@ pub struct Redaction {
 impl Changes {
     /// The journal entry from which [`Redaction`] learns the secrets; `None` if there are none.
     #[must_use]
-    #[doc(hidden)]
     pub fn secrets_entry(
         &self,
         secrets: &Secrets,
@@ -109,7 +108,6 @@ impl Redaction {
     }
 
     /// Lets diffs show the private files that have no secret of the run, and have not `changed` since.
-    #[doc(hidden)]
     pub fn show_private(&mut self, changed: &[&str]) {
         for path in changed {
             self.changed.add(path);

@@ -18,7 +18,6 @@ use crate::value::NameSet;
 
 /// The result of an undo.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Undone {
     /// The steps that have failed, the remaining network differences, and the changes that cannot
     /// be undone.
@@ -31,7 +30,6 @@ pub struct Undone {
 
 /// How a run is undone.
 #[derive(Debug, Default, Clone, Copy)]
-#[non_exhaustive]
 pub struct Options {
     /// Whether to restore the network: true if the run is unconfirmed and the machine has not
     /// rebooted.

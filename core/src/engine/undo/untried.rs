@@ -205,7 +205,6 @@ impl Session {
     /// the trial. `journal` adds the files that a dry run cannot predict, such as those written by
     /// commands.
     #[must_use]
-    #[doc(hidden)]
     pub fn unread(&self, journal: Option<&Changes>, host: &dyn Host) -> Vec<String> {
         let all = self.recorder.uses.unread(journal, host);
         all.iter()
@@ -216,14 +215,12 @@ impl Session {
     /// Returns a warning for each change that may not have taken effect during the trial. Right
     /// manifests get these too, so they are no reason to refuse it.
     #[must_use]
-    #[doc(hidden)]
     pub fn doubts(&self, journal: &Changes) -> Vec<String> {
         self.recorder.uses.doubts(journal)
     }
 
     /// Whether a trial or its dry run has reached a command of the manifest.
     #[must_use]
-    #[doc(hidden)]
     pub fn has_commands(&self) -> bool {
         self.recorder.has_commands
     }
@@ -232,7 +229,6 @@ impl Session {
 impl Changes {
     /// The warning for a trial that has changed files, and has refreshed and started nothing.
     #[must_use]
-    #[doc(hidden)]
     pub fn untried(&self) -> Option<&'static str> {
         let changes = self.all.iter().filter(|it| !it.is_cancelled);
         if changes.clone().any(|it| it.acts) {

@@ -110,7 +110,6 @@ impl Version {
 impl Memory {
     /// Starts recording changes in a journal. Also creates the state directory, which a journal
     /// needs on a real machine too.
-    #[doc(hidden)]
     pub fn keep_journal(&mut self) {
         self.place_directory(STATE);
         self.writer = Some(Rc::default());
@@ -118,7 +117,6 @@ impl Memory {
 
     /// Stops the recording started by [`Memory::keep_journal`] and returns the entries. Their
     /// indices are valid for [`Rollback::restore`] until this method is called again.
-    #[doc(hidden)]
     pub fn end_journal(&mut self) -> Vec<Value> {
         let saved = self.writer.take().map(|writer| writer.saved.take());
         self.saved = saved.unwrap_or_default();

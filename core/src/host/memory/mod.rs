@@ -176,7 +176,6 @@ impl Memory {
     }
 
     /// Removes a file, a symlink or an empty directory, to simulate a command's side effect.
-    #[doc(hidden)]
     pub fn take_away(&mut self, path: &str) {
         self.entries.remove(path);
     }
@@ -329,7 +328,6 @@ impl Memory {
 
     /// Every path with its kind, content, owner, group and mode, to compare machines.
     #[must_use]
-    #[doc(hidden)]
     pub fn snapshot(&self) -> BTreeMap<String, String> {
         let describe = |entry: &Entry| {
             let what = match &entry.what {

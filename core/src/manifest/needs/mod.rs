@@ -30,7 +30,6 @@ use crate::yaml::{self, Limits, Node};
 
 /// The parts of ccm that a site's manifests and templates need.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Needs {
     /// The first definite use of each part, and every uncertain use.
     pub all: Vec<Need>,
@@ -40,7 +39,6 @@ pub struct Needs {
 
 /// The parts of ccm that are needed at one position in a manifest.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Need {
     /// The names of the parts.
     pub parts: Vec<&'static str>,

@@ -172,7 +172,6 @@ pub(crate) trait Properties: Sized + Debug + 'static {
     /// The description of each property.
     const TABLE: &'static [Property];
     /// [`PropertyType::DEFERRED`] for each row of the table.
-    #[doc(hidden)]
     const DEFERRED: &'static [bool] = &[];
     /// Reads all properties.
     ///

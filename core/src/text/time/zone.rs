@@ -33,7 +33,6 @@ struct ZoneFile {
 
 /// The local time of a zone at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Local<'a> {
     /// Seconds east of UTC.
     pub offset: i32,

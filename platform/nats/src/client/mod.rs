@@ -330,7 +330,6 @@ impl Client {
     }
 
     /// Lets a reply or a chunk that is still arriving at its deadline take this much longer.
-    #[doc(hidden)]
     pub fn set_grace(&mut self, grace: Duration) {
         self.grace = grace;
     }
@@ -359,20 +358,17 @@ impl Client {
     }
 
     /// The configuration of this client.
-    #[doc(hidden)]
     pub fn options(&self) -> &Options {
         &self.options
     }
 
     /// How long ago bytes arrived for a message that was not complete at the end of a wait.
-    #[doc(hidden)]
     pub fn since_partial_message(&self) -> Duration {
         self.partial_message
             .map_or(Duration::MAX, |time| time.elapsed())
     }
 
     /// The configured servers that come before the one in use.
-    #[doc(hidden)]
     pub fn passed_over(&self) -> impl Iterator<Item = String> {
         let used = self.connection.as_ref().map(|open| open.server.to_string());
         let servers = self.options.servers.iter().map(ToString::to_string);
@@ -380,7 +376,6 @@ impl Client {
     }
 
     /// The time that the last successful login took, which shows the delay of the line.
-    #[doc(hidden)]
     pub fn login_time(&self) -> Duration {
         self.login_time
     }

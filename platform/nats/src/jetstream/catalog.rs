@@ -14,7 +14,6 @@ use crate::error::{Error, Result};
 
 /// An object in the list of a bucket.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ListedObject {
     /// The object's name.
     pub name: String,
@@ -25,7 +24,6 @@ pub struct ListedObject {
     /// The number of chunks, according to the object's metadata.
     pub chunks: u64,
     /// The sequence number of the object's metadata.
-    #[doc(hidden)]
     pub sequence: u64,
 }
 
@@ -70,7 +68,6 @@ impl Client {
     ///
     /// # Errors
     /// As [`Client::last_messages`].
-    #[doc(hidden)]
     pub fn unused_chunks(
         &mut self,
         bucket: &str,

@@ -32,7 +32,6 @@ impl Client {
     ///
     /// # Errors
     /// When the operation fails.
-    #[doc(hidden)]
     pub fn near_leader(
         &mut self,
         stream: &str,
@@ -94,7 +93,6 @@ impl Client {
     ///
     /// # Errors
     /// When the stream does not exist, or no server reaches a leader before the deadline.
-    #[doc(hidden)]
     pub fn info_of_leader(
         &mut self,
         stream: &str,

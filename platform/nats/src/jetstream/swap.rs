@@ -16,7 +16,6 @@ use crate::protocol::Headers;
 use crate::{json, random};
 
 /// The outcome of a compare-and-swap.
-#[doc(hidden)]
 #[derive(Debug)]
 pub enum Swap {
     /// The object was changed.
@@ -38,7 +37,6 @@ impl Client {
     ///
     /// # Errors
     /// As [`Client::put_object`].
-    #[doc(hidden)]
     pub fn swap_object(
         &mut self,
         bucket: &str,
@@ -71,7 +69,6 @@ impl Client {
     ///
     /// # Errors
     /// As [`Client::remove_object`].
-    #[doc(hidden)]
     pub fn remove_listed(
         &mut self,
         bucket: &str,

@@ -9,7 +9,6 @@ use crate::state::place::is_in_ram;
 
 /// The limits on the stored journals.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct Limits {
     /// The maximum number of runs whose journals are kept.
     pub runs: usize,
@@ -17,7 +16,6 @@ pub struct Limits {
     /// free space.
     pub size: u64,
     /// Whether `size` limits only the journals of earlier runs.
-    #[doc(hidden)]
     pub exempts_current_run: bool,
 }
 

@@ -14,16 +14,13 @@
 //!
 //! [`Linux`]: crate::Linux
 
-#[doc(hidden)]
 pub mod boot_script;
 mod contents;
-#[doc(hidden)]
 pub mod etc;
 mod format;
 mod limits;
 mod memory;
 mod owners;
-#[doc(hidden)]
 pub mod reserve;
 mod restore;
 mod runs;

@@ -22,7 +22,6 @@ use crate::{Linux, trusted};
 
 /// The state of a run. States only advance, in the order listed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum State {
     /// The run is in progress, or was killed.
     Running,
@@ -66,7 +65,6 @@ impl State {
 
 /// The journal of a run, with the state that it had when it was found.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Run {
     /// Runs are numbered from 1.
     pub number: u64,
@@ -204,7 +202,6 @@ impl Run {
 
     /// Whether the process of the run has exited without finishing the run.
     #[must_use]
-    #[doc(hidden)]
     pub fn has_died(self) -> bool {
         self.state == State::Running && !self.is_claimed() && Self::find(self.number) == Some(self)
     }

@@ -15,7 +15,6 @@ use ccm_nats::{Client, Deadline, Error as NatsError};
 
 use super::objects::is_missing;
 use super::stream::{self, count, member, with_replicas};
-#[doc(hidden)]
 pub use super::swap::Replaced;
 use super::{PART, answer_deadline, explain};
 use crate::Linux;
@@ -29,7 +28,6 @@ pub struct Buckets<'a> {
 
 /// An object of the bucket.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Object {
     /// The object's [`fleet::revision`]. Empty if its metadata has no digest.
     pub revision: String,
@@ -49,7 +47,6 @@ impl Object {
 
     /// The position of the object's metadata in the bucket's stream.
     #[must_use]
-    #[doc(hidden)]
     pub fn sequence(&self) -> u64 {
         self.listed.sequence
     }
@@ -57,7 +54,6 @@ impl Object {
 
 /// The status report that a machine has stored under its key.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Report {
     /// The bytes, for [`fleet::Status::decode`].
     pub content: Vec<u8>,
@@ -67,7 +63,6 @@ pub struct Report {
 
 /// A copy of all reports, which [`Buckets::update`] keeps up to date.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Reports {
     /// The content of each report, and when the server has stored it.
     stored: NameMap<(Option<Vec<u8>>, Timestamp)>,
@@ -256,7 +251,6 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers, or it refuses.
-    #[doc(hidden)]
     pub fn remove_abandoned(&self, is_dry: bool) -> Result<usize> {
         let (bucket, stream) = (self.manifests, format!("OBJ_{}", self.manifests));
         self.ask(bucket, |client, deadline| {
@@ -328,7 +322,6 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers, it refuses, or the bucket does not exist.
-    #[doc(hidden)]
     pub fn update(&self, reports: &mut Reports) -> Result<()> {
         let bucket = &self.reports;
         let (stream, filter) = (format!("KV_{bucket}"), format!("$KV.{bucket}.>"));

@@ -12,7 +12,6 @@ use super::objects::{PAUSE, is_missing};
 use super::{PART, explain};
 
 /// The outcome of [`Buckets::replace`].
-#[doc(hidden)]
 pub enum Replaced {
     /// The object was stored in this many messages.
     Stored(u64),
@@ -26,7 +25,6 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers.
-    #[doc(hidden)]
     pub fn sequence(&self) -> Result<Option<u64>> {
         let stream = format!("OBJ_{}", self.manifests);
         self.ask(self.manifests, |client, deadline| {
@@ -43,7 +41,6 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers, or it refuses the object.
-    #[doc(hidden)]
     pub fn replace(&self, name: &str, old: Option<&Object>, content: &[u8]) -> Result<Replaced> {
         let (bucket, old) = (self.manifests, old.map(|old| &old.listed));
         let start = Instant::now();
@@ -68,7 +65,6 @@ impl Buckets<'_> {
     ///
     /// # Errors
     /// If no server answers, or it refuses.
-    #[doc(hidden)]
     pub fn remove_listed(&self, old: &Object) -> Result<Option<Object>> {
         self.ask(self.manifests, |client, deadline| {
             let found = client.remove_listed(self.manifests, &old.listed, deadline)?;

@@ -16,7 +16,6 @@ const OLDEST: (u32, u32) = (2, 11);
 impl Linux {
     /// A warning if the NATS server that this run is connected to is too old.
     #[must_use]
-    #[doc(hidden)]
     pub fn old_nats_server(&self) -> Option<String> {
         self.nats.with_client(|client| Ok(of(client))).ok()?
     }

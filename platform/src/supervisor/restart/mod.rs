@@ -38,7 +38,6 @@ pub use evidence::replaced_program;
 
 /// The progress of an agent restart.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Restart {
     /// There is no sign of a restart.
     #[default]
@@ -53,7 +52,6 @@ pub enum Restart {
 
 /// What a stopping agent does with a worker whose run goes on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Notice {
     /// The agent exits and leaves the worker running, because the worker's command may be waiting
     /// for that exit.

@@ -135,12 +135,10 @@ pub(crate) trait Keys {
     /// All known keys.
     fn names(&self) -> Vec<&'static str>;
     /// The type of a key's value, if it is known.
-    #[doc(hidden)]
     fn schema(&self, _key: &str) -> Option<Schema> {
         None
     }
     /// The resource type, if these are its properties.
-    #[doc(hidden)]
     fn type_name(&self) -> Option<&'static str> {
         None
     }

@@ -433,10 +433,8 @@ pub(crate) struct State {
     /// Whether `unless` succeeded; `None` if it was not run.
     pub unless: Option<bool>,
     /// Whether the command would reboot a system that is not running.
-    #[doc(hidden)]
     pub skips_reboot: bool,
     /// Whether the shell has complained of a guard whose answer may still be right.
-    #[doc(hidden)]
     pub has_doubtful_guard: bool,
 }
 

@@ -36,7 +36,6 @@ impl RebootCommand {
 impl Planned {
     /// Whether this is a command with `reboots: true`.
     #[must_use]
-    #[doc(hidden)]
     pub(crate) fn reboots(&self) -> bool {
         need!("reboots", false);
         let exec = || (&*self.own as &dyn Any).downcast_ref::<Exec<Field<Text>>>();

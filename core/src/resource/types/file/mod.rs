@@ -230,7 +230,6 @@ keywords! {
 
 keywords! {
     /// The part of the file that is managed.
-    #[non_exhaustive]
     pub(crate) enum Part {
         /// A region between marks.
         Block = "block",

@@ -66,7 +66,6 @@ pub(super) fn with_new_name(file: &[u8], old: &str, new: &str) -> Vec<u8> {
 
 /// Returns the first name on a line of /etc/hosts, if the line lists `host_name`. Ignores
 /// `localhost`, which does not identify a machine.
-#[doc(hidden)]
 #[must_use]
 pub fn canonical(line: &str, host_name: &str) -> Option<String> {
     let mut words = line.split('#').next()?.split_ascii_whitespace();

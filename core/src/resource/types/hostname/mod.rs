@@ -30,7 +30,6 @@ use crate::value::Text;
 mod hosts;
 
 use hosts::HOSTS;
-#[doc(hidden)]
 pub use hosts::canonical;
 
 properties! {

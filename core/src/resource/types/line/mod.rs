@@ -100,7 +100,6 @@ properties! {
 
 keywords! {
     /// Which of several matching lines are replaced.
-    #[non_exhaustive]
     pub(crate) enum Choice {
         /// The first matching line.
         First = "first",

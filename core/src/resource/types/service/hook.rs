@@ -125,14 +125,12 @@ impl Hook {
 
     /// The path of the program that the hook runs.
     #[must_use]
-    #[doc(hidden)]
     pub fn program(&self) -> &str {
         &self.program
     }
 
     /// Prepares the hook for a program that restores files and restarts nothing, and so must run
     /// before the services. `false` if it cannot. `is_on_root` says that the program needs no mount.
-    #[doc(hidden)]
     pub fn use_script(&mut self, is_on_root: bool, host: &dyn Host) -> bool {
         self.has_script = match self.kind {
             Kind::Systemd | Kind::OpenRc | Kind::Procd | Kind::SysV => true,
@@ -146,7 +144,6 @@ impl Hook {
 
     /// Whether [`Hook::use_script`] has succeeded.
     #[must_use]
-    #[doc(hidden)]
     pub fn has_script(&self) -> bool {
         self.has_script
     }
@@ -172,7 +169,6 @@ impl Hook {
     ///
     /// # Errors
     /// When a file cannot be written. The hook then stays as it is.
-    #[doc(hidden)]
     pub fn use_copy(&self, program: &[u8], host: &mut dyn Host) -> Result<()> {
         keep(SPARE, Content::Bytes(program), 0o700, host)?;
         self.add(SPARE, host)
@@ -182,7 +178,6 @@ impl Hook {
     ///
     /// # Errors
     /// When a file cannot be written.
-    #[doc(hidden)]
     pub fn repair(&self, host: &mut dyn Host) -> Result<()> {
         let program = if exists(SPARE, host)? {
             SPARE
@@ -213,14 +208,12 @@ impl Hook {
     }
 
     /// Makes the rest of the boot use the files that `ccm undo --boot` has restored at these paths.
-    #[doc(hidden)]
     pub fn load<'a>(mut paths: impl Iterator<Item = &'a str>, host: &mut dyn Host) {
         fstab::load(paths.any(|it| it.ends_with("/fstab")), host);
     }
 
     /// Whether a hook is installed. This check does not need root.
     #[must_use]
-    #[doc(hidden)]
     pub fn exists(host: &dyn Host) -> bool {
         let is_there = |path: &&str| matches!(is_visible(path, host), Ok(true));
         [UNIT, SCRIPT, RUNIT_FOLDER].iter().any(is_there)
@@ -229,7 +222,6 @@ impl Hook {
 
     /// Whether the machine has a hook that runs before the services start.
     #[must_use]
-    #[doc(hidden)]
     pub fn is_early(host: &dyn Host) -> bool {
         [UNIT, SCRIPT]
             .iter()

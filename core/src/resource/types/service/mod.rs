@@ -31,7 +31,6 @@ use crate::value::Text;
 
 mod action;
 mod all;
-#[doc(hidden)]
 pub mod boot;
 mod capture;
 mod check;
@@ -174,7 +173,6 @@ keywords! {
 
 keywords! {
     /// How a running service learns of a change.
-    #[non_exhaustive]
     pub(crate) enum OnChange {
         /// The service is stopped and started.
         Restart = "restart",

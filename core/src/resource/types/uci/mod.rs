@@ -46,9 +46,7 @@ pub(crate) use declared::{Declared, Progress};
 pub(crate) use options::Options;
 use path::{Path, is_line, is_name};
 use purge::Purge;
-#[doc(hidden)]
 pub use status::look;
-#[doc(hidden)]
 pub use uci::change_event;
 
 properties! {

@@ -52,7 +52,6 @@ impl Linux {
     ///
     /// # Errors
     /// When the copy cannot be written.
-    #[doc(hidden)]
     pub fn copy_etc(&self) -> Result<()> {
         let writer = self.journal.as_ref().filter(|_| geteuid().is_root());
         writer.map_or(Ok(()), |writer| writer.update_copy())
