@@ -146,11 +146,11 @@ pub(super) fn prepare(
     run: &Run,
     stage: &mut Stage<'_>,
 ) -> Result<()> {
-    let behaviour = &resource.kind.behaviour;
-    let Some(sweep) = (behaviour.sweep)(resource) else {
+    let interaction = &resource.kind.interaction;
+    let Some(sweep) = (interaction.sweep)(resource) else {
         let session = &mut *stage.session;
-        if (behaviour.reads_ahead)(resource, &session.known, &*stage.host) {
-            if behaviour.has_home {
+        if (interaction.reads_ahead)(resource, &session.known, &*stage.host) {
+            if interaction.has_home {
                 session.read_ahead.for_logins.mark(&session.known);
             }
             read_later(run, stage)?;
@@ -199,7 +199,7 @@ fn needs_skipped(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> bool {
     match sweep {
         Sweep::Files | Sweep::Owners => {
             known.run.managed.begin_step(resource, known, host);
-            !(resource.kind.behaviour.sweeps_nothing)(resource, known, host)
+            !(resource.kind.interaction.sweeps_nothing)(resource, known, host)
         }
         // In a whole run, a skipped manifest protects only its seeds, which are files.
         Sweep::Sections | Sweep::Packages => stage.session.selection.leaves_out(),
@@ -261,7 +261,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         is_discarded: false.into(),
     };
     for resource in &manifest.resources {
-        (resource.kind.behaviour.on_read)(
+        (resource.kind.interaction.on_read)(
             resource,
             &|it| it.preview(&manifest.world, &*stage.host).ok(),
             &stage.session.known,

@@ -71,7 +71,7 @@ pub(super) fn make(
     };
     let taken = resource.run_step(step, &mut *stage.host);
     // The guard of a command can change the machine too.
-    if resource.kind.behaviour.is_command
+    if resource.kind.interaction.is_command
         || !taken.as_ref().is_ok_and(|taken| taken.would.is_none())
     {
         plan.world.commands.forget();

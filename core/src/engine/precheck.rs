@@ -92,7 +92,7 @@ pub(super) fn take_child(plan: &Plan, stage: &Stage<'_>) -> Option<(Plan, Run)> 
 pub(super) fn end_step(resource: &Planned, event: &Event, stage: &Stage<'_>) {
     let outcome = event.outcome;
     let may_run_command =
-        resource.kind.behaviour.is_command || !resource.common.health_checks.is_empty();
+        resource.kind.interaction.is_command || !resource.common.health_checks.is_empty();
     if outcome.changed
         || outcome.refreshed
         || outcome.failed
@@ -138,7 +138,7 @@ impl Precheck<'_, '_> {
     fn resource(&mut self, resource: &Planned, plan: &Plan, run: &Run) -> Option<Kept> {
         let (env, early) = (plan.env(&*self.stage.host), &plan.world.early);
         let (kind, is_role) = (resource.kind, resource.kind.name == "apply");
-        if kind.behaviour.renames {
+        if kind.interaction.renames {
             self.new_name = Some(resource.common.name.clone());
         }
         let control = control::is_managed(&resource.common, &env);
@@ -146,7 +146,7 @@ impl Precheck<'_, '_> {
         let is_managed = self.judge(control, resource, &env).0;
         if has_looked || is_managed != Some(true) {
             let may_run = has_looked || is_managed.is_none();
-            self.follows_command |= may_run && (kind.behaviour.is_command || is_role);
+            self.follows_command |= may_run && (kind.interaction.is_command || is_role);
             return None;
         }
         let questions = early.questions();
@@ -164,9 +164,9 @@ impl Precheck<'_, '_> {
         let is_clean =
             plan.world.take_warnings().is_empty() && has_no_slips && early.questions() == questions;
         let size = early.take_bytes().saturating_add(RESOURCE);
-        let unpacks = |ready| (kind.behaviour.unpacked_file)(ready).is_some();
+        let unpacks = |ready| (kind.interaction.unpacked_file)(ready).is_some();
         self.follows_command |=
-            kind.behaviour.is_command || ready.as_ref().map_or(is_role, unpacks);
+            kind.interaction.is_command || ready.as_ref().map_or(is_role, unpacks);
         let ready = ready?;
         let child = is_role.then(|| self.role(resource, &ready, plan, run));
         (is_clean && !reads_name && self.reserve(size)).then(|| Kept {

@@ -45,7 +45,7 @@ impl Earlier {
         {
             self.add_name(resource.kind.name, name);
         }
-        if resource.kind.behaviour.is_file
+        if resource.kind.interaction.is_file
             && let Some(name) = contents::name(resource.kind, common)
         {
             self.copies.insert(name);
@@ -177,7 +177,7 @@ pub(super) fn same_commands(resources: &[Planned]) -> Vec<Error> {
     for resource in resources {
         let common = &resource.common;
         // Entries of the same `each` have one position, and get a separate warning.
-        if resource.kind.behaviour.is_command
+        if resource.kind.interaction.is_command
             && !common.subscribe.is_empty()
             && let Some(other) = latest.insert(resource.title().into(), resource)
             && other.common.name == common.name

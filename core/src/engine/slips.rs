@@ -96,7 +96,7 @@ pub(super) fn resolve(resource: &Planned, env: &Env<'_>) -> Result<Ready> {
     if slips.len() > 0 && ready.as_ref().is_ok_and(is_destructive) {
         // What a template prints does not decide which files a `scaffold` removes.
         let is_content = |slip: &Slip| {
-            resource.kind.behaviour.renders_files && slip.usage == Some(Usage::Printed)
+            resource.kind.interaction.renders_files && slip.usage == Some(Usage::Printed)
         };
         slips.amend(0, &|slip| {
             if !is_content(slip) {
@@ -146,7 +146,7 @@ pub(super) fn is_managed(resource: &Planned, env: &Env<'_>, host: &dyn Host) -> 
         return control;
     }
     let preview = || env.observe(|| resource.preview(&world.for_paths(), host));
-    if resource.kind.behaviour.is_command || preview().result.as_ref().is_ok_and(is_destructive) {
+    if resource.kind.interaction.is_command || preview().result.as_ref().is_ok_and(is_destructive) {
         control.slips.append(&mut inherited);
         control.slips.iter_mut().for_each(refuse_missing_value);
     }
@@ -154,8 +154,8 @@ pub(super) fn is_managed(resource: &Planned, env: &Env<'_>, host: &dyn Host) -> 
 }
 
 fn is_destructive(resource: &Ready) -> bool {
-    let behaviour = &resource.kind.behaviour;
-    behaviour.is_command || (behaviour.is_destructive)(resource)
+    let interaction = &resource.kind.interaction;
+    interaction.is_command || (interaction.is_destructive)(resource)
 }
 
 fn refuse_missing_value(slip: &mut Slip) {

@@ -8,6 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::diff::PRIVATE;
+use super::interaction::Interaction;
 use super::{Context, Deltas, Details, Difference, Done, Doubt, Known, Occasion, Resource, Undo};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -105,7 +106,7 @@ pub struct Taken {
 }
 
 /// Observes and decides. If this is not a dry run, also carries out the change and verifies it.
-pub(super) fn observe_and_run<R: Resource>(
+pub(super) fn observe_and_run<R: Interaction>(
     resource: &R,
     cx: Context<'_, R>,
     step: StepContext<'_>,
@@ -235,14 +236,14 @@ trait Phases {
     fn details(&self, host: &dyn Host) -> Details;
 }
 
-struct Observed<'a, R: Resource> {
+struct Observed<'a, R: Interaction> {
     resource: &'a R,
     cx: Context<'a, R>,
     seen: R::State,
     action: Option<R::Action>,
 }
 
-impl<R: Resource> Phases for Observed<'_, R> {
+impl<R: Interaction> Phases for Observed<'_, R> {
     fn remark(&self) -> Option<String> {
         R::remark(&self.seen)
     }

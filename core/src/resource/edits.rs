@@ -42,14 +42,14 @@ fn keys_of(
     changed: &mut dyn Iterator<Item = &str>,
 ) -> Vec<String> {
     let key = |kind: &str, path: &str| [kind, "#", path].concat();
-    if kind.behaviour.is_file && ensure == "absent" {
+    if kind.interaction.is_file && ensure == "absent" {
         // A `file` also removes links.
-        let is_whole = |kind: &&Type| kind.behaviour.passes_for_file && !kind.behaviour.is_part;
+        let is_whole = |kind: &&Type| kind.interaction.passes_for_file && !kind.interaction.is_part;
         let kinds = TYPES.iter().filter(is_whole);
         return kinds.map(|kind| key(kind.name, name)).collect_small();
     }
     match file.filter(|file| !file.is_empty() && *file != name) {
-        _ if !kind.behaviour.passes_for_file => Vec::new(),
+        _ if !kind.interaction.passes_for_file => Vec::new(),
         _ if kind.name == "scaffold" => changed
             .map(|file| key(contents::KIND, &path::resolve(name, file)))
             .collect_small(),
@@ -80,7 +80,7 @@ pub(crate) fn subscriptions(common: &Common, reboots: bool) -> Cow<'_, [Referenc
     if !WRITES_FILES || reboots || common.allowed.has(Lint::MissedEdit) {
         return all;
     }
-    let has_edits = |kind: &Type| kind.behaviour.is_file || kind.behaviour.passes_for_file;
+    let has_edits = |kind: &Type| kind.interaction.is_file || kind.interaction.passes_for_file;
     for to in &common.subscribe {
         if to.name().starts_with('/') && Type::from_name(to.kind()).is_some_and(has_edits) {
             all.to_mut()

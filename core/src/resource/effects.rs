@@ -1,7 +1,7 @@
 //! What a change brings about that a later resource may need. A dry run asks for it in place of
 //! making the change.
 //!
-//! The paths come from [`Writes`]. A type adds the rest in `Behaviour::effects`.
+//! The paths come from [`Writes`]. A type adds the rest in `Interaction::effects`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -26,11 +26,11 @@ pub(crate) struct Effects {
     pub(crate) freedom: Freedom,
     /// The rule for effects that cannot be listed.
     pub(crate) guess: Option<Guess>,
-    /// Replaces [`super::Resource::DONE`].
+    /// Replaces [`super::Interaction::DONE`].
     pub(crate) done: Option<&'static str>,
 }
 
-/// A function like [`super::Resource::may_create`].
+/// A function like [`super::Interaction::may_create`].
 pub(crate) type Guess = fn(&str, &str) -> bool;
 
 /// How much of the written files the author of the manifest chooses.
@@ -75,7 +75,7 @@ impl Effects {
             deltas,
             host,
         };
-        (kind.behaviour.effects)(resource, &change, &mut effects);
+        (kind.interaction.effects)(resource, &change, &mut effects);
         effects
     }
 
@@ -86,7 +86,7 @@ impl Effects {
             freedom: Freedom::Entries,
             ..Self::default()
         };
-        if (kind.is_path || kind.behaviour.is_part) && path::is_absolute(name) {
+        if (kind.is_path || kind.interaction.is_part) && path::is_absolute(name) {
             effects.writes.add(name, Extent::Unknown);
         }
         effects

@@ -34,7 +34,7 @@ pub(crate) struct Identity {
 
 impl Identity {
     pub(crate) fn of(resource: &Ready) -> Self {
-        let (kind, common) = (&resource.kind.behaviour, &resource.common);
+        let (kind, common) = (&resource.kind.interaction, &resource.common);
         let fields = resource.own.shown(Purpose::Render);
         let is_whole_file = kind.is_file && get(&fields, "into").is_none();
         let mut values = Vec::from([(*common.name).into(), (*common.ensure).into()]);
@@ -70,11 +70,11 @@ impl Identity {
         let kind = event.text("type").and_then(Type::from_name);
         let into = properties.get("into");
         let mut part = Vec::from([own("name")]);
-        if into.is_some() || kind.is_some_and(|it| it.behaviour.is_part) {
+        if into.is_some() || kind.is_some_and(|it| it.interaction.is_part) {
             part.extend([own("alias"), own("into"), own("pattern")]);
             add_keys(&own("values"), &mut part);
         }
-        let is_whole_file = kind.is_some_and(|it| it.behaviour.is_file) && into.is_none();
+        let is_whole_file = kind.is_some_and(|it| it.interaction.is_file) && into.is_none();
         // Leave the owner and mode out of the hash: in `ccm ensure file` they depend on whether the
         // file exists.
         let has_content = properties
@@ -98,12 +98,12 @@ impl Identity {
 impl Planned {
     /// Whether the resource manages only a part of a file.
     pub(crate) fn is_part(&self) -> bool {
-        self.kind.behaviour.is_part || get(&self.own.shown(Purpose::Render), "into").is_some()
+        self.kind.interaction.is_part || get(&self.own.shown(Purpose::Render), "into").is_some()
     }
 
     /// As [`Identity::subscriber`], before the templates are evaluated.
     pub(crate) fn subscriber_identity(&self) -> String {
-        if !self.kind.behaviour.is_command {
+        if !self.kind.interaction.is_command {
             return String::new();
         }
         let entry = self.common.entry.iter();

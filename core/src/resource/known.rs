@@ -14,8 +14,8 @@ use core::any::Any;
 use core::cell::{OnceCell, RefCell};
 use core::fmt::Debug;
 
-use super::behaviour::Resolve;
 use super::conflicts::RunConflicts;
+use super::interaction::Resolve;
 use super::review::Review;
 use super::system::accounts::Orphans;
 use super::system::backup::Backups;
@@ -97,9 +97,9 @@ impl Known {
     /// Adds the resources of a manifest that is about to run.
     pub(crate) fn begin_manifest(&self, resources: &[Planned], resolve: &Resolve<'_>) {
         for resource in resources.iter().rev() {
-            let behaviour = &resource.kind.behaviour;
-            (behaviour.on_name)(&resource.common.name, self);
-            (behaviour.on_begin)(resource, resolve, self);
+            let interaction = &resource.kind.interaction;
+            (interaction.on_name)(&resource.common.name, self);
+            (interaction.on_begin)(resource, resolve, self);
         }
     }
 
@@ -111,7 +111,7 @@ impl Known {
 
     /// Notes that a resource has run or was skipped.
     pub(crate) fn end_resource(&self, resource: &Planned, is_skipped: bool) {
-        (resource.kind.behaviour.on_end)(resource, is_skipped, self);
+        (resource.kind.interaction.on_end)(resource, is_skipped, self);
     }
 
     pub(crate) fn checkpoint(&self) -> Checkpoint {

@@ -11,8 +11,8 @@ use alloc::vec::Vec;
 use core::any::Any;
 use core::fmt::{self, Debug};
 
-use super::behaviour::Behaviour;
 use super::converge::{self, Ask, StepContext, Taken};
+use super::interaction::Interaction;
 use super::property::Properties;
 use super::property::read::Block;
 use super::system::paths::{at_new_home, judge_wildcard};
@@ -75,7 +75,7 @@ pub(super) trait DynPlanned: Any {
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
 }
 
-impl<R: Properties<Resolved: Behaviour<Read = R>>> DynPlanned for R {
+impl<R: Properties<Resolved: Interaction<Read = R>>> DynPlanned for R {
     fn is_literal(&self) -> bool {
         R::Resolved::is_literal(self)
     }
@@ -138,7 +138,7 @@ pub(super) trait DynReady: Any {
     fn child(&self) -> Option<&apply::Apply>;
 }
 
-impl<R: Resource> DynReady for R {
+impl<R: Interaction> DynReady for R {
     fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str> {
         known
             .choice
@@ -193,11 +193,11 @@ impl<R: Resource> DynReady for R {
             known,
             causes: None,
         };
-        Resource::writes(self, &cx, host, to)
+        Interaction::writes(self, &cx, host, to)
     }
 
     fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
-        Resource::wants(self, common, files, to);
+        Interaction::wants(self, common, files, to);
     }
 
     fn edited(
@@ -207,7 +207,7 @@ impl<R: Resource> DynReady for R {
         old: &[u8],
         files: Option<&dyn Files>,
     ) -> Option<Vec<u8>> {
-        Resource::edited(self, common, path, old, files)
+        Interaction::edited(self, common, path, old, files)
     }
 
     fn unseen(&self) -> Cow<'static, str> {
@@ -215,7 +215,7 @@ impl<R: Resource> DynReady for R {
     }
 
     fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
-        Resource::creates(self, common)
+        Interaction::creates(self, common)
     }
 
     fn shown(&self, purpose: Purpose) -> Fields {
@@ -363,7 +363,7 @@ impl Planned {
         }
     }
 
-    /// See [`Resource::entry_file`].
+    /// See [`Interaction::entry_file`].
     pub(crate) fn entry_file(&self, known: &Known, host: &dyn Host) -> Option<String> {
         self.own.entry_file(&self.common, known, host)
     }
@@ -438,7 +438,7 @@ impl Ready {
         self.own.unseen()
     }
 
-    /// The paths that the resource writes: see [`Resource::writes`].
+    /// The paths that the resource writes: see [`Interaction::writes`].
     #[must_use]
     pub fn writes(&self, known: &Known, host: &dyn Host) -> Writes {
         let mut writes = Writes::default();
@@ -447,12 +447,12 @@ impl Ready {
         writes
     }
 
-    /// See [`Resource::wants`].
+    /// See [`Interaction::wants`].
     pub(super) fn wants(&self, files: Option<&dyn Files>, to: &mut Wants) {
         self.own.wants(&self.common, files, to);
     }
 
-    /// See [`Resource::edited`].
+    /// See [`Interaction::edited`].
     pub(super) fn edited(
         &self,
         path: &str,
@@ -462,7 +462,7 @@ impl Ready {
         self.own.edited(&self.common, path, old, files)
     }
 
-    /// See [`Resource::creates`].
+    /// See [`Interaction::creates`].
     pub(crate) fn creates(&self) -> Option<&str> {
         self.own.creates(&self.common)
     }
@@ -542,7 +542,7 @@ impl Ready {
 /// When the type is unknown, the name is not valid or the state cannot be read.
 pub fn look(kind: &str, name: &str, host: &dyn Host) -> Result<Details> {
     let kind = Type::named(kind)?;
-    let of_all = kind.behaviour.ensure_of_all.filter(|_| name == "*");
+    let of_all = kind.interaction.ensure_of_all.filter(|_| name == "*");
     let ensure = of_all.unwrap_or_else(|| kind.least());
     let look = |ensure| ready(kind, name, format!("{{ensure: {ensure}}}"), host)?.look(host);
     // Retry with `present`, since some resources, such as the user root, reject `absent`.

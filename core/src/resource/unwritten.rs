@@ -12,8 +12,8 @@ use crate::text::address::is_remote;
 
 /// Whether a failure of this type can postpone a refresh.
 pub(crate) fn concerns(kind: &Type) -> bool {
-    let behaviour = &kind.behaviour;
-    behaviour.is_file || behaviour.passes_for_file || matches!(kind.name, "archive" | "uci")
+    let interaction = &kind.interaction;
+    interaction.is_file || interaction.passes_for_file || matches!(kind.name, "archive" | "uci")
 }
 
 /// Whether a subscriber can go on with what the machine has.

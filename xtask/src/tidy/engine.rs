@@ -1,5 +1,5 @@
 //! Keeps the resource types out of generic code. What generic code must ask of a type belongs in
-//! the trait `Behaviour`.
+//! the trait `Interaction`.
 
 use super::{code, paths};
 
@@ -29,7 +29,7 @@ pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
     let (file, is_engine) = (name.strip_prefix(RESOURCE), name.starts_with(ENGINE));
     let mut refuse = |number: usize, kind: &str| {
         faults.push(format!(
-            "{name}:{number}: generic code may not know the type {kind}; ask Behaviour"
+            "{name}:{number}: generic code may not know the type {kind}; ask Interaction"
         ));
     };
     if is_engine {

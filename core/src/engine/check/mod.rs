@@ -539,7 +539,7 @@ impl<'a> Walk<'a> {
     fn managed(&mut self, resource: &Planned, is_sure: bool, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
         let names = self.new_name.clone().map(|name| [name.clone(), name]);
-        if resource.kind.behaviour.renames && self.target.is_local {
+        if resource.kind.interaction.renames && self.target.is_local {
             self.new_name = Some(common.name.clone());
         }
         let ready = env.observe(|| {
@@ -547,7 +547,7 @@ impl<'a> Walk<'a> {
             self.excuse_locked_files(env);
             ready
         });
-        self.follows_command |= resource.kind.behaviour.is_command;
+        self.follows_command |= resource.kind.interaction.is_command;
         let ready = self.judge(ready, &common.site, env);
         let ready = self.step(resource, ready);
         for text in env.world().take_warnings() {

@@ -221,7 +221,7 @@ fn without_secrets(id: &str, resource: &Planned, private: &Secrets) -> Option<Te
         let site = resource.common.place("name");
         !site.source.is_printed() && site.line().contains(name)
     };
-    let has_arguments = kind.behaviour.is_command || (!kind.is_path && name.contains(' '));
+    let has_arguments = kind.interaction.is_command || (!kind.is_path && name.contains(' '));
     let shown = match private.hide(name) {
         shown if shown == name || (has_arguments && !is_typed()) => shown,
         _ => hide_credentials(name),

@@ -112,7 +112,7 @@ impl Subscriber {
     /// The subscriber's entry in another manifest's record. Commands always get a digest, since
     /// that manifest may use the same name for a different command.
     pub(super) fn foreign_entry(&self, scope: &str) -> Text {
-        if self.resource.kind.behaviour.is_command
+        if self.resource.kind.interaction.is_command
             && self.suffix.is_empty()
             && self.redacted.is_none()
         {
@@ -165,7 +165,7 @@ impl Subscriber {
 /// The [`Subscriber::suffix`] of each subscriber of one manifest.
 pub(super) fn suffixes(all: &[&Planned]) -> Vec<String> {
     let mut counts = NameMap::<usize>::default();
-    for resource in all.iter().filter(|it| it.kind.behaviour.is_command) {
+    for resource in all.iter().filter(|it| it.kind.interaction.is_command) {
         *counts.or_default(&resource.id()) += 1;
     }
     let mut alike = NameMap::<NameSet>::default();

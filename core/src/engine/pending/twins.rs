@@ -85,9 +85,9 @@ impl Pending {
 
 /// A text that is equal for twins. Commands have none, and parts of a file must be equal.
 fn key(kind: &Type, common: &Common, identity: &dyn Fn() -> Option<Identity>) -> Option<String> {
-    if kind.behaviour.is_command {
+    if kind.interaction.is_command {
         None
-    } else if kind.behaviour.is_part || common.node("into").is_some() {
+    } else if kind.interaction.is_part || common.node("into").is_some() {
         Some(format!("{} {}", kind.name, identity()?.attempt))
     } else {
         Some([kind.name, "#", &common.name].concat())

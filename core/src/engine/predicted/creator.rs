@@ -35,7 +35,7 @@ impl Change {
         let fits =
             |guess: Guess| self.path.as_deref() == Some(missing) || guess(&self.name, missing);
         (!is_local || !self.kind.is_of_the_system)
-            && (!is_setting || !self.kind.behaviour.has_home || self.has_home_at(missing))
+            && (!is_setting || !self.kind.interaction.has_home || self.has_home_at(missing))
             && self.guess.is_some_and(fits)
     }
 
@@ -43,7 +43,7 @@ impl Change {
     fn has_home_at(&self, path: &str) -> bool {
         let home = self.path.as_deref().unwrap_or("/home");
         let is_in = |inner: &str, outer: &str| with_parents(inner).any(|parent| parent == outer);
-        self.kind.behaviour.has_home && (is_in(path, home) || is_in(home, path))
+        self.kind.interaction.has_home && (is_in(path, home) || is_in(home, path))
     }
 
     /// Whether the change may create any path, as a package or command does. A child manifest that
@@ -93,7 +93,7 @@ pub(super) fn choose<'a>(
         (Some(change), _) => Creator::One(change),
         (None, []) => Creator::One(first),
         (None, [change]) if change.has_home_at(missing) => Creator::One(change),
-        (None, [change]) if !change.kind.behaviour.has_home => Creator::Possibly(change),
+        (None, [change]) if !change.kind.interaction.has_home => Creator::Possibly(change),
         (None, _) => Creator::Unknown,
     })
 }

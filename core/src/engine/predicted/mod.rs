@@ -103,7 +103,7 @@ impl PredictedState {
         }
         // A copy whose source is yet to change brings unknown files, even if it looks stable now.
         let awaits_source = !event.outcome.failed
-            && (event.kind.behaviour.copied_directory)(resource)
+            && (event.kind.interaction.copied_directory)(resource)
                 .is_some_and(|source| self.writes(source, host));
         (event.outcome.changed || awaits_source).then(|| {
             let mut effects = Effects::of(resource, &event.deltas, known, host);
@@ -131,7 +131,7 @@ impl PredictedState {
             }
             latest.push(at);
         }
-        if let Some(command) = resolved(event).filter(|_| event.kind.behaviour.is_command) {
+        if let Some(command) = resolved(event).filter(|_| event.kind.interaction.is_command) {
             let texts = command.common.typed_texts().chain([&*event.name]);
             let words = texts.flat_map(|it| it.split([' ', '\n', ';', '"', '\'']));
             let removes = |word: &str| matches!(path::name(word), "rm" | "rmdir" | "mv");
@@ -233,7 +233,7 @@ impl PredictedState {
     /// its directory, or by a command that names it.
     fn remover(&self, id: &str) -> Option<String> {
         let (kind, name) = id.split_once('#')?;
-        let path = Type::from_name(kind)?.behaviour.is_file.then_some(name);
+        let path = Type::from_name(kind)?.interaction.is_file.then_some(name);
         let mut ids = with_parents(id).take(if path.is_some() { usize::MAX } else { 1 });
         if let Some(title) = ids.find_map(|id| self.removed.get(id)) {
             return Some(format!("once {title} is removed"));

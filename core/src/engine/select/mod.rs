@@ -130,16 +130,16 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
     let control = control::is_managed(common, &env);
     let is_managed = !control.is_false();
     if is_managed {
-        let behaviour = &resource.kind.behaviour;
+        let interaction = &resource.kind.interaction;
         let resolve = |resource: &Planned| control::resolve_if_managed(resource, &env);
         // Sweeps do not know the resource yet if its `control` has become true during this run.
         if control.has_looked
             && let Ok(ready) = resource.preview(&plan.world.for_paths(), host)
         {
             known.run.managed.begin_step(&ready, known, host);
-            (behaviour.on_read)(resource, &resolve, known);
+            (interaction.on_read)(resource, &resolve, known);
         }
-        (behaviour.on_left_out)(resource, &resolve, known);
+        (interaction.on_left_out)(resource, &resolve, known);
         stage
             .session
             .pending
@@ -154,7 +154,7 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
             stage.session.watch_wildcards(resource, run.mode.noop);
         }
         if run.mode.changes()
-            && (behaviour.has_changed_early)(resource, &stage.session.known, host)
+            && (interaction.has_changed_early)(resource, &stage.session.known, host)
             && let Some(ready) = resolve(resource)
         {
             let saved = stage

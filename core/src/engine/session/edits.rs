@@ -85,7 +85,7 @@ fn reversed(text: &str) -> String {
 impl Exceptions {
     fn add_manifest(&mut self, manifest: &Manifest) {
         for resource in &manifest.resources {
-            if resource.kind.behaviour.is_file && is_seed(resource) {
+            if resource.kind.interaction.is_file && is_seed(resource) {
                 self.seeds.add(&resource.id());
             }
             for to in &resource.common.subscribe {
@@ -96,7 +96,7 @@ impl Exceptions {
 
     /// A bare `*` means "whatever came before", and no edit in particular.
     fn add_subscription(&mut self, to: &Reference, place: &str) {
-        let is_editor = |kind: &Type| kind.behaviour.passes_for_file;
+        let is_editor = |kind: &Type| kind.interaction.passes_for_file;
         if to.name() == "*" || !Type::from_name(to.kind()).is_some_and(is_editor) {
             return;
         }
@@ -201,7 +201,7 @@ impl Session {
             return;
         };
         let qualified = |name: &str| [kind.name, "#", name].concat();
-        if kind.behaviour.is_file && properties.flag("replace") == Some(false) {
+        if kind.interaction.is_file && properties.flag("replace") == Some(false) {
             self.exceptions.seeds.add(&qualified(&record.name));
         }
         let subscriptions = properties.list("subscribe").iter();

@@ -245,14 +245,14 @@ pub(super) fn at_depth<'a>(top: &'a History, scopes: &'a [Scope], depth: usize) 
 fn is_label(reference: &str) -> bool {
     let (kind, name) = reference.split_once('#').unwrap_or_default();
     Type::from_name(kind).is_none_or(|kind| {
-        let is_labelled_part = kind.behaviour.is_part && !name.starts_with('/');
-        kind.behaviour.is_command || kind.name == "apply" || is_labelled_part
+        let is_labelled_part = kind.interaction.is_part && !name.starts_with('/');
+        kind.interaction.is_command || kind.name == "apply" || is_labelled_part
     })
 }
 
 /// Whether a reference is the `*` of a type in which that name means everything, as in `package#*`.
 pub(super) fn is_all(reference: &Reference) -> bool {
-    let has_all = |kind: &Type| kind.behaviour.ensure_of_all.is_some();
+    let has_all = |kind: &Type| kind.interaction.ensure_of_all.is_some();
     reference.name() == "*" && Type::from_name(reference.kind()).is_some_and(has_all)
 }
 

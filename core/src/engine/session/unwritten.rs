@@ -50,7 +50,7 @@ pub(in crate::engine) fn note_unwritten(
         },
         ..event.record()
     };
-    if resource.kind.behaviour.renders_files
+    if resource.kind.interaction.renders_files
         || contents::name(resource.kind, &resource.common).is_some()
     {
         session.remember_contents(&record, true, event.noop);

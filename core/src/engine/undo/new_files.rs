@@ -42,7 +42,7 @@ impl NewFiles {
         host: &dyn Host,
     ) {
         // Ignore the symlinks that enable a service: its subscribers do not depend on them.
-        let has_paths = writes.iter().next().is_some() && !resource.kind.behaviour.restarts;
+        let has_paths = writes.iter().next().is_some() && !resource.kind.interaction.restarts;
         let (age, within) = if has_paths {
             (self.age(resource, writes, host), within)
         } else {
@@ -70,7 +70,7 @@ impl NewFiles {
         };
         // The files in an archive are not known. The file that `creates` names represents them all.
         if writes.iter().any(|(_, extent)| extent == Extent::Unpacked)
-            && let Some(path) = (resource.kind.behaviour.unpacked_file)(resource)
+            && let Some(path) = (resource.kind.interaction.unpacked_file)(resource)
         {
             return if is_new(path) { Age::New } else { Age::Old };
         }

@@ -274,7 +274,7 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
     for (index, resource) in plan.resources.iter().enumerate() {
         let common = &*resource.common;
         if !common.subscribe.is_empty()
-            && resource.kind.behaviour.restarts
+            && resource.kind.interaction.restarts
             && let Some(ready) = control::resolve_if_managed(resource, &env)
             && let Some(step) = rollback::restart(&ready, &stage.session.known, host)
         {
@@ -304,7 +304,7 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
 /// in other roles.
 pub(in crate::engine) fn narrow_subscriber(resource: &Ready, session: &Session, host: &dyn Host) {
     let Recorder { names, changes, .. } = &session.recorder;
-    if resource.kind.behaviour.restarts
+    if resource.kind.interaction.restarts
         && session.has_grandchildren()
         && let Some(journal) = host.journal()
     {

@@ -144,7 +144,7 @@ impl Conflicts {
         // Exempt home directories, whose owner is set by the `user` resource.
         let in_tree = self
             .new_in_tree(&wants)
-            .filter(|_| !resource.kind.behaviour.has_home);
+            .filter(|_| !resource.kind.interaction.has_home);
         let mut found = self.record(wants, own, files);
         found.extend(in_tree);
         // Either of the two resources can allow their conflict.

@@ -1,5 +1,5 @@
 //! A resource's desired state, in a form that can be compared between resources: see
-//! [`Resource::wants`](crate::resource::Resource::wants).
+//! [`Interaction::wants`](crate::resource::Behaviour::wants).
 
 use alloc::format;
 use alloc::string::String;
@@ -44,7 +44,7 @@ pub(super) enum Want {
     OwnsTree(String, &'static str),
     /// A path is a symlink with this target.
     Link(String, String),
-    /// A file has the content that `Resource::edited` returns.
+    /// A file has the content that `Interaction::edited` returns.
     Content(String, Edit),
     /// As `Content`, for each file in a directory.
     Directory(String, Edit),

@@ -5,7 +5,7 @@
 //! fails its resource if there is evidence of harm, and is otherwise a warning.
 //!
 //! A [`Watch`] examines one resource in every run. To add such a finding, implement
-//! `Behaviour::is_watched` and `Behaviour::findings`. The [`Review`] compares the machine with its
+//! `Interaction::is_watched` and `Interaction::findings`. The [`Review`] compares the machine with its
 //! state before the first change, so a run without changes reads nothing for it:
 //!
 //! - `netifd`: what a reload of OpenWrt's network does not reach
@@ -98,7 +98,7 @@ impl Watch {
         let sshd = parts::WRITES_FILES
             .then(|| sshd::Settings::of(resource, known, host))
             .flatten();
-        let is_watched = (resource.kind.behaviour.is_watched)(resource, known, host);
+        let is_watched = (resource.kind.interaction.is_watched)(resource, known, host);
         let lost = volatile::lost_write(resource, known, host);
         (is_watched || sshd.is_some() || lost.is_some() || sudo::is_drop_in(resource))
             .then_some(Self { sshd, lost })
@@ -112,7 +112,7 @@ impl Watch {
         known: &Known,
         host: &dyn Host,
     ) -> Vec<Error> {
-        let mut findings = (resource.kind.behaviour.findings)(resource, known, host);
+        let mut findings = (resource.kind.interaction.findings)(resource, known, host);
         if let Some(settings) = self.sshd.as_ref().filter(|_| parts::WRITES_FILES) {
             findings.append(&mut settings.findings(resource, moment, known, host));
             if moment == Moment::End {

@@ -223,7 +223,7 @@ impl Loaded {
 }
 
 fn is_service(resource: &Ready) -> bool {
-    resource.kind.behaviour.restarts && &*resource.common.name == "network"
+    resource.kind.interaction.restarts && &*resource.common.name == "network"
 }
 
 fn reloads(command: &str) -> bool {

@@ -212,7 +212,7 @@ pub(super) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> 
 /// The files of sshd that a resource writes.
 fn files_of(resource: &Ready, known: &Known, host: &dyn Host) -> Vec<String> {
     let (kind, name) = (resource.kind, &*resource.common.name);
-    if !kind.is_path || kind.behaviour.is_part || &*resource.common.ensure == "absent" {
+    if !kind.is_path || kind.interaction.is_part || &*resource.common.ensure == "absent" {
         return Vec::new();
     }
     let validate = resource

@@ -89,7 +89,7 @@ fn any_resource(
 fn purges(resource: &Ready, path: &str) -> bool {
     let keeps = |file: &File| file.keeps(&resource.common.name, path);
     matches!(
-        (resource.kind.behaviour.sweep)(resource),
+        (resource.kind.interaction.sweep)(resource),
         Some(Sweep::Files)
     ) && !resource.own().is_some_and(keeps)
 }

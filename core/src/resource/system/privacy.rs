@@ -246,7 +246,7 @@ fn is_decided(path: &str, known: &Known, host: &dyn Host) -> bool {
     };
     let manifests = known.run.manifests.borrow();
     let mut all = manifests.all().flat_map(|manifest| &manifest.resources);
-    all.any(|resource| resource.kind.behaviour.is_file && decides(resource))
+    all.any(|resource| resource.kind.interaction.is_file && decides(resource))
 }
 
 /// The mode of a new file that is not private.

@@ -22,9 +22,9 @@ pub(crate) const VOLATILE: [&str; 4] = ["/dev/", "/proc/", "/run/", "/sys/"];
 /// The finding for a resource that has written through a symlink into a volatile directory of an
 /// offline system. A path that names such a directory itself is meant to be temporary.
 pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Error> {
-    let (behaviour, common) = (&resource.kind.behaviour, &resource.common);
-    let is_removal = || &*common.ensure == "absent" && !behaviour.is_part;
-    if !host.is_offline() || behaviour.lists_volatile_paths || is_removal() {
+    let (interaction, common) = (&resource.kind.interaction, &resource.common);
+    let is_removal = || &*common.ensure == "absent" && !interaction.is_part;
+    if !host.is_offline() || interaction.lists_volatile_paths || is_removal() {
         return None;
     }
     let has_tmp = LazyCell::new(|| is_tmp_volatile(host));
@@ -54,7 +54,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // An unpacked archive need not stay, and a daemon's home is often in `/var/run`.
         let may_vanish = match extent {
             Extent::File => unpacks,
-            Extent::Directory => behaviour.has_home && path.starts_with("/var/run/"),
+            Extent::Directory => interaction.has_home && path.starts_with("/var/run/"),
             _ => extent == Extent::Foreign,
         };
         if may_vanish || top_of(path).is_some() {
@@ -65,7 +65,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         // whose target has the wanted content.
         let is_followed = extent == Extent::Unpacked
             || (!listed.is_empty() && listed.contains(&target))
-            || (behaviour.is_file && extent == Extent::File && path == &*common.name);
+            || (interaction.is_file && extent == Extent::File && path == &*common.name);
         let top = is_followed.then(|| top_of(&target)).flatten();
         let top = top.or_else(|| top_of_parent(path));
         // A resource also lists paths that it has not needed to write.

@@ -1,10 +1,10 @@
-//! Asks a resource for its things, through [`Behaviour::things`].
+//! Asks a resource for its things, through [`Interaction::things`].
 //!
 //! The things of a new type also belong in `tests/combinations/since.rs`.
 
 use super::Things;
 use crate::host::Files;
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::{Ready, THINGS_TABLES, Type};
 
 /// How much of a resource could be evaluated without its target.
@@ -17,7 +17,7 @@ pub(crate) enum Detail {
     WithoutKeys,
 }
 
-/// The members of [`Behaviour`] that only `--since` needs, for one type.
+/// The members of [`Interaction`] that only `--since` needs, for one type.
 pub(crate) struct ThingsTable {
     name: &'static str,
     has_things: bool,
@@ -25,7 +25,7 @@ pub(crate) struct ThingsTable {
 }
 
 impl ThingsTable {
-    pub(crate) const fn of<R: Behaviour>() -> Self {
+    pub(crate) const fn of<R: Interaction>() -> Self {
         Self {
             name: R::NAME,
             has_things: R::HAS_THINGS,
@@ -42,7 +42,7 @@ impl ThingsTable {
     }
 }
 
-/// See [`Behaviour::HAS_THINGS`].
+/// See [`Interaction::HAS_THINGS`].
 pub(crate) fn has_things(kind: &Type) -> bool {
     ThingsTable::find(kind).is_some_and(|table| table.has_things)
 }

@@ -7,7 +7,7 @@ use core::convert::Infallible;
 
 use crate::error::Result;
 use crate::host::{Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::things::{Detail, Things};
@@ -90,20 +90,11 @@ impl State {
     }
 }
 
-impl Behaviour for Apply {
-    const HAS_THINGS: bool = false;
-
-    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
-}
-
 impl Resource for Apply {
     const NAME: &'static str = "apply";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("ccmmanifest")];
     const IS_PATH: bool = true;
-    const DONE: &'static str = "is applied";
-    // The resources of the child have their own events.
-    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = Infallible;
 
@@ -151,4 +142,13 @@ impl Resource for Apply {
     fn details(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
         seen.details()
     }
+}
+
+impl Interaction for Apply {
+    const HAS_THINGS: bool = false;
+    const DONE: &'static str = "is applied";
+    // The resources of the child have their own events.
+    const OF_THE_SYSTEM: bool = true;
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
 }

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
-use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
@@ -60,28 +60,6 @@ pub(crate) struct State {
     exists: bool,
 }
 
-impl Behaviour for Group {
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let name = &*common.name;
-        to.system_entry("group", name, "", self.ensure);
-        if self.ensure == Ensure::Present {
-            (self.members.iter()).for_each(|user| to.membership(user, name));
-        }
-    }
-
-    /// The number of a new group depends on the users who return to their homes.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.ensure == Ensure::Present
-            && self.gid.is_none()
-            && matches!(host.group(&common.name), Ok(None))
-            && known.run.orphans.has_homes(host).unwrap_or_default()
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        to.names.push(format!("group {}", change.common.name));
-    }
-}
-
 /// Whether a group of the run has this `gid`.
 fn is_declared(gid: u32, manifests: &Manifests, host: &dyn Host) -> bool {
     let has_gid = |group: &Group| group.gid.map(i32::unsigned_abs) == Some(gid);
@@ -97,7 +75,6 @@ impl Resource for Group {
     const NAME: &'static str = "group";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
-    const DONE: &'static str = "is created";
     type State = State;
     type Action = Action;
 
@@ -116,39 +93,6 @@ impl Resource for Group {
             ));
         }
         check_name(&common.name).map_err(|text| common.name_fault(text))
-    }
-
-    fn writes(&self, _: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        Tables::list(&FILES, host, to)
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
-        to.flag(settings::account(Self::NAME, name), is_present);
-        to.entry(File::Group.path(), "accounts", is_present);
-        if !is_present {
-            return;
-        }
-        if let Some(gid) = self.gid {
-            to.value(format!("`gid` of group {name}"), gid.to_string());
-        }
-        for member in &self.members {
-            to.member(&settings::groups_of(member), name, true);
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        _: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        Some(settings::with_account(
-            old,
-            &common.name,
-            self.ensure == Ensure::Present,
-        ))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -234,13 +178,6 @@ impl Resource for Group {
         text.into()
     }
 
-    fn may_create(name: &str, missing: &str) -> bool {
-        // A number may be that of any new group.
-        missing
-            .strip_prefix("group ")
-            .is_some_and(|group| group == name || group.parse::<u32>().is_ok())
-    }
-
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
         let is_moot = !seen.exists && self.decide(cx, seen).is_none();
         is_moot.then_some(Doubt::Missing)
@@ -259,6 +196,70 @@ impl Resource for Group {
             member("members", entry.map(|entry| entry.text(MEMBERS))),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Group {
+    const DONE: &'static str = "is created";
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        to.system_entry("group", name, "", self.ensure);
+        if self.ensure == Ensure::Present {
+            (self.members.iter()).for_each(|user| to.membership(user, name));
+        }
+    }
+
+    /// The number of a new group depends on the users who return to their homes.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.ensure == Ensure::Present
+            && self.gid.is_none()
+            && matches!(host.group(&common.name), Ok(None))
+            && known.run.orphans.has_homes(host).unwrap_or_default()
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.names.push(format!("group {}", change.common.name));
+    }
+
+    fn writes(&self, _: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        Tables::list(&FILES, host, to)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        to.flag(settings::account(Self::NAME, name), is_present);
+        to.entry(File::Group.path(), "accounts", is_present);
+        if !is_present {
+            return;
+        }
+        if let Some(gid) = self.gid {
+            to.value(format!("`gid` of group {name}"), gid.to_string());
+        }
+        for member in &self.members {
+            to.member(&settings::groups_of(member), name, true);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        Some(settings::with_account(
+            old,
+            &common.name,
+            self.ensure == Ensure::Present,
+        ))
+    }
+
+    fn may_create(name: &str, missing: &str) -> bool {
+        // A number may be that of any new group.
+        missing
+            .strip_prefix("group ")
+            .is_some_and(|group| group == name || group.parse::<u32>().is_ok())
     }
 }
 

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use crate::collect::ExtendSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
-use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::managed::with_parents;
@@ -81,37 +81,10 @@ pub(crate) enum Action {
     Remove,
 }
 
-impl Behaviour for Link {
-    const PASSES_FOR_FILE: bool = true;
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let path = &*path_key(&common.name);
-        if self.ensure != Ensure::Present {
-            return to.mark(path, &[Mark::Unlinks]);
-        }
-        to.has(Noun::The("link"), path);
-        to.mark(path, &[Mark::Link]);
-        if self.force || self.remove_directory {
-            to.mark(path, &[Mark::Replaces]);
-        }
-        if self.parents {
-            to.names_parents(path);
-        }
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        to.freedom = Freedom::Files;
-        if let Some(target) = self.target.as_deref() {
-            to.links.insert(change.common.name.clone(), target.into());
-        }
-    }
-}
-
 impl Resource for Link {
     const NAME: &'static str = "link";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
-    const DONE: &'static str = "is created";
     const IS_PATH: bool = true;
     type State = State;
     type Action = Action;
@@ -128,32 +101,6 @@ impl Resource for Link {
                 "`target` is required: the path that the link points to",
             )),
             _ => Ok(()),
-        }
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
-        to.file(&*cx.common.name);
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let path = &*common.name;
-        let Some(target) = self
-            .target
-            .as_deref()
-            .filter(|_| self.ensure == Ensure::Present)
-        else {
-            return to.value_in(path, "the link", "");
-        };
-        if self.remove_directory {
-            to.empties(path);
-        }
-        to.link(path, target);
-        if self.force {
-            to.replaces(path, true);
-        }
-        if let ("/etc/localtime", Some((_, zone))) = (path, target.split_once("zoneinfo/")) {
-            to.value(settings::TIME_ZONE, zone);
         }
     }
 
@@ -279,13 +226,6 @@ impl Resource for Link {
         self.dry_run_message(&Action::Create)
     }
 
-    fn may_create(path: &str, missing: &str) -> bool {
-        // With `parents`, the resource creates the directories above the link.
-        let below = path.strip_prefix(missing);
-        below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-            || path::name(path) == missing
-    }
-
     fn state_name(seen: &State) -> Text {
         let is_link = matches!(seen, State::Link(_));
         if is_link { "present" } else { "absent" }.into()
@@ -301,6 +241,66 @@ impl Resource for Link {
             member("target", target),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Link {
+    const PASSES_FOR_FILE: bool = true;
+    const DONE: &'static str = "is created";
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let path = &*path_key(&common.name);
+        if self.ensure != Ensure::Present {
+            return to.mark(path, &[Mark::Unlinks]);
+        }
+        to.has(Noun::The("link"), path);
+        to.mark(path, &[Mark::Link]);
+        if self.force || self.remove_directory {
+            to.mark(path, &[Mark::Replaces]);
+        }
+        if self.parents {
+            to.names_parents(path);
+        }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.freedom = Freedom::Files;
+        if let Some(target) = self.target.as_deref() {
+            to.links.insert(change.common.name.clone(), target.into());
+        }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.file(&*cx.common.name);
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let path = &*common.name;
+        let Some(target) = self
+            .target
+            .as_deref()
+            .filter(|_| self.ensure == Ensure::Present)
+        else {
+            return to.value_in(path, "the link", "");
+        };
+        if self.remove_directory {
+            to.empties(path);
+        }
+        to.link(path, target);
+        if self.force {
+            to.replaces(path, true);
+        }
+        if let ("/etc/localtime", Some((_, zone))) = (path, target.split_once("zoneinfo/")) {
+            to.value(settings::TIME_ZONE, zone);
+        }
+    }
+
+    fn may_create(path: &str, missing: &str) -> bool {
+        // With `parents`, the resource creates the directories above the link.
+        let below = path.strip_prefix(missing);
+        below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            || path::name(path) == missing
     }
 }
 

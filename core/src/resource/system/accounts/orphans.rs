@@ -187,11 +187,11 @@ fn declared_users(manifests: &Manifests, host: &dyn Host) -> Vec<DeclaredUser> {
     let mut users = Vec::new();
     for manifest in manifests.all() {
         for resource in &manifest.resources {
-            let behaviour = &resource.kind.behaviour;
-            if behaviour.has_home
+            let interaction = &resource.kind.interaction;
+            if interaction.has_home
                 && let Ok(ready) = resource.preview(&manifest.world, host)
             {
-                users.extend((behaviour.declared_user)(&ready));
+                users.extend((interaction.declared_user)(&ready));
             }
         }
     }

@@ -13,7 +13,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Archive as Source, FileKind, Files, Host, Stat};
 use crate::render::Env;
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{
     Ensure, Mode, Path, PropertyType, Size, check_default_ensure, properties,
@@ -129,59 +129,12 @@ properties! {
     }
 }
 
-impl Behaviour for Archive {
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let path = &*path_key(&common.name);
-        if self.ensure != Ensure::Present {
-            return to.removes(path);
-        }
-        if self.cleanup {
-            to.removes(path);
-        } else {
-            to.has(Noun::The("archive"), path);
-        }
-        let directory = self.extract_parent.as_deref().map(path_key);
-        let creates = self.creates.as_deref().map(path_key);
-        if let Some(directory) = &directory {
-            to.mark(directory, &[Mark::Named, Mark::Closed, Mark::Unpacked]);
-        }
-        if let Some(path) = creates.or(directory) {
-            to.has(Noun::The("unpacked content"), &path);
-            to.names_parents(&path);
-        }
-    }
-
-    // A later role may store its archive under the same name.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        matches!(
-            brought::comparable_source(self, &common.name, host),
-            Ok(Some(_))
-        ) && matches!(record::exists(&common.name, known, host), Ok(false))
-    }
-
-    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        !self.findings(common, known, host).is_empty()
-    }
-
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<crate::Error> {
-        Vec::from_iter(
-            owner::finding(self, &common.name, known, host)
-                .filter(|_| self.ensure == Ensure::Present),
-        )
-    }
-
-    fn unpacked_file(&self) -> Option<&str> {
-        self.creates.as_deref()
-    }
-}
-
 impl Resource for Archive {
     const NAME: &'static str = "archive";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("http")];
     const STABLE_WHEN_DONE: bool = true;
     const IS_PATH: bool = true;
-    const DONE: &'static str = "is unpacked";
     type State = State;
     type Action = Vec<Step>;
 
@@ -204,47 +157,6 @@ impl Resource for Archive {
         match self.ensure {
             Ensure::Present => copied.check(common, env),
             Ensure::Absent => Ok(()),
-        }
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
-        to.file(&*cx.common.name);
-        to.own(&cx.common.name, self.owner.as_ref(), self.group.as_ref());
-        if let Some(directory) = self
-            .extract_parent
-            .as_deref()
-            .filter(|_| self.ensure == Ensure::Present)
-        {
-            let directory = path::clean(directory);
-            // The ancestors of `creates` inside `extract_parent` also hold unpacked files.
-            let creates = path::clean(self.creates.as_deref().unwrap_or("/"));
-            let inner = with_parents(&creates).skip(1);
-            for inner in inner.filter(|it| {
-                it.strip_prefix(&directory)
-                    .is_some_and(|rest| rest.starts_with('/'))
-            }) {
-                to.add(inner, Extent::Unpacked);
-            }
-            to.add(directory, Extent::Unpacked);
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let (path, is_present) = (&*common.name, self.ensure == Ensure::Present);
-        to.exists(path, is_present && !self.cleanup);
-        if !is_present {
-            return;
-        }
-        for path in self.creates.iter().chain(&self.extract_parent) {
-            to.exists(path, true);
-        }
-        if !self.cleanup {
-            let owners = [self.owner.as_deref(), self.group.as_deref()];
-            to.attributes(path, owners, self.mode.map(Mode::bits));
-            if let Some(checksum) = &self.checksum {
-                to.value_in(path, "the checksum", checksum.as_str());
-            }
         }
     }
 
@@ -435,6 +347,95 @@ impl Resource for Archive {
             member("provider", Some("http")),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Archive {
+    const DONE: &'static str = "is unpacked";
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let path = &*path_key(&common.name);
+        if self.ensure != Ensure::Present {
+            return to.removes(path);
+        }
+        if self.cleanup {
+            to.removes(path);
+        } else {
+            to.has(Noun::The("archive"), path);
+        }
+        let directory = self.extract_parent.as_deref().map(path_key);
+        let creates = self.creates.as_deref().map(path_key);
+        if let Some(directory) = &directory {
+            to.mark(directory, &[Mark::Named, Mark::Closed, Mark::Unpacked]);
+        }
+        if let Some(path) = creates.or(directory) {
+            to.has(Noun::The("unpacked content"), &path);
+            to.names_parents(&path);
+        }
+    }
+
+    // A later role may store its archive under the same name.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        matches!(
+            brought::comparable_source(self, &common.name, host),
+            Ok(Some(_))
+        ) && matches!(record::exists(&common.name, known, host), Ok(false))
+    }
+
+    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        !self.findings(common, known, host).is_empty()
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<crate::Error> {
+        Vec::from_iter(
+            owner::finding(self, &common.name, known, host)
+                .filter(|_| self.ensure == Ensure::Present),
+        )
+    }
+
+    fn unpacked_file(&self) -> Option<&str> {
+        self.creates.as_deref()
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.file(&*cx.common.name);
+        to.own(&cx.common.name, self.owner.as_ref(), self.group.as_ref());
+        if let Some(directory) = self
+            .extract_parent
+            .as_deref()
+            .filter(|_| self.ensure == Ensure::Present)
+        {
+            let directory = path::clean(directory);
+            // The ancestors of `creates` inside `extract_parent` also hold unpacked files.
+            let creates = path::clean(self.creates.as_deref().unwrap_or("/"));
+            let inner = with_parents(&creates).skip(1);
+            for inner in inner.filter(|it| {
+                it.strip_prefix(&directory)
+                    .is_some_and(|rest| rest.starts_with('/'))
+            }) {
+                to.add(inner, Extent::Unpacked);
+            }
+            to.add(directory, Extent::Unpacked);
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (path, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        to.exists(path, is_present && !self.cleanup);
+        if !is_present {
+            return;
+        }
+        for path in self.creates.iter().chain(&self.extract_parent) {
+            to.exists(path, true);
+        }
+        if !self.cleanup {
+            let owners = [self.owner.as_deref(), self.group.as_deref()];
+            to.attributes(path, owners, self.mode.map(Mode::bits));
+            if let Some(checksum) = &self.checksum {
+                to.value_in(path, "the checksum", checksum.as_str());
+            }
+        }
     }
 }
 

@@ -17,7 +17,7 @@ use alloc::vec::Vec;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
-use crate::resource::behaviour::{Behaviour, Resolve};
+use crate::resource::interaction::{Interaction, Resolve};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
@@ -99,44 +99,10 @@ pub(crate) struct State {
     warning: Option<String>,
 }
 
-impl Behaviour for Cron {
-    // Read ahead, because a later manifest may declare a job of the same name for another user.
-    const READS_AHEAD: bool = true;
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let name = &*common.name;
-        to.system_entry(
-            "job",
-            name,
-            &format!("{}/{name}", daemon::FOLDER),
-            self.ensure,
-        );
-    }
-
-    fn is_watched(&self, _: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.ensure == Ensure::Present && Daemon::is_missing(known, host)
-    }
-
-    fn findings(&self, _: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        Vec::from_iter(Daemon::is_missing(known, host).then(|| daemon::not_installed(host)))
-    }
-
-    fn on_read(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
-        if let Some(job) = resolve(resource) {
-            known.run.job_users.declare(&job);
-        }
-    }
-
-    fn on_name(name: &Text, known: &Known) {
-        known.add_job(name);
-    }
-}
-
 impl Resource for Cron {
     const NAME: &'static str = "cron";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
-    const DONE: &'static str = "is set";
     type State = State;
     type Action = State;
 
@@ -157,75 +123,6 @@ impl Resource for Cron {
         schedule::translate(schedule, Dialect::Debian)
             .map(drop)
             .ok_or_else(|| block.fault("schedule", schedule::expected()))
-    }
-
-    fn entry_file(read: &Self::Read, _: &Common, known: &Known, host: &dyn Host) -> Option<String> {
-        let daemon = Daemon::of(known, host).ok()?;
-        let folder = daemon.tables.filter(|_| !daemon.reads_folder)?;
-        Some(format!("{folder}/{}", read.user))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let daemon = Daemon::of(cx.known, host)?;
-        match daemon.tables.filter(|_| !daemon.reads_folder) {
-            Some(folder) => to.followed(&format!("{folder}/{}", self.user), host)?,
-            None => to.followed(&format!("{}/{}", daemon::FOLDER, cx.common.name), host)?,
-        }
-        if let Some(folder) = daemon.tables {
-            to.file(format!("{folder}/{}", crontabs::UPDATES));
-        }
-        let own = self.own_place(&daemon, cx, host)?;
-        for place in self.wrong_places(own, &daemon, cx, host)? {
-            to.add(place.path, Extent::Foreign);
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
-        let line = self.line(Dialect::Debian, true).ok().filter(|_| is_present);
-        to.value(
-            format!("the job {name}\n{}", self.user),
-            line.unwrap_or_default(),
-        );
-        to.entry(
-            &format!("{}/{name}", daemon::FOLDER),
-            Self::NAME,
-            is_present,
-        );
-        to.entry(&format!("/etc/crontabs/{}", self.user), Self::NAME, false);
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let has_own_file = path.starts_with(daemon::FOLDER);
-        let dialect = if has_own_file {
-            Dialect::Debian
-        } else {
-            Dialect::BusyBox
-        };
-        let line = (self.ensure == Ensure::Present).then(|| self.line(dialect, has_own_file));
-        let job = Job {
-            name: &common.name,
-            has_own_file,
-            key: line
-                .as_ref()
-                .and_then(|_| self.key(false))
-                .filter(|_| !has_own_file),
-            line: line.transpose().ok()?,
-            digest: None,
-        };
-        let table = Table::of(&Rc::new(old.into()));
-        Some(if table.is_right(&job) {
-            old.into()
-        } else {
-            table.with(&job)
-        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -331,10 +228,6 @@ impl Resource for Cron {
         }
     }
 
-    fn may_create(_: &str, _: &str) -> bool {
-        false
-    }
-
     fn state_name(seen: &State) -> Text {
         if seen.exists { "present" } else { "absent" }.into()
     }
@@ -345,6 +238,113 @@ impl Resource for Cron {
             member("path", Some(&*seen.path)),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Cron {
+    // Read ahead, because a later manifest may declare a job of the same name for another user.
+    const READS_AHEAD: bool = true;
+    const DONE: &'static str = "is set";
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        to.system_entry(
+            "job",
+            name,
+            &format!("{}/{name}", daemon::FOLDER),
+            self.ensure,
+        );
+    }
+
+    fn is_watched(&self, _: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.ensure == Ensure::Present && Daemon::is_missing(known, host)
+    }
+
+    fn findings(&self, _: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(Daemon::is_missing(known, host).then(|| daemon::not_installed(host)))
+    }
+
+    fn on_read(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
+        if let Some(job) = resolve(resource) {
+            known.run.job_users.declare(&job);
+        }
+    }
+
+    fn on_name(name: &Text, known: &Known) {
+        known.add_job(name);
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let daemon = Daemon::of(cx.known, host)?;
+        match daemon.tables.filter(|_| !daemon.reads_folder) {
+            Some(folder) => to.followed(&format!("{folder}/{}", self.user), host)?,
+            None => to.followed(&format!("{}/{}", daemon::FOLDER, cx.common.name), host)?,
+        }
+        if let Some(folder) = daemon.tables {
+            to.file(format!("{folder}/{}", crontabs::UPDATES));
+        }
+        let own = self.own_place(&daemon, cx, host)?;
+        for place in self.wrong_places(own, &daemon, cx, host)? {
+            to.add(place.path, Extent::Foreign);
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        let line = self.line(Dialect::Debian, true).ok().filter(|_| is_present);
+        to.value(
+            format!("the job {name}\n{}", self.user),
+            line.unwrap_or_default(),
+        );
+        to.entry(
+            &format!("{}/{name}", daemon::FOLDER),
+            Self::NAME,
+            is_present,
+        );
+        to.entry(&format!("/etc/crontabs/{}", self.user), Self::NAME, false);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let has_own_file = path.starts_with(daemon::FOLDER);
+        let dialect = if has_own_file {
+            Dialect::Debian
+        } else {
+            Dialect::BusyBox
+        };
+        let line = (self.ensure == Ensure::Present).then(|| self.line(dialect, has_own_file));
+        let job = Job {
+            name: &common.name,
+            has_own_file,
+            key: line
+                .as_ref()
+                .and_then(|_| self.key(false))
+                .filter(|_| !has_own_file),
+            line: line.transpose().ok()?,
+            digest: None,
+        };
+        let table = Table::of(&Rc::new(old.into()));
+        Some(if table.is_right(&job) {
+            old.into()
+        } else {
+            table.with(&job)
+        })
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
+    }
+
+    fn entry_file(read: &Self::Read, _: &Common, known: &Known, host: &dyn Host) -> Option<String> {
+        let daemon = Daemon::of(known, host).ok()?;
+        let folder = daemon.tables.filter(|_| !daemon.reads_folder)?;
+        Some(format!("{folder}/{}", read.user))
     }
 }
 

@@ -12,7 +12,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Lint, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{
     self, Path, PropertyType, Purpose, Schema, Time, properties, ready,
@@ -209,23 +209,11 @@ impl Provider for &'static dyn Shell {
     }
 }
 
-impl Behaviour for Exec {
-    const IS_COMMAND: bool = true;
-    const HAS_THINGS: bool = false;
-
-    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
-
-    fn excuse_slips(&self, read: &Self::Read, common: &Common, env: &Env<'_>) {
-        creates::excuse_finished(self, read, common, env);
-    }
-}
-
 impl Resource for Exec {
     const NAME: &'static str = "exec";
     type Provider = &'static dyn Shell;
     const PROVIDERS: &'static [&'static dyn Shell] = &SHELLS;
     const TRIGGERED: bool = true;
-    const DONE: &'static str = "has run";
     type State = State;
     type Action = Action;
 
@@ -375,6 +363,18 @@ impl Resource for Exec {
         ];
         Details::Beside(fields.into_iter().flatten().collect_small())
     }
+
+    fn excuse_slips(&self, read: &Self::Read, common: &Common, env: &Env<'_>) {
+        creates::excuse_finished(self, read, common, env);
+    }
+}
+
+impl Interaction for Exec {
+    const IS_COMMAND: bool = true;
+    const HAS_THINGS: bool = false;
+    const DONE: &'static str = "has run";
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
 }
 
 impl Exec {

@@ -39,7 +39,7 @@ impl Planned {
     pub(crate) fn reboots(&self) -> bool {
         need!("reboots", false);
         let exec = || (&*self.own as &dyn Any).downcast_ref::<Exec<Field<Text>>>();
-        self.kind.behaviour.is_command && exec().is_some_and(|exec| exec.reboots)
+        self.kind.interaction.is_command && exec().is_some_and(|exec| exec.reboots)
     }
 }
 
@@ -47,7 +47,7 @@ impl Ready {
     /// See [`Planned::reboots`].
     pub(crate) fn reboots(&self) -> bool {
         need!("reboots", false);
-        self.kind.behaviour.is_command && self.own::<Exec>().is_some_and(|exec| exec.reboots)
+        self.kind.interaction.is_command && self.own::<Exec>().is_some_and(|exec| exec.reboots)
     }
 
     /// The command of a resource that [reboots](Ready::reboots).

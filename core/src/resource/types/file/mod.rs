@@ -24,8 +24,8 @@ use alloc::vec::Vec;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::render::{Env, Field};
-use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{
@@ -252,94 +252,12 @@ keywords! {
     }
 }
 
-impl Behaviour for File {
-    const IS_FILE: bool = true;
-
-    fn is_destructive(&self) -> bool {
-        self.purge
-    }
-
-    fn set_privacy(&mut self, privacy: Privacy, env: &Env<'_>) {
-        if self.mode.is_some() || self.ensure != Ensure::Present {
-            return;
-        }
-        match (&self.source, &self.content) {
-            (Some(source), _) if source.address().is_some() => {}
-            (Some(Source(source)), _) => self.privacy.add_file(source),
-            (None, content) => {
-                self.privacy = privacy;
-                if let Some(RawText(content)) = content {
-                    self.privacy.search_printed(content, env);
-                }
-                if let Some(values) = self.values.as_ref().filter(|_| env.world().is_printed) {
-                    let shown = values.show(Purpose::Event).unwrap_or_default();
-                    self.privacy.search_printed(&show::text(&shown), env);
-                }
-            }
-        }
-    }
-
-    // A later role may give the file a mode.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.privacy.is_exposed(&common.name, known, host)
-    }
-
-    fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
-        things::list(self, common, (detail == Detail::All).then_some(files), to);
-    }
-
-    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
-        (self.variable.as_deref()).is_some_and(words::grub::is_for_kernel)
-    }
-
-    fn findings(&self, common: &Common, _: &Known, host: &dyn Host) -> Vec<Error> {
-        Vec::from_iter(settings::overridden(self, common, host))
-    }
-
-    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        place::followed(self, common, host)
-            .and_then(|common| look::observe(self, &common, false, known, host))
-            .is_ok_and(|seen| seen.tree.removed == 0 && seen.owners.differing.count == 0)
-    }
-
-    fn sweep(&self, _: &str) -> Option<Sweep> {
-        if self.is_tree() {
-            self.purge.then_some(Sweep::Files)
-        } else {
-            self.owns_tree().then_some(Sweep::Owners)
-        }
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        to.freedom = Freedom::Files;
-        let Some(source) = self.copied_directory() else {
-            return;
-        };
-        let followed = place::followed(self, change.common, change.host);
-        let top = &followed.as_deref().unwrap_or(change.common).name;
-        // Ignore the error: `writes` has met it too, and has marked the directory as unknown.
-        let _ = tree::list(self, change.host, &mut |below, found| {
-            if found.kind == FileKind::Symlink
-                && let Ok(target) = change.host.read_link(&path::join(&[source, below]))
-            {
-                to.links.insert(path::join(&[top, below]).into(), target);
-            }
-        });
-    }
-
-    fn copied_directory(&self) -> Option<&str> {
-        let Source(source) = self.source.as_ref().filter(|_| self.is_tree())?;
-        Some(source)
-    }
-}
-
 impl Resource for File {
     const NAME: &'static str = "file";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
     const STABLE_WHEN_DONE: bool = true;
     const IS_PATH: bool = true;
-    const DONE: &'static str = "is created";
     type State = State;
     type Action = Action;
 
@@ -360,69 +278,6 @@ impl Resource for File {
         self.check_copied(common, env)?;
         slips::examine_source(self, common, env);
         Ok(())
-    }
-
-    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
-        read.into.map(|_| String::from(&*common.name))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let extent = match self.ensure {
-            Ensure::Directory => Extent::Directory,
-            Ensure::Present | Ensure::Absent => Extent::File,
-        };
-        let (name, owner, group) = (&*cx.common.name, self.owner.as_ref(), self.group.as_ref());
-        if self.follow && extent == Extent::File {
-            to.followed(name, host)?;
-            to.own(&real_path::of(name, host)?, owner, group);
-            return Ok(());
-        }
-        to.add(name, extent);
-        let top = &*place::followed(self, cx.common, host)?.name.clone();
-        if top != name {
-            to.add(top, extent);
-        }
-        to.own(top, owner, group);
-        if self.owns_tree() {
-            to.own(&format!("{top}/"), owner, group);
-        }
-        let Some(Source(source)) = self.source.as_ref().filter(|_| self.is_tree()) else {
-            return Ok(());
-        };
-        ignored::protect(source, top, host, to);
-        let mut empty = BTreeSet::new();
-        empty.insert(Text::from("."));
-        tree::list(self, host, &mut |below, source| {
-            empty.remove(&*path::parent(below));
-            let extent = if source.kind == FileKind::Directory {
-                empty.insert(below.into());
-                Extent::Subdirectory
-            } else {
-                Extent::File
-            };
-            let path = path::join(&[top, below]);
-            to.own(&path, owner, group);
-            to.add(path, extent);
-        })?;
-        for below in &empty {
-            let [source, target] = [&**source, top].map(|top| path::join(&[top, below]));
-            submodule::protect(&source, &target, host, to);
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
-        wants::list(self, common, files, to);
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        old: &[u8],
-        files: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        wants::edited(self, common, path, old, files)
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -512,18 +367,6 @@ impl Resource for File {
         change.into()
     }
 
-    /// Whether creating `path` may provide `missing`: the path itself, a parent directory, or a
-    /// program or service unit of that name.
-    fn may_create(path: &str, missing: &str) -> bool {
-        let name = path::name(path);
-        let unit = name.rsplit_once('.').map_or(name, |(unit, _)| unit);
-        let below = path.strip_prefix(missing);
-        below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-            || missing == name
-            || missing == unit
-            || (unit.ends_with('@') && missing.starts_with(unit))
-    }
-
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {
         let state = self.observe(cx, host)?;
         match difference(self, &state) {
@@ -570,6 +413,163 @@ impl Resource for File {
 
     fn details(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Details {
         metadata::of(self, cx, seen, host)
+    }
+
+    fn set_privacy(&mut self, privacy: Privacy, env: &Env<'_>) {
+        if self.mode.is_some() || self.ensure != Ensure::Present {
+            return;
+        }
+        match (&self.source, &self.content) {
+            (Some(source), _) if source.address().is_some() => {}
+            (Some(Source(source)), _) => self.privacy.add_file(source),
+            (None, content) => {
+                self.privacy = privacy;
+                if let Some(RawText(content)) = content {
+                    self.privacy.search_printed(content, env);
+                }
+                if let Some(values) = self.values.as_ref().filter(|_| env.world().is_printed) {
+                    let shown = values.show(Purpose::Event).unwrap_or_default();
+                    self.privacy.search_printed(&show::text(&shown), env);
+                }
+            }
+        }
+    }
+}
+
+impl Interaction for File {
+    const IS_FILE: bool = true;
+    const DONE: &'static str = "is created";
+
+    fn is_destructive(&self) -> bool {
+        self.purge
+    }
+
+    // A later role may give the file a mode.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.privacy.is_exposed(&common.name, known, host)
+    }
+
+    fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
+        things::list(self, common, (detail == Detail::All).then_some(files), to);
+    }
+
+    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+        (self.variable.as_deref()).is_some_and(words::grub::is_for_kernel)
+    }
+
+    fn findings(&self, common: &Common, _: &Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(settings::overridden(self, common, host))
+    }
+
+    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        place::followed(self, common, host)
+            .and_then(|common| look::observe(self, &common, false, known, host))
+            .is_ok_and(|seen| seen.tree.removed == 0 && seen.owners.differing.count == 0)
+    }
+
+    fn sweep(&self, _: &str) -> Option<Sweep> {
+        if self.is_tree() {
+            self.purge.then_some(Sweep::Files)
+        } else {
+            self.owns_tree().then_some(Sweep::Owners)
+        }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.freedom = Freedom::Files;
+        let Some(source) = self.copied_directory() else {
+            return;
+        };
+        let followed = place::followed(self, change.common, change.host);
+        let top = &followed.as_deref().unwrap_or(change.common).name;
+        // Ignore the error: `writes` has met it too, and has marked the directory as unknown.
+        let _ = tree::list(self, change.host, &mut |below, found| {
+            if found.kind == FileKind::Symlink
+                && let Ok(target) = change.host.read_link(&path::join(&[source, below]))
+            {
+                to.links.insert(path::join(&[top, below]).into(), target);
+            }
+        });
+    }
+
+    fn copied_directory(&self) -> Option<&str> {
+        let Source(source) = self.source.as_ref().filter(|_| self.is_tree())?;
+        Some(source)
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let extent = match self.ensure {
+            Ensure::Directory => Extent::Directory,
+            Ensure::Present | Ensure::Absent => Extent::File,
+        };
+        let (name, owner, group) = (&*cx.common.name, self.owner.as_ref(), self.group.as_ref());
+        if self.follow && extent == Extent::File {
+            to.followed(name, host)?;
+            to.own(&real_path::of(name, host)?, owner, group);
+            return Ok(());
+        }
+        to.add(name, extent);
+        let top = &*place::followed(self, cx.common, host)?.name.clone();
+        if top != name {
+            to.add(top, extent);
+        }
+        to.own(top, owner, group);
+        if self.owns_tree() {
+            to.own(&format!("{top}/"), owner, group);
+        }
+        let Some(Source(source)) = self.source.as_ref().filter(|_| self.is_tree()) else {
+            return Ok(());
+        };
+        ignored::protect(source, top, host, to);
+        let mut empty = BTreeSet::new();
+        empty.insert(Text::from("."));
+        tree::list(self, host, &mut |below, source| {
+            empty.remove(&*path::parent(below));
+            let extent = if source.kind == FileKind::Directory {
+                empty.insert(below.into());
+                Extent::Subdirectory
+            } else {
+                Extent::File
+            };
+            let path = path::join(&[top, below]);
+            to.own(&path, owner, group);
+            to.add(path, extent);
+        })?;
+        for below in &empty {
+            let [source, target] = [&**source, top].map(|top| path::join(&[top, below]));
+            submodule::protect(&source, &target, host, to);
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
+        wants::list(self, common, files, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        files: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        wants::edited(self, common, path, old, files)
+    }
+
+    /// Whether creating `path` may provide `missing`: the path itself, a parent directory, or a
+    /// program or service unit of that name.
+    fn may_create(path: &str, missing: &str) -> bool {
+        let name = path::name(path);
+        let unit = name.rsplit_once('.').map_or(name, |(unit, _)| unit);
+        let below = path.strip_prefix(missing);
+        below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            || missing == name
+            || missing == unit
+            || (unit.ends_with('@') && missing.starts_with(unit))
+    }
+
+    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        read.into.map(|_| String::from(&*common.name))
     }
 }
 

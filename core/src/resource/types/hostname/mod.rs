@@ -13,7 +13,7 @@ use core::cell::RefCell;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::layout::Settings;
@@ -123,20 +123,6 @@ pub fn at_boot(host: &dyn Host) -> Option<String> {
     in_file.filter(|name| !name.is_empty()).or_else(in_uci)
 }
 
-impl Behaviour for Hostname {
-    const HAS_THINGS: bool = false;
-    const RENAMES: bool = true;
-
-    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        to.system_setting(&[STORED], &["hostname"]);
-    }
-
-    // A later role may write /etc/hosts.
-    fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
-        hosts::outdated_name(self, &common.name, host).is_some()
-    }
-}
-
 impl Resource for Hostname {
     const NAME: &'static str = "hostname";
     type Provider = Offer;
@@ -152,43 +138,6 @@ impl Resource for Hostname {
             "{:?} is not a valid hostname: use up to 64 letters, digits and -, with . between labels",
             common.name
         )))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        if self.persist && hosts::outdated_name(self, &cx.common.name, host).is_some() {
-            to.followed(HOSTS, host)?;
-        }
-        match cx.known.layout(host)?.settings {
-            _ if !self.persist => Ok(()),
-            Settings::Files => to.followed(STORED, host),
-            Settings::Uci => uci::list_system(cx.known, host, to),
-        }
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        to.value(settings::parameter("kernel/hostname"), &*common.name);
-        if self.persist {
-            to.entry(STORED, Self::NAME, true);
-            settings::system_option("hostname", &common.name, to);
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let name = &*common.name;
-        if path != STORED {
-            return uci::with_system_option(old, "hostname", name);
-        }
-        Some(if name_in(old) == name {
-            old.into()
-        } else {
-            with_name(old, name)
-        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -319,6 +268,57 @@ impl Resource for Hostname {
             ("stored", name(&seen.stored)),
             ("provider", "posix".into()),
         ])
+    }
+}
+
+impl Interaction for Hostname {
+    const HAS_THINGS: bool = false;
+    const RENAMES: bool = true;
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        to.system_setting(&[STORED], &["hostname"]);
+    }
+
+    // A later role may write /etc/hosts.
+    fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
+        hosts::outdated_name(self, &common.name, host).is_some()
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        if self.persist && hosts::outdated_name(self, &cx.common.name, host).is_some() {
+            to.followed(HOSTS, host)?;
+        }
+        match cx.known.layout(host)?.settings {
+            _ if !self.persist => Ok(()),
+            Settings::Files => to.followed(STORED, host),
+            Settings::Uci => uci::list_system(cx.known, host, to),
+        }
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        to.value(settings::parameter("kernel/hostname"), &*common.name);
+        if self.persist {
+            to.entry(STORED, Self::NAME, true);
+            settings::system_option("hostname", &common.name, to);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = &*common.name;
+        if path != STORED {
+            return uci::with_system_option(old, "hostname", name);
+        }
+        Some(if name_in(old) == name {
+            old.into()
+        } else {
+            with_name(old, name)
+        })
     }
 
     fn may_create(_: &str, _: &str) -> bool {

@@ -13,9 +13,9 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result, Severity};
 use crate::host::{Check, Files, Host};
 use crate::render::Env;
-use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::conflicts;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
+use crate::resource::interaction::{Interaction, Resolve};
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
@@ -133,74 +133,10 @@ pub(crate) enum State {
     Missing,
 }
 
-impl Behaviour for Line {
-    const IS_PART: bool = true;
-    const PASSES_FOR_FILE: bool = true;
-
-    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
-        self.ensure == Ensure::Present
-            && self.matches == Choice::Active
-            && self.pattern.is_some()
-            && shell::is_of_variables(self.path.as_deref().unwrap_or(&common.name))
-    }
-
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let cx = Context::after_run(common, known);
-        let find = || {
-            self.edit_in(&cx)
-                .ok()?
-                .overriding(&*self.lines(&cx, host).ok()??)
-        };
-        Vec::from_iter(find().map(|at| {
-            let text = format!(
-                "{}:{} sets the variable again: choose with `matches: last` or `all`",
-                self.path(&cx),
-                at + 1
-            );
-            Error::invalid(text).with_severity(Severity::FailsResource)
-        }))
-    }
-
-    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
-        things::list(self, common, detail, to);
-    }
-
-    fn set_privacy(&mut self, privacy: Privacy, env: &Env<'_>) {
-        if let (Ensure::Present, Some(RawText(line))) = (self.ensure, &self.line) {
-            self.privacy = privacy;
-            self.privacy.search_printed(line, env);
-        }
-    }
-
-    // A later role may give the file a mode.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        let path = self.path.as_deref().unwrap_or(&common.name);
-        self.privacy.is_exposed(path, known, host)
-    }
-
-    fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
-        if let Some(ready) = resolve(resource)
-            && let Some(line) = ready.own::<Self>()
-        {
-            line.note_match(&ready.common, known);
-        }
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        let is_new = |path: &str| matches!(change.host.stat_target(path), Ok(None));
-        to.freedom = if self.creates(change.common).is_some_and(is_new) {
-            Freedom::Files
-        } else {
-            Freedom::Entries
-        };
-    }
-}
-
 impl Resource for Line {
     const NAME: &'static str = "line";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
-    const DONE: &'static str = "is set";
     const IS_PATH: bool = true;
     type State = State;
     type Action = Ensure;
@@ -228,37 +164,6 @@ impl Resource for Line {
         known.map_or(Ok(()), |line| {
             check_text(line).map_err(|text| block.fault("line", text))
         })
-    }
-
-    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
-        Some(read.path.as_deref().unwrap_or(&common.name).into())
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        to.followed(self.path(cx), host)
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let path = self.path.as_deref().unwrap_or(&common.name);
-        if self.ensure == Ensure::Present {
-            to.exists(path, true);
-        }
-        // Use the first word of the line or pattern as the setting's name, ignoring comment
-        // characters.
-        let line = self.line.as_ref().map(|line| &*line.0);
-        let literals = self.pattern.as_ref().map(|it| it.0.literals().join(" "));
-        let text = line.or(literals.as_deref()).unwrap_or_default();
-        let mut words = text.split([' ', '\t', '=', '#', ';']);
-        let key = words.find(|word| !word.is_empty()).unwrap_or_default();
-        to.content(path, conflicts::Edit::Lines(key.into()));
-        if let (Some(line), None | Some(false)) = (line, self.backrefs) {
-            let is_present = self.ensure == Ensure::Present;
-            to.value_in(path, format!("the line\n{line}"), format!("{is_present}"));
-        }
-    }
-
-    fn edited(&self, _: &Common, path: &str, old: &[u8], _: Option<&dyn Files>) -> Option<Vec<u8>> {
-        self.edit(path).ok()?.apply(old).ok()
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -376,11 +281,6 @@ impl Resource for Line {
             .collect_small()
     }
 
-    fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
-        self.create
-            .then(|| self.path.as_deref().unwrap_or(&common.name))
-    }
-
     fn deltas(
         &self,
         cx: &Context<'_, Self>,
@@ -425,10 +325,6 @@ impl Resource for Line {
         }
     }
 
-    fn may_create(_: &str, _: &str) -> bool {
-        false
-    }
-
     fn state_name(seen: &State) -> Text {
         if *seen == State::Right {
             "present"
@@ -444,6 +340,110 @@ impl Resource for Line {
             member("path", Some(self.path(cx))),
         ];
         Details::of(&fields)
+    }
+
+    fn set_privacy(&mut self, privacy: Privacy, env: &Env<'_>) {
+        if let (Ensure::Present, Some(RawText(line))) = (self.ensure, &self.line) {
+            self.privacy = privacy;
+            self.privacy.search_printed(line, env);
+        }
+    }
+}
+
+impl Interaction for Line {
+    const IS_PART: bool = true;
+    const PASSES_FOR_FILE: bool = true;
+    const DONE: &'static str = "is set";
+
+    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Present
+            && self.matches == Choice::Active
+            && self.pattern.is_some()
+            && shell::is_of_variables(self.path.as_deref().unwrap_or(&common.name))
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let cx = Context::after_run(common, known);
+        let find = || {
+            self.edit_in(&cx)
+                .ok()?
+                .overriding(&*self.lines(&cx, host).ok()??)
+        };
+        Vec::from_iter(find().map(|at| {
+            let text = format!(
+                "{}:{} sets the variable again: choose with `matches: last` or `all`",
+                self.path(&cx),
+                at + 1
+            );
+            Error::invalid(text).with_severity(Severity::FailsResource)
+        }))
+    }
+
+    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, common, detail, to);
+    }
+
+    // A later role may give the file a mode.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let path = self.path.as_deref().unwrap_or(&common.name);
+        self.privacy.is_exposed(path, known, host)
+    }
+
+    fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
+        if let Some(ready) = resolve(resource)
+            && let Some(line) = ready.own::<Self>()
+        {
+            line.note_match(&ready.common, known);
+        }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        let is_new = |path: &str| matches!(change.host.stat_target(path), Ok(None));
+        to.freedom = if self.creates(change.common).is_some_and(is_new) {
+            Freedom::Files
+        } else {
+            Freedom::Entries
+        };
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.followed(self.path(cx), host)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let path = self.path.as_deref().unwrap_or(&common.name);
+        if self.ensure == Ensure::Present {
+            to.exists(path, true);
+        }
+        // Use the first word of the line or pattern as the setting's name, ignoring comment
+        // characters.
+        let line = self.line.as_ref().map(|line| &*line.0);
+        let literals = self.pattern.as_ref().map(|it| it.0.literals().join(" "));
+        let text = line.or(literals.as_deref()).unwrap_or_default();
+        let mut words = text.split([' ', '\t', '=', '#', ';']);
+        let key = words.find(|word| !word.is_empty()).unwrap_or_default();
+        to.content(path, conflicts::Edit::Lines(key.into()));
+        if let (Some(line), None | Some(false)) = (line, self.backrefs) {
+            let is_present = self.ensure == Ensure::Present;
+            to.value_in(path, format!("the line\n{line}"), format!("{is_present}"));
+        }
+    }
+
+    fn edited(&self, _: &Common, path: &str, old: &[u8], _: Option<&dyn Files>) -> Option<Vec<u8>> {
+        self.edit(path).ok()?.apply(old).ok()
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
+    }
+
+    fn creates<'a>(&'a self, common: &'a Common) -> Option<&'a str> {
+        self.create
+            .then(|| self.path.as_deref().unwrap_or(&common.name))
+    }
+
+    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        Some(read.path.as_deref().unwrap_or(&common.name).into())
     }
 }
 

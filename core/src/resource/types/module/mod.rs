@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::{FileKind, Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::review::finding;
@@ -67,36 +67,10 @@ fn load_file(name: &str) -> String {
     format!("/etc/modules-load.d/{name}.conf")
 }
 
-impl Behaviour for Module {
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let name = &*common.name;
-        let file = self.persist.then(|| load_file(name));
-        let name = name.replace('-', "_");
-        to.system_entry("module", &name, &file.unwrap_or_default(), self.ensure);
-    }
-
-    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
-        self.ensure == Ensure::Absent && self.persist
-    }
-
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let list = |places| lists_with_module(places, &common.name, known, host);
-        let lists = known.layout(host).and_then(|it| list(it.packaged_modules));
-        let mut lists = lists.unwrap_or_default();
-        lists.retain(|_| !is_blacklisted(&common.name, host));
-        let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
-        let remedy = "override it with an empty file of that name in /etc/modules-load.d";
-        let text = |path| format!("{path} loads the module at boot: {remedy}");
-        (packaged.map(|path| finding(Lint::LoadedAtBoot, text(path), true))).collect_small()
-    }
-}
-
 impl Resource for Module {
     const NAME: &'static str = "module";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
-    const DONE: &'static str = "is loaded";
-    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = State;
 
@@ -107,56 +81,6 @@ impl Resource for Module {
         }
         let text = format!("{:?} is not the name of a module", &*common.name);
         Err(common.name_fault(text))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let places = cx.known.layout(host)?.modules;
-        let paths = match self.ensure {
-            _ if !self.persist => Vec::new(),
-            Ensure::Present => {
-                sysupgrade::list(cx.known, host, to)?;
-                [own_list(&cx.common.name, places, host)?].into()
-            }
-            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.known, host)?,
-        };
-        paths.iter().try_for_each(|path| to.followed(path, host))
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
-        to.flag(
-            format!("`ensure` of module {}", name.replace('-', "_")),
-            is_present,
-        );
-        if !self.persist {
-            return;
-        }
-        for own in [load_file(name), format!("/etc/modules.d/{name}")] {
-            to.entry(&own, Self::NAME, is_present);
-        }
-        if !is_present {
-            to.entry("/etc/modules", Self::NAME, false);
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        _: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let key = common.name.replace('-', "_");
-        let line = (self.ensure == Ensure::Present).then_some(&*common.name);
-        // Accept an existing line even if it also has module parameters.
-        let is_listed = !entries::Entries::parse(old, first_name)
-            .get(&key)
-            .is_empty();
-        Some(if is_listed == line.is_some() {
-            old.into()
-        } else {
-            entries::set(old, first_name, &key, line)
-        })
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -254,6 +178,83 @@ impl Resource for Module {
             member("loaded", Some(seen.is_loaded)),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Module {
+    const DONE: &'static str = "is loaded";
+    const OF_THE_SYSTEM: bool = true;
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        let file = self.persist.then(|| load_file(name));
+        let name = name.replace('-', "_");
+        to.system_entry("module", &name, &file.unwrap_or_default(), self.ensure);
+    }
+
+    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Absent && self.persist
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let list = |places| lists_with_module(places, &common.name, known, host);
+        let lists = known.layout(host).and_then(|it| list(it.packaged_modules));
+        let mut lists = lists.unwrap_or_default();
+        lists.retain(|_| !is_blacklisted(&common.name, host));
+        let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
+        let remedy = "override it with an empty file of that name in /etc/modules-load.d";
+        let text = |path| format!("{path} loads the module at boot: {remedy}");
+        (packaged.map(|path| finding(Lint::LoadedAtBoot, text(path), true))).collect_small()
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let places = cx.known.layout(host)?.modules;
+        let paths = match self.ensure {
+            _ if !self.persist => Vec::new(),
+            Ensure::Present => {
+                sysupgrade::list(cx.known, host, to)?;
+                [own_list(&cx.common.name, places, host)?].into()
+            }
+            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.known, host)?,
+        };
+        paths.iter().try_for_each(|path| to.followed(path, host))
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        to.flag(
+            format!("`ensure` of module {}", name.replace('-', "_")),
+            is_present,
+        );
+        if !self.persist {
+            return;
+        }
+        for own in [load_file(name), format!("/etc/modules.d/{name}")] {
+            to.entry(&own, Self::NAME, is_present);
+        }
+        if !is_present {
+            to.entry("/etc/modules", Self::NAME, false);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let key = common.name.replace('-', "_");
+        let line = (self.ensure == Ensure::Present).then_some(&*common.name);
+        // Accept an existing line even if it also has module parameters.
+        let is_listed = !entries::Entries::parse(old, first_name)
+            .get(&key)
+            .is_empty();
+        Some(if is_listed == line.is_some() {
+            old.into()
+        } else {
+            entries::set(old, first_name, &key, line)
+        })
     }
 }
 

@@ -18,8 +18,8 @@ use alloc::vec::Vec;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
-use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Path, keywords, properties};
 use crate::resource::system::document::Document;
@@ -133,35 +133,11 @@ enum Live {
     Unmount,
 }
 
-impl Behaviour for Mount {
-    const LISTS_VOLATILE_PATHS: bool = true;
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let path = &*path_key(&common.name);
-        let is_present = self.ensure != Ensure::Absent;
-        to.entry(
-            Noun::The("mount"),
-            &key(&["mount", path]),
-            FSTAB,
-            is_present,
-        );
-        if is_present {
-            to.mark(path, &[Mark::Named, Mark::Closed]);
-        }
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        to.trees.push((*change.common.name).into());
-    }
-}
-
 impl Resource for Mount {
     const NAME: &'static str = "mount";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
-    const DONE: &'static str = "is mounted";
     const IS_PATH: bool = true;
-    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = State;
 
@@ -195,65 +171,6 @@ impl Resource for Mount {
             return Err(error.with_severity(common.severity_of("fstype", env)));
         }
         Ok(())
-    }
-
-    fn entry_file(_: &Self, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
-        // Use a batch key other than the path, so that `mount` and `line` never share a batch: the
-        // `mount` command may need to read a change made by `line`.
-        Some(format!("the entries of {FSTAB}"))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        to.add(&*cx.common.name, Extent::Directory);
-        list(cx.known, host, to)
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let path = &*common.name;
-        let entry = (self.ensure != Ensure::Absent).then(|| self.entry(path));
-        if !self.is_partial() {
-            to.value(
-                format!("the boot entry of {path}"),
-                entry.as_ref().map_or("", |entry| &entry.device),
-            );
-        }
-        for (key, value) in self.fields() {
-            if entry.is_none() || common.gives(key) {
-                let value = entry.as_ref().map(|_| value).unwrap_or_default();
-                to.value(format!("`{key}` of mount {path}"), value);
-            }
-        }
-        if self.ensure != Ensure::Present {
-            to.flag(
-                format!("`ensure` of mount {path}"),
-                self.ensure == Ensure::Mounted,
-            );
-        }
-        to.entry(FSTAB, Self::NAME, entry.is_some());
-        if entry.is_some_and(|it| it.fstype != "swap") {
-            to.exists(path, true);
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        _: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let names = [String::from(&*common.name)];
-        let mut table = Fstab::parse(&Rc::new(old.into())).ok()?;
-        let before = table.predecessor(&names, self.device.as_deref());
-        let wanted = (self.ensure != Ensure::Absent)
-            .then(|| self.inheriting(before.as_ref(), common, &live::is_same_name));
-        if self.is_partial() {
-            let entry = table.at(&names).pop()?;
-            table.amend(&entry, &self.amended(&entry, common));
-        } else if !table.is_right(&names, wanted.as_ref()) {
-            table.set(&names, wanted.as_ref());
-        }
-        Some(table.to_bytes())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -471,12 +388,6 @@ impl Resource for Mount {
         .into()
     }
 
-    fn may_create(path: &str, missing: &str) -> bool {
-        missing
-            .strip_prefix(path)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-    }
-
     fn state_name(seen: &State) -> Text {
         if seen.is_mounted {
             "mounted"
@@ -492,6 +403,95 @@ impl Resource for Mount {
             member("mounted", Some(seen.is_mounted)),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Mount {
+    const LISTS_VOLATILE_PATHS: bool = true;
+    const DONE: &'static str = "is mounted";
+    const OF_THE_SYSTEM: bool = true;
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let path = &*path_key(&common.name);
+        let is_present = self.ensure != Ensure::Absent;
+        to.entry(
+            Noun::The("mount"),
+            &key(&["mount", path]),
+            FSTAB,
+            is_present,
+        );
+        if is_present {
+            to.mark(path, &[Mark::Named, Mark::Closed]);
+        }
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        to.trees.push((*change.common.name).into());
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.add(&*cx.common.name, Extent::Directory);
+        list(cx.known, host, to)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let path = &*common.name;
+        let entry = (self.ensure != Ensure::Absent).then(|| self.entry(path));
+        if !self.is_partial() {
+            to.value(
+                format!("the boot entry of {path}"),
+                entry.as_ref().map_or("", |entry| &entry.device),
+            );
+        }
+        for (key, value) in self.fields() {
+            if entry.is_none() || common.gives(key) {
+                let value = entry.as_ref().map(|_| value).unwrap_or_default();
+                to.value(format!("`{key}` of mount {path}"), value);
+            }
+        }
+        if self.ensure != Ensure::Present {
+            to.flag(
+                format!("`ensure` of mount {path}"),
+                self.ensure == Ensure::Mounted,
+            );
+        }
+        to.entry(FSTAB, Self::NAME, entry.is_some());
+        if entry.is_some_and(|it| it.fstype != "swap") {
+            to.exists(path, true);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let names = [String::from(&*common.name)];
+        let mut table = Fstab::parse(&Rc::new(old.into())).ok()?;
+        let before = table.predecessor(&names, self.device.as_deref());
+        let wanted = (self.ensure != Ensure::Absent)
+            .then(|| self.inheriting(before.as_ref(), common, &live::is_same_name));
+        if self.is_partial() {
+            let entry = table.at(&names).pop()?;
+            table.amend(&entry, &self.amended(&entry, common));
+        } else if !table.is_right(&names, wanted.as_ref()) {
+            table.set(&names, wanted.as_ref());
+        }
+        Some(table.to_bytes())
+    }
+
+    fn may_create(path: &str, missing: &str) -> bool {
+        missing
+            .strip_prefix(path)
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
+
+    fn entry_file(_: &Self, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        // Use a batch key other than the path, so that `mount` and `line` never share a batch: the
+        // `mount` command may need to read a change made by `line`.
+        Some(format!("the entries of {FSTAB}"))
     }
 }
 

@@ -26,7 +26,7 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
-use crate::resource::behaviour::{Behaviour, Resolve};
+use crate::resource::interaction::{Interaction, Resolve};
 use crate::resource::property::read::Block;
 use crate::resource::property::{LocalPath, PropertyType, Time, check_default_ensure, properties};
 use crate::resource::system::relay;
@@ -209,92 +209,11 @@ impl Provider for Manager {
     }
 }
 
-impl Behaviour for Package {
-    const ENSURE_OF_ALL: Option<&'static str> = Some("latest");
-
-    fn is_destructive(&self) -> bool {
-        self.ensure.removes() || self.autoremove
-    }
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let name = names::without_tag(&common.name);
-        if name != ALL {
-            let own = key(&["package", name]);
-            to.entry(Noun::The("package"), &own, "", !self.ensure.removes());
-        }
-    }
-
-    fn sweep(&self, name: &str) -> Option<Sweep> {
-        (name == ALL || self.autoremove).then_some(Sweep::Packages)
-    }
-
-    /// A later role may declare the dependants absent.
-    fn needs_later(
-        &self,
-        common: &Common,
-        known: &crate::resource::Known,
-        host: &dyn Host,
-    ) -> bool {
-        let provider = common.provider.as_deref();
-        let choose = || known.choice.of(Self::PROVIDERS, provider, Self::NAME, host);
-        self.ensure.removes()
-            && choose().is_ok_and(|manager| {
-                let scope = Scope {
-                    manager,
-                    known: &known.packages,
-                };
-                State::read(self, &common.name, scope, host)
-                    .is_ok_and(|seen| !self.dependants(&seen, scope, host).is_empty())
-            })
-    }
-
-    fn on_begin(resource: &Planned, resolve: &Resolve<'_>, known: &crate::resource::Known) {
-        if &*resource.common.name != ALL
-            && let Some(package) = resolve(resource)
-        {
-            let manifests = known.run.manifests.borrow();
-            let mut running = manifests.running.last().into_iter();
-            let will_run = running.all(|manifest| manifest.will_run(resource));
-            known.packages.declare(&package, will_run);
-        }
-    }
-
-    fn on_end(resource: &Planned, is_skipped: bool, known: &crate::resource::Known) {
-        if &*resource.common.name != ALL {
-            known.packages.finish(&resource.common, is_skipped);
-        }
-    }
-
-    fn has_changed_early(
-        resource: &Planned,
-        known: &crate::resource::Known,
-        host: &dyn Host,
-    ) -> bool {
-        crate::need!("select", false);
-        let name = &resource.common.name;
-        known
-            .packages
-            .after_transaction(name)
-            .is_some_and(|(wanted, scope)| {
-                let seen = State {
-                    found: names::installed(name, scope, host).into_iter().next(),
-                    ..State::empty(scope.manager)
-                };
-                let version = seen.installed().map(|found| found.version.clone());
-                action::version_before(name, &seen, scope) != version
-                    && action::done_earlier(&wanted, name, &seen, scope).is_some()
-            })
-    }
-}
-
 impl Resource for Package {
     const NAME: &'static str = "package";
     type Provider = Manager;
     const PROVIDERS: &'static [Manager] = manager::MANAGERS;
-    const DONE: &'static str = "is installed";
-    const TOGETHER: bool = true;
-    const OF_THE_SYSTEM: bool = true;
-    const INSTALLS: bool = true;
+    const ENSURE_OF_ALL: Option<&'static str> = Some("latest");
     type State = State;
     type Action = Action;
 
@@ -315,27 +234,6 @@ impl Resource for Package {
             return Err(block.fault("source", text));
         }
         Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let name = names::without_tag(&common.name);
-        if name == ALL {
-            return;
-        }
-        to.flag(
-            format!("`ensure` of package {name}"),
-            !self.ensure.removes(),
-        );
-        let latest = (self.ensure == Ensure::Latest).then_some("latest");
-        if let Some(version) = self.ensure.version().or(latest) {
-            to.value(format!("the version of package {name}"), version);
-        }
-        if let Some(hold) = self.hold {
-            to.flag(format!("`hold` of package {name}"), hold);
-        }
-        for (question, answer) in self.answers.iter().filter(|_| !self.ensure.removes()) {
-            to.value(format!("the answer to {question}"), &**answer);
-        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -447,15 +345,6 @@ impl Resource for Package {
         Ok(irreversible())
     }
 
-    fn ahead(
-        all: &[Ready],
-        known: &crate::resource::Known,
-        before: &mut dyn FnMut(&Common, &mut dyn Host),
-        host: &mut dyn Host,
-    ) {
-        together::change(all, known, before, host);
-    }
-
     /// Checks that the desired state was reached. The error includes the package manager's output,
     /// because apk exits successfully even when it keeps a package that others need.
     fn verify(&self, cx: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
@@ -535,11 +424,6 @@ impl Resource for Package {
         Some(steps::difference(&steps_of(cx, action)))
     }
 
-    /// An upgrade of all packages creates nothing that a later resource needs.
-    fn may_create(name: &str, _: &str) -> bool {
-        name != ALL
-    }
-
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
         if self.decide(cx, seen).is_some() {
             None
@@ -565,6 +449,122 @@ impl Resource for Package {
 
     fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
         metadata::of(&cx.common.name, seen)
+    }
+}
+
+impl Interaction for Package {
+    const DONE: &'static str = "is installed";
+    const OF_THE_SYSTEM: bool = true;
+    const INSTALLS: bool = true;
+    const TOGETHER: bool = true;
+
+    fn is_destructive(&self) -> bool {
+        self.ensure.removes() || self.autoremove
+    }
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = names::without_tag(&common.name);
+        if name != ALL {
+            let own = key(&["package", name]);
+            to.entry(Noun::The("package"), &own, "", !self.ensure.removes());
+        }
+    }
+
+    fn sweep(&self, name: &str) -> Option<Sweep> {
+        (name == ALL || self.autoremove).then_some(Sweep::Packages)
+    }
+
+    /// A later role may declare the dependants absent.
+    fn needs_later(
+        &self,
+        common: &Common,
+        known: &crate::resource::Known,
+        host: &dyn Host,
+    ) -> bool {
+        let provider = common.provider.as_deref();
+        let choose = || known.choice.of(Self::PROVIDERS, provider, Self::NAME, host);
+        self.ensure.removes()
+            && choose().is_ok_and(|manager| {
+                let scope = Scope {
+                    manager,
+                    known: &known.packages,
+                };
+                State::read(self, &common.name, scope, host)
+                    .is_ok_and(|seen| !self.dependants(&seen, scope, host).is_empty())
+            })
+    }
+
+    fn on_begin(resource: &Planned, resolve: &Resolve<'_>, known: &crate::resource::Known) {
+        if &*resource.common.name != ALL
+            && let Some(package) = resolve(resource)
+        {
+            let manifests = known.run.manifests.borrow();
+            let mut running = manifests.running.last().into_iter();
+            let will_run = running.all(|manifest| manifest.will_run(resource));
+            known.packages.declare(&package, will_run);
+        }
+    }
+
+    fn on_end(resource: &Planned, is_skipped: bool, known: &crate::resource::Known) {
+        if &*resource.common.name != ALL {
+            known.packages.finish(&resource.common, is_skipped);
+        }
+    }
+
+    fn has_changed_early(
+        resource: &Planned,
+        known: &crate::resource::Known,
+        host: &dyn Host,
+    ) -> bool {
+        crate::need!("select", false);
+        let name = &resource.common.name;
+        known
+            .packages
+            .after_transaction(name)
+            .is_some_and(|(wanted, scope)| {
+                let seen = State {
+                    found: names::installed(name, scope, host).into_iter().next(),
+                    ..State::empty(scope.manager)
+                };
+                let version = seen.installed().map(|found| found.version.clone());
+                action::version_before(name, &seen, scope) != version
+                    && action::done_earlier(&wanted, name, &seen, scope).is_some()
+            })
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let name = names::without_tag(&common.name);
+        if name == ALL {
+            return;
+        }
+        to.flag(
+            format!("`ensure` of package {name}"),
+            !self.ensure.removes(),
+        );
+        let latest = (self.ensure == Ensure::Latest).then_some("latest");
+        if let Some(version) = self.ensure.version().or(latest) {
+            to.value(format!("the version of package {name}"), version);
+        }
+        if let Some(hold) = self.hold {
+            to.flag(format!("`hold` of package {name}"), hold);
+        }
+        for (question, answer) in self.answers.iter().filter(|_| !self.ensure.removes()) {
+            to.value(format!("the answer to {question}"), &**answer);
+        }
+    }
+
+    /// An upgrade of all packages creates nothing that a later resource needs.
+    fn may_create(name: &str, _: &str) -> bool {
+        name != ALL
+    }
+
+    fn ahead(
+        all: &[Ready],
+        known: &crate::resource::Known,
+        before: &mut dyn FnMut(&Common, &mut dyn Host),
+        host: &mut dyn Host,
+    ) {
+        together::change(all, known, before, host);
     }
 }
 

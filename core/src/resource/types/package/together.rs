@@ -31,7 +31,7 @@ struct Batch<'a> {
 }
 
 impl Undo {
-    /// The undo plan for a change made by [`Resource::ahead`]: such a change is irreversible.
+    /// The undo plan for a change made by [`Interaction::ahead`]: such a change is irreversible.
     pub(crate) fn of_batch() -> Self {
         super::irreversible()
     }

@@ -15,9 +15,9 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
-use crate::resource::behaviour::Behaviour;
 use crate::resource::conflicts;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, PropertyType, check_default_ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
@@ -109,54 +109,12 @@ keywords! {
     }
 }
 
-impl Behaviour for Scaffold {
-    const PASSES_FOR_FILE: bool = true;
-    const RENDERS_FILES: bool = true;
-
-    fn is_destructive(&self) -> bool {
-        self.purge || !self.post.is_empty()
-    }
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        things::list(self, &path_key(&common.name), to);
-    }
-
-    // A later role may give a file a mode.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        let mut files =
-            self.secret_files(&common.name, self.source.files().keys().map(|name| &**name));
-        files.any(|(path, privacy)| privacy.is_exposed(&path, known, host))
-    }
-
-    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        Record::read(&common.name, host)
-            .and_then(|record| target::find(self, &common.name, &record, &known.run.managed, host))
-            .is_ok_and(|found| found.foreign.is_empty())
-    }
-
-    fn sweep(&self, _: &str) -> Option<Sweep> {
-        (self.purge && self.ensure == Ensure::Present).then_some(Sweep::Files)
-    }
-
-    fn effects(&self, _: &Foreseen<'_>, to: &mut Effects) {
-        to.freedom = Freedom::Files;
-        if self.post.is_empty() {
-            to.guess = None;
-        }
-    }
-
-    fn copied_directory(&self) -> Option<&str> {
-        Some(self.source.directory())
-    }
-}
-
 impl Resource for Scaffold {
     const NAME: &'static str = "scaffold";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("choria")];
     const STABLE_WHEN_DONE: bool = true;
     const IS_PATH: bool = true;
-    const DONE: &'static str = "is rendered";
     type State = State;
     type Action = Action;
 
@@ -176,60 +134,6 @@ impl Resource for Scaffold {
 
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
         tree::render(self, common, env)
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let target = &*cx.common.name;
-        let mut names: BTreeSet<Text> = self.source.files().keys().cloned().collect_small();
-        to.add(target, Extent::Directory);
-        if self.ensure == Ensure::Absent {
-            names.extend(Record::read(target, host)?.names().map(Text::from));
-        } else if !self.source.is_rendered() {
-            to.add(target, Extent::Unknown);
-        }
-        for name in self.source.directories() {
-            to.add(path::join(&[target, name]), Extent::Subdirectory);
-        }
-        if self.ensure == Ensure::Present && self.source.is_rendered() {
-            ignored::protect(self.source.directory(), target, host, to);
-            let below = self.source.directories().iter().map(|name| &**name);
-            for name in below.chain([""]) {
-                let [source, target] =
-                    [self.source.directory(), target].map(|top| path::join(&[top, name]));
-                submodule::protect(&source, &target, host, to);
-            }
-        }
-        for name in &names {
-            to.file(path::join(&[target, name]));
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let (target, is_present) = (&*common.name, self.ensure == Ensure::Present);
-        // Scaffolds with the same directory share one file record, so their `ensure` must agree.
-        to.value_in(target, "`ensure` of the scaffold", self.ensure.word());
-        if is_present {
-            to.exists(target, true);
-        }
-        for name in self.source.files().keys() {
-            let path = path::join(&[target, name]);
-            to.exists(&path, is_present);
-            if is_present {
-                to.content(&path, conflicts::Edit::Whole);
-            }
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        _: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let name = path.strip_prefix(&*common.name)?.trim_start_matches('/');
-        self.source.files().get(name).cloned()
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -407,6 +311,102 @@ impl Resource for Scaffold {
             member("engine", Some(self.engine.word())),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Scaffold {
+    const PASSES_FOR_FILE: bool = true;
+    const RENDERS_FILES: bool = true;
+    const DONE: &'static str = "is rendered";
+
+    fn is_destructive(&self) -> bool {
+        self.purge || !self.post.is_empty()
+    }
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, &path_key(&common.name), to);
+    }
+
+    // A later role may give a file a mode.
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let mut files =
+            self.secret_files(&common.name, self.source.files().keys().map(|name| &**name));
+        files.any(|(path, privacy)| privacy.is_exposed(&path, known, host))
+    }
+
+    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        Record::read(&common.name, host)
+            .and_then(|record| target::find(self, &common.name, &record, &known.run.managed, host))
+            .is_ok_and(|found| found.foreign.is_empty())
+    }
+
+    fn sweep(&self, _: &str) -> Option<Sweep> {
+        (self.purge && self.ensure == Ensure::Present).then_some(Sweep::Files)
+    }
+
+    fn effects(&self, _: &Foreseen<'_>, to: &mut Effects) {
+        to.freedom = Freedom::Files;
+        if self.post.is_empty() {
+            to.guess = None;
+        }
+    }
+
+    fn copied_directory(&self) -> Option<&str> {
+        Some(self.source.directory())
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let target = &*cx.common.name;
+        let mut names: BTreeSet<Text> = self.source.files().keys().cloned().collect_small();
+        to.add(target, Extent::Directory);
+        if self.ensure == Ensure::Absent {
+            names.extend(Record::read(target, host)?.names().map(Text::from));
+        } else if !self.source.is_rendered() {
+            to.add(target, Extent::Unknown);
+        }
+        for name in self.source.directories() {
+            to.add(path::join(&[target, name]), Extent::Subdirectory);
+        }
+        if self.ensure == Ensure::Present && self.source.is_rendered() {
+            ignored::protect(self.source.directory(), target, host, to);
+            let below = self.source.directories().iter().map(|name| &**name);
+            for name in below.chain([""]) {
+                let [source, target] =
+                    [self.source.directory(), target].map(|top| path::join(&[top, name]));
+                submodule::protect(&source, &target, host, to);
+            }
+        }
+        for name in &names {
+            to.file(path::join(&[target, name]));
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let (target, is_present) = (&*common.name, self.ensure == Ensure::Present);
+        // Scaffolds with the same directory share one file record, so their `ensure` must agree.
+        to.value_in(target, "`ensure` of the scaffold", self.ensure.word());
+        if is_present {
+            to.exists(target, true);
+        }
+        for name in self.source.files().keys() {
+            let path = path::join(&[target, name]);
+            to.exists(&path, is_present);
+            if is_present {
+                to.content(&path, conflicts::Edit::Whole);
+            }
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        _: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = path.strip_prefix(&*common.name)?.trim_start_matches('/');
+        self.source.files().get(name).cloned()
     }
 }
 

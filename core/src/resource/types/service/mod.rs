@@ -17,8 +17,8 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
-use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::next_boot;
@@ -193,46 +193,11 @@ impl Provider for Init {
     }
 }
 
-impl Behaviour for Service {
-    const LISTS_VOLATILE_PATHS: bool = true;
-    const RESTARTS: bool = true;
-
-    fn is_watched(&self, _: &Common, known: &crate::resource::Known, _: &dyn Host) -> bool {
-        known.services.has_changed_ssh.take()
-    }
-
-    fn findings(&self, _: &Common, _: &crate::resource::Known, host: &dyn Host) -> Vec<Error> {
-        Vec::from_iter(ssh::finding(host))
-    }
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let own = key(&["service", common.name.trim_end_matches(".service")]);
-        let runs = self.ensure == Some(Ensure::Running);
-        // A service that is only stopped or disabled is like one that is absent.
-        if runs || self.enable == Some(true) || self.mask == Some(true) {
-            to.has(Noun::The("service"), &own);
-        } else {
-            to.names(&own);
-        }
-    }
-
-    fn on_name(name: &Text, known: &crate::resource::Known) {
-        known.add_name(Self::NAME, name);
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        if change.may(&["start", "restart", "reload"]) {
-            effects::add(change.may(&["start"]), to);
-        }
-    }
-}
-
 impl Resource for Service {
     const NAME: &'static str = "service";
     type Provider = Init;
     const PROVIDERS: &'static [Init] = inits::INITS;
     const TRIGGERED: bool = true;
-    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = Action;
 
@@ -266,33 +231,6 @@ impl Resource for Service {
             return Err(common.name_fault(fault));
         }
         Ok(())
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        if self.enable.is_some() || self.mask.is_some() {
-            let unit = unit::Unit::find(&cx.common.name, cx.provider, host)?;
-            for link in cx.provider.rules.link_paths(self, &unit, host)? {
-                to.file(link);
-            }
-            preset::path(cx, host)?
-                .into_iter()
-                .for_each(|it| to.file(it));
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let name = common.name.trim_end_matches(".service");
-        let runs = self.ensure.map(|ensure| ensure == Ensure::Running);
-        // A masked service does not start at boot.
-        let enable = self
-            .enable
-            .or(self.mask.filter(|mask| *mask).map(|_| false));
-        for (key, value) in [("ensure", runs), ("enable", enable), ("mask", self.mask)] {
-            if let Some(value) = value {
-                to.flag(format!("`{key}` of service {name}"), value);
-            }
-        }
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -424,10 +362,6 @@ impl Resource for Service {
         .into()
     }
 
-    fn may_create(_: &str, _: &str) -> bool {
-        false
-    }
-
     fn refreshes(action: &Action) -> bool {
         matches!(action.run, Some(Verb::Restart | Verb::Reload))
     }
@@ -472,5 +406,71 @@ impl Resource for Service {
             members.push(("missing", true.into()));
         }
         Details::Metadata(members)
+    }
+}
+
+impl Interaction for Service {
+    const LISTS_VOLATILE_PATHS: bool = true;
+    const RESTARTS: bool = true;
+    const OF_THE_SYSTEM: bool = true;
+
+    fn is_watched(&self, _: &Common, known: &crate::resource::Known, _: &dyn Host) -> bool {
+        known.services.has_changed_ssh.take()
+    }
+
+    fn findings(&self, _: &Common, _: &crate::resource::Known, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(ssh::finding(host))
+    }
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let own = key(&["service", common.name.trim_end_matches(".service")]);
+        let runs = self.ensure == Some(Ensure::Running);
+        // A service that is only stopped or disabled is like one that is absent.
+        if runs || self.enable == Some(true) || self.mask == Some(true) {
+            to.has(Noun::The("service"), &own);
+        } else {
+            to.names(&own);
+        }
+    }
+
+    fn on_name(name: &Text, known: &crate::resource::Known) {
+        known.add_name(Self::NAME, name);
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        if change.may(&["start", "restart", "reload"]) {
+            effects::add(change.may(&["start"]), to);
+        }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        if self.enable.is_some() || self.mask.is_some() {
+            let unit = unit::Unit::find(&cx.common.name, cx.provider, host)?;
+            for link in cx.provider.rules.link_paths(self, &unit, host)? {
+                to.file(link);
+            }
+            preset::path(cx, host)?
+                .into_iter()
+                .for_each(|it| to.file(it));
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let name = common.name.trim_end_matches(".service");
+        let runs = self.ensure.map(|ensure| ensure == Ensure::Running);
+        // A masked service does not start at boot.
+        let enable = self
+            .enable
+            .or(self.mask.filter(|mask| *mask).map(|_| false));
+        for (key, value) in [("ensure", runs), ("enable", enable), ("mask", self.mask)] {
+            if let Some(value) = value {
+                to.flag(format!("`{key}` of service {name}"), value);
+            }
+        }
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
     }
 }

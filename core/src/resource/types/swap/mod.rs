@@ -16,7 +16,7 @@ use alloc::vec::Vec;
 
 use crate::error::Result;
 use crate::host::{Attributes, Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::disk;
@@ -102,27 +102,11 @@ keywords! {
 /// The resource name that selects all swap areas.
 const ALL: &str = "*";
 
-impl Behaviour for Swap {
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let name = &*common.name;
-        if name == "*" {
-            return to.removes("swap");
-        }
-        let is_present = self.ensure != Ensure::Absent;
-        to.entry(Noun::The("swap"), &key(&["swap", name]), FSTAB, is_present);
-        if !disk::is_device_name(name) {
-            to.entry(Noun::The("file"), &path_key(name), "", is_present);
-        }
-    }
-}
-
 impl Resource for Swap {
     const NAME: &'static str = "swap";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
-    const DONE: &'static str = "is set up";
     const IS_PATH: bool = true;
-    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = State;
 
@@ -149,55 +133,6 @@ impl Resource for Swap {
             return Err(block.fault("priority", "`priority` must be from 0 to 32767"));
         }
         Ok(())
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        if is_file_name(&cx.common.name) {
-            to.file(&*cx.common.name);
-            to.own(&cx.common.name, Some(&"root".into()), None);
-        }
-        if self.ensure != Ensure::Absent && host.stat_target(boot::SERVICE[1])?.is_some() {
-            to.file(boot::SERVICE[0]);
-        }
-        fstab::list(cx.known, host, to)
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        const LIST: &str = "the list of swap";
-        let (name, is_wanted) = (&*common.name, self.ensure != Ensure::Absent);
-        to.entry(FSTAB, Self::NAME, is_wanted);
-        if name == ALL {
-            return to.only(LIST, core::iter::empty());
-        }
-        to.flag(format!("`ensure` of swap {name}"), is_wanted);
-        if is_file_name(name) {
-            to.exists(name, is_wanted);
-        }
-        if !is_wanted {
-            return;
-        }
-        to.member(LIST, name, true);
-        if let Some(size) = &self.size {
-            to.value(format!("`size` of swap {name}"), format!("{}", size.bytes));
-            to.attributes(name, [None, None], Some(0o600));
-        }
-        if let Some(priority) = self.priority {
-            to.value(format!("`priority` of swap {name}"), format!("{priority}"));
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        _: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let name = &*common.name;
-        // Predict the edit only for files: a device's aliases cannot be resolved without the
-        // machine.
-        (!disk::is_device_name(name))
-            .then(|| boot::with_entry(old, &[name.into()], self.entry(name), true))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -352,10 +287,6 @@ impl Resource for Swap {
         .into()
     }
 
-    fn may_create(path: &str, missing: &str) -> bool {
-        path == missing
-    }
-
     fn state_name(seen: &State) -> Text {
         match (seen.active.is_empty(), seen.is_listed) {
             (false, _) => "active",
@@ -373,6 +304,76 @@ impl Resource for Swap {
             member("size", seen.header.map(|it| it.size)),
             member("priority", priority.map(i64::from)),
         ])
+    }
+}
+
+impl Interaction for Swap {
+    const DONE: &'static str = "is set up";
+    const OF_THE_SYSTEM: bool = true;
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let name = &*common.name;
+        if name == "*" {
+            return to.removes("swap");
+        }
+        let is_present = self.ensure != Ensure::Absent;
+        to.entry(Noun::The("swap"), &key(&["swap", name]), FSTAB, is_present);
+        if !disk::is_device_name(name) {
+            to.entry(Noun::The("file"), &path_key(name), "", is_present);
+        }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        if is_file_name(&cx.common.name) {
+            to.file(&*cx.common.name);
+            to.own(&cx.common.name, Some(&"root".into()), None);
+        }
+        if self.ensure != Ensure::Absent && host.stat_target(boot::SERVICE[1])?.is_some() {
+            to.file(boot::SERVICE[0]);
+        }
+        fstab::list(cx.known, host, to)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        const LIST: &str = "the list of swap";
+        let (name, is_wanted) = (&*common.name, self.ensure != Ensure::Absent);
+        to.entry(FSTAB, Self::NAME, is_wanted);
+        if name == ALL {
+            return to.only(LIST, core::iter::empty());
+        }
+        to.flag(format!("`ensure` of swap {name}"), is_wanted);
+        if is_file_name(name) {
+            to.exists(name, is_wanted);
+        }
+        if !is_wanted {
+            return;
+        }
+        to.member(LIST, name, true);
+        if let Some(size) = &self.size {
+            to.value(format!("`size` of swap {name}"), format!("{}", size.bytes));
+            to.attributes(name, [None, None], Some(0o600));
+        }
+        if let Some(priority) = self.priority {
+            to.value(format!("`priority` of swap {name}"), format!("{priority}"));
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = &*common.name;
+        // Predict the edit only for files: a device's aliases cannot be resolved without the
+        // machine.
+        (!disk::is_device_name(name))
+            .then(|| boot::with_entry(old, &[name.into()], self.entry(name), true))
+    }
+
+    fn may_create(path: &str, missing: &str) -> bool {
+        path == missing
     }
 }
 

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::{Attributes, Content, Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::review::finding;
@@ -67,46 +67,10 @@ pub(crate) struct Wrong {
     file: bool,
 }
 
-impl Behaviour for Sysctl {
-    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
-        self.ensure == Ensure::Present && self.persist && common.gives("file")
-    }
-
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let cx = Context::after_run(common, known);
-        let is_unread = boot::plan(self, &cx, host).is_ok_and(|boot| boot.is_unread);
-        let text = || {
-            format!(
-                "this system does not read {} at boot: omit `file`",
-                &*self.file
-            )
-        };
-        // Another program may load a file of its own, as ufw does.
-        let is_for_boot = self.file.starts_with("/etc/sysctl");
-        Vec::from_iter(is_unread.then(|| finding(Lint::UnreadDropIn, text(), is_for_boot)))
-    }
-
-    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        let (file, name) = (path_key(&self.file), kernel_parameter::path(&common.name));
-        // `absent` only removes the line from its own `file`.
-        let [stored, live] = [&*file, "live"].map(|holder| key(&[holder, "parameter", &name]));
-        if self.ensure != Ensure::Present {
-            to.removes(&stored);
-            return to.removes(&live);
-        }
-        let holder = if self.persist { stored } else { live };
-        to.has_in(Noun::The("parameter"), &key(&["parameter", &name]), &holder);
-        if self.persist {
-            to.names(&file);
-        }
-    }
-}
-
 impl Resource for Sysctl {
     const NAME: &'static str = "sysctl";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
-    const DONE: &'static str = "is set";
     /// The value in the running kernel, and what must change.
     type State = (Option<String>, Wrong);
     type Action = Wrong;
@@ -125,51 +89,6 @@ impl Resource for Sysctl {
             (Ensure::Present, None) => Err(block.fault("value", "value is required")),
             _ => Ok(()),
         }
-    }
-
-    fn entry_file(read: &Self::Read, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
-        Some((*read.file).into())
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        boot::list(self, cx, host, to)
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let name = settings::parameter(&kernel_parameter::path(&common.name));
-        let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
-        if let Some(value) = &value {
-            to.value(&*name, &**value);
-        }
-        if self.persist || value.is_none() {
-            to.value_in(
-                &self.file,
-                name,
-                boot::line(&common.name, value.as_deref()).unwrap_or_default(),
-            );
-            to.entry(&self.file, Self::NAME, value.is_some());
-        }
-        if self.persist && value.is_some() && path::parent(&self.file) == boot::FOLDER {
-            to.entry(boot::LAST_FILE, Self::NAME, false);
-            to.entry_in_any(boot::FOLDER, Self::NAME);
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
-        if path != &*self.file {
-            let is_later =
-                path == boot::LAST_FILE || (path.ends_with(".conf") && path > &*self.file);
-            return is_later
-                .then(|| boot::without_other_value(old, &common.name, &self.spaced_value()))?;
-        }
-        boot::edited(old, &common.name, value.as_deref())
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Self::State> {
@@ -289,16 +208,98 @@ impl Resource for Sysctl {
         }
     }
 
-    fn may_create(_: &str, _: &str) -> bool {
-        false
-    }
-
     fn details(&self, cx: &Context<'_, Self>, (live, _): &Self::State, _: &dyn Host) -> Details {
         let fields = [
             member("name", Some(&*cx.common.name)),
             member("value", live.as_deref()),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Sysctl {
+    const DONE: &'static str = "is set";
+
+    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
+        self.ensure == Ensure::Present && self.persist && common.gives("file")
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let cx = Context::after_run(common, known);
+        let is_unread = boot::plan(self, &cx, host).is_ok_and(|boot| boot.is_unread);
+        let text = || {
+            format!(
+                "this system does not read {} at boot: omit `file`",
+                &*self.file
+            )
+        };
+        // Another program may load a file of its own, as ufw does.
+        let is_for_boot = self.file.starts_with("/etc/sysctl");
+        Vec::from_iter(is_unread.then(|| finding(Lint::UnreadDropIn, text(), is_for_boot)))
+    }
+
+    fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        let (file, name) = (path_key(&self.file), kernel_parameter::path(&common.name));
+        // `absent` only removes the line from its own `file`.
+        let [stored, live] = [&*file, "live"].map(|holder| key(&[holder, "parameter", &name]));
+        if self.ensure != Ensure::Present {
+            to.removes(&stored);
+            return to.removes(&live);
+        }
+        let holder = if self.persist { stored } else { live };
+        to.has_in(Noun::The("parameter"), &key(&["parameter", &name]), &holder);
+        if self.persist {
+            to.names(&file);
+        }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        boot::list(self, cx, host, to)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let name = settings::parameter(&kernel_parameter::path(&common.name));
+        let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
+        if let Some(value) = &value {
+            to.value(&*name, &**value);
+        }
+        if self.persist || value.is_none() {
+            to.value_in(
+                &self.file,
+                name,
+                boot::line(&common.name, value.as_deref()).unwrap_or_default(),
+            );
+            to.entry(&self.file, Self::NAME, value.is_some());
+        }
+        if self.persist && value.is_some() && path::parent(&self.file) == boot::FOLDER {
+            to.entry(boot::LAST_FILE, Self::NAME, false);
+            to.entry_in_any(boot::FOLDER, Self::NAME);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
+        if path != &*self.file {
+            let is_later =
+                path == boot::LAST_FILE || (path.ends_with(".conf") && path > &*self.file);
+            return is_later
+                .then(|| boot::without_other_value(old, &common.name, &self.spaced_value()))?;
+        }
+        boot::edited(old, &common.name, value.as_deref())
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
+    }
+
+    fn entry_file(read: &Self::Read, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        Some((*read.file).into())
     }
 }
 

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
-use crate::resource::behaviour::Behaviour;
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::system::layout::Settings;
@@ -71,20 +71,10 @@ pub(crate) struct State {
     files: bool,
 }
 
-impl Behaviour for Timezone {
-    const LISTS_VOLATILE_PATHS: bool = true;
-    const HAS_THINGS: bool = false;
-
-    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
-        to.system_setting(&[LOCALTIME, NAME], &["timezone", "zonename"]);
-    }
-}
-
 impl Resource for Timezone {
     const NAME: &'static str = "timezone";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
-    const DONE: &'static str = "is set";
     type State = State;
     type Action = State;
 
@@ -98,47 +88,6 @@ impl Resource for Timezone {
             &*common.name
         );
         Err(common.name_fault(text))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
-        if is_uci {
-            uci::list_system(cx.known, host, to)?;
-        }
-        to.file(LOCALTIME);
-        to.file(last_link(host)?);
-        for path in [NAME, RULE] {
-            let file = TextFile::at(path, host)?;
-            if file.path.contains("zoneinfo") {
-                to.file(path);
-            } else if file.exists || (is_uci && path == RULE) {
-                to.followed(path, host)?;
-            }
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        to.value(settings::TIME_ZONE, &*common.name);
-        if &*common.name != "UTC" {
-            to.exists(LOCALTIME, true);
-        }
-        to.entry(NAME, Self::NAME, false);
-        settings::system_option("zonename", &common.name, to);
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let name = &*common.name;
-        if path != NAME {
-            return uci::with_system_option(old, "zonename", name);
-        }
-        Some(holding(old, name))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -230,10 +179,6 @@ impl Resource for Timezone {
         "Would have set the time zone".into()
     }
 
-    fn may_create(_: &str, _: &str) -> bool {
-        false
-    }
-
     fn details(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Details {
         let target = last_link(host).and_then(|link| host.read_link(&link));
         let target = target.unwrap_or_default();
@@ -242,6 +187,61 @@ impl Resource for Timezone {
             .map(|(_, zone)| zone.to_string());
         let fields = [member("name", Some(&*cx.common.name)), member("zone", zone)];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for Timezone {
+    const LISTS_VOLATILE_PATHS: bool = true;
+    const HAS_THINGS: bool = false;
+    const DONE: &'static str = "is set";
+
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        to.system_setting(&[LOCALTIME, NAME], &["timezone", "zonename"]);
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
+        if is_uci {
+            uci::list_system(cx.known, host, to)?;
+        }
+        to.file(LOCALTIME);
+        to.file(last_link(host)?);
+        for path in [NAME, RULE] {
+            let file = TextFile::at(path, host)?;
+            if file.path.contains("zoneinfo") {
+                to.file(path);
+            } else if file.exists || (is_uci && path == RULE) {
+                to.followed(path, host)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        to.value(settings::TIME_ZONE, &*common.name);
+        if &*common.name != "UTC" {
+            to.exists(LOCALTIME, true);
+        }
+        to.entry(NAME, Self::NAME, false);
+        settings::system_option("zonename", &common.name, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let name = &*common.name;
+        if path != NAME {
+            return uci::with_system_option(old, "zonename", name);
+        }
+        Some(holding(old, name))
+    }
+
+    fn may_create(_: &str, _: &str) -> bool {
+        false
     }
 }
 

@@ -12,8 +12,8 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result, Severity};
 use crate::host::{Files, Host};
 use crate::render::Env;
-use crate::resource::behaviour::{Behaviour, Resolve};
 use crate::resource::effects::{Effects, Foreseen};
+use crate::resource::interaction::{Interaction, Resolve};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, RawText, properties};
 use crate::resource::system::settings;
@@ -144,53 +144,10 @@ pub(crate) struct State {
     is_wrong: bool,
 }
 
-impl Behaviour for Uci {
-    // Read ahead, because a new section is inserted before those that later resources declare.
-    const READS_AHEAD: bool = true;
-
-    fn is_destructive(&self) -> bool {
-        self.purge
-    }
-
-    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
-        things::list(self, &common.name, detail, to);
-    }
-
-    fn sweep(&self, _: &str) -> Option<Sweep> {
-        self.purge.then_some(Sweep::Sections)
-    }
-
-    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        let is_misplaced = self.ensure == Ensure::Present && order::note(&common.name, known, host);
-        is_misplaced || staged::examine(common, known, host).is_some()
-    }
-
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let mut findings = Vec::from_iter(staged::examine(common, known, host));
-        findings.extend(order::examine(&common.name, known, host));
-        findings
-    }
-
-    fn on_read(resource: &Planned, _: &Resolve<'_>, known: &Known) {
-        known.run.sections.add(resource);
-    }
-
-    fn on_end(resource: &Planned, is_skipped: bool, known: &Known) {
-        known.run.sections.finish(resource, is_skipped);
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        if let Some(path) = Path::parse(&change.common.name) {
-            to.names = self.change(&path, &Config::default()).selectable();
-        }
-    }
-}
-
 impl Resource for Uci {
     const NAME: &'static str = "uci";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("openwrt")];
-    const DONE: &'static str = "is set";
     type State = State;
     type Action = Ensure;
 
@@ -321,50 +278,6 @@ impl Resource for Uci {
         Ok(())
     }
 
-    fn entry_file(_: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
-        Some(uci::path(file_of(common)))
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        to.followed(&uci::path(file_of(cx.common)), host)
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        let Some(path) = Path::parse(&common.name) else {
-            return;
-        };
-        let is_present = self.ensure == Ensure::Present;
-        to.entry(&uci::path(path.file), Self::NAME, is_present);
-        let section = format!("{}.{}", path.file, path.section);
-        if let Some(option) = path.option.filter(|_| self.merges(&path)) {
-            for value in &self.values {
-                to.member(&format!("{section}.{option}"), value, is_present);
-            }
-            return;
-        }
-        let Wanted::Present { kind, options } = self.change(&path, &Config::default()).wanted
-        else {
-            return to.flag(section, false);
-        };
-        for (option, setting) in &options {
-            settings::uci_option(&format!("{section}.{option}"), setting, to);
-        }
-        if kind.is_some() {
-            to.flag(section, true);
-        }
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        _: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        let change = self.change(&Path::parse(&common.name)?, &uci::parse(old).ok()?);
-        uci::edited(old, &change)
-    }
-
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         Ok(State {
             is_wrong: !self.edits(cx, host)?.is_empty(),
@@ -443,16 +356,103 @@ impl Resource for Uci {
         }
     }
 
-    fn may_create(name: &str, missing: &str) -> bool {
-        let path = Path::parse(name).filter(|path| path.option.is_none());
-        path.is_some_and(|path| missing == format!("section {}", path.section))
-    }
-
     fn details(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Details {
         // Show values only for `absent`, which `resource::look` uses to query the state. An event
         // must not reveal the values that its resource sets.
         let is_shown = self.ensure == Ensure::Absent;
         status::details(&cx.common.name, is_shown, cx.known, host)
+    }
+}
+
+impl Interaction for Uci {
+    // Read ahead, because a new section is inserted before those that later resources declare.
+    const READS_AHEAD: bool = true;
+    const DONE: &'static str = "is set";
+
+    fn is_destructive(&self) -> bool {
+        self.purge
+    }
+
+    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, &common.name, detail, to);
+    }
+
+    fn sweep(&self, _: &str) -> Option<Sweep> {
+        self.purge.then_some(Sweep::Sections)
+    }
+
+    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        let is_misplaced = self.ensure == Ensure::Present && order::note(&common.name, known, host);
+        is_misplaced || staged::examine(common, known, host).is_some()
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        let mut findings = Vec::from_iter(staged::examine(common, known, host));
+        findings.extend(order::examine(&common.name, known, host));
+        findings
+    }
+
+    fn on_read(resource: &Planned, _: &Resolve<'_>, known: &Known) {
+        known.run.sections.add(resource);
+    }
+
+    fn on_end(resource: &Planned, is_skipped: bool, known: &Known) {
+        known.run.sections.finish(resource, is_skipped);
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        if let Some(path) = Path::parse(&change.common.name) {
+            to.names = self.change(&path, &Config::default()).selectable();
+        }
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        to.followed(&uci::path(file_of(cx.common)), host)
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        let Some(path) = Path::parse(&common.name) else {
+            return;
+        };
+        let is_present = self.ensure == Ensure::Present;
+        to.entry(&uci::path(path.file), Self::NAME, is_present);
+        let section = format!("{}.{}", path.file, path.section);
+        if let Some(option) = path.option.filter(|_| self.merges(&path)) {
+            for value in &self.values {
+                to.member(&format!("{section}.{option}"), value, is_present);
+            }
+            return;
+        }
+        let Wanted::Present { kind, options } = self.change(&path, &Config::default()).wanted
+        else {
+            return to.flag(section, false);
+        };
+        for (option, setting) in &options {
+            settings::uci_option(&format!("{section}.{option}"), setting, to);
+        }
+        if kind.is_some() {
+            to.flag(section, true);
+        }
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        _: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        let change = self.change(&Path::parse(&common.name)?, &uci::parse(old).ok()?);
+        uci::edited(old, &change)
+    }
+
+    fn may_create(name: &str, missing: &str) -> bool {
+        let path = Path::parse(name).filter(|path| path.option.is_none());
+        path.is_some_and(|path| missing == format!("section {}", path.section))
+    }
+
+    fn entry_file(_: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+        Some(uci::path(file_of(common)))
     }
 }
 

@@ -11,8 +11,8 @@ use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
-use crate::resource::behaviour::Behaviour;
 use crate::resource::effects::{Effects, Foreseen};
+use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::system::accounts::{
@@ -187,57 +187,10 @@ pub(crate) struct State {
     leftover: Option<String>,
 }
 
-impl Behaviour for User {
-    const HAS_HOME: bool = true;
-
-    fn is_destructive(&self) -> bool {
-        self.only_keys || self.only_groups
-    }
-
-    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
-        things::list(self, &common.name, detail, to);
-    }
-
-    fn is_watched(&self, common: &Common, known: &Known, _: &dyn Host) -> bool {
-        (self.ensure == Ensure::Present && !self.authorized_keys.is_empty())
-            || known.run.review.keyless.borrow().contains_key(&common.name)
-    }
-
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        if self.authorized_keys.is_empty() {
-            return Vec::from_iter(new_home::finding(&common.name, known, host));
-        }
-        Vec::from_iter(unread_keys::examine(self, &common.name, host))
-    }
-
-    fn declared_user(&self, name: &Text) -> Option<DeclaredUser> {
-        (self.ensure == Ensure::Present).then(|| DeclaredUser {
-            name: name.clone(),
-            uid: self.uid.map(i32::unsigned_abs),
-            home: self.home.as_deref().map(Into::into),
-            group: self.group.as_ref().unwrap_or(name).clone(),
-        })
-    }
-
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.may_lock_out(common, known, host)
-    }
-
-    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
-        for kind in ["user ", "group "] {
-            to.names.push([kind, &change.common.name].concat());
-        }
-        let exists = matches!(change.host.user(&change.common.name), Ok(Some(_)));
-        to.done = exists.then_some("has changed");
-    }
-}
-
 impl Resource for User {
     const NAME: &'static str = "user";
     type Provider = Offer;
     const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
-    const DONE: &'static str = "is created";
-    const OF_THE_SYSTEM: bool = true;
     type State = State;
     type Action = Action;
 
@@ -278,59 +231,6 @@ impl Resource for User {
                 .with_severity(common.severity_of("authorized_keys", env))),
             None => Ok(()),
         }
-    }
-
-    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let name = &*cx.common.name;
-        Tables::list(&File::ALL, host, to)?;
-        let tables = Tables::read(cx.known, host)?;
-        let new_home = format!("/home/{name}");
-        let login = Login::planned(name, self, &new_home, &tables);
-        if self.ensure == Ensure::Absent {
-            for folder in cx.known.layout(host)?.cron_tables {
-                to.file(format!("{folder}/{name}"));
-            }
-            if self.remove_home {
-                to.add(login.home, Extent::Directory);
-            }
-            return Ok(());
-        }
-        if self.home.is_some() || self.needs_home(login.home) {
-            to.add(path::clean(login.home), Extent::Directory);
-        }
-        if !self.authorized_keys.is_empty() || self.only_keys {
-            sysupgrade::list(cx.known, host, to)?;
-            for path in login.key_paths(cx.known, host)? {
-                to.own(&path, Some(&cx.common.name), None);
-                to.own(&path::parent(&path), Some(&cx.common.name), None);
-                to.followed(&path, host)?;
-                if self.only_keys {
-                    to.followed(&format!("{path}2"), host)?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        wants::list(self, &common.name, to);
-    }
-
-    fn edited(
-        &self,
-        common: &Common,
-        path: &str,
-        old: &[u8],
-        _: Option<&dyn Files>,
-    ) -> Option<Vec<u8>> {
-        if path == File::Passwd.path() {
-            return Some(settings::with_account(
-                old,
-                &common.name,
-                self.ensure == Ensure::Present,
-            ));
-        }
-        Some(self.with_keys(old, Missing::Added))
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -498,18 +398,6 @@ impl Resource for User {
         text.into()
     }
 
-    fn creates<'a>(&'a self, _: &'a Common) -> Option<&'a str> {
-        self.home.as_deref()
-    }
-
-    fn may_create(name: &str, missing: &str) -> bool {
-        missing == name
-            || missing.strip_prefix("user ") == Some(name)
-            || missing.strip_prefix("group ") == Some(name)
-            // Match any absolute path, since the home directory can be anywhere.
-            || missing.starts_with('/')
-    }
-
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
         let is_moot = !seen.exists && self.decide(cx, seen).is_none();
         is_moot.then_some(Doubt::Missing)
@@ -537,6 +425,118 @@ impl Resource for User {
             member("shell", field(SHELL)),
         ];
         Details::of(&fields)
+    }
+}
+
+impl Interaction for User {
+    const HAS_HOME: bool = true;
+    const DONE: &'static str = "is created";
+    const OF_THE_SYSTEM: bool = true;
+
+    fn is_destructive(&self) -> bool {
+        self.only_keys || self.only_groups
+    }
+
+    fn things(&self, common: &Common, detail: Detail, _: &dyn Files, to: &mut Things) {
+        things::list(self, &common.name, detail, to);
+    }
+
+    fn is_watched(&self, common: &Common, known: &Known, _: &dyn Host) -> bool {
+        (self.ensure == Ensure::Present && !self.authorized_keys.is_empty())
+            || known.run.review.keyless.borrow().contains_key(&common.name)
+    }
+
+    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+        if self.authorized_keys.is_empty() {
+            return Vec::from_iter(new_home::finding(&common.name, known, host));
+        }
+        Vec::from_iter(unread_keys::examine(self, &common.name, host))
+    }
+
+    fn declared_user(&self, name: &Text) -> Option<DeclaredUser> {
+        (self.ensure == Ensure::Present).then(|| DeclaredUser {
+            name: name.clone(),
+            uid: self.uid.map(i32::unsigned_abs),
+            home: self.home.as_deref().map(Into::into),
+            group: self.group.as_ref().unwrap_or(name).clone(),
+        })
+    }
+
+    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+        self.may_lock_out(common, known, host)
+    }
+
+    fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
+        for kind in ["user ", "group "] {
+            to.names.push([kind, &change.common.name].concat());
+        }
+        let exists = matches!(change.host.user(&change.common.name), Ok(Some(_)));
+        to.done = exists.then_some("has changed");
+    }
+
+    fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
+        let name = &*cx.common.name;
+        Tables::list(&File::ALL, host, to)?;
+        let tables = Tables::read(cx.known, host)?;
+        let new_home = format!("/home/{name}");
+        let login = Login::planned(name, self, &new_home, &tables);
+        if self.ensure == Ensure::Absent {
+            for folder in cx.known.layout(host)?.cron_tables {
+                to.file(format!("{folder}/{name}"));
+            }
+            if self.remove_home {
+                to.add(login.home, Extent::Directory);
+            }
+            return Ok(());
+        }
+        if self.home.is_some() || self.needs_home(login.home) {
+            to.add(path::clean(login.home), Extent::Directory);
+        }
+        if !self.authorized_keys.is_empty() || self.only_keys {
+            sysupgrade::list(cx.known, host, to)?;
+            for path in login.key_paths(cx.known, host)? {
+                to.own(&path, Some(&cx.common.name), None);
+                to.own(&path::parent(&path), Some(&cx.common.name), None);
+                to.followed(&path, host)?;
+                if self.only_keys {
+                    to.followed(&format!("{path}2"), host)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+        wants::list(self, &common.name, to);
+    }
+
+    fn edited(
+        &self,
+        common: &Common,
+        path: &str,
+        old: &[u8],
+        _: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        if path == File::Passwd.path() {
+            return Some(settings::with_account(
+                old,
+                &common.name,
+                self.ensure == Ensure::Present,
+            ));
+        }
+        Some(self.with_keys(old, Missing::Added))
+    }
+
+    fn may_create(name: &str, missing: &str) -> bool {
+        missing == name
+            || missing.strip_prefix("user ") == Some(name)
+            || missing.strip_prefix("group ") == Some(name)
+            // Match any absolute path, since the home directory can be anywhere.
+            || missing.starts_with('/')
+    }
+
+    fn creates<'a>(&'a self, _: &'a Common) -> Option<&'a str> {
+        self.home.as_deref()
     }
 }
 

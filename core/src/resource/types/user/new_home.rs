@@ -83,7 +83,7 @@ pub(super) fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Hos
     let may_fill = |other: &Ready| {
         let is_this_user = other.own::<User>().is_some() && other.common.name == cx.common.name;
         let writes = other.writes(cx.known, host);
-        other.kind.behaviour.is_command
+        other.kind.interaction.is_command
             || other.common.gives("post")
             || (!is_this_user && writes.iter().any(|(path, _)| is_near(path)))
     };

@@ -1,22 +1,22 @@
-//! Per-type properties and hooks, so that generic code never has to match on a type's name.
+//! What other resources and the checks may ask of a resource, so that generic code never matches on
+//! a type's name.
 //!
-//! Every member of [`Resource`] is public API, so new hooks go here: add each with a default to
-//! [`Behaviour`], and as a field to [`BehaviourTable`].
+//! Add a question to [`Interaction`], with a default, and as a field to [`InteractionTable`].
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::effects::{Effects, Foreseen};
 use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
-use super::{Common, Known, Planned, Privacy, Ready, Resource};
-use crate::error::Error;
+use super::{Common, Context, Known, Planned, Ready, Resource, Wants, Writes};
+use crate::error::{Error, Result};
 use crate::host::{Files, Host};
-use crate::render::Env;
 use crate::value::Text;
 
-/// The private part of a resource type. Most types keep all defaults.
-pub(crate) trait Behaviour: Resource {
+/// How a resource bears on the others. Most types keep most defaults.
+pub(crate) trait Interaction: Resource {
     /// Whether the resource runs a command. Two such resources with the same name can do different
     /// things.
     const IS_COMMAND: bool = false;
@@ -39,13 +39,22 @@ pub(crate) trait Behaviour: Resource {
     /// Whether the type always needs later child manifests to be read ahead, so that it can see
     /// their resources.
     const READS_AHEAD: bool = false;
-    /// The `ensure` value used to read the state of the name `*`, if the type supports `*` as "all
-    /// resources of this type".
-    const ENSURE_OF_ALL: Option<&'static str> = None;
     /// Whether a change gives the machine the name of the resource.
     const RENAMES: bool = false;
     /// Whether a deleted resource can leave anything behind that `ccm check --since` reports.
     const HAS_THINGS: bool = true;
+    /// How a dry run refers to a change that a later resource needs: `once package#chrony is
+    /// installed`.
+    const DONE: &'static str = "has changed";
+    /// Whether the type creates only system files and objects, never a file in a manifest's
+    /// directory.
+    const OF_THE_SYSTEM: bool = false;
+    /// Whether a failure of this type can explain why something that a later resource needs is
+    /// missing.
+    const INSTALLS: bool = false;
+    /// Whether consecutive resources form a transaction: see [`Interaction::ahead`].
+    #[doc(alias = "transaction")]
+    const TOGETHER: bool = false;
 
     /// Lists what stays on the machine if the resource is deleted, and what the resource names or
     /// removes. `files` may only be asked for sources.
@@ -58,7 +67,7 @@ pub(crate) trait Behaviour: Resource {
     }
 
     /// Whether the resource removes something or runs commands, which a missing name must not
-    /// bring about. `ensure: absent` and [`Behaviour::IS_COMMAND`] count anyway.
+    /// bring about. `ensure: absent` and [`Interaction::IS_COMMAND`] count anyway.
     fn is_destructive(&self) -> bool {
         false
     }
@@ -68,28 +77,22 @@ pub(crate) trait Behaviour: Resource {
         false
     }
 
-    /// As [`Behaviour::READS_AHEAD`], for a type that needs the later resources only now and then.
+    /// As [`Interaction::READS_AHEAD`], for a type that needs the later resources only now and then.
     fn needs_later(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
         false
     }
 
-    /// The account that the resource wants. Only asked of types with [`Behaviour::HAS_HOME`].
+    /// The account that the resource wants. Only asked of types with [`Interaction::HAS_HOME`].
     fn declared_user(&self, _name: &Text) -> Option<DeclaredUser> {
         None
     }
-
-    /// Drops the slips of properties that will not be used. Called after `read` was evaluated.
-    fn excuse_slips(&self, _read: &Self::Read, _common: &Common, _env: &Env<'_>) {}
-
-    /// Takes what the evaluation of the properties has read.
-    fn set_privacy(&mut self, _privacy: Privacy, _env: &Env<'_>) {}
 
     /// A file that the resource is known to unpack.
     fn unpacked_file(&self) -> Option<&str> {
         None
     }
 
-    /// Adds what a change brings about besides the paths of [`Resource::writes`].
+    /// Adds what a change brings about besides the paths of [`Interaction::writes`].
     fn effects(&self, _change: &Foreseen<'_>, _to: &mut Effects) {}
 
     /// The directory whose files the resource copies or renders.
@@ -97,7 +100,7 @@ pub(crate) trait Behaviour: Resource {
         None
     }
 
-    /// Whether the resource may have no effect, so that [`Behaviour::findings`] must be asked. Called
+    /// Whether the resource may have no effect, so that [`Interaction::findings`] must be asked. Called
     /// once, after the resource's turn.
     fn is_watched(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
         false
@@ -129,14 +132,82 @@ pub(crate) trait Behaviour: Resource {
     fn has_changed_early(_resource: &Planned, _known: &Known, _host: &dyn Host) -> bool {
         false
     }
+
+    /// Lists the paths that the resource may create, change or remove, from its properties and the
+    /// layout of the machine. It may be called long before the resource runs, with templates other
+    /// than `source` not evaluated.
+    ///
+    /// An `apply` lists nothing. The engine adds the paths of its children.
+    ///
+    /// # Errors
+    /// When the machine cannot be read. The paths listed before the error still count, so list the
+    /// certain paths first.
+    fn writes(&self, _cx: &Context<'_, Self>, _host: &dyn Host, _to: &mut Writes) -> Result<()> {
+        Ok(())
+    }
+
+    /// Lists the desired state, so that two resources that undo each other are reported.
+    /// `ccm check` calls this too, so `files` may only be used to read sources, and is `None` if
+    /// they are unavailable.
+    #[doc(alias = "desired_state")]
+    fn wants(&self, _common: &Common, _files: Option<&dyn Files>, _to: &mut Wants) {}
+
+    /// Simulates the resource's edit on the old content of a file that it declared in
+    /// [`Interaction::wants`]. Returns the new content, or `None` if the edit would fail.
+    fn edited(
+        &self,
+        _common: &Common,
+        _path: &str,
+        _old: &[u8],
+        _files: Option<&dyn Files>,
+    ) -> Option<Vec<u8>> {
+        None
+    }
+
+    /// Whether the resource `name` may create `missing`: a path, program, user or service that a
+    /// later resource needs. True if that is not known. A dry run prefers [`Interaction::writes`], unless
+    /// this is true of any path.
+    fn may_create(_name: &str, _missing: &str) -> bool {
+        true
+    }
+
+    /// A path that the change creates and that [`Interaction::may_create`] cannot tell from the name.
+    fn creates<'a>(&'a self, _common: &'a Common) -> Option<&'a str> {
+        None
+    }
+
+    /// Returns the file in which the resource manages an entry, before templates are evaluated.
+    /// Consecutive resources that return the same file have their edits to text files batched and
+    /// written once, after the last of them. Their other actions must therefore not depend on these
+    /// files.
+    fn entry_file(
+        _read: &Self::Read,
+        _common: &Common,
+        _known: &Known,
+        _host: &dyn Host,
+    ) -> Option<String> {
+        None
+    }
+
+    /// Makes the changes of several consecutive resources in one transaction, where that is faster.
+    /// Each resource runs afterwards, and reports its own change or error. Calls `before` for each
+    /// resource that it changes.
+    #[doc(alias = "transaction")]
+    fn ahead(
+        _all: &[Ready],
+        _known: &Known,
+        _before: &mut dyn FnMut(&Common, &mut dyn Host),
+        _host: &mut dyn Host,
+    ) {
+    }
 }
 
 /// Evaluates a resource ahead of time, if it is managed.
 pub(crate) type Resolve<'a> = dyn Fn(&Planned) -> Option<Ready> + 'a;
 
-/// The members of [`Behaviour`] for one type, except those of `ThingsTable`.
+/// The members of [`Interaction`] for one type, except those of `ThingsTable`.
 #[derive(Debug)]
-pub(crate) struct BehaviourTable {
+pub(crate) struct InteractionTable {
     pub(crate) is_command: bool,
     pub(crate) is_file: bool,
     pub(crate) is_part: bool,
@@ -165,8 +236,8 @@ pub(crate) struct BehaviourTable {
     pub(crate) has_changed_early: fn(&Planned, &Known, &dyn Host) -> bool,
 }
 
-impl BehaviourTable {
-    pub(super) const fn of<R: Behaviour>() -> Self {
+impl InteractionTable {
+    pub(super) const fn of<R: Interaction>() -> Self {
         Self {
             is_command: R::IS_COMMAND,
             is_file: R::IS_FILE,
