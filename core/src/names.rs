@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 
 use crate::error::{Error, Lint, Result, Severity};
-use crate::span::Site;
+use crate::span::Location;
 use crate::value::{Map, Text, Value};
 
 /// The name of the variable that holds the current entry of `each`.
@@ -77,7 +77,7 @@ pub trait Functions {
     }
 
     /// Called when the code at `site` does something that may be a slip of its author.
-    fn notice(&self, _notice: Notice<'_>, _site: Site) -> Result<()> {
+    fn notice(&self, _notice: Notice<'_>, _site: Location) -> Result<()> {
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! Sources of text, and positions in them.
 //!
-//! A [`Source`] is reference-counted, so a [`Site`] in an error can show its line.
+//! A [`Source`] is reference-counted, so a [`Location`] in an error can show its line.
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -163,8 +163,8 @@ impl Source {
 
     /// A position in this source.
     #[must_use]
-    pub fn at(&self, span: Span) -> Site {
-        Site {
+    pub fn at(&self, span: Span) -> Location {
+        Location {
             source: self.clone(),
             span,
         }
@@ -277,14 +277,14 @@ impl Span {
 
 /// A span together with its source.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Site {
+pub struct Location {
     /// The source.
     pub source: Source,
     /// The byte range within the source.
     pub span: Span,
 }
 
-impl Site {
+impl Location {
     /// Line and column of the first byte.
     #[must_use]
     pub fn position(&self) -> Position {
@@ -321,7 +321,7 @@ impl Site {
 }
 
 /// `name:line:column`, or `line:column` for an anonymous source.
-impl fmt::Display for Site {
+impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Position { line, column } = self.position();
         match self.source.name() {

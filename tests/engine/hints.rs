@@ -70,7 +70,7 @@ fn check_sentence(sentence: &str, own: &[&'static Type]) {
         for kind in if named.is_empty() { own } else { &named } {
             let fits = property(kind, key).is_some_and(|property| match property.schema {
                 _ if value.is_empty() => true,
-                _ if key == "provider" => (kind.offers)().iter().any(|offer| offer.name == value),
+                _ if key == "provider" => (kind.providers)().iter().any(|info| info.name == value),
                 Schema::Words(words, _) => words.contains(&value),
                 Schema::Flag => matches!(value, "true" | "false"),
                 Schema::Integer => value.parse::<u32>().is_ok(),

@@ -18,7 +18,7 @@ use ccm_core::names::{Fuel, Functions, NoFunctions, Notice, Scope, Signature};
 use ccm_core::render::{Env, World};
 use ccm_core::resource::package::version;
 use ccm_core::roster::view::ENTRY;
-use ccm_core::span::{Site, Source};
+use ccm_core::span::{Location, Source};
 use ccm_core::text::pow::pow;
 use ccm_core::text::time::{self, Moment, Timestamp, Zone, duration, layout};
 use ccm_core::value::{Map, Shape, json, lookup};
@@ -211,7 +211,7 @@ impl Functions for Recorder<'_> {
         self.functions.find_shared(accepts)
     }
 
-    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+    fn notice(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         if let Notice::Slip(text, ..) = notice {
             self.warnings
                 .borrow_mut()

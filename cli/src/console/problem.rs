@@ -15,7 +15,7 @@ use ccm_core::collect::CollectSmall;
 use ccm_core::host::Accounts;
 use ccm_core::manifest::allowed_by;
 use ccm_core::resource::excerpt::secret_from;
-use ccm_core::span::{Site, Source};
+use ccm_core::span::{Location, Source};
 use ccm_core::text::secret::{REDACTED, hide_credentials};
 use ccm_platform::Linux;
 use ccm_platform::remote::received;
@@ -124,9 +124,9 @@ fn text(error: &Error, private: &Private, screen: Option<Screen>) -> String {
 
 /// The positions of an error in files. Where an expression is wrong, this is the position within
 /// the expression.
-pub(crate) fn places(error: &Error) -> Vec<Site> {
+pub(crate) fn places(error: &Error) -> Vec<Location> {
     let mut places = Vec::new();
-    let mut expression: Option<&Site> = None;
+    let mut expression: Option<&Location> = None;
     for site in error.sites() {
         match (site.source.name(), expression.take()) {
             ("", _) => expression = Some(site),
@@ -142,7 +142,12 @@ const WIDTH: usize = 160;
 
 /// Appends the source line at `site`, with carets below the error. If `screen` is given, both lines
 /// are fitted to its width.
-pub(crate) fn snippet(text: &mut String, site: &Site, private: &Private, screen: Option<Screen>) {
+pub(crate) fn snippet(
+    text: &mut String,
+    site: &Location,
+    private: &Private,
+    screen: Option<Screen>,
+) {
     let place = for_sender(&format!("  {site}")).into_owned();
     if site.source.is_private() {
         return text.push_str(&format!("{place} |  (not shown: this data is private)\n"));

@@ -174,14 +174,17 @@ fn common(name: &str) -> String {
 
 /// Builds the schema for a resource type's properties.
 fn of_type(kind: &Type) -> Value {
-    let offers = (kind.offers)();
+    let providers = (kind.providers)();
     let mut properties = Map::new();
     for property in COMMON {
         let reference = format!(r##"{{"$ref": "#/definitions/{}"}}"##, common(property.name));
         let mut schema = object(&reference);
         // A type that the build leaves out has no providers, and an empty `enum` is invalid.
-        if property.name == "provider" && !offers.is_empty() {
-            let names: Vec<&str> = offers.iter().map(|offer| offer.name).collect_small();
+        if property.name == "provider" && !providers.is_empty() {
+            let names: Vec<&str> = providers
+                .iter()
+                .map(|provider| provider.name)
+                .collect_small();
             // Other names stay valid: a resource that is skipped may have any provider.
             schema = words_or(&names, r#"{"not": {"type": ["array", "object"]}}"#);
             schema.insert("description", property.about.trim());

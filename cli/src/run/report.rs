@@ -342,9 +342,9 @@ fn why(resource: &Ready, provider: &str) -> String {
     if resource.common.provider.is_some() {
         return "the manifest names it".into();
     }
-    let offers = (resource.kind.offers)();
-    let needs = offers.iter().find(|offer| offer.name == provider);
-    match needs.map(|offer| offer.needs) {
+    let providers = (resource.kind.providers)();
+    let needs = providers.iter().find(|info| info.name == provider);
+    match needs.map(|info| info.needs) {
         None | Some([]) => "it works everywhere".into(),
         Some(programs) => format!("this machine has {}", programs.join(", ")),
     }

@@ -16,7 +16,7 @@ use crate::host::FileKind;
 use crate::render::Env;
 use crate::resource::system::manifests::{Child, Content, Gap, Manifest, address, is_seed};
 use crate::resource::system::sweep::{Sweep, Verdict};
-use crate::resource::{Known, Planned, Ready};
+use crate::resource::{Planned, Ready, RunCache};
 use crate::text::address::{has_scheme, is_remote};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
@@ -51,10 +51,10 @@ struct Rereads {
 
 impl Rereads {
     /// Marks the child manifests to be read again, if that is due.
-    fn mark(&mut self, known: &Known) {
+    fn mark(&mut self, cache: &RunCache) {
         if core::mem::take(&mut self.is_due) {
             self.count += 1;
-            let mut manifests = known.run.manifests.borrow_mut();
+            let mut manifests = cache.run.manifests.borrow_mut();
             manifests.reread(self.count <= MOST_REREADS);
         }
     }
@@ -82,7 +82,7 @@ enum Fetch {
 
 /// Pushes the manifest of `plan` onto the stack of running manifests.
 pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
-    let state = &stage.session.known.run;
+    let state = &stage.session.cache.run;
     let share = Share {
         is_skipped: false,
         is_whole: !stage.session.selection.filters(run),
@@ -99,7 +99,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
 
 /// Removes the innermost manifest from the stack of running manifests.
 pub(super) fn end(stage: &Stage<'_>) {
-    stage.session.known.run.manifests.borrow_mut().running.pop();
+    stage.session.cache.run.manifests.borrow_mut().running.pop();
 }
 
 /// Notes that the current `apply` cannot read its manifest.
@@ -114,14 +114,14 @@ pub(super) fn unreadable(error: &Error, run: &Run, stage: &Stage<'_>) {
         Gap::Unreadable
     };
     let place = current_place(stage);
-    let mut manifests = stage.session.known.run.manifests.borrow_mut();
+    let mut manifests = stage.session.cache.run.manifests.borrow_mut();
     manifests.set(&place, Content::Unknown(gap), true);
 }
 
 /// Resets the current `apply` to having no resources, discarding anything that was read ahead.
 pub(super) fn forget_current(stage: &Stage<'_>) {
     let place = current_place(stage);
-    let mut manifests = stage.session.known.run.manifests.borrow_mut();
+    let mut manifests = stage.session.cache.run.manifests.borrow_mut();
     manifests.set(&place, Content::None, true);
 }
 
@@ -131,7 +131,7 @@ pub(super) fn skip_current(has_looked: bool, stage: &Stage<'_>) {
     forget_current(stage);
     if has_looked {
         let place = current_place(stage);
-        stage.session.known.run.manifests.borrow_mut().skip(&place);
+        stage.session.cache.run.manifests.borrow_mut().skip(&place);
     }
 }
 
@@ -149,20 +149,20 @@ pub(super) fn prepare(
     let interaction = &resource.kind.interaction;
     let Some(sweep) = (interaction.sweep)(resource) else {
         let session = &mut *stage.session;
-        if (interaction.reads_ahead)(resource, &session.known, &*stage.host) {
+        if (interaction.reads_ahead)(resource, &session.cache, &*stage.host) {
             if interaction.has_home {
-                session.read_ahead.for_logins.mark(&session.known);
+                session.read_ahead.for_logins.mark(&session.cache);
             }
             read_later(run, stage)?;
         }
         return Ok(());
     };
-    let known = stage.session.known.clone();
-    stage.session.read_ahead.for_sweeps.mark(&known);
+    let cache = stage.session.cache.clone();
+    stage.session.read_ahead.for_sweeps.mark(&cache);
     read_children(Fetch::Running, run, stage)?;
     let mut verdict = gate(sweep, resource, stage)?;
     if !verdict.is_held && needs_skipped(sweep, resource, stage) {
-        known.run.manifests.borrow_mut().read_deferred();
+        cache.run.manifests.borrow_mut().read_deferred();
         read_children(Fetch::All, run, stage)?;
         verdict = gate(sweep, resource, stage)?;
     }
@@ -183,7 +183,7 @@ pub(super) fn read_later(run: &Run, stage: &mut Stage<'_>) -> Result<()> {
 
 /// Decides whether a sweep may run with the manifests that are known, and holds it if not.
 fn gate(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> Result<Verdict> {
-    let (state, name) = (&stage.session.known.run, &resource.common.name);
+    let (state, name) = (&stage.session.cache.run, &resource.common.name);
     let gap = state.manifests.borrow().worst_gap(sweep, name);
     let verdict = sweep.gate(gap, state.managed.failure().is_some())?;
     state.managed.is_held.set(verdict.is_held);
@@ -192,14 +192,14 @@ fn gate(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> Result<Verdict> {
 
 /// Whether a sweep is about to change something that a deferred manifest may protect.
 fn needs_skipped(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> bool {
-    let (known, host) = (&stage.session.known, &*stage.host);
-    if !known.run.manifests.borrow().has_deferred() {
+    let (cache, host) = (&stage.session.cache, &*stage.host);
+    if !cache.run.manifests.borrow().has_deferred() {
         return false;
     }
     match sweep {
         Sweep::Files | Sweep::Owners => {
-            known.run.managed.begin_step(resource, known, host);
-            !(resource.kind.interaction.sweeps_nothing)(resource, known, host)
+            cache.run.managed.begin_step(resource, cache, host);
+            !(resource.kind.interaction.sweeps_nothing)(resource, cache, host)
         }
         // In a whole run, a skipped manifest protects only its seeds, which are files.
         Sweep::Sections | Sweep::Packages => stage.session.selection.leaves_out(),
@@ -209,7 +209,7 @@ fn needs_skipped(sweep: Sweep, resource: &Ready, stage: &Stage<'_>) -> bool {
 /// Returns the position of the current `apply` in the tree of manifests. It is empty until the
 /// outermost manifest starts.
 pub(super) fn current_place(stage: &Stage<'_>) -> Text {
-    let manifests = stage.session.known.run.manifests.borrow();
+    let manifests = stage.session.cache.run.manifests.borrow();
     let parent = manifests.running.last();
     parent.map_or_else(Text::default, |it| it.place_of(stage.session.index))
 }
@@ -264,7 +264,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         (resource.kind.interaction.on_read)(
             resource,
             &|it| it.preview(&manifest.world, &*stage.host).ok(),
-            &stage.session.known,
+            &stage.session.cache,
         );
     }
     Rc::new(manifest)
@@ -293,8 +293,8 @@ pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
 }
 
 fn read_children(fetch: Fetch, run: &Run, stage: &mut Stage<'_>) -> Result<()> {
-    let known = stage.session.known.clone();
-    let manifests = &known.run.manifests;
+    let cache = stage.session.cache.clone();
+    let manifests = &cache.run.manifests;
     let next = || manifests.borrow_mut().next_unread();
     while let Some((place, child)) = next() {
         let content = read_child(&place, &child, fetch, run, stage);
@@ -390,7 +390,7 @@ fn read_manifest(
         return Content::Unknown(Gap::Unfetched);
     }
     if !has_scheme(name) && !is_skipped {
-        let managed = &stage.session.known.run.managed;
+        let managed = &stage.session.cache.run.managed;
         managed.keep(&env.locate(name), &*stage.host);
     }
     let run = Run {

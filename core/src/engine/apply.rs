@@ -120,8 +120,8 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     announce::begin(plan, run, stage);
     let env = plan.env(&*stage.host);
     let resolve = |resource: &Planned| control::resolve_if_managed(resource, &env);
-    let known = &stage.session.known;
-    known.begin_manifest(&plan.resources, &resolve);
+    let cache = &stage.session.cache;
+    cache.begin_manifest(&plan.resources, &resolve);
     undo::record::announce_subscribers(plan, run, stage);
     let private = stage.private();
     if run.within.is_none() && !run.mode.health_only {
@@ -142,8 +142,8 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     }
     let saved = stage.session.record(event, &mut *stage.host);
     stage.warn_if_unsaved(saved);
-    let known = &stage.session.known;
-    stage.session.predicted.add(event, known, &*stage.host);
+    let cache = &stage.session.cache;
+    stage.session.predicted.add(event, cache, &*stage.host);
     let edits = stage.session.note_edits(event);
     stage.session.note_late_change(resource, event, &edits);
     if !event.outcome.skipped || !event.unmet.is_empty() {
@@ -154,7 +154,7 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     }
     if event.outcome.failed || select::has_refused(event, stage) {
         let title = event.without(&stage.private()).title();
-        stage.session.known.run.managed.add_failure(title);
+        stage.session.cache.run.managed.add_failure(title);
     }
     stage.show(event, run.within.as_deref());
     ending::note(resource, event, run, stage);

@@ -84,15 +84,15 @@ impl<'a> Batch<'a> {
     /// Does nothing unless there are at least two.
     pub(super) fn fill(&mut self, rest: &'a [Planned], stage: &mut Stage<'_>) {
         let file_of = |at: usize, stage: &Stage<'_>| {
-            rest.get(at)?.entry_file(&stage.session.known, &*stage.host)
+            rest.get(at)?.entry_file(&stage.session.cache, &*stage.host)
         };
         let file = self.run.mode.changes().then(|| file_of(0, stage)).flatten();
         if file.is_none() || file_of(1, stage) != file {
             return;
         }
-        let known = stage.session.known.clone();
-        let (before, changes) = (known.checkpoint(), stage.session.recorder.changes);
-        known.drafts.open();
+        let cache = stage.session.cache.clone();
+        let (before, changes) = (cache.checkpoint(), stage.session.recorder.changes);
+        cache.drafts.open();
         for (at, resource) in rest.iter().enumerate() {
             if at > 0 {
                 stage.show_at_work(resource);
@@ -101,8 +101,8 @@ impl<'a> Batch<'a> {
                 stage.show_at_work(&rest[0]);
                 break;
             };
-            let goes_on = known.drafts.has_changes() && member.lets_others_follow();
-            known.end_resource(resource, member.begun.event.outcome.skipped);
+            let goes_on = cache.drafts.has_changes() && member.lets_others_follow();
+            cache.end_resource(resource, member.begun.event.outcome.skipped);
             if member.effects.on_earlier {
                 self.written = at;
             }
@@ -118,7 +118,7 @@ impl<'a> Batch<'a> {
         stage.session.release_held();
         self.write(stage.session.recorder.changes - changes, stage);
         if self.report.has_failed {
-            known.return_to(before);
+            cache.return_to(before);
         }
     }
 
@@ -147,7 +147,7 @@ impl<'a> Batch<'a> {
     /// Writes the in-memory drafts to disk. `changes` is the number of journalled changes that this
     /// write covers.
     fn write(&mut self, changes: u64, stage: &mut Stage<'_>) {
-        let (drafts, host) = (&stage.session.known.drafts, &mut *stage.host);
+        let (drafts, host) = (&stage.session.cache.drafts, &mut *stage.host);
         let began = host.monotonic();
         if drafts.has_changes() && undo::record::before_common_write(changes, host).is_err() {
             drafts.discard();
@@ -219,9 +219,9 @@ impl<'a> Batch<'a> {
         }
         let resolved = first.begun.resolved().filter(|_| is_on_disk);
         let reuses_templates = resolved.is_some();
-        let known = stage.session.known.clone();
+        let cache = stage.session.cache.clone();
         let attempt = || self.run_on_drafts(first.resource, resolved, stage);
-        let mut second = known.drafts.refusing(self.report.refusal.clone(), attempt);
+        let mut second = cache.drafts.refusing(self.report.refusal.clone(), attempt);
 
         if self.is_change_lost(&first, &second) {
             let pending = core::mem::take(&mut first.pending);
@@ -283,7 +283,7 @@ impl<'a> Batch<'a> {
         resolved: Option<&Ready>,
         stage: &mut Stage<'_>,
     ) -> Member<'a> {
-        let known = stage.session.known.clone();
+        let cache = stage.session.cache.clone();
         let mut recorder = Recorder {
             observer: stage.observer,
             messages: Vec::new(),
@@ -292,7 +292,7 @@ impl<'a> Batch<'a> {
         let mut preview = Stage {
             host: &mut Preview {
                 host: stage.host,
-                drafts: &known.drafts,
+                drafts: &cache.drafts,
             },
             session: stage.session,
             observer: &mut recorder,
@@ -301,14 +301,14 @@ impl<'a> Batch<'a> {
         let mut begun = step::begin(resource, resolved, self.plan, self.run, &mut preview);
         begun.pause(&*stage.host);
         // Restart the timer of a trial, whose limit applies to each resource.
-        if let Some(journal) = stage.host.journal().filter(|_| known.drafts.has_changes()) {
+        if let Some(journal) = stage.host.journal().filter(|_| cache.drafts.has_changes()) {
             journal.end_turn();
         }
         Member {
             resource,
             begun,
             messages: recorder.messages,
-            effects: known.drafts.take_effects(),
+            effects: cache.drafts.take_effects(),
             pending: stage.session.pending.take_latest(),
         }
     }

@@ -12,7 +12,9 @@ use crate::error::{Lint, Result};
 use crate::host::Host;
 use crate::resource::system::tunnel::Tunnel;
 use crate::resource::system::volatile;
-use crate::resource::{Deltas, Listener, Occasion, Ready, StepContext, Taken, Undo, contents};
+use crate::resource::{
+    Deltas, Listener, Ready, StepContext, StepOptions, StepResult, Undo, contents,
+};
 use crate::value::Text;
 
 /// Brings a resource to the wanted state. In a dry run, finds the change that this needs.
@@ -23,13 +25,13 @@ pub(super) fn make(
     stage: &mut Stage<'_>,
     event: &Event,
     deltas: &mut Deltas,
-) -> Result<Taken> {
-    volatile::require_mounted(resource, &stage.session.known, &*stage.host)?;
+) -> Result<StepResult> {
+    volatile::require_mounted(resource, &stage.session.cache, &*stage.host)?;
     announce::prepare(resource, event, run, stage)?;
     let mut refresh = before(resource, run, stage)?;
     let reboot = Turn::begin(resource, &mut refresh, plan, run, stage.session);
     let details = stage.session.keeps_events() || stage.observer.wants_status();
-    let known = stage.session.known.clone();
+    let cache = stage.session.cache.clone();
     let mut change = Change {
         resource,
         plan,
@@ -48,7 +50,7 @@ pub(super) fn make(
         ));
     }
     let step = StepContext {
-        occasion: Occasion {
+        options: StepOptions {
             refresh: matches!(refresh, Refresh::Yes { .. }),
             noop: run.mode.noop,
             noop_guards: run.mode.noop_guards,
@@ -65,23 +67,23 @@ pub(super) fn make(
         },
         details,
         shows_private: change.session.shows_private,
-        known: &known,
+        cache: &cache,
         deltas,
         listener: &mut change,
     };
-    let taken = resource.run_step(step, &mut *stage.host);
+    let result = resource.run_step(step, &mut *stage.host);
     // The guard of a command can change the machine too.
     if resource.kind.interaction.is_command
-        || !taken.as_ref().is_ok_and(|taken| taken.would.is_none())
+        || !result.as_ref().is_ok_and(|result| result.would.is_none())
     {
         plan.world.commands.forget();
     }
-    let mut taken = taken?;
+    let mut result = result?;
     let (tunnel, host) = (change.tunnel.take(), &mut *stage.host);
-    for text in mesh::finish(resource, tunnel, run.mode.noop, &mut taken, deltas, host)? {
+    for text in mesh::finish(resource, tunnel, run.mode.noop, &mut result, deltas, host)? {
         change.warn(&text);
     }
-    if taken.would.is_none() {
+    if result.would.is_none() {
         if let Some(text) = change.session.missed_change(resource, run.mode.noop)
             && let Some(text) = resource.common.allowed.warning(Lint::OutsideChange, &text)
         {
@@ -90,20 +92,20 @@ pub(super) fn make(
         change.cancel(&*stage.host);
     }
     if let Some(reboot) = reboot {
-        match reboot.end(&taken, stage)? {
+        match reboot.end(&result, stage)? {
             Ending::NotDue | Ending::Ordered => {}
             Ending::Unrecorded => refresh = Refresh::Later(None),
-            Ending::UnderWay => (taken.would, taken.refreshed) = (None, false),
+            Ending::UnderWay => (result.would, result.refreshed) = (None, false),
         }
     }
     if !run.mode.noop && !matches!(refresh, Refresh::Later(_)) {
         after(resource, stage);
     }
-    if let (true, Refresh::Yes { causes, .. }) = (taken.refreshed, refresh) {
+    if let (true, Refresh::Yes { causes, .. }) = (result.refreshed, refresh) {
         deltas.explain(causes);
     }
-    ineffective::note_turn(resource, &taken, event, run, stage)?;
-    Ok(taken)
+    ineffective::note_turn(resource, &result, event, run, stage)?;
+    Ok(result)
 }
 
 /// Prepares for a change: inspects the resource's files for the journal, and returns whether its
@@ -114,9 +116,9 @@ fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh>
     if stage.session.recorder.policy.is_some() {
         let names = undo::record::Names::of(resource, stage.session);
         let Session {
-            recorder, known, ..
+            recorder, cache, ..
         } = stage.session;
-        recorder.look_at(resource, names, known, &*stage.host);
+        recorder.look_at(resource, names, cache, &*stage.host);
         undo::record::narrow_subscriber(resource, stage.session, &*stage.host);
     }
     Ok(refresh)
@@ -124,7 +126,7 @@ fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh>
 
 /// Clears the pending refresh of `resource`, unless its change was deferred to the end of the run.
 fn after(resource: &Ready, stage: &mut Stage<'_>) {
-    if !stage.session.known.owes_command() {
+    if !stage.session.cache.owes_command() {
         let saved = stage.session.pending.done(resource, &mut *stage.host);
         pending::warn(saved, stage.observer);
     }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::event::Properties;
 use super::{Event, Note, Run, Stage, Tally, ineffective, pending};
 use crate::error::Error;
-use crate::resource::known::FollowUp;
+use crate::resource::cache::FollowUp;
 use crate::resource::review::{fw4, netifd};
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
@@ -73,7 +73,7 @@ impl Reported {
 pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
     stage
         .session
-        .known
+        .cache
         .end_resource(resource, event.outcome.skipped);
     if run.mode.changes()
         && let Some(Properties::Resolved(resource)) = &event.properties
@@ -84,7 +84,7 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         }
     }
     if event.noop && event.outcome.changed {
-        stage.session.known.skip_change();
+        stage.session.cache.skip_change();
     }
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;
@@ -92,11 +92,11 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
     // Retry saving the pending refreshes: the resource may have made the disk writable.
     let saved = stage.session.pending.catch_up(&mut *stage.host);
     pending::warn(saved, stage.observer);
-    let known = &stage.session.known;
+    let cache = &stage.session.cache;
     let Some(Properties::Resolved(resource)) = &event.properties else {
         return;
     };
-    if let Some(follow_up) = known.end_change(resource, &*stage.host)
+    if let Some(follow_up) = cache.end_change(resource, &*stage.host)
         && (follow_up.ends_run() || !event.outcome.failed)
     {
         stage.session.unfinished.push(Unfinished {
@@ -108,11 +108,11 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
 
 /// Gives the last warnings of the review, and completes the reloads on OpenWrt.
 pub(super) fn review(tally: &mut Tally, stage: &mut Stage<'_>) {
-    let (known, reloader) = (&stage.session.known, stage.session.reloader.take());
-    for text in known.run.review.warnings(&*stage.host) {
+    let (cache, reloader) = (&stage.session.cache, stage.session.reloader.take());
+    for text in cache.run.review.warnings(&*stage.host) {
         stage.observer.note(&Note::Fault(&Error::invalid(text)));
     }
-    let renewed = (known.run.review).complete_reloads(reloader.is_some(), known, &mut *stage.host);
+    let renewed = (cache.run.review).complete_reloads(reloader.is_some(), cache, &mut *stage.host);
     match (renewed, reloader) {
         (Ok(()), _) => {}
         (Err(error), Some(reloader)) => reloader.fail_action(error, tally, stage),
@@ -122,7 +122,7 @@ pub(super) fn review(tally: &mut Tally, stage: &mut Stage<'_>) {
 
 /// Ends the run of the outermost manifest.
 pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
-    if let Err(error) = stage.session.known.end_run(&mut *stage.host) {
+    if let Err(error) = stage.session.cache.end_run(&mut *stage.host) {
         stage.observer.note(&Note::Fault(&error));
     }
     let mut last = Vec::new();
@@ -160,8 +160,8 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, stage: &mut Stage<'_>) {
 
 /// Runs a resource's deferred action. If it fails, the resource is reported again as failed.
 fn finish(unfinished: Unfinished, tally: &mut Tally, stage: &mut Stage<'_>) {
-    let known = &stage.session.known;
-    if let Err(error) = unfinished.follow_up.carry_out(known, &mut *stage.host) {
+    let cache = &stage.session.cache;
+    if let Err(error) = unfinished.follow_up.carry_out(cache, &mut *stage.host) {
         unfinished.reported.fail_action(error, tally, stage);
     }
 }

@@ -15,7 +15,7 @@ use super::id::EventId;
 use super::{Event, Note, Run, Stage, Tally, announce};
 use crate::error::{Error, Result};
 use crate::resource::review::{Moment, Watch};
-use crate::resource::{Ready, Taken};
+use crate::resource::{Ready, StepResult};
 
 /// The resources of a run that are judged at its end.
 #[derive(Debug, Default)]
@@ -31,16 +31,16 @@ pub(super) struct Watched {
 /// When the later roles have too many resources.
 pub(super) fn note_turn(
     resource: &Ready,
-    taken: &Taken,
+    result: &StepResult,
     event: &Event,
     run: &Run,
     stage: &mut Stage<'_>,
 ) -> Result<()> {
-    let Some(watch) = Watch::of(resource, &stage.session.known, &*stage.host) else {
+    let Some(watch) = Watch::of(resource, &stage.session.cache, &*stage.host) else {
         return Ok(());
     };
     if run.mode.noop {
-        let is_pending = taken.would.is_some();
+        let is_pending = result.would.is_some();
         let findings = examine(&watch, resource, Moment::Dry { is_pending }, run, stage)?;
         warn(&findings, event, stage);
     } else {
@@ -51,11 +51,11 @@ pub(super) fn note_turn(
 
 /// Notes the event of a real run, after it was reported.
 pub(super) fn note_event(resource: &Ready, event: &Event, run: &Run, stage: &mut Stage<'_>) {
-    let (known, watched) = (&stage.session.known, &mut stage.session.watched);
+    let (cache, watched) = (&stage.session.cache, &mut stage.session.watched);
     let watch = watched.unreported.remove(&event.id);
-    let (review, index) = (&known.run.review, watched.reported.len());
+    let (review, index) = (&cache.run.review, watched.reported.len());
     let is_cause = event.outcome.changed
-        && review.note_change(resource, &event.deltas, index, known, &mut *stage.host);
+        && review.note_change(resource, &event.deltas, index, cache, &mut *stage.host);
     let watch = watch.filter(|_| !event.outcome.failed);
     if is_cause || watch.is_some() {
         (watched.reported).push((Reported::new(resource, event, run), watch));
@@ -66,7 +66,7 @@ pub(super) fn note_event(resource: &Ready, event: &Event, run: &Run, stage: &mut
 pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut Stage<'_>) {
     let is_whole = is_complete && !stage.session.selection.leaves_out();
     let moment = if is_whole { Moment::End } else { Moment::Early };
-    let mut of_run = (stage.session.known.run.review).findings(is_complete, &*stage.host);
+    let mut of_run = (stage.session.cache.run.review).findings(is_complete, &*stage.host);
     let all = core::mem::take(&mut stage.session.watched).reported;
     for (index, (reported, watch)) in all.into_iter().enumerate() {
         let own =
@@ -100,7 +100,7 @@ fn examine(
     stage: &mut Stage<'_>,
 ) -> Result<Vec<Error>> {
     let find =
-        |stage: &Stage<'_>| watch.findings(resource, moment, &stage.session.known, &*stage.host);
+        |stage: &Stage<'_>| watch.findings(resource, moment, &stage.session.cache, &*stage.host);
     let findings = find(stage);
     if findings.is_empty() || moment == Moment::End {
         return Ok(findings);

@@ -37,7 +37,7 @@ impl Limit {
 /// Fails if adding a child manifest would exceed the run's resource limit.
 pub(super) fn admit(child: &Plan, run: &Run, stage: &Stage<'_>) -> Result<()> {
     let limit = &stage.session.limit;
-    let manifests = stage.session.known.run.manifests.borrow();
+    let manifests = stage.session.cache.run.manifests.borrow();
     let mut size = manifests.size + child.resources.len();
     // Estimate the size of the run, assuming that every child manifest is as large as `child`.
     let siblings = manifests.running.iter().map(|it| it.applies.len().max(1));

@@ -11,7 +11,7 @@ use super::{Event, Note, Stage};
 use crate::error::{Error, Lack, LackKind, Result};
 use crate::host::Host;
 use crate::resource::system::tunnel::{self, Tunnel};
-use crate::resource::{Common, Deltas, Ready, Reference, Taken};
+use crate::resource::{Common, Deltas, Ready, Reference, StepResult};
 use crate::roster::COMPOSED_HEAD;
 use crate::roster::wireguard::{ALIAS, DROP_IN, DROP_IN_ALIAS, PATH, REFERENCE};
 
@@ -68,11 +68,11 @@ pub(super) fn finish(
     resource: &Ready,
     tunnel: Option<Tunnel>,
     is_dry: bool,
-    taken: &mut Taken,
+    result: &mut StepResult,
     deltas: &mut Deltas,
     host: &mut dyn Host,
 ) -> Result<Vec<String>> {
-    let (common, has_changed) = (&*resource.common, taken.would.is_some());
+    let (common, has_changed) = (&*resource.common, result.would.is_some());
     let Some(mut tunnel) = tunnel else {
         let is_new = has_changed && !is_dry && common.alias.as_deref() == Some(DROP_IN_ALIAS);
         if !is_new {
@@ -86,12 +86,12 @@ pub(super) fn finish(
             if has_changed {
                 tunnel.remember(host);
             }
-            tunnel.foresee(text, host)?
+            tunnel.check_preconditions(text, host)?
         }
         Some(_) => tunnel.follow(host)?,
     };
     if changes && !has_changed {
-        taken.would = Some("Would have updated the interface".into());
+        result.would = Some("Would have updated the interface".into());
         deltas.name("interface");
     }
     Ok(tunnel.warnings)

@@ -18,7 +18,7 @@ use crate::hiera::{Failure, Reason, Resolved};
 use crate::render::{World, whole_expression};
 use crate::resource::Common;
 use crate::resource::apply::Apply;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::secret::hide_credentials;
 use crate::value::{Map, NameSet, Text};
 
@@ -135,7 +135,7 @@ impl Caller {
 
     /// The source position of a key's value, or of its nearest ancestor that appears literally in
     /// the manifest. Also returns the rest of the path below that ancestor.
-    fn site<'a>(&self, mut path: &'a [Text]) -> (Site, &'a [Text]) {
+    fn site<'a>(&self, mut path: &'a [Text]) -> (Location, &'a [Text]) {
         let Some(mut node) = self.common.node("data") else {
             return (self.common.site.clone(), path);
         };

@@ -32,7 +32,7 @@ impl Group {
     /// had run one after another.
     pub(super) fn finish(&mut self, resource: &Planned, event: &mut Event) {
         self.left = self.left.saturating_sub(1);
-        if resource.kind.ahead.is_none() {
+        if resource.kind.run_transaction.is_none() {
             return;
         }
         let earlier = i64::try_from(self.unreported.as_nanos()).unwrap_or_default();
@@ -50,7 +50,7 @@ impl Group {
 pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Group {
     let mut prepared = Group::default();
     // Return early for types without transactions, to avoid the cost of finding a group.
-    let Some(ahead) = rest.first().and_then(|first| first.kind.ahead) else {
+    let Some(run_transaction) = rest.first().and_then(|first| first.kind.run_transaction) else {
         return prepared;
     };
     let group = group(rest, stage.session, !stage.host.is_offline());
@@ -65,7 +65,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
         .iter()
         .filter_map(|resource| slips::resolve_unless_failing(resource, plan, &*stage.host))
         .collect_small();
-    let (known, began) = (stage.session.known.clone(), stage.host.monotonic());
+    let (cache, began) = (stage.session.cache.clone(), stage.host.monotonic());
     let (mut saved, mut later) = (Ok(()), ready.iter());
     let session = &mut *stage.session;
     let mut before = |common: &Common, host: &mut dyn Host| {
@@ -82,7 +82,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
             saved = core::mem::replace(&mut saved, Ok(())).and(written);
         }
     };
-    ahead(&ready, &known, &mut before, &mut *stage.host);
+    run_transaction(&ready, &cache, &mut before, &mut *stage.host);
     pending::warn(saved, stage.observer);
     prepared.unreported = stage.host.monotonic().saturating_sub(began);
     prepared.share =

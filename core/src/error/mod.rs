@@ -18,7 +18,7 @@ pub use missing::LackKind;
 pub use render::RenderFault;
 pub(crate) use yaml::YamlFault;
 
-use crate::span::{Site, with_member_names};
+use crate::span::{Location, with_member_names};
 
 pub mod expr;
 mod gotmpl;
@@ -39,7 +39,7 @@ pub struct Error(Box<Inner>);
 struct Inner {
     kind: Kind,
     /// The positions, innermost first: in the expression, then in the manifest.
-    sites: heapless::Vec<Site, TRAIL>,
+    sites: heapless::Vec<Location, TRAIL>,
     /// The contexts, innermost first: `resolving property command`, `in file#/etc/motd`.
     doing: heapless::Vec<Cow<'static, str>, TRAIL>,
     /// The missing thing that caused the error.
@@ -196,7 +196,7 @@ impl Error {
 
     /// Adds `site` as the next outer position, unless `site` is in an internal document.
     #[must_use]
-    pub fn at(mut self, site: Site) -> Self {
+    pub fn at(mut self, site: Location) -> Self {
         if site.source.is_public() {
             // If the list is full, the outer positions are left out.
             let _ = self.0.sites.push(site);
@@ -229,7 +229,7 @@ impl Error {
     /// Replaces all positions with `site`. Used when the failing text is embedded in another
     /// source.
     #[must_use]
-    pub(crate) fn moved_to(mut self, site: Site) -> Self {
+    pub(crate) fn moved_to(mut self, site: Location) -> Self {
         self.0.sites.clear();
         self.at(site)
     }
@@ -396,7 +396,7 @@ impl Error {
 
     /// The positions, innermost first.
     #[must_use]
-    pub fn sites(&self) -> &[Site] {
+    pub fn sites(&self) -> &[Location] {
         &self.0.sites
     }
 
@@ -529,7 +529,7 @@ impl Error {
 
     /// The innermost position that lies in a named file, narrowed to the failing expression if
     /// there is one.
-    pub(crate) fn place(&self) -> Option<Site> {
+    pub(crate) fn place(&self) -> Option<Location> {
         let mut expression = None;
         for site in self.sites() {
             if !site.source.name().is_empty() {
@@ -551,7 +551,7 @@ impl fmt::Display for Error {
         f.write_str(&with_member_names(&self.0.kind.to_string()))?;
         // For a multi-line template, also print the position inside it, since the file position may
         // only point to its start.
-        let is_below = |site: &Site| site.source.name().is_empty() && site.position().line > 1;
+        let is_below = |site: &Location| site.source.name().is_empty() && site.position().line > 1;
         match (self.0.sites.first(), &self.place()) {
             (Some(inner), Some(site)) if is_below(inner) => write!(f, " ({inner}) at {site}")?,
             (_, Some(site)) | (Some(site), None) => write!(f, " ({site})")?,

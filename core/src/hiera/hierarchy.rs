@@ -8,7 +8,7 @@ use super::part::Part;
 use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::render::World;
-use crate::span::Site;
+use crate::span::Location;
 use crate::value::{Map, NameMap, merge};
 
 /// How overrides are merged.
@@ -41,7 +41,7 @@ pub(super) struct Hierarchy<'a> {
 /// A hierarchy level as written, before its expressions are evaluated.
 pub(super) struct Level<'a> {
     pub(super) text: &'a str,
-    pub(super) site: Option<Site>,
+    pub(super) site: Option<Location>,
 }
 
 impl<'a> Hierarchy<'a> {

@@ -5,7 +5,7 @@ use alloc::string::String;
 
 use super::{DATA, Part, Resolved};
 use crate::error::{Error, Lint, Severity};
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::nearest::hint;
 use crate::yaml::pitfalls::odd_space_hint;
 
@@ -56,7 +56,12 @@ impl Resolved {
 
     /// Reports a part of a file that is ignored. If it `was_meant` to count, the structure of the
     /// file is wrong, which stops the manifest.
-    pub(super) fn warn_of_ignored(&mut self, text: String, site: Option<Site>, was_meant: bool) {
+    pub(super) fn warn_of_ignored(
+        &mut self,
+        text: String,
+        site: Option<Location>,
+        was_meant: bool,
+    ) {
         let mut slip = site.into_iter().fold(Error::invalid(text), Error::at);
         slip = slip.named(Lint::UnknownKey);
         if was_meant {

@@ -50,7 +50,7 @@ use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, HieraFault, Kind, Result, Severity};
 use crate::host::Host;
 use crate::render::{Env, Flaws, Slip};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::value::{Map, NameSet, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
 
@@ -505,7 +505,7 @@ impl Resolved {
         Value::Map(self.data.clone()).check_extent()
     }
 
-    fn warn(&mut self, text: String, site: Option<Site>) {
+    fn warn(&mut self, text: String, site: Option<Location>) {
         let warning = Error::invalid(text);
         self.warnings.push(match site {
             Some(site) => warning.at(site),

@@ -9,7 +9,7 @@ use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
 use crate::render::is_function;
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::bytes;
 use crate::value::{ITEM, Map, Text, Value, json, show};
 use crate::yaml::{self, Node};
@@ -115,7 +115,7 @@ impl<'a> Part<'a> {
         })
     }
 
-    pub(crate) fn site(self) -> Option<Site> {
+    pub(crate) fn site(self) -> Option<Location> {
         match self {
             Self::Yaml(document, node) => Some(node.site(document)),
             Self::Json(..) => None,
@@ -123,7 +123,7 @@ impl<'a> Part<'a> {
     }
 
     /// The position of a key of this map. For JSON, that of the first key with this name.
-    pub(super) fn key_site(self, key: &str) -> Option<Site> {
+    pub(super) fn key_site(self, key: &str) -> Option<Location> {
         match self {
             Self::Yaml(document, node) => Some(node.entry(key)?.site(document)),
             Self::Json(source, _) => {

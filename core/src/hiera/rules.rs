@@ -15,7 +15,7 @@ use crate::error::{Error, Lint, Result, Severity};
 use crate::expr::is_compared_with_scalar;
 use crate::names::Fuel;
 use crate::render::{Mark, Slip};
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::nearest::nearest;
 use crate::value::{Map, Text, Value, refused_lookup};
 use crate::yaml::{Annotation, Document, Node};
@@ -33,9 +33,9 @@ pub struct Rule {
     /// key has no such rule.
     pub validation: String,
     /// The source position of the comment, or of the last one if there are several.
-    pub site: Site,
+    pub site: Location,
     /// The `@validate` expressions before the last one, with their positions.
-    pub earlier: Vec<(String, Site)>,
+    pub earlier: Vec<(String, Location)>,
     /// The value that is written below the comment.
     pub default: Value,
 }
@@ -46,7 +46,7 @@ pub struct Failure {
     /// The key as messages show it, in the same form as [`Rule::key`].
     pub key: String,
     /// The broken rules, with their source positions.
-    pub reasons: Vec<(Reason, Site)>,
+    pub reasons: Vec<(Reason, Location)>,
 }
 
 /// Why data breaks a rule.

@@ -25,7 +25,6 @@ pub trait Journal {
     fn pass_over(&self, path: &str);
 
     /// Marks the current resource as finished.
-    #[doc(alias = "end_step")]
     fn end_turn(&self);
 
     /// Until the end of the resource's step, saves what each program changes below `/etc`, and

@@ -10,7 +10,7 @@ use core::fmt::Display;
 
 use super::{allowed, mistakes};
 use crate::error::{Error, Result};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::value::{Text, Value};
 use crate::yaml::{self, Entry, Limits, Node};
 
@@ -47,7 +47,7 @@ pub struct Message {
     /// The text.
     pub text: Text,
     /// The position of the message in the manifest.
-    pub site: Site,
+    pub site: Location,
 }
 
 /// Where the resources are written.
@@ -60,7 +60,7 @@ pub enum Resources {
         /// The path as written. Expressions in it are not evaluated.
         file: Text,
         /// The position of the path in the manifest.
-        site: Site,
+        site: Location,
     },
 }
 

@@ -17,7 +17,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::hiera::Resolved;
 use crate::render::{Slips, Suspect};
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::folder::Folder;
 use crate::value::{Map, NameSet, Value, show};
 use crate::yaml::Entry;
@@ -37,7 +37,7 @@ pub(super) struct Search<'a> {
 struct Candidate<'a> {
     entry: &'a Entry,
     /// `None` for a key that the manifest's `apply` gives.
-    site: Option<Site>,
+    site: Option<Location>,
     /// Whether the key is written for this machine.
     applies: bool,
 }
@@ -186,7 +186,7 @@ impl Search<'_> {
             .collect_small()
     }
 
-    fn slip(&self, path: &[String], site: Option<Site>) -> Error {
+    fn slip(&self, path: &[String], site: Option<Location>) -> Error {
         let key = if self.document.yaml.source().is_private() {
             "this key".into()
         } else {

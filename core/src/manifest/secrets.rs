@@ -10,7 +10,7 @@ use super::document::TOP;
 use crate::error::{Error, Result};
 use crate::hiera;
 use crate::render::{expressions, has_expression};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 use crate::text::address::{NO_DIRECTORY, has_scheme};
 use crate::text::folder::Folder;
 use crate::text::{lines, path, stand_in};
@@ -26,7 +26,7 @@ pub struct SecretFile {
     /// manifest's displayed path.
     pub name: String,
     /// The place of the entry in the manifest.
-    pub site: Site,
+    pub site: Location,
 }
 
 impl SecretFile {

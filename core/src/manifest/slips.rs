@@ -11,7 +11,7 @@ use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::hiera;
 use crate::host::{Files, Host};
 use crate::render::{Ciphertext, Env, Slip, Slips, World};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::value::{Map, Value};
 
 /// Prepares to collect the slips of a manifest.
@@ -51,7 +51,7 @@ pub(crate) fn judge(
     mut all: Vec<Slip>,
     allowed: Allowed,
     world: &World,
-    site: &Site,
+    site: &Location,
     files: &dyn Files,
 ) -> Vec<Slip> {
     let slips = &*world.slips;
@@ -92,7 +92,7 @@ pub(crate) fn judge(
 pub(crate) fn warn(
     mut slips: Vec<Slip>,
     world: &World,
-    site: &Site,
+    site: &Location,
     files: &dyn Files,
     warnings: &mut Vec<Error>,
 ) -> Result<()> {
@@ -177,7 +177,7 @@ fn has_member(text: &str, name: &str) -> bool {
 }
 
 /// Gives an error in an expression its position in the file: the first from `start` on.
-fn placed(mut error: Error, start: &Site) -> Error {
+fn placed(mut error: Error, start: &Location) -> Error {
     if error.place().is_some() {
         return error;
     }

@@ -10,7 +10,7 @@ use super::reads::Reads;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::host::Files;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::folder::Folder;
 use crate::text::nearest::{is_misspelt_key, is_one_edit, nearest};
 use crate::value::{Map, Text};
@@ -24,7 +24,7 @@ pub(crate) struct Given<'a> {
     /// The YAML node of the `data` property, if the resource sets it directly rather than through
     /// `defaults`.
     pub(crate) written: Option<&'a Node>,
-    pub(crate) site: Site,
+    pub(crate) site: Location,
 }
 
 impl Given<'_> {
@@ -116,7 +116,7 @@ impl Comparison<'_> {
         }
     }
 
-    fn warn(&mut self, near: Option<&str>, severity: Severity, site: Site) {
+    fn warn(&mut self, near: Option<&str>, severity: Severity, site: Location) {
         let (child, key) = (self.given.child, self.path.join("."));
         let hint = near.map_or_else(String::new, |it| format!(", did you mean {it}?"));
         let text = format!("{child} neither declares nor reads the key {key} of data{hint}");

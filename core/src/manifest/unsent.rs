@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Allowed, Error, Result};
-use crate::span::Site;
+use crate::span::Location;
 use crate::value::{NameMap, NameSet};
 
 /// The files that are not sent, although a run may need them.
@@ -32,7 +32,7 @@ pub struct Unsent {
 #[derive(Debug)]
 pub(super) struct Needed {
     pub(super) path: String,
-    pub(super) site: Site,
+    pub(super) site: Location,
     /// A command of another manifest may create the file.
     pub(super) may_be_built: bool,
 }

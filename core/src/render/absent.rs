@@ -10,7 +10,7 @@ use super::{Env, Missing};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::names::{ITEM, Usage};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::nearest::{has_same_letters, hint, is_misspelt_key, is_one_edit, nearest};
 use crate::value::{Map, NameSet, Shape, Value};
 
@@ -21,7 +21,7 @@ impl Env<'_> {
         map: &Map,
         name: &str,
         usage: Usage,
-        site: Site,
+        site: Location,
     ) -> Result<()> {
         let parent = parent_path(&site, name);
         self.require_gathered(map, name, false, &|error| error.at(site.clone()))?;
@@ -59,7 +59,7 @@ impl Env<'_> {
     }
 
     /// Notes a path of `lookup` that starts with no variable.
-    fn wrong_root(&self, path: &str, root: &str, usage: Usage, site: Site) {
+    fn wrong_root(&self, path: &str, root: &str, usage: Usage, site: Location) {
         let hint = hint(root, ROOTS);
         let has_root = |(_, variable): &(&str, Value)| {
             let map = variable.as_map();
@@ -99,7 +99,7 @@ impl Env<'_> {
         name: &str,
         usage: Usage,
         lookup: Option<&str>,
-        site: &Site,
+        site: &Location,
     ) -> Result<()> {
         let placed = |error: Error| error.at(site.clone());
         let is_null = map.field(name).is_some();
@@ -320,7 +320,7 @@ impl Env<'_> {
     }
 
     /// Whether another entry beside `map` has the field `name`, which the code at `site` reads.
-    fn is_optional_field(&self, map: &Map, name: &str, site: &Site) -> bool {
+    fn is_optional_field(&self, map: &Map, name: &str, site: &Location) -> bool {
         let (slips, entry) = (&self.world.slips, Value::Map(map.clone()));
         // Each entry of a long list asks the same.
         let key = format!("{name} {}", site.line());
@@ -361,7 +361,7 @@ impl Env<'_> {
     }
 
     /// Notes that the template at `site` prints `<nil>` or `<no value>`.
-    pub(super) fn placeholder(&self, placeholder: &str, site: Site) {
+    pub(super) fn placeholder(&self, placeholder: &str, site: Location) {
         self.printed_null(&|| {
             self.without_value(
                 &site,
@@ -372,12 +372,12 @@ impl Env<'_> {
     }
 
     /// The error for an argument at `site` that is missing or null.
-    pub(super) fn needed(&self, site: Site) -> Error {
+    pub(super) fn needed(&self, site: Location) -> Error {
         self.without_value(&site, "has no value", "give a default with ??")
     }
 
     /// The error for code that has no value. Also records whether the target may have that value.
-    fn without_value(&self, site: &Site, effect: &str, remedy: &str) -> Error {
+    fn without_value(&self, site: &Location, effect: &str, remedy: &str) -> Error {
         let expression = site.span.of(site.source.text()).trim();
         let path = expression.trim_start_matches(['$', '.']);
         if let Some(target) = &self.world.target {
@@ -446,7 +446,7 @@ impl Env<'_> {
 }
 
 /// The code before the member `name` at `site`: `Data.web` for `Data.web.port`.
-fn parent_path<'s>(site: &'s Site, name: &str) -> &'s str {
+fn parent_path<'s>(site: &'s Location, name: &str) -> &'s str {
     let (text, start) = (site.source.text(), site.span.start as usize);
     let end = start + site.span.of(text).rfind(name).unwrap_or(0);
     let before = text

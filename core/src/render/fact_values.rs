@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::Env;
 use crate::error::{Error, Lint};
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::cursor::Cursor;
 use crate::text::scan::{self, is_space};
 use crate::value::Value;
@@ -17,7 +17,7 @@ use crate::value::Value;
 impl Env<'_> {
     /// Examines the comparison of `value` that is evaluated at `site`.
     #[inline(never)]
-    pub(super) fn examine_fact_value(&self, value: &str, site: &Site) {
+    pub(super) fn examine_fact_value(&self, value: &str, site: &Location) {
         let (code, end) = (site.source.text(), site.span.end as usize);
         let start = (end.saturating_sub(REACH)..end).find(|at| code.is_char_boundary(*at));
         let start = start.unwrap_or(end);
@@ -54,7 +54,7 @@ impl Env<'_> {
     /// Notes that `code` has printed the address of a machine without a default route. Code with an
     /// empty string allows for that, and a level is skipped then.
     #[inline(never)]
-    pub(super) fn printed_nothing(&self, code: &str, site: &dyn Fn() -> Site) {
+    pub(super) fn printed_nothing(&self, code: &str, site: &dyn Fn() -> Location) {
         let mut facts = ["network.default_ipv4", "network.default_ipv6"].into_iter();
         if let Some(fact) = facts.find(|fact| code.contains(fact))
             && !code.contains("''")

@@ -6,7 +6,7 @@ use super::Env;
 use super::whole::as_text;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
-use crate::span::Site;
+use crate::span::Location;
 use crate::value::Text;
 
 /// A value, or the template for it.
@@ -24,7 +24,7 @@ pub struct Template {
     /// The text as written.
     pub text: Text,
     /// The position of the text in the manifest.
-    pub site: Option<Site>,
+    pub site: Option<Location>,
 }
 
 impl Field<Text> {

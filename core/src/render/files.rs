@@ -12,7 +12,7 @@ use crate::error::{Error, Lint, Result};
 use crate::gotmpl;
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 use crate::text::path;
 use crate::text::scan::markup::Dialect;
 use crate::value::{SecretReads, Value, refused_lookup};
@@ -234,7 +234,7 @@ impl Functions for FileTemplates<'_> {
         self.offered.now()
     }
 
-    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+    fn notice(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         self.offered.notice(notice, site)
     }
 

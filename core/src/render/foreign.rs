@@ -9,7 +9,7 @@ use alloc::string::String;
 use super::Env;
 use super::scan::{Found, expressions, instead_of_statement, is_plain, literal};
 use crate::error::{Error, Lint};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 
 /// The kind of text that an expression is in.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -117,7 +117,7 @@ pub(crate) fn script_argument(text: &str) -> Option<&str> {
 /// Builds the slip about `outer`, a shell parameter found by [`script_argument`]. `site` is the
 /// position of the text that contains the parameter.
 #[cold]
-pub(crate) fn argument_warning(outer: &str, kind: TextKind, site: Option<Site>) -> Error {
+pub(crate) fn argument_warning(outer: &str, kind: TextKind, site: Option<Location>) -> Error {
     let warning = Error::invalid(hint(outer, kind).unwrap_or_default()).named(Lint::EvaluatedText);
     let own = Source::anonymous(outer).at(Span::new(0, outer.len()));
     match site {

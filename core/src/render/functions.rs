@@ -17,7 +17,7 @@ use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::host::Network;
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::address::{PARTLY_SENT, SENT};
 use crate::text::functions::{Access, FUNCTIONS, Function, Languages};
 use crate::text::path;
@@ -81,7 +81,7 @@ impl Functions for Env<'_> {
             .map(|now| (now.seconds, now.nanos))
     }
 
-    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+    fn notice(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         self.examine(notice, site)
     }
 
@@ -564,7 +564,7 @@ impl Functions for Offered<'_> {
         self.env.now()
     }
 
-    fn notice(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+    fn notice(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         self.env.notice(notice, site)
     }
 

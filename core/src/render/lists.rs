@@ -8,7 +8,7 @@ use alloc::format;
 use super::slips::Slip;
 use super::{Env, Pass, scan};
 use crate::error::{Error, Lint, Severity};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::value::Value;
 
 impl Env<'_> {
@@ -24,7 +24,7 @@ impl Env<'_> {
     pub(super) fn printed_list(
         &self,
         items: &[Value],
-        site: Site,
+        site: Location,
         placed: &dyn Fn(Error) -> Error,
     ) {
         let (has_null, slips) = (has_null(items), &self.world.slips);
@@ -52,7 +52,7 @@ impl Env<'_> {
     }
 
     /// As [`Env::printed_list`], for a map.
-    pub(super) fn printed_map(&self, site: Site, placed: &dyn Fn(Error) -> Error) {
+    pub(super) fn printed_map(&self, site: Location, placed: &dyn Fn(Error) -> Error) {
         if !self.allows_lists && self.world.slips.may_examine_plain() {
             let error = Error::invalid(format!(
                 "{} is a map, and is printed like map[a:b]: name one of its keys, or convert it \
@@ -83,7 +83,7 @@ impl Env<'_> {
 }
 
 /// The code at `site` if it is only a path. Other code may quote a secret.
-fn shown(site: &Site) -> &str {
+fn shown(site: &Location) -> &str {
     let is_of_path = |letter: char| letter.is_alphanumeric() || "._$".contains(letter);
     Some(site.span.of(site.source.text()).trim())
         .filter(|code| code.len() > 1 && code.chars().all(is_of_path))

@@ -11,7 +11,7 @@ use super::flaws::words;
 use super::{Env, Flaws, Mark, Slip, Slips};
 use crate::error::{Error, Lint, Severity};
 use crate::names;
-use crate::span::Site;
+use crate::span::Location;
 use crate::value::{ChangedNumber, ITEM, Map, Value, show};
 
 /// A changed number that the code of a manifest can read.
@@ -151,7 +151,7 @@ impl Env<'_> {
     }
 
     /// As [`Env::printed_number`], for the action at `site` of a jet or Go template.
-    pub(super) fn printed_in_template(&self, value: &Value, site: &Site) {
+    pub(super) fn printed_in_template(&self, value: &Value, site: &Location) {
         let all = site.source.text();
         let before = all.get(..site.span.start as usize).unwrap_or("");
         let before = before.trim_end_matches([' ', '-']);

@@ -12,7 +12,7 @@ use super::{Env, Slip, Slips, expressions, variable_of};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Severity};
 use crate::names::{ITEM, KEY};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 use crate::text::functions::{Access, Function};
 use crate::value::{Map, NameSet, Text};
 use crate::yaml::{self, Limits, Node};
@@ -74,7 +74,7 @@ impl Env<'_> {
     }
 
     /// Whether a value in the map at `parent`, which the code at `site` spells, is the machine's.
-    pub(super) fn is_map_of_machine(&self, parent: &str, site: &Site) -> bool {
+    pub(super) fn is_map_of_machine(&self, parent: &str, site: &Location) -> bool {
         let path = parent.trim_start_matches(['$', '.']);
         match variable_of(path.split(['.', '?']).next().unwrap_or("")) {
             Some("data") => path.contains('.') && self.is_of_machine(&path.replace('?', "")),
@@ -243,7 +243,7 @@ fn paths(code: &str) -> impl Iterator<Item = &str> {
 
 /// The code that has produced the value at `site`: its operand of `&&` or `||`, and in a template
 /// the earlier actions that set its variables.
-fn code_at(site: &Site) -> Vec<&str> {
+fn code_at(site: &Location) -> Vec<&str> {
     let text = site.source.text();
     let (before, after) = text
         .split_at_checked(site.span.start as usize)

@@ -19,7 +19,7 @@ use super::{Env, Suspect, Watch, jet_comments, quoted_code};
 use crate::collect::ExtendSmall;
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::names::{Notice, Usage};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
@@ -394,7 +394,7 @@ impl Env<'_> {
     }
 
     /// Applies the rule for what a language has noticed.
-    pub(super) fn examine(&self, notice: Notice<'_>, site: Site) -> Result<()> {
+    pub(super) fn examine(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         match notice {
             Notice::Absent(map, name, usage) => return self.absent_member(map, name, usage, site),
             Notice::Indexed(text) => return self.world.slips.ciphertext.refuse_in(text),
@@ -421,7 +421,7 @@ impl Env<'_> {
         Ok(())
     }
 
-    fn odd_value(&self, text: &str, lint: Lint, site: Site) {
+    fn odd_value(&self, text: &str, lint: Lint, site: Location) {
         // Only `output()` removes a final line break, and keeps a NUL byte.
         let slips = &self.world.slips;
         if lint == Lint::FinalLineBreak && slips.has_named(Lint::FinalNul) {
@@ -430,7 +430,7 @@ impl Env<'_> {
         self.value_slip(Error::invalid(text).at(site).named(lint));
     }
 
-    fn unequal(&self, text: &str, site: Site) {
+    fn unequal(&self, text: &str, site: Location) {
         self.examine_fact_value(text, &site);
         let quoted = || nearby(site.line(), 0).split(['"', '\'', '`']);
         if (text.strip_suffix('\0')).is_some_and(|meant| quoted().any(|word| word == meant)) {
@@ -438,7 +438,7 @@ impl Env<'_> {
         }
     }
 
-    fn named_slip(&self, text: &str, lint: Lint, ceiling: Severity, site: Site) {
+    fn named_slip(&self, text: &str, lint: Lint, ceiling: Severity, site: Location) {
         let slips = &self.world.slips;
         let has_time = if lint.severity().min(ceiling) == Severity::FailsRun {
             slips.may_examine()
@@ -452,7 +452,7 @@ impl Env<'_> {
         }
     }
 
-    fn text_as_condition(&self, text: &[u8], site: Site) {
+    fn text_as_condition(&self, text: &[u8], site: Location) {
         let short = Some(text).filter(|text| text.len() <= 6);
         let text = short
             .and_then(|text| str::from_utf8(text).ok())
@@ -485,7 +485,7 @@ impl Env<'_> {
     }
 
     /// Ansible and Puppet write `Debian`, so a translated condition would never hold.
-    fn platform_in_other_case(&self, text: &str, site: Site) {
+    fn platform_in_other_case(&self, text: &str, site: Location) {
         if !self.world.slips.may_examine() {
             return;
         }
@@ -502,7 +502,7 @@ impl Env<'_> {
     }
 
     /// `Data.domain != ""` holds where the key is missing. A check may lack values of the target.
-    fn null_is_not_empty(&self, site: Site) {
+    fn null_is_not_empty(&self, site: Location) {
         if self.world.slips.may_examine_plain()
             && !self.has_unknown_data()
             && !nearby(site.source.text(), 0)
@@ -515,7 +515,7 @@ impl Env<'_> {
         }
     }
 
-    fn text_in_comparison(&self, text: &str, other: &Value, site: Site) {
+    fn text_in_comparison(&self, text: &str, other: &Value, site: Location) {
         let looks_equal = text.len() <= 24
             && match other {
                 Value::Bool(truth) => meant_boolean(text) == Some(*truth),

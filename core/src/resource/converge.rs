@@ -9,7 +9,9 @@ use alloc::vec::Vec;
 
 use super::diff::PRIVATE;
 use super::interaction::Interaction;
-use super::{Context, Deltas, Details, Difference, Done, Doubt, Known, Occasion, Resource, Undo};
+use super::{
+    Context, Deltas, Details, Difference, Done, Doubt, Resource, RunCache, StepOptions, Undo,
+};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -25,19 +27,19 @@ pub struct Ask<'a> {
     /// Whether the details of the state are needed.
     pub details: bool,
     /// The cache of state that was read for all resources at once.
-    pub known: &'a Known,
+    pub cache: &'a RunCache,
 }
 
 /// The options, shared state and callbacks for running one resource.
 pub(crate) struct StepContext<'a> {
-    pub(crate) occasion: Occasion,
+    pub(crate) options: StepOptions,
     /// See [`Context::causes`].
     pub(crate) causes: Option<&'a [String]>,
     /// Whether the details of the state are needed.
     pub(crate) details: bool,
     /// Whether a diff shows the content of private files.
     pub(crate) shows_private: bool,
-    pub(crate) known: &'a Known,
+    pub(crate) cache: &'a RunCache,
     /// Collects the differences between the current and desired state.
     pub(crate) deltas: &'a mut Deltas,
     pub(crate) listener: &'a mut dyn Listener,
@@ -83,7 +85,7 @@ impl Listener for Ask<'_> {
 
 /// The result of [`super::Ready::take`].
 #[derive(Debug)]
-pub struct Taken {
+pub struct StepResult {
     /// The change that was made, or would have been in a dry run; `None` if none was necessary.
     pub would: Option<Cow<'static, str>>,
     /// Whether the change was a refresh triggered by `subscribe`.
@@ -111,7 +113,7 @@ pub(super) fn observe_and_run<R: Interaction>(
     cx: Context<'_, R>,
     step: StepContext<'_>,
     host: &mut dyn Host,
-) -> Result<Taken> {
+) -> Result<StepResult> {
     let seen = resource.observe(&cx, host)?;
     let action = resource.decide(&cx, &seen);
     let mut observed = Observed {
@@ -123,15 +125,15 @@ pub(super) fn observe_and_run<R: Interaction>(
     run(&mut observed, step, host)
 }
 
-fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> Result<Taken> {
-    let (occasion, deltas, listener) = (step.occasion, step.deltas, step.listener);
-    let remark = phases.remark();
-    for warning in remark.iter().chain(&phases.cautions(host)) {
+fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> Result<StepResult> {
+    let (options, deltas, listener) = (step.options, step.deltas, step.listener);
+    let state_warning = phases.state_warning();
+    for warning in state_warning.iter().chain(&phases.warnings(host)) {
         listener.warn(warning);
     }
     let mut decision = phases.decision();
     let difference =
-        |phases: &dyn Phases, host: &dyn Host| occasion.diff.then(|| phases.difference(host));
+        |phases: &dyn Phases, host: &dyn Host| options.diff.then(|| phases.difference(host));
     let mut diff = None;
     let is_listed_later = decision.as_ref().map(|it| it.is_listed_later);
     if is_listed_later == Some(false) {
@@ -139,20 +141,23 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
         phases.deltas(host, deltas);
         listener.differs(deltas);
     }
-    if decision.is_some() && !occasion.noop {
+    if decision.is_some() && !options.noop {
         host.make_writable()?;
     }
     if decision.is_some() && listener.keeps_journal() {
         listener.record(phases.undo(host)?, host)?;
     }
     let (mut done, mut obstacle, mut doubt) = (Done::default(), None, None);
-    if occasion.noop {
-        obstacle = phases.foresee(host);
+    if options.noop {
+        obstacle = phases.check_preconditions(host);
         doubt = phases.doubt();
     } else if decision.is_some() {
         done = change(phases, listener, host)?;
         // The state after the change may give a new warning.
-        if let Some(new) = phases.remark().filter(|new| Some(new) != remark.as_ref()) {
+        if let Some(new) = phases
+            .state_warning()
+            .filter(|new| Some(new) != state_warning.as_ref())
+        {
             listener.warn(&new);
         }
         decision.take_if(|_| done.had_no_effect);
@@ -162,20 +167,20 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
         phases.deltas(host, deltas);
     }
     let is_private = |path: &str| {
-        let earlier = step.known.run.conflicts.borrow();
+        let earlier = step.cache.run.conflicts.borrow();
         // Treat a file that a package or command has yet to create as private, since its mode is
         // unknown.
         let is_awaited = obstacle.as_ref().and_then(Error::missing) == Some(path);
-        occasion.noop && (is_awaited || earlier.private_files.contains(path, host))
+        options.noop && (is_awaited || earlier.private_files.contains(path, host))
     };
     let placeholder = |path: &str, is_closed: bool| {
         (!step.shows_private && (is_closed || is_private(path))).then_some(PRIVATE)
     };
-    Ok(Taken {
+    Ok(StepResult {
         refreshed: decision.as_ref().is_some_and(|it| it.is_refresh),
         stable: decision
             .as_ref()
-            .is_none_or(|it| it.is_stable_when_done && !occasion.noop),
+            .is_none_or(|it| it.is_stable_when_done && !options.noop),
         would: decision.map(|it| it.would),
         reached: phases.state_name(),
         details: step.details.then(|| phases.details(host)),
@@ -220,12 +225,12 @@ struct Decision {
 
 /// A type-erased view of the [`Resource`] methods, for a resource whose state has been read.
 trait Phases {
-    fn remark(&self) -> Option<String>;
-    fn cautions(&self, host: &dyn Host) -> Vec<String>;
+    fn state_warning(&self) -> Option<String>;
+    fn warnings(&self, host: &dyn Host) -> Vec<String>;
     fn decision(&self) -> Option<Decision>;
     fn difference(&self, host: &dyn Host) -> Option<Difference>;
     fn deltas(&self, host: &dyn Host, deltas: &mut Deltas);
-    fn foresee(&self, host: &dyn Host) -> Option<Error>;
+    fn check_preconditions(&self, host: &dyn Host) -> Option<Error>;
     fn doubt(&self) -> Option<Doubt>;
     fn undo(&self, host: &dyn Host) -> Result<Undo>;
     fn carry_out(&self, host: &mut dyn Host) -> Result<Done>;
@@ -244,12 +249,12 @@ struct Observed<'a, R: Interaction> {
 }
 
 impl<R: Interaction> Phases for Observed<'_, R> {
-    fn remark(&self) -> Option<String> {
-        R::remark(&self.seen)
+    fn state_warning(&self) -> Option<String> {
+        R::state_warning(&self.seen)
     }
 
-    fn cautions(&self, host: &dyn Host) -> Vec<String> {
-        self.resource.cautions(&self.cx, &self.seen, host)
+    fn warnings(&self, host: &dyn Host) -> Vec<String> {
+        self.resource.warnings(&self.cx, &self.seen, host)
     }
 
     fn decision(&self) -> Option<Decision> {
@@ -257,7 +262,7 @@ impl<R: Interaction> Phases for Observed<'_, R> {
             would: self.resource.dry_run_message(action),
             is_refresh: R::refreshes(action),
             is_stable_when_done: R::STABLE_WHEN_DONE,
-            is_listed_later: R::TOGETHER,
+            is_listed_later: R::HAS_TRANSACTION,
         })
     }
 
@@ -273,9 +278,9 @@ impl<R: Interaction> Phases for Observed<'_, R> {
         }
     }
 
-    fn foresee(&self, host: &dyn Host) -> Option<Error> {
+    fn check_preconditions(&self, host: &dyn Host) -> Option<Error> {
         self.resource
-            .foresee(&self.cx, self.action.as_ref()?, host)
+            .check_preconditions(&self.cx, self.action.as_ref()?, host)
             .err()
     }
 
@@ -306,7 +311,7 @@ impl<R: Interaction> Phases for Observed<'_, R> {
     fn verify(&mut self, done: &Done, host: &dyn Host) -> Result<()> {
         // Verify without the refresh flag, or the check would find one more refresh to do.
         let cx = Context {
-            occasion: Occasion::default(),
+            options: StepOptions::default(),
             ..self.cx
         };
         self.seen = self.resource.verify(&cx, done, host)?;

@@ -2,7 +2,6 @@
 
 /// An uncertainty: why a dry run cannot tell whether a resource changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(alias = "Uncertainty")]
 pub(crate) enum Doubt {
     /// The reason, for the report.
     Because(&'static str),

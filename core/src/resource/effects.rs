@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Common, Deltas, Extent, Known, Ready, Type, Writes};
+use super::{Common, Deltas, Extent, Ready, RunCache, Type, Writes};
 use crate::host::Host;
 use crate::text::path;
 use crate::value::NameMap;
@@ -63,10 +63,10 @@ impl Foreseen<'_> {
 
 impl Effects {
     /// The effects of the change that a dry run has found for `resource`.
-    pub(crate) fn of(resource: &Ready, deltas: &Deltas, known: &Known, host: &dyn Host) -> Self {
+    pub(crate) fn of(resource: &Ready, deltas: &Deltas, cache: &RunCache, host: &dyn Host) -> Self {
         let (kind, name) = (resource.kind, &*resource.common.name);
         let mut effects = Self {
-            writes: resource.writes(known, host),
+            writes: resource.writes(cache, host),
             guess: creates_any_path(kind.may_create, name).then_some(kind.may_create),
             ..Self::default()
         };

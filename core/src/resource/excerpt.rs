@@ -11,7 +11,7 @@ use super::property::Mode;
 use super::system::uci;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::render::whole_expression;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::functions::{Argument, Function};
 
 /// A data key that contains one of these words is assumed to hold a secret.
@@ -31,7 +31,7 @@ const NEAR: usize = 32 << 10;
 
 /// The offset from which the source line at `site` must be hidden, if it may contain a secret.
 #[must_use]
-pub fn secret_from(site: &Site) -> Option<usize> {
+pub fn secret_from(site: &Location) -> Option<usize> {
     if site.source.is_private() {
         return Some(0);
     }
@@ -94,7 +94,7 @@ fn secret_option(line: &str, mut at: usize) -> Option<usize> {
 
 /// Returns the text before the line of `site`, the line itself, and the text after it. At most
 /// `NEAR` bytes are returned on each side.
-fn around(site: &Site) -> (&str, &str, &str) {
+fn around(site: &Location) -> (&str, &str, &str) {
     let text = site.source.text();
     let line = site.line();
     let at = (site.span.start as usize).min(text.len());

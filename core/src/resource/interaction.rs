@@ -10,7 +10,7 @@ use super::effects::{Effects, Foreseen};
 use super::system::accounts::DeclaredUser;
 use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
-use super::{Common, Context, Known, Planned, Ready, Resource, Wants, Writes};
+use super::{Common, Context, DesiredState, Planned, Ready, Resource, RunCache, Writes};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::value::Text;
@@ -52,9 +52,8 @@ pub(crate) trait Interaction: Resource {
     /// Whether a failure of this type can explain why something that a later resource needs is
     /// missing.
     const INSTALLS: bool = false;
-    /// Whether consecutive resources form a transaction: see [`Interaction::ahead`].
-    #[doc(alias = "transaction")]
-    const TOGETHER: bool = false;
+    /// Whether consecutive resources form a transaction: see [`Interaction::run_transaction`].
+    const HAS_TRANSACTION: bool = false;
 
     /// Lists what stays on the machine if the resource is deleted, and what the resource names or
     /// removes. `files` may only be asked for sources.
@@ -73,12 +72,12 @@ pub(crate) trait Interaction: Resource {
     }
 
     /// Whether the sweep would change nothing that it does not name. False if that is not known.
-    fn sweeps_nothing(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
+    fn sweeps_nothing(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> bool {
         false
     }
 
     /// As [`Interaction::READS_AHEAD`], for a type that needs the later resources only now and then.
-    fn needs_later(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
+    fn needs_later(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> bool {
         false
     }
 
@@ -102,34 +101,34 @@ pub(crate) trait Interaction: Resource {
 
     /// Whether the resource may have no effect, so that [`Interaction::findings`] must be asked. Called
     /// once, after the resource's turn.
-    fn is_watched(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> bool {
+    fn is_watched(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> bool {
         false
     }
 
     /// Why the resource has no effect: see [`super::review`]. A real run asks after its last
     /// resource. A file that cannot be read gives no finding.
-    fn findings(&self, _common: &Common, _known: &Known, _host: &dyn Host) -> Vec<Error> {
+    fn findings(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> Vec<Error> {
         Vec::new()
     }
 
     /// Called for each managed resource of a manifest that was read, perhaps long before it runs.
-    fn on_read(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
+    fn on_read(_resource: &Planned, _resolve: &Resolve<'_>, _known: &RunCache) {}
 
     /// Called with the name of each resource of this type in a manifest that is about to run.
-    fn on_name(_name: &Text, _known: &Known) {}
+    fn on_name(_name: &Text, _known: &RunCache) {}
 
     /// Called for each resource of a manifest that is about to run, last to first.
-    fn on_begin(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
+    fn on_begin(_resource: &Planned, _resolve: &Resolve<'_>, _known: &RunCache) {}
 
     /// Called when a resource has run or was skipped.
-    fn on_end(_resource: &Planned, _is_skipped: bool, _known: &Known) {}
+    fn on_end(_resource: &Planned, _is_skipped: bool, _known: &RunCache) {}
 
     /// Called in place of the step of a resource that is not selected.
-    fn on_left_out(_resource: &Planned, _resolve: &Resolve<'_>, _known: &Known) {}
+    fn on_left_out(_resource: &Planned, _resolve: &Resolve<'_>, _known: &RunCache) {}
 
     /// Whether the step of a resource that is not selected would report a change that an earlier
     /// resource has made for it.
-    fn has_changed_early(_resource: &Planned, _known: &Known, _host: &dyn Host) -> bool {
+    fn has_changed_early(_resource: &Planned, _known: &RunCache, _host: &dyn Host) -> bool {
         false
     }
 
@@ -149,11 +148,10 @@ pub(crate) trait Interaction: Resource {
     /// Lists the desired state, so that two resources that undo each other are reported.
     /// `ccm check` calls this too, so `files` may only be used to read sources, and is `None` if
     /// they are unavailable.
-    #[doc(alias = "desired_state")]
-    fn wants(&self, _common: &Common, _files: Option<&dyn Files>, _to: &mut Wants) {}
+    fn desired_state(&self, _common: &Common, _files: Option<&dyn Files>, _to: &mut DesiredState) {}
 
     /// Simulates the resource's edit on the old content of a file that it declared in
-    /// [`Interaction::wants`]. Returns the new content, or `None` if the edit would fail.
+    /// [`Interaction::desired_state`]. Returns the new content, or `None` if the edit would fail.
     fn edited(
         &self,
         _common: &Common,
@@ -183,7 +181,7 @@ pub(crate) trait Interaction: Resource {
     fn entry_file(
         _read: &Self::Read,
         _common: &Common,
-        _known: &Known,
+        _known: &RunCache,
         _host: &dyn Host,
     ) -> Option<String> {
         None
@@ -192,10 +190,9 @@ pub(crate) trait Interaction: Resource {
     /// Makes the changes of several consecutive resources in one transaction, where that is faster.
     /// Each resource runs afterwards, and reports its own change or error. Calls `before` for each
     /// resource that it changes.
-    #[doc(alias = "transaction")]
-    fn ahead(
+    fn run_transaction(
         _all: &[Ready],
-        _known: &Known,
+        _known: &RunCache,
         _before: &mut dyn FnMut(&Common, &mut dyn Host),
         _host: &mut dyn Host,
     ) {
@@ -217,23 +214,23 @@ pub(crate) struct InteractionTable {
     pub(crate) lists_volatile_paths: bool,
     pub(crate) restarts: bool,
     pub(crate) renames: bool,
-    pub(crate) reads_ahead: fn(&Ready, &Known, &dyn Host) -> bool,
+    pub(crate) reads_ahead: fn(&Ready, &RunCache, &dyn Host) -> bool,
     pub(crate) ensure_of_all: Option<&'static str>,
     pub(crate) sweep: fn(&Ready) -> Option<Sweep>,
     pub(crate) is_destructive: fn(&Ready) -> bool,
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
-    pub(crate) sweeps_nothing: fn(&Ready, &Known, &dyn Host) -> bool,
+    pub(crate) sweeps_nothing: fn(&Ready, &RunCache, &dyn Host) -> bool,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
-    pub(crate) is_watched: fn(&Ready, &Known, &dyn Host) -> bool,
-    pub(crate) findings: fn(&Ready, &Known, &dyn Host) -> Vec<Error>,
-    pub(crate) on_read: fn(&Planned, &Resolve<'_>, &Known),
-    pub(crate) on_name: fn(&Text, &Known),
-    pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &Known),
-    pub(crate) on_end: fn(&Planned, bool, &Known),
-    pub(crate) on_left_out: fn(&Planned, &Resolve<'_>, &Known),
-    pub(crate) has_changed_early: fn(&Planned, &Known, &dyn Host) -> bool,
+    pub(crate) is_watched: fn(&Ready, &RunCache, &dyn Host) -> bool,
+    pub(crate) findings: fn(&Ready, &RunCache, &dyn Host) -> Vec<Error>,
+    pub(crate) on_read: fn(&Planned, &Resolve<'_>, &RunCache),
+    pub(crate) on_name: fn(&Text, &RunCache),
+    pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &RunCache),
+    pub(crate) on_end: fn(&Planned, bool, &RunCache),
+    pub(crate) on_left_out: fn(&Planned, &Resolve<'_>, &RunCache),
+    pub(crate) has_changed_early: fn(&Planned, &RunCache, &dyn Host) -> bool,
 }
 
 impl InteractionTable {
@@ -248,8 +245,8 @@ impl InteractionTable {
             lists_volatile_paths: R::LISTS_VOLATILE_PATHS,
             restarts: R::RESTARTS,
             renames: R::RENAMES,
-            reads_ahead: |resource, known, host| {
-                let needs_later = |own: &R| own.needs_later(&resource.common, known, host);
+            reads_ahead: |resource, cache, host| {
+                let needs_later = |own: &R| own.needs_later(&resource.common, cache, host);
                 R::READS_AHEAD || resource.own().is_some_and(needs_later)
             },
             ensure_of_all: R::ENSURE_OF_ALL,
@@ -259,9 +256,9 @@ impl InteractionTable {
                     || resource.own().is_some_and(R::is_destructive)
             },
             declared_user: |resource| resource.own::<R>()?.declared_user(&resource.common.name),
-            sweeps_nothing: |resource, known, host| {
+            sweeps_nothing: |resource, cache, host| {
                 let own = resource.own::<R>();
-                own.is_some_and(|own| own.sweeps_nothing(&resource.common, known, host))
+                own.is_some_and(|own| own.sweeps_nothing(&resource.common, cache, host))
             },
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
             effects: |resource, change, to| {
@@ -270,13 +267,13 @@ impl InteractionTable {
                 }
             },
             copied_directory: |resource| resource.own::<R>()?.copied_directory(),
-            is_watched: |resource, known, host| {
+            is_watched: |resource, cache, host| {
                 let own = resource.own::<R>();
-                own.is_some_and(|own| own.is_watched(&resource.common, known, host))
+                own.is_some_and(|own| own.is_watched(&resource.common, cache, host))
             },
-            findings: |resource, known, host| {
+            findings: |resource, cache, host| {
                 let own = resource.own::<R>();
-                own.map_or_else(Vec::new, |own| own.findings(&resource.common, known, host))
+                own.map_or_else(Vec::new, |own| own.findings(&resource.common, cache, host))
             },
             on_read: R::on_read,
             on_name: R::on_name,

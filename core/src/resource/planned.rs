@@ -11,20 +11,20 @@ use alloc::vec::Vec;
 use core::any::Any;
 use core::fmt::{self, Debug};
 
-use super::converge::{self, Ask, StepContext, Taken};
+use super::converge::{self, Ask, StepContext, StepResult};
 use super::interaction::Interaction;
 use super::property::Properties;
 use super::property::read::Block;
 use super::system::paths::{at_new_home, judge_wildcard};
 use super::types::apply;
 use super::{
-    Common, Context, Deltas, Details, Extent, Fields, Known, Occasion, Privacy, Provider, Purpose,
-    Reading, Reference, Resource, Type, Wants, Writes, offer,
+    Common, Context, Deltas, DesiredState, Details, Extent, Fields, Privacy, Provider, Purpose,
+    Reading, Reference, Resource, RunCache, StepOptions, Type, Writes, provider,
 };
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::render::{Env, World};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::secret::{Secrets, hide_user_info};
 use crate::value::{Map, Text, Value};
 use crate::yaml::{self, Node};
@@ -71,7 +71,7 @@ pub(super) trait DynPlanned: Any {
     fn resolve(&self, of: &Common, env: &Env<'_>, is_preview: bool) -> Result<Arc<dyn DynReady>>;
     fn shown(&self, purpose: Purpose) -> Fields;
     fn secrets(&self) -> Secrets;
-    fn entry_file(&self, common: &Common, known: &Known, host: &dyn Host) -> Option<String>;
+    fn entry_file(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Option<String>;
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str>;
 }
 
@@ -102,28 +102,29 @@ impl<R: Properties<Resolved: Interaction<Read = R>>> DynPlanned for R {
         Properties::secrets(self)
     }
 
-    fn entry_file(&self, common: &Common, known: &Known, host: &dyn Host) -> Option<String> {
-        R::Resolved::entry_file(self, common, known, host)
+    fn entry_file(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Option<String> {
+        R::Resolved::entry_file(self, common, cache, host)
     }
 
     fn provider(&self, common: &Common, host: &dyn Host) -> Result<&'static str> {
         let all = <R::Resolved as Resource>::PROVIDERS;
-        offer::choose(all, common.provider.as_deref(), host).map(|provider| provider.offer().name)
+        provider::choose(all, common.provider.as_deref(), host).map(|provider| provider.info().name)
     }
 }
 
 /// The properties of any type, evaluated.
 pub(super) trait DynReady: Any {
-    fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str>;
+    fn provider(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Result<&'static str>;
     fn run_with_provider(
         &self,
         of: &Common,
         step: StepContext<'_>,
         host: &mut dyn Host,
-    ) -> Result<Taken>;
-    fn look(&self, of: &Common, known: &Known, host: &dyn Host) -> Result<Details>;
-    fn writes(&self, of: &Common, known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()>;
-    fn wants(&self, of: &Common, files: Option<&dyn Files>, to: &mut Wants);
+    ) -> Result<StepResult>;
+    fn look(&self, of: &Common, cache: &RunCache, host: &dyn Host) -> Result<Details>;
+    fn writes(&self, of: &Common, cache: &RunCache, host: &dyn Host, to: &mut Writes)
+    -> Result<()>;
+    fn desired_state(&self, of: &Common, files: Option<&dyn Files>, to: &mut DesiredState);
     fn edited(
         &self,
         of: &Common,
@@ -139,11 +140,11 @@ pub(super) trait DynReady: Any {
 }
 
 impl<R: Interaction> DynReady for R {
-    fn provider(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<&'static str> {
-        known
+    fn provider(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Result<&'static str> {
+        cache
             .choice
             .of(R::PROVIDERS, common.provider.as_deref(), R::NAME, host)
-            .map(|provider| provider.offer().name)
+            .map(|provider| provider.info().name)
     }
 
     fn run_with_provider(
@@ -151,26 +152,26 @@ impl<R: Interaction> DynReady for R {
         common: &Common,
         step: StepContext<'_>,
         host: &mut dyn Host,
-    ) -> Result<Taken> {
+    ) -> Result<StepResult> {
         let asked = common.provider.as_deref();
-        let provider = step.known.choice.of(R::PROVIDERS, asked, R::NAME, host)?;
+        let provider = step.cache.choice.of(R::PROVIDERS, asked, R::NAME, host)?;
         let cx = Context {
             common,
             provider,
-            occasion: step.occasion,
-            known: step.known,
+            options: step.options,
+            cache: step.cache,
             causes: step.causes,
         };
         converge::observe_and_run(self, cx, step, host)
     }
 
-    fn look(&self, common: &Common, known: &Known, host: &dyn Host) -> Result<Details> {
-        let provider = offer::choose(R::PROVIDERS, common.provider.as_deref(), host)?;
+    fn look(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Result<Details> {
+        let provider = provider::choose(R::PROVIDERS, common.provider.as_deref(), host)?;
         let cx = Context {
             common,
             provider,
-            occasion: Occasion::default(),
-            known,
+            options: StepOptions::default(),
+            cache,
             causes: None,
         };
         Ok(self.details(&cx, &self.observe(&cx, host)?, host))
@@ -179,25 +180,25 @@ impl<R: Interaction> DynReady for R {
     fn writes(
         &self,
         common: &Common,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
         to: &mut Writes,
     ) -> Result<()> {
-        let choose = |asked| known.choice.of(R::PROVIDERS, asked, R::NAME, host);
+        let choose = |asked| cache.choice.of(R::PROVIDERS, asked, R::NAME, host);
         let cx = Context {
             common,
             // Fall back to another provider, so that the files of a resource without a working
             // provider are still protected.
             provider: choose(common.provider.as_deref()).or_else(|_| choose(None))?,
-            occasion: Occasion::default(),
-            known,
+            options: StepOptions::default(),
+            cache,
             causes: None,
         };
         Interaction::writes(self, &cx, host, to)
     }
 
-    fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
-        Interaction::wants(self, common, files, to);
+    fn desired_state(&self, common: &Common, files: Option<&dyn Files>, to: &mut DesiredState) {
+        Interaction::desired_state(self, common, files, to);
     }
 
     fn edited(
@@ -239,7 +240,7 @@ impl Planned {
     /// When a property is missing or not valid.
     pub fn read(
         kind: &'static Type,
-        (name, site): (Option<&Text>, Site),
+        (name, site): (Option<&Text>, Location),
         body: &Node,
         defaults: Option<&Node>,
         reading: &Reading<'_>,
@@ -347,9 +348,9 @@ impl Planned {
     }
 
     /// Like [`Ready::writes`], but for a resource whose templates have not been evaluated yet.
-    pub(crate) fn writes(&self, world: &World, known: &Known, host: &dyn Host) -> Writes {
+    pub(crate) fn writes(&self, world: &World, cache: &RunCache, host: &dyn Host) -> Writes {
         match self.preview(world, host) {
-            Ok(preview) => preview.writes(known, host),
+            Ok(preview) => preview.writes(cache, host),
             Err(error) => {
                 let mut writes = Writes::default();
                 let env = Env::new(world, host);
@@ -364,8 +365,8 @@ impl Planned {
     }
 
     /// See [`Interaction::entry_file`].
-    pub(crate) fn entry_file(&self, known: &Known, host: &dyn Host) -> Option<String> {
-        self.own.entry_file(&self.common, known, host)
+    pub(crate) fn entry_file(&self, cache: &RunCache, host: &dyn Host) -> Option<String> {
+        self.own.entry_file(&self.common, cache, host)
     }
 
     /// The secrets in the properties, as far as they are known.
@@ -422,8 +423,8 @@ impl Ready {
     ///
     /// # Errors
     /// When the provider is unknown or does not work on this machine.
-    pub fn provider(&self, known: &Known, host: &dyn Host) -> Result<&'static str> {
-        self.own.provider(&self.common, known, host)
+    pub fn provider(&self, cache: &RunCache, host: &dyn Host) -> Result<&'static str> {
+        self.own.provider(&self.common, cache, host)
     }
 
     /// The secrets in the properties.
@@ -440,16 +441,16 @@ impl Ready {
 
     /// The paths that the resource writes: see [`Interaction::writes`].
     #[must_use]
-    pub fn writes(&self, known: &Known, host: &dyn Host) -> Writes {
+    pub fn writes(&self, cache: &RunCache, host: &dyn Host) -> Writes {
         let mut writes = Writes::default();
-        let listed = self.own.writes(&self.common, known, host, &mut writes);
+        let listed = self.own.writes(&self.common, cache, host, &mut writes);
         note_failure(listed, self.kind, &self.common, &mut writes);
         writes
     }
 
-    /// See [`Interaction::wants`].
-    pub(super) fn wants(&self, files: Option<&dyn Files>, to: &mut Wants) {
-        self.own.wants(&self.common, files, to);
+    /// See [`Interaction::desired_state`].
+    pub(super) fn desired_state(&self, files: Option<&dyn Files>, to: &mut DesiredState) {
+        self.own.desired_state(&self.common, files, to);
     }
 
     /// See [`Interaction::edited`].
@@ -477,12 +478,17 @@ impl Ready {
     ///
     /// # Errors
     /// When the state cannot be read or the change fails.
-    pub fn take(&self, occasion: Occasion, mut ask: Ask<'_>, host: &mut dyn Host) -> Result<Taken> {
+    pub fn take(
+        &self,
+        options: StepOptions,
+        mut ask: Ask<'_>,
+        host: &mut dyn Host,
+    ) -> Result<StepResult> {
         let step = StepContext {
             shows_private: false,
-            occasion,
+            options,
             details: ask.details,
-            known: ask.known,
+            cache: ask.cache,
             causes: None,
             deltas: &mut Deltas::default(),
             listener: &mut ask,
@@ -492,15 +498,19 @@ impl Ready {
 
     /// As [`Ready::take`], within a run. Also notes the paths of the resource for `purge`, and
     /// warns of conflicts with earlier resources.
-    pub(crate) fn run_step(&self, step: StepContext<'_>, host: &mut dyn Host) -> Result<Taken> {
-        let (known, is_dry, listener) = (step.known, step.occasion.noop, step.listener);
-        known.run.managed.begin_step(self, known, host);
+    pub(crate) fn run_step(
+        &self,
+        step: StepContext<'_>,
+        host: &mut dyn Host,
+    ) -> Result<StepResult> {
+        let (cache, is_dry, listener) = (step.cache, step.options.noop, step.listener);
+        cache.run.managed.begin_step(self, cache, host);
         let step = StepContext {
             listener: &mut *listener,
             ..step
         };
-        if is_dry && step.occasion.diff {
-            known
+        if is_dry && step.options.diff {
+            cache
                 .run
                 .conflicts
                 .borrow_mut()
@@ -509,12 +519,12 @@ impl Ready {
         }
         let taken = self.own.run_with_provider(&self.common, step, host)?;
         let conflict =
-            known
+            cache
                 .run
                 .conflicts
                 .borrow_mut()
                 .add(self, taken.would.is_some(), is_dry, host);
-        for warning in known
+        for warning in cache
             .run
             .managed
             .take_warnings()
@@ -531,7 +541,7 @@ impl Ready {
     /// # Errors
     /// When the state cannot be read.
     pub fn look(&self, host: &dyn Host) -> Result<Details> {
-        self.own.look(&self.common, &Known::default(), host)
+        self.own.look(&self.common, &RunCache::default(), host)
     }
 }
 

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::access::{self, Programs};
 use super::service::{self, Before, Services, later};
 use super::undo::{Step, set_module};
-use super::{Known, Ready};
+use super::{Ready, RunCache};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::NameSet;
@@ -14,7 +14,7 @@ use crate::value::NameSet;
 /// The state of an undo, which runs in two passes: over all steps in reverse order, then in the
 /// original order.
 pub(crate) struct Passes {
-    known: Known,
+    cache: RunCache,
     services: Services,
     /// The kernel modules that the second pass has handled.
     modules: NameSet,
@@ -38,7 +38,7 @@ impl Passes {
             }
         }
         Self {
-            known: Known::default(),
+            cache: RunCache::default(),
             services,
             modules: NameSet::default(),
             is_network_saved: false,
@@ -52,7 +52,7 @@ impl Passes {
             Step::Revert(command) => command.run(&mut self.warnings, host),
             Step::Service(before) => {
                 let before = (before, self.is_network_saved);
-                self.services.stop(before, &self.known, host)
+                self.services.stop(before, &self.cache, host)
             }
             Step::Mount(before) => before.restore(host),
             Step::Swap(before) => before.restore(host),
@@ -68,15 +68,15 @@ impl Passes {
         host: &mut dyn Host,
     ) -> Result<()> {
         // Clear the cache, which is stale now that the files are restored.
-        self.known = Known::default();
-        service::load_units(paths, &self.known, host)
+        self.cache = RunCache::default();
+        service::load_units(paths, &self.cache, host)
     }
 
     /// Runs a step of the second pass. `at` is the index of the change that it belongs to.
     pub(crate) fn forwards(&mut self, at: usize, step: &Step, host: &mut dyn Host) -> Result<()> {
         match step {
             Step::Refresh(command) => {
-                later::of(&self.known).note_command();
+                later::of(&self.cache).note_command();
                 command.run(&mut self.warnings, host)
             }
             // Use only the first step for each module, since only it recorded the state from before
@@ -91,7 +91,7 @@ impl Passes {
             }
             Step::Service(before) => self
                 .services
-                .start(&before.name, Some(at), &self.known, host),
+                .start(&before.name, Some(at), &self.cache, host),
             Step::Revert(_) | Step::Mount(_) | Step::Swap(_) | Step::Accounts(_) => Ok(()),
         }
     }
@@ -99,7 +99,7 @@ impl Passes {
     /// Ends the second pass, and returns its errors. The pass can then be repeated for the failed
     /// steps.
     pub(crate) fn check(&mut self, host: &mut dyn Host) -> Vec<Error> {
-        self.services.check(&self.known, host)
+        self.services.check(&self.cache, host)
     }
 
     /// Starts the ssh servers that `ran` before a trial, and reloads the ssh servers among the
@@ -131,7 +131,7 @@ impl Passes {
             };
             errors.extend(
                 self.services
-                    .bring_up(name, on_change, &self.known, host)
+                    .bring_up(name, on_change, &self.cache, host)
                     .err(),
             );
         }
@@ -146,7 +146,7 @@ impl Passes {
             if access::SERVERS.split(',').all(|server| server != name)
                 && Services::runs(name, host) == Some(false)
             {
-                errors.extend(self.services.bring_up(name, None, &self.known, host).err());
+                errors.extend(self.services.bring_up(name, None, &self.cache, host).err());
             }
         }
         errors
@@ -160,7 +160,7 @@ impl Passes {
 
     /// Runs the steps that may end this process, and returns their errors.
     pub(crate) fn finish(self, host: &mut dyn Host) -> Vec<Error> {
-        self.services.finish(&self.known, host)
+        self.services.finish(&self.cache, host)
     }
 
     /// Runs the second pass on a system that has not booted yet. Errors are left to the full undo
@@ -216,6 +216,6 @@ impl Step {
 }
 
 /// The undo step that refreshes a subscribing service. `None` if the service is not running.
-pub(crate) fn restart(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Step> {
-    Before::of_running(resource, known, host).map(Step::Service)
+pub(crate) fn restart(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Step> {
+    Before::of_running(resource, cache, host).map(Step::Service)
 }

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::system::accounts;
-use super::{Ask, Known, Occasion, exec, mount, planned, service, swap};
+use super::{Ask, RunCache, StepOptions, exec, mount, planned, service, swap};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
@@ -206,7 +206,13 @@ pub fn texts(texts: &[String]) -> Value {
 pub(crate) fn set_module(name: &str, is_loaded: bool, host: &mut dyn Host) -> Result<()> {
     let ensure = if is_loaded { "present" } else { "absent" };
     let properties = format!("{{ensure: {ensure}, persist: false}}");
-    ensure_resource(("module", name), properties, false, &Known::default(), host)
+    ensure_resource(
+        ("module", name),
+        properties,
+        false,
+        &RunCache::default(),
+        host,
+    )
 }
 
 /// Applies a single resource, outside of any manifest.
@@ -214,7 +220,7 @@ pub(super) fn ensure_resource(
     (kind, name): (&str, &str),
     properties: String,
     refresh: bool,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<()> {
     let ask = Ask {
@@ -222,12 +228,12 @@ pub(super) fn ensure_resource(
         before: &mut |_| {},
         is_unchanged: &mut false,
         details: false,
-        known,
+        cache,
     };
-    let occasion = Occasion {
+    let options = StepOptions {
         refresh,
-        ..Occasion::default()
+        ..StepOptions::default()
     };
     let resource = planned::ready(super::Type::named(kind)?, name, properties, host)?;
-    resource.take(occasion, ask, host).map(drop)
+    resource.take(options, ask, host).map(drop)
 }

@@ -6,7 +6,7 @@
 use super::types::archive::Archive;
 use super::types::file::File;
 use super::undo::Stored;
-use super::{Ask, Known, Occasion, Ready, Type};
+use super::{Ask, Ready, RunCache, StepOptions, Type};
 use crate::host::{FileKind, Files, Host};
 use crate::text::address::is_remote;
 
@@ -51,13 +51,13 @@ pub(crate) fn is_in_place(resource: &Ready, host: &mut dyn Host) -> bool {
         before: &mut |_| {},
         is_unchanged: &mut false,
         details: false,
-        known: &Known::default(),
+        cache: &RunCache::default(),
     };
-    let occasion = Occasion {
+    let options = StepOptions {
         noop: true,
-        ..Occasion::default()
+        ..StepOptions::default()
     };
-    (resource.take(occasion, ask, host)).is_ok_and(|taken| taken.would.is_none())
+    (resource.take(options, ask, host)).is_ok_and(|taken| taken.would.is_none())
 }
 
 fn excuses(

@@ -15,7 +15,7 @@ use super::view::SHAPE;
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Error;
 use crate::gotmpl::{Options, Template};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 use crate::text::path;
 use crate::value::Text;
 use crate::yaml::{self, Document, Entry, Limits, Node};
@@ -52,7 +52,7 @@ pub struct Fact {
     /// The mode in octal digits.
     pub mode: Option<Text>,
     /// The position of the fact in the module manifest.
-    pub site: Site,
+    pub site: Location,
     /// The position of the template in the module manifest.
     pub origin: Origin,
 }

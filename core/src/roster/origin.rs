@@ -1,14 +1,14 @@
 //! Maps positions in a template to positions in the YAML file that contains it, for error messages.
 
 use crate::error::Error;
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::value::Text;
 use crate::yaml::{Document, Node, Style};
 
 /// The YAML scalar that a template was written as.
 #[derive(Debug, Clone)]
 pub struct Origin {
-    site: Site,
+    site: Location,
     style: Option<Style>,
     text: Text,
 }
@@ -38,7 +38,7 @@ impl Origin {
 
     /// Maps a span of the template to the file, provided that both contain the same characters up
     /// to the end of the span.
-    fn site_of(&self, span: Span) -> Option<Site> {
+    fn site_of(&self, span: Span) -> Option<Location> {
         let (start, end) = (span.start as usize, span.end as usize);
         let source: &Source = &self.site.source;
         let base = self.site.span.start as usize;
@@ -53,7 +53,7 @@ impl Origin {
     }
 
     /// As `site_of`, in a literal block, whose lines all have the indentation of the first.
-    fn in_literal(&self, span: Span) -> Option<Site> {
+    fn in_literal(&self, span: Span) -> Option<Location> {
         let source = &self.site.source;
         let indent = source.position(self.site.span.start).column as usize - 1;
         let before = self.text.get(..span.start as usize)?;

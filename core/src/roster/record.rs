@@ -13,7 +13,7 @@ use super::strict::Strict;
 use super::view::{Listed, View};
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::span::{Site, Span};
+use crate::span::{Location, Span};
 use crate::text::nearest::hint;
 use crate::value::{NameMap, Text};
 use crate::yaml::{Document, Node};
@@ -38,7 +38,7 @@ pub struct Machine {
     pub address: Option<Address>,
     /// The modules that the machine runs, in the order written, each with its position in the
     /// record.
-    pub modules: Vec<(Text, Site)>,
+    pub modules: Vec<(Text, Location)>,
     /// The machine's WireGuard settings.
     pub wireguard: Option<Wireguard>,
     pub(super) login: Login,
@@ -313,8 +313,8 @@ impl<'d> Reader<'d> {
         })
     }
 
-    fn modules(&mut self, node: &'d Node, what: &str) -> Vec<(Text, Site)> {
-        let mut modules: Vec<(Text, Site)> = Vec::new();
+    fn modules(&mut self, node: &'d Node, what: &str) -> Vec<(Text, Location)> {
+        let mut modules: Vec<(Text, Location)> = Vec::new();
         if node.is_null() {
             return modules;
         }

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::Error;
-use crate::span::{Site, Span};
+use crate::span::{Location, Span};
 use crate::text::nearest::hint;
 use crate::value::{Int, Text, Value};
 use crate::yaml::{Document, Entry, Node};
@@ -25,7 +25,7 @@ impl<'d> Strict<'d> {
         }
     }
 
-    pub(super) fn site(&self, span: Span) -> Site {
+    pub(super) fn site(&self, span: Span) -> Location {
         self.document.source().at(span)
     }
 

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::fmt::{self, Debug};
 
 use super::{Entries, Extent, Map, Shape, Text, Value};
-use crate::span::Site;
+use crate::span::Location;
 
 /// The step of a path that stands for any item of a list.
 pub(crate) const ITEM: &str = "\0";
@@ -21,7 +21,7 @@ pub struct ChangedNumber {
     pub(crate) path: Vec<String>,
     pub(crate) typed: Text,
     pub(crate) value: Value,
-    pub(crate) site: Site,
+    pub(crate) site: Location,
     pub(crate) is_fact: bool,
 }
 

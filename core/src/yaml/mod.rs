@@ -36,7 +36,7 @@ use alloc::sync::Arc;
 
 use crate::collect::CollectSmall;
 use crate::error::Error;
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::bytes::is_same_key;
 use crate::value::{Map, Text, Value, show};
 
@@ -377,7 +377,7 @@ impl Node {
 
     /// The position of the node, for an error.
     #[must_use]
-    pub fn site(&self, document: &Document) -> Site {
+    pub fn site(&self, document: &Document) -> Location {
         document.source.at(self.span)
     }
 }
@@ -385,7 +385,7 @@ impl Node {
 impl Entry {
     /// The position of the key, for an error.
     #[must_use]
-    pub fn site(&self, document: &Document) -> Site {
+    pub fn site(&self, document: &Document) -> Location {
         document.source.at(self.span)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 
-const REFRESH: Occasion = Occasion {
+const REFRESH: StepOptions = StepOptions {
     refresh: true,
     noop: false,
     noop_guards: false,
@@ -154,7 +154,7 @@ fn a_dry_run_does_not_run_guards_unless_they_only_look() {
         .unwrap(),
         "Would have executed"
     );
-    let asking = Occasion {
+    let asking = StepOptions {
         noop: true,
         noop_guards: true,
         refresh: false,

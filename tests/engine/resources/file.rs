@@ -106,20 +106,20 @@ fn a_dry_run_shows_the_changes_in_a_directory_first_what_is_removed() {
     for number in 0..24 {
         host.place_file(&format!("/opt/t/x{number:02}"), "");
     }
-    let occasion = Occasion {
+    let options = StepOptions {
         noop: true,
         diff: true,
-        ..Occasion::default()
+        ..StepOptions::default()
     };
     let ask = Ask {
         tell: &mut |_| {},
         before: &mut |_| {},
         is_unchanged: &mut false,
         details: false,
-        known: &Known::default(),
+        cache: &RunCache::default(),
     };
     let resource = read(&format!("{TREE}}}"), &host).unwrap();
-    let taken = resource.take(occasion, ask, &mut host).unwrap();
+    let taken = resource.take(options, ask, &mut host).unwrap();
     // The owner of the directory differs too, which must not hide what is removed.
     assert_eq!(
         taken.would.as_deref(),
@@ -308,20 +308,20 @@ fn a_link_to_a_directory_is_only_replaced_with_force() {
 }
 
 /// Runs a resource and returns the result and the warnings.
-fn take(text: &str, noop: bool, host: &mut Memory) -> (Result<Taken>, Vec<String>) {
+fn take(text: &str, noop: bool, host: &mut Memory) -> (Result<StepResult>, Vec<String>) {
     let mut warnings = Vec::new();
     let ask = Ask {
         tell: &mut |warning| warnings.push(warning.to_owned()),
         before: &mut |_| {},
         is_unchanged: &mut false,
         details: false,
-        known: &Known::default(),
+        cache: &RunCache::default(),
     };
-    let occasion = Occasion {
+    let options = StepOptions {
         noop,
-        ..Occasion::default()
+        ..StepOptions::default()
     };
-    let taken = read(text, host).unwrap().take(occasion, ask, host);
+    let taken = read(text, host).unwrap().take(options, ask, host);
     (taken, warnings)
 }
 

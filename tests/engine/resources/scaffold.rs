@@ -28,13 +28,13 @@ fn templates_become_files_once() {
 #[test]
 fn a_dry_run_shows_the_content_of_new_and_changed_files() {
     let mut host = machine().with_file("/etc/app/a.conf", "mode 0644");
-    let occasion = Occasion {
+    let options = StepOptions {
         noop: true,
         diff: true,
-        ..Occasion::default()
+        ..StepOptions::default()
     };
     let resource = read(&format!("{SCAFFOLD}}}"), &host).unwrap();
-    let diff = taken(&resource, occasion, &mut host).unwrap().diff.unwrap();
+    let diff = taken(&resource, options, &mut host).unwrap().diff.unwrap();
     let no_end = "\n\\ No newline at end of file\n";
     let changed = format!("-mode 0644{no_end}+mode 0600{no_end}");
     assert_eq!(

@@ -142,7 +142,9 @@ fn a_type_writes_only_what_it_has_listed() {
         for (id, mut host) in machines() {
             for sample in samples(kind.name) {
                 let text = format!("{kind}: {{{}}}", sample.replace("KEY", KEY));
-                let listed = read(&text, &host).unwrap().writes(&Known::default(), &host);
+                let listed = read(&text, &host)
+                    .unwrap()
+                    .writes(&RunCache::default(), &host);
                 let before = host.snapshot();
                 apply(&text, &mut host).unwrap_or_else(|error| panic!("{id}: {text}: {error}"));
                 let after = host.snapshot();

@@ -88,9 +88,9 @@ pub(crate) fn states(kind: &'static Type) -> Vec<&'static str> {
 pub(crate) fn values(kind: &'static Type) -> Vec<(&'static str, Vec<&'static str>)> {
     let values = |property: &'static Property| {
         let words = match property.name {
-            "provider" => (kind.offers)()
+            "provider" => (kind.providers)()
                 .iter()
-                .map(|offer| offer.name)
+                .map(|provider| provider.name)
                 .collect_small(),
             _ => words(property.schema),
         };

@@ -8,7 +8,7 @@ use crate::error::{Error, Result, Severity};
 use crate::manifest::slips;
 use crate::render::{Env, Evaluated, Slip};
 use crate::resource::Planned;
-use crate::span::Site;
+use crate::span::Location;
 
 /// An error that a check has met.
 pub(super) struct Fault {
@@ -27,7 +27,7 @@ impl From<Error> for Fault {
 }
 
 impl Fault {
-    pub(super) fn at(mut self, site: &Site) -> Self {
+    pub(super) fn at(mut self, site: &Location) -> Self {
         self.error = self.error.at(site.clone());
         self
     }
@@ -54,7 +54,7 @@ impl Walk<'_> {
     pub(super) fn judge<T>(
         &mut self,
         evaluated: Evaluated<T>,
-        site: &Site,
+        site: &Location,
         env: &Env<'_>,
     ) -> Result<T, Fault> {
         let mut slips = slips::judge(

@@ -16,7 +16,7 @@ use crate::render::{Env, Target, has_expression};
 use crate::resource::property::read::Reading;
 use crate::resource::things::{Detail, Things, has_things, outline};
 use crate::resource::{Common, Planned, Ready, Type};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 
 /// Follows a check. The check knows only this trait, so a build without `--since` lacks the rest.
 pub(super) trait Listener {
@@ -67,7 +67,7 @@ pub(super) struct Lister {
     outlined: usize,
     is_incomplete: bool,
     /// The first resource of the old revision that is skipped for facts that are only a sample.
-    pub(super) skipped: Option<Site>,
+    pub(super) skipped: Option<Location>,
 }
 
 impl Listener for Lister {

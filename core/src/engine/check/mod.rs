@@ -29,7 +29,7 @@ use crate::render::{Env, Evaluated, Known, Permission, Target, World, has_expres
 use crate::resource::apply::Apply;
 use crate::resource::conflicts::Conflicts;
 use crate::resource::property::read::Reading;
-use crate::resource::{Planned, Ready, offer};
+use crate::resource::{Planned, Ready, provider};
 use crate::span::Span;
 use crate::text::address::has_scheme;
 use crate::value::{NameMap, NameSet, Text};
@@ -512,7 +512,7 @@ impl<'a> Walk<'a> {
     fn resource(&mut self, resource: &Planned, env: &Env<'_>, run: &Run) {
         let common = &*resource.common;
         let provider = common.provider.as_deref();
-        let provider = offer::require_known(&(resource.kind.offers)(), provider);
+        let provider = provider::require_known(&(resource.kind.providers)(), provider);
         self.step(resource, provider.map_err(Fault::from));
         // If `control` cannot be evaluated here, assume that the resource may run, and keep
         // checking.

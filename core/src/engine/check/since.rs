@@ -13,7 +13,7 @@ use crate::engine::{Loaded, Run};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::things::Things;
-use crate::span::Site;
+use crate::span::Location;
 use crate::value::NameMap;
 
 /// The comparison of two revisions, for one or more machines.
@@ -35,7 +35,7 @@ pub struct Dropped {
     /// Says what stays. It has no content of a file, and no key.
     pub message: String,
     /// The position in the old revision.
-    pub site: Site,
+    pub site: Location,
     /// As [`Finding::machines`].
     pub machines: Vec<usize>,
 }
@@ -127,7 +127,7 @@ impl Since {
     }
 
     /// Adds a resource, unless another machine or another call of its role has dropped it too.
-    fn add(&mut self, resource: &str, message: String, site: &Site) {
+    fn add(&mut self, resource: &str, message: String, site: &Location) {
         let key = format!("{resource}\n{} {}", site.source.name(), site.span.start);
         let (machine, known) = (self.unchecked.machines, self.indices.get(&key).copied());
         match known.and_then(|index| self.dropped.get_mut(index)) {

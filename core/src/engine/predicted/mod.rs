@@ -20,7 +20,7 @@ use crate::error::{Error, Lack, LackKind};
 use crate::host::{FileKind, Host};
 use crate::resource::effects::Effects;
 use crate::resource::system::managed::with_parents;
-use crate::resource::{Doubt, Known, Ready, TYPES, Type};
+use crate::resource::{Doubt, Ready, RunCache, TYPES, Type};
 use crate::text::path;
 use crate::value::NameMap;
 
@@ -65,7 +65,7 @@ impl PredictedState {
     }
 
     /// Records the change that `event` predicts in a dry run, or the failure to install a package.
-    pub(super) fn add(&mut self, event: &Event, known: &Known, host: &dyn Host) {
+    pub(super) fn add(&mut self, event: &Event, cache: &RunCache, host: &dyn Host) {
         let is_waiting = core::mem::take(&mut self.is_waiting);
         if !event.noop && !event.outcome.failed {
             return;
@@ -79,7 +79,7 @@ impl PredictedState {
             let effects = Effects::of_name(event.kind, &event.name);
             self.failed.push(change_of(event, &effects, is_waiting));
         } else if event.noop
-            && let Some(effects) = self.effects(event, is_waiting, known, host)
+            && let Some(effects) = self.effects(event, is_waiting, cache, host)
         {
             self.add_change(event, &effects, is_waiting, host);
         }
@@ -90,7 +90,7 @@ impl PredictedState {
         &self,
         event: &Event,
         is_waiting: bool,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Option<Effects> {
         let by_name = || Effects::of_name(event.kind, &event.name);
@@ -106,7 +106,7 @@ impl PredictedState {
             && (event.kind.interaction.copied_directory)(resource)
                 .is_some_and(|source| self.writes(source, host));
         (event.outcome.changed || awaits_source).then(|| {
-            let mut effects = Effects::of(resource, &event.deltas, known, host);
+            let mut effects = Effects::of(resource, &event.deltas, cache, host);
             if awaits_source {
                 effects.trees.push((*resource.common.name).into());
             }

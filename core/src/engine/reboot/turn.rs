@@ -18,7 +18,7 @@ use crate::engine::session::Refresh;
 use crate::engine::{Event, Note, Plan, Run, Session, Stage, pending};
 use crate::error::{Allowed, Error, Lint, Result};
 use crate::need;
-use crate::resource::{Common, Planned, Ready, Taken, short_digest};
+use crate::resource::{Common, Planned, Ready, StepResult, short_digest};
 use crate::value::NameSet;
 
 /// The step of a resource with `reboots: true`.
@@ -110,13 +110,17 @@ impl<'a> Turn<'a> {
     ///
     /// # Errors
     /// When the machine must not reboot.
-    pub(in crate::engine) fn end(self, taken: &Taken, stage: &mut Stage<'_>) -> Result<Ending> {
+    pub(in crate::engine) fn end(
+        self,
+        result: &StepResult,
+        stage: &mut Stage<'_>,
+    ) -> Result<Ending> {
         need!("reboots");
-        if taken.would.is_none() || self.run.mode.noop {
+        if result.would.is_none() || self.run.mode.noop {
             return Ok(Ending::NotDue);
         }
         if let Err(error) = self.require_allowed(stage) {
-            if taken.refreshed
+            if result.refreshed
                 && self.before.wait == Wait::No
                 && self.store(Wait::Owed, stage).is_ok()
             {

@@ -124,7 +124,7 @@ pub(super) fn advance(index: usize, plan: &Plan, run: &Run, stage: &mut Stage<'_
 
 /// Leaves out a resource that is not an `apply`.
 fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
-    let (common, host, known) = (&resource.common, &*stage.host, &stage.session.known);
+    let (common, host, cache) = (&resource.common, &*stage.host, &stage.session.cache);
     let env = plan.env(host);
     // What `control` skips meets a `require` and needs no refresh, selected or not.
     let control = control::is_managed(common, &env);
@@ -136,10 +136,10 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
         if control.has_looked
             && let Ok(ready) = resource.preview(&plan.world.for_paths(), host)
         {
-            known.run.managed.begin_step(&ready, known, host);
-            (interaction.on_read)(resource, &resolve, known);
+            cache.run.managed.begin_step(&ready, cache, host);
+            (interaction.on_read)(resource, &resolve, cache);
         }
-        (interaction.on_left_out)(resource, &resolve, known);
+        (interaction.on_left_out)(resource, &resolve, cache);
         stage
             .session
             .pending
@@ -154,7 +154,7 @@ fn leave_out(resource: &Planned, index: usize, plan: &Plan, run: &Run, stage: &m
             stage.session.watch_wildcards(resource, run.mode.noop);
         }
         if run.mode.changes()
-            && (interaction.has_changed_early)(resource, &stage.session.known, host)
+            && (interaction.has_changed_early)(resource, &stage.session.cache, host)
             && let Some(ready) = resolve(resource)
         {
             let saved = stage
@@ -176,7 +176,7 @@ fn record(resource: &Planned, index: usize, run: &Run, stage: &mut Stage<'_>) ->
     event.outcome.skipped = true;
     stage.session.begin_step(resource, index);
     stage.session.end_step(resource, index, &event);
-    stage.session.known.end_resource(resource, true);
+    stage.session.cache.end_resource(resource, true);
     stage.session.record_uncounted(&event, &resource.common);
     stage.observer.left_out();
     event

@@ -136,7 +136,7 @@ impl Session {
             return Vec::new();
         }
         let mut own = Vec::new();
-        let (manifests, common) = (self.known.run.manifests.borrow(), &resource.common);
+        let (manifests, common) = (self.cache.run.manifests.borrow(), &resource.common);
         for manifest in manifests.begun.iter().skip(self.exceptions.begun) {
             self.exceptions.add_manifest(manifest);
         }
@@ -273,7 +273,7 @@ pub(in crate::engine) fn find_later_subscribers(
     if all.iter().any(is_edited) {
         announce::read_later(run, stage)?;
         let session = &mut *stage.session;
-        for manifest in session.known.run.manifests.borrow().ahead() {
+        for manifest in session.cache.run.manifests.borrow().ahead() {
             session.exceptions.add_manifest(manifest);
         }
         session.exceptions.has_later_manifests = true;

@@ -309,7 +309,7 @@ impl Session {
         plan: &Plan,
         host: &mut dyn Host,
     ) -> Result<()> {
-        self.known.run.review.begin(&self.known, host);
+        self.cache.run.review.begin(&self.cache, host);
         let number = |name: &str, depth| {
             Some(
                 scope::at_depth(&self.history, &self.scopes, depth)

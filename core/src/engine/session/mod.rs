@@ -38,7 +38,7 @@ use super::undo::record::Recorder;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
 use crate::resource::undo::Stored;
-use crate::resource::{self, Identity, Known, Reference, contents};
+use crate::resource::{self, Identity, Reference, RunCache, contents};
 use crate::span::Source;
 use crate::text::secret::Secrets;
 use crate::value::json::{self, JsonStyle};
@@ -86,7 +86,7 @@ pub struct Session {
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
-    pub(super) known: Rc<Known>,
+    pub(super) cache: Rc<RunCache>,
     /// See [`Session::show_private`].
     pub(super) shows_private: bool,
     /// The resources that have deferred an action to the end of the run.
@@ -398,11 +398,11 @@ impl Session {
         if self.own.total > 0 {
             (self.edits, self.exceptions) = Default::default();
         }
-        self.known
+        self.cache
             .set_trial(self.recorder.is_trial(), self.recorder.is_reversible_only());
         // `get_mut` succeeds here, since `known` is only shared while a resource is running.
-        if let Some(known) = Rc::get_mut(&mut self.known) {
-            known.run = Default::default();
+        if let Some(cache) = Rc::get_mut(&mut self.cache) {
+            cache.run = Default::default();
         }
     }
 

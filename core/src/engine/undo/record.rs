@@ -14,7 +14,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::boot;
 use crate::resource::undo::{Step, Undo, texts};
-use crate::resource::{Common, Known, Ready, access, edits, rollback};
+use crate::resource::{Common, Ready, RunCache, access, edits, rollback};
 use crate::text::secret::{Secrets, hide_credentials};
 use crate::value::Map;
 
@@ -78,11 +78,11 @@ impl Recorder {
         &mut self,
         resource: &Ready,
         names: Names,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) {
         self.names = names;
-        let writes = resource.writes(known, host);
+        let writes = resource.writes(cache, host);
         self.uses.look_at(&writes);
         self.new_files
             .add(resource, &writes, (&self.names.own, &self.within), host);
@@ -276,7 +276,7 @@ pub(in crate::engine) fn announce_subscribers(plan: &Plan, run: &Run, stage: &St
         if !common.subscribe.is_empty()
             && resource.kind.interaction.restarts
             && let Some(ready) = control::resolve_if_managed(resource, &env)
-            && let Some(step) = rollback::restart(&ready, &stage.session.known, host)
+            && let Some(step) = rollback::restart(&ready, &stage.session.cache, host)
         {
             let mut entry = Map::new();
             entry.insert("subscriber", resource.id());

@@ -13,7 +13,7 @@ use crate::resource::review::{fw4, netifd};
 use crate::resource::rollback::Passes;
 use crate::resource::system::command;
 use crate::resource::undo::Step;
-use crate::resource::{Known, access, profiles};
+use crate::resource::{RunCache, access, profiles};
 use crate::value::NameSet;
 
 /// The result of an undo.
@@ -46,8 +46,8 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let mut passes = changes.passes();
     passes.is_network_saved = network.is_some_and(|it| it.gap().is_none());
     let tunnel = changes.save_tunnel(machine.host());
-    let netifd = netifd::Loaded::watch(&Known::default(), machine.host());
-    let fw4 = fw4::Loaded::watch(&Known::default(), machine.host());
+    let netifd = netifd::Loaded::watch(&RunCache::default(), machine.host());
+    let fw4 = fw4::Loaded::watch(&RunCache::default(), machine.host());
     let mut errors = backwards(changes, &mut passes, machine);
     let host = machine.host();
     let mut warnings = Vec::new();

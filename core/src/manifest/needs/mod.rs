@@ -22,7 +22,7 @@ use super::{Document, Item, Items, Resources, SecretFile, Unknown};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
 use crate::parts;
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::address::scheme;
 use crate::text::path;
 use crate::value::{NameSet, Value};
@@ -43,7 +43,7 @@ pub struct Need {
     /// The names of the parts.
     pub parts: Vec<&'static str>,
     /// The resource, or the start of the manifest.
-    pub site: Site,
+    pub site: Location,
     /// The reason why the need is uncertain until run time. `None` if the parts are definitely
     /// used.
     pub doubt: Option<String>,
@@ -105,7 +105,7 @@ struct Finder<'a> {
     needs: Needs,
     /// The directory of the current manifest, and the place in that manifest.
     directory: String,
-    site: Site,
+    site: Location,
     /// The files and folders that are yet to be read.
     waiting: Vec<Visit>,
     seen: NameSet,
@@ -116,7 +116,7 @@ struct Visit {
     path: String,
     content: Content,
     directory: String,
-    site: Site,
+    site: Location,
 }
 
 /// How the content of a file or folder is interpreted.

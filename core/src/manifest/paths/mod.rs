@@ -17,7 +17,7 @@ use super::{Document, Handover, Item, Items, Resources, SecretFile, Unknown, all
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
-use crate::span::{Site, Source};
+use crate::span::{Location, Source};
 use crate::text::address::has_scheme;
 use crate::text::folder::Folder;
 use crate::text::path;
@@ -99,7 +99,7 @@ struct Walk<'a, 'b> {
 /// The context in which a manifest mentions a path.
 struct Mention<'a> {
     directory: &'a str,
-    site: Site,
+    site: Location,
     /// No `control` or `each` can skip the resource.
     always_runs: bool,
     /// An earlier command of the manifest may create the file.

@@ -12,7 +12,7 @@ use crate::host::{FileKind, Host, Stat};
 use crate::resource::system::diff::is_private_file;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::real_path;
-use crate::resource::{Details, Known, look, service, user};
+use crate::resource::{Details, RunCache, look, service, user};
 use crate::text::path;
 use crate::value::NameSet;
 
@@ -21,10 +21,10 @@ use crate::value::NameSet;
 /// # Errors
 /// If a thing is missing, unreadable or refused, or the files exceed a limit.
 pub fn read(names: &Names, host: &dyn Host, print: &mut dyn FnMut(&str)) -> Result<()> {
-    let (known, mut answer) = (Known::default(), Answer::new(print));
+    let (cache, mut answer) = (RunCache::default(), Answer::new(print));
     let failed =
         |kind, name: &str, error: Error| refusal(&[kind, name].concat(), &error.to_string());
-    if known.layout(host)?.settings == Settings::Uci {
+    if cache.layout(host)?.settings == Settings::Uci {
         let mut fields = Vec::from(["openwrt"]);
         for (service, _) in RELOADED {
             if host.stat(&["/etc/init.d/", service].concat())?.is_some() {
@@ -41,7 +41,7 @@ pub fn read(names: &Names, host: &dyn Host, print: &mut dyn FnMut(&str)) -> Resu
             .map_err(|error| failed("service#", name, error))?;
     }
     for name in names.users.iter() {
-        user::capture(name, names, &known, host, &mut answer)
+        user::capture(name, names, &cache, host, &mut answer)
             .map_err(|error| failed("user#", name, error))?;
     }
     let mut walk = Walk {

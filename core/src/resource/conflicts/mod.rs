@@ -1,6 +1,6 @@
 //! Finds resources that undo each other, so that every run changes the machine.
 //!
-//! Each type describes its desired state with the types in `wants`. Values are compared through an
+//! Each type describes its desired state with the types in `desired_state`. Values are compared through an
 //! index. Edits to the same file are simulated in memory: they conflict if the first resource would
 //! change the output of the second. `run` decides which resources of a run are compared.
 
@@ -17,18 +17,18 @@ use crate::resource::system::privacy;
 use crate::text::path;
 use crate::value::{NameMap, PathMap};
 
+mod desired_state;
 mod paths;
 mod postponed;
 mod private_files;
 mod run;
-mod wants;
 
+pub(crate) use desired_state::DesiredState;
+use desired_state::{ACCOUNTS, Detail, Setting, Want};
+pub(crate) use desired_state::{BLOCK, Copied, Edit, STICKY};
 use paths::NeededPaths;
 use postponed::Postponed;
 pub(crate) use run::RunConflicts;
-pub(crate) use wants::Wants;
-use wants::{ACCOUNTS, Detail, Setting, Want};
-pub(crate) use wants::{BLOCK, Copied, Edit, STICKY};
 
 /// An index of the desired state of all resources added so far. Resources are identified by their
 /// position.
@@ -40,7 +40,7 @@ pub(crate) struct Conflicts {
     values: NameMap<Desired>,
     lists: NameMap<List>,
     present: NeededPaths,
-    /// The whole files of which only the path is recorded so far: see [`Wants::postpones`].
+    /// The whole files of which only the path is recorded so far: see [`DesiredState::postpones`].
     postponed: PathMap<Option<Postponed>>,
     absent: NameMap<usize>,
     /// The target of each symlink, as an absolute path.
@@ -126,26 +126,26 @@ impl Conflicts {
     ) -> Vec<Conflict> {
         let own = self.resources.len();
         self.resources.push((resource.clone(), is_readable));
-        let mut wants = Wants::default();
+        let mut desired_state = DesiredState::default();
         if self.trees.is_empty() && self.directories.is_empty() {
-            wants.1 = Detail::MayPostpone;
+            desired_state.1 = Detail::MayPostpone;
         }
-        resource.wants(is_readable.then_some(files), &mut wants);
-        if let Detail::Postponed(written) = core::mem::take(&mut wants.1) {
+        resource.desired_state(is_readable.then_some(files), &mut desired_state);
+        if let Detail::Postponed(written) = core::mem::take(&mut desired_state.1) {
             if let Some(path) = self.claim(&written, own) {
                 self.postpone(&path, own, None);
                 return Vec::new();
             }
-            resource.wants(is_readable.then_some(files), &mut wants);
+            resource.desired_state(is_readable.then_some(files), &mut desired_state);
         }
-        for want in &wants.0 {
+        for want in &desired_state.0 {
             self.catch_up(want, files);
         }
         // Exempt home directories, whose owner is set by the `user` resource.
         let in_tree = self
-            .new_in_tree(&wants)
+            .new_in_tree(&desired_state)
             .filter(|_| !resource.kind.interaction.has_home);
-        let mut found = self.record(wants, own, files);
+        let mut found = self.record(desired_state, own, files);
         found.extend(in_tree);
         // Either of the two resources can allow their conflict.
         let allows = |at: usize| {
@@ -162,9 +162,14 @@ impl Conflicts {
     }
 
     /// Records the desired state of the resource `own`, and returns what that state undoes.
-    fn record(&mut self, wants: Wants, own: usize, files: &dyn Files) -> Vec<Conflict> {
+    fn record(
+        &mut self,
+        desired_state: DesiredState,
+        own: usize,
+        files: &dyn Files,
+    ) -> Vec<Conflict> {
         let mut found = Vec::new();
-        for want in wants.0 {
+        for want in desired_state.0 {
             let conflict = match want {
                 Want::Copy(file, names) => {
                     for name in names.split('/') {
@@ -213,18 +218,18 @@ impl Conflicts {
 
     /// Detects a path that is created without an owner or group inside a tree whose ownership an
     /// earlier resource sets recursively.
-    fn new_in_tree(&self, wants: &Wants) -> Option<Conflict> {
+    fn new_in_tree(&self, desired_state: &DesiredState) -> Option<Conflict> {
         if self.trees.is_empty() {
             return None;
         }
         let sets = |name| {
-            wants
+            desired_state
                 .0
                 .iter()
                 .any(|it| matches!(it, Want::Value(setting, _) if setting.name.starts_with(name)))
         };
         for name in ACCOUNTS.into_iter().filter(|name| !sets(*name)) {
-            for want in &wants.0 {
+            for want in &desired_state.0 {
                 let Want::Exists(written, true) = want else {
                     continue;
                 };

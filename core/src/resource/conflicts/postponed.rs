@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::wants::{Copied, Setting, Want, Wants};
+use super::desired_state::{Copied, DesiredState, Setting, Want};
 use super::{Conflict, Conflicts};
 use crate::host::Files;
 use crate::resource::system::managed::with_parents;
@@ -39,12 +39,12 @@ impl Conflicts {
         own: usize,
         files: &dyn Files,
     ) -> Vec<Conflict> {
-        let mut wants = Wants::default();
+        let mut desired_state = DesiredState::default();
         match self.claim(&file.path(name), own) {
             Some(path) => self.postpone(&path, own, Some(file.clone())),
-            None => wants.describe(file, name),
+            None => desired_state.describe(file, name),
         }
-        self.record(wants, own, files)
+        self.record(desired_state, own, files)
     }
 
     /// Whether a resource edits or removes `path`, or sets an attribute of it.
@@ -93,13 +93,17 @@ impl Conflicts {
 
     fn record_postponed(&mut self, index: usize, files: &dyn Files) {
         if let Some(Postponed { resource, copied }) = self.postponed.at_mut(index).take() {
-            let mut wants = Wants::default();
+            let mut desired_state = DesiredState::default();
             match copied {
-                Some(file) => wants.describe(&file, self.postponed.name(index)),
-                None => self.resources[resource].0.wants(None, &mut wants),
+                Some(file) => desired_state.describe(&file, self.postponed.name(index)),
+                None => self.resources[resource]
+                    .0
+                    .desired_state(None, &mut desired_state),
             }
-            wants.0.retain(|want| !matches!(want, Want::Exists(..)));
-            self.record(wants, resource, files);
+            desired_state
+                .0
+                .retain(|want| !matches!(want, Want::Exists(..)));
+            self.record(desired_state, resource, files);
         }
     }
 }

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Conflicts;
-use super::wants::{Detail, MODE, Want, Wants};
+use super::desired_state::{DesiredState, Detail, MODE, Want};
 use crate::host::Host;
 use crate::resource::Ready;
 use crate::resource::system::managed::with_parents;
@@ -28,12 +28,12 @@ impl PrivateFiles {
     /// fail in a dry run for lack of an earlier change.
     pub(crate) fn add(&mut self, resource: &Ready, host: &dyn Host) {
         // The files of a copied directory are listed briefly, since they may be very many.
-        let mut wants = Wants(Vec::new(), Detail::MayPostpone);
-        resource.wants(Some(host), &mut wants);
-        if let Detail::Postponed(_) = core::mem::take(&mut wants.1) {
-            resource.wants(Some(host), &mut wants);
+        let mut desired_state = DesiredState(Vec::new(), Detail::MayPostpone);
+        resource.desired_state(Some(host), &mut desired_state);
+        if let Detail::Postponed(_) = core::mem::take(&mut desired_state.1) {
+            resource.desired_state(Some(host), &mut desired_state);
         }
-        for want in &wants.0 {
+        for want in &desired_state.0 {
             if let Want::Link(path, target) = want {
                 self.links.link(path, target);
             } else if let Want::Copy(file, names) = want {

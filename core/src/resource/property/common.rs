@@ -15,7 +15,7 @@ use crate::manifest::allowed;
 use crate::registration::Entry;
 use crate::render::{self, Env, has_expression, literal, literals, whole_expression};
 use crate::resource::Type;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::operators;
 use crate::text::path;
 use crate::text::secret::{Secrets, hide_credentials};
@@ -44,7 +44,7 @@ pub struct Common {
     /// Service registrations to publish when the resource is stable, as written.
     pub register_when_stable: Vec<Value>,
     /// The position in the manifest.
-    pub site: Site,
+    pub site: Location,
     /// The map with the properties, and the map with their defaults.
     written: [Option<Node>; 2],
     /// The `each` entry that this resource was expanded from.
@@ -67,7 +67,7 @@ impl Common {
 
     /// The position of a property, or of the resource if it does not have the property.
     #[must_use]
-    pub(crate) fn place(&self, property: &str) -> Site {
+    pub(crate) fn place(&self, property: &str) -> Location {
         let mut maps = self.written.iter().flatten();
         match maps.find_map(|map| map.get(property)) {
             Some(value) => self.site.source.at(value.span),
@@ -144,7 +144,7 @@ impl Common {
     /// # Errors
     /// When one of them is not valid.
     pub(crate) fn read(
-        (name, site): (Option<&Text>, Site),
+        (name, site): (Option<&Text>, Location),
         written: [Option<&Node>; 2],
         kind: &Type,
         block: &Block<'_>,
@@ -306,7 +306,7 @@ pub struct Condition {
     /// The expression, without braces.
     pub expression: Text,
     /// The position in the manifest.
-    pub site: Option<Site>,
+    pub site: Option<Location>,
 }
 
 impl Condition {
@@ -353,7 +353,7 @@ pub struct HealthCheck {
     /// The time limit of an attempt.
     pub timeout: Option<Duration>,
     /// The position in the manifest.
-    pub(crate) site: Site,
+    pub(crate) site: Location,
 }
 
 /// What a health check does.

@@ -13,7 +13,7 @@ use crate::host::Host;
 use crate::parts;
 use crate::resource::system::optional::exists;
 use crate::resource::system::text_file;
-use crate::resource::{Known, Ready};
+use crate::resource::{Ready, RunCache};
 
 /// The files that cloud-init may write.
 #[derive(Debug)]
@@ -58,14 +58,14 @@ impl Files {
         &mut self,
         resource: &Ready,
         number: usize,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> bool {
         if !CAN_CHANGE {
             return false;
         }
         let is_template = |path: &str| path.starts_with("/etc/cloud/templates/hosts.");
-        self.has_new_template |= resource.writes(known, host).files().any(is_template);
+        self.has_new_template |= resource.writes(cache, host).files().any(is_template);
         let is_allowed = resource.common.allowed.has(Lint::CloudInit);
         // cloud-init's own `/etc/hosts` follows the host name too.
         let renames = resource.kind.name == "hostname";

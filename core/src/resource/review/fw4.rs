@@ -14,7 +14,7 @@ use crate::host::Host;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::{acting, boot, command, text_file, uci};
 use crate::resource::types::service::Services;
-use crate::resource::{Known, Ready, access};
+use crate::resource::{Ready, RunCache, access};
 use crate::value::NameSet;
 
 /// The name of the service.
@@ -28,8 +28,8 @@ pub(crate) struct Loaded {
 
 impl Loaded {
     /// Call this before a change. `None` unless this is a running OpenWrt with fw4.
-    pub(crate) fn watch(known: &Known, host: &mut dyn Host) -> Option<Self> {
-        if known.layout(host).ok()?.settings != Settings::Uci || host.is_in_chroot() {
+    pub(crate) fn watch(cache: &RunCache, host: &mut dyn Host) -> Option<Self> {
+        if cache.layout(host).ok()?.settings != Settings::Uci || host.is_in_chroot() {
             return None;
         }
         host.find("fw4")?;

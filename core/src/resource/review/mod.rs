@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::system::{default_validate, volatile};
-use super::{Deltas, Known, Ready, access, profiles, sshd};
+use super::{Deltas, Ready, RunCache, access, profiles, sshd};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::parts;
@@ -94,12 +94,12 @@ pub(super) fn finding(lint: Lint, text: String, has_evidence: bool) -> Error {
 
 impl Watch {
     /// Call this once, after the turn of the resource. `None` if it needs no further look.
-    pub(crate) fn of(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
+    pub(crate) fn of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Self> {
         let sshd = parts::WRITES_FILES
-            .then(|| sshd::Settings::of(resource, known, host))
+            .then(|| sshd::Settings::of(resource, cache, host))
             .flatten();
-        let is_watched = (resource.kind.interaction.is_watched)(resource, known, host);
-        let lost = volatile::lost_write(resource, known, host);
+        let is_watched = (resource.kind.interaction.is_watched)(resource, cache, host);
+        let lost = volatile::lost_write(resource, cache, host);
         (is_watched || sshd.is_some() || lost.is_some() || sudo::is_drop_in(resource))
             .then_some(Self { sshd, lost })
     }
@@ -109,14 +109,14 @@ impl Watch {
         &self,
         resource: &Ready,
         moment: Moment,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Vec<Error> {
-        let mut findings = (resource.kind.interaction.findings)(resource, known, host);
+        let mut findings = (resource.kind.interaction.findings)(resource, cache, host);
         if let Some(settings) = self.sshd.as_ref().filter(|_| parts::WRITES_FILES) {
-            findings.append(&mut settings.findings(resource, moment, known, host));
+            findings.append(&mut settings.findings(resource, moment, cache, host));
             if moment == Moment::End {
-                findings.extend(known.run.review.broken_sshd(resource, known, host));
+                findings.extend(cache.run.review.broken_sshd(resource, cache, host));
             }
         }
         findings.extend(sudo::unread(resource, host));
@@ -130,10 +130,10 @@ impl Watch {
 
 impl Review {
     /// Notes the state of the machine, if its first change is about to be made.
-    pub(crate) fn begin(&self, known: &Known, host: &mut dyn Host) {
+    pub(crate) fn begin(&self, cache: &RunCache, host: &mut dyn Host) {
         if !self.has_begun.replace(true) {
-            self.netifd.replace(netifd::Loaded::watch(known, host));
-            self.fw4.replace(fw4::Loaded::watch(known, host));
+            self.netifd.replace(netifd::Loaded::watch(cache, host));
+            self.fw4.replace(fw4::Loaded::watch(cache, host));
             self.profiles.replace(profiles::Stored::read(host));
             self.ram.replace(ram::Changes::watch(host));
             self.cloud_init.replace(cloud_init::Files::watch(host));
@@ -147,7 +147,7 @@ impl Review {
         resource: &Ready,
         deltas: &Deltas,
         number: usize,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> bool {
         let mut is_cause = false;
@@ -160,10 +160,10 @@ impl Review {
             fw4.note_command(line, host);
         }
         if let Some(ram) = &mut *self.ram.borrow_mut() {
-            is_cause |= ram.note_change(resource, deltas, number, known, host);
+            is_cause |= ram.note_change(resource, deltas, number, cache, host);
         }
         if let Some(files) = &mut *self.cloud_init.borrow_mut() {
-            is_cause |= files.note_change(resource, number, known, host);
+            is_cause |= files.note_change(resource, number, cache, host);
         }
         is_cause
     }
@@ -198,8 +198,8 @@ impl Review {
 
     /// The finding that the run has left sshd with files that do not fit together. It is one of the
     /// resource that has written the last of them.
-    fn broken_sshd(&self, resource: &Ready, known: &Known, host: &dyn Host) -> Option<Error> {
-        let writes = resource.writes(known, host);
+    fn broken_sshd(&self, resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Error> {
+        let writes = resource.writes(cache, host);
         let is_own = |(path, _): &mut (String, bool)| writes.files().any(|file| file == path);
         let (_, was_accepted) = self.sshd.borrow_mut().take_if(is_own)?;
         let line = was_accepted.then(|| default_validate::rejected_line(host))??;
@@ -246,12 +246,12 @@ impl Review {
     pub(crate) fn complete_reloads(
         &self,
         may_resume: bool,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<()> {
         let resume = || {
             may_resume
-                .then(|| netifd::Loaded::resume(known, host))
+                .then(|| netifd::Loaded::resume(cache, host))
                 .flatten()
         };
         let netifd = self.netifd.take().or_else(resume);

@@ -22,7 +22,7 @@ use crate::resource::system::optional::exists;
 use crate::resource::system::uci::{self, Config, Section};
 use crate::resource::system::{acting, boot, command, text_file};
 use crate::resource::undo::Step;
-use crate::resource::{Deltas, Known, Ready, short_digest};
+use crate::resource::{Deltas, Ready, RunCache, short_digest};
 use crate::value::{NameMap, Value};
 
 /// What netifd is assumed to have read.
@@ -44,8 +44,8 @@ pub(crate) fn can_reload(resource: &Ready) -> bool {
 
 impl Loaded {
     /// Call this before a change. `None` unless this is a running OpenWrt.
-    pub(crate) fn watch(known: &Known, host: &mut dyn Host) -> Option<Self> {
-        if known.layout(host).ok()?.settings != Settings::Uci || host.is_in_chroot() {
+    pub(crate) fn watch(cache: &RunCache, host: &mut dyn Host) -> Option<Self> {
+        if cache.layout(host).ok()?.settings != Settings::Uci || host.is_in_chroot() {
             return None;
         }
         let mut loaded = Self::read(host);
@@ -64,9 +64,9 @@ impl Loaded {
     }
 
     /// As [`Loaded::watch`], but only if an earlier run has left its `ifup` undone.
-    pub(super) fn resume(known: &Known, host: &mut dyn Host) -> Option<Self> {
+    pub(super) fn resume(cache: &RunCache, host: &mut dyn Host) -> Option<Self> {
         let record = text_file::read(RECORD, host).ok()?;
-        (record.starts_with(RELOADED.as_bytes())).then(|| Self::watch(known, host))?
+        (record.starts_with(RELOADED.as_bytes())).then(|| Self::watch(cache, host))?
     }
 
     fn read(host: &dyn Host) -> Self {

@@ -17,7 +17,7 @@ use crate::resource::system::layout::{Layout, Settings};
 use crate::resource::system::optional::exists;
 use crate::resource::system::volatile::VOLATILE;
 use crate::resource::system::{acting, boot, real_path};
-use crate::resource::{Deltas, Extent, Known, Ready};
+use crate::resource::{Deltas, Extent, Ready, RunCache};
 use crate::text::path;
 
 /// Whether the run has changed something in RAM.
@@ -53,12 +53,12 @@ impl Changes {
         resource: &Ready,
         deltas: &Deltas,
         number: usize,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> bool {
         let is_command = command_line(resource).is_some();
         let left_out = (self.storage == Storage::Ram && !is_command)
-            .then(|| self.tell_lbu(resource, deltas, known, host))
+            .then(|| self.tell_lbu(resource, deltas, cache, host))
             .flatten();
         let left_out = left_out.filter(|finding| !resource.common.allowed.hides(finding));
         let is_left_out = left_out.is_some();
@@ -71,7 +71,7 @@ impl Changes {
                     .any(|command| is_commit(command))
             });
         } else if self.unsaved.is_none() && !resource.common.allowed.has(Lint::ChangesInRam) {
-            let writes = resource.writes(known, host);
+            let writes = resource.writes(cache, host);
             // An edit through a symlink names both paths, and changes only the target.
             let is_passed = |path: &str| {
                 let is_link =
@@ -91,13 +91,13 @@ impl Changes {
         &self,
         resource: &Ready,
         deltas: &Deltas,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Option<Error> {
         let (mut lists, mut unpacked) = (lbu::Lists::read(host), None);
-        let is_new_home = |path: &str| known.run.review.created_homes.borrow().contains(path);
+        let is_new_home = |path: &str| cache.run.review.created_homes.borrow().contains(path);
         let is_archive = resource.common.gives("url");
-        let writes = resource.writes(known, host);
+        let writes = resource.writes(cache, host);
         for (path, extent) in writes.iter() {
             let parent = real_path::of(&path::parent(path), host).unwrap_or_default();
             let real = path::join(&[&parent, path::name(path)]);

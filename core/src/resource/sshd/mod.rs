@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use super::review::{Moment, finding};
 use super::types::file::File;
 use super::types::line::Line;
-use super::{Known, Ready, Wants};
+use super::{DesiredState, Ready, RunCache};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
@@ -35,13 +35,13 @@ pub(crate) struct Settings {
 
 impl Settings {
     /// Call this at the turn of the resource. `None` if it does not concern sshd.
-    pub(crate) fn of(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
+    pub(crate) fn of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Self> {
         let follows_match = match resource.own::<Line>() {
             Some(line) => {
                 let path = line.file_of_sshd(&resource.common)?;
-                known.with_match.borrow().contains(path)
+                cache.with_match.borrow().contains(path)
             }
-            None if files_of(resource, known, host).is_empty() => return None,
+            None if files_of(resource, cache, host).is_empty() => return None,
             None => false,
         };
         Some(Self { follows_match })
@@ -52,23 +52,23 @@ impl Settings {
         &self,
         resource: &Ready,
         moment: Moment,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Vec<Error> {
         let is_pending = match moment {
             Moment::Dry { is_pending } => Some(is_pending),
             Moment::Early | Moment::End => None,
         };
-        let overridden = self.overridden(resource, is_pending, known, host);
+        let overridden = self.overridden(resource, is_pending, cache, host);
         let slips = overridden
             .iter()
-            .filter_map(|setting| setting.slip(known, host));
+            .filter_map(|setting| setting.slip(cache, host));
         // A resource that has not run may add the `Include`.
         let is_final = |_: &String| {
-            let manifests = known.run.manifests.borrow();
-            moment == Moment::End || manifests.writers(MAIN, known, host).next().is_none()
+            let manifests = cache.run.manifests.borrow();
+            moment == Moment::End || manifests.writers(MAIN, cache, host).next().is_none()
         };
-        let unread = unread_drop_in(resource, known, host)
+        let unread = unread_drop_in(resource, cache, host)
             .filter(is_final)
             .map(|path| {
                 let text = format!(
@@ -86,17 +86,17 @@ impl Settings {
         &self,
         resource: &Ready,
         is_pending: Option<bool>,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Vec<Overridden> {
         let Some(line) = resource.own::<Line>() else {
-            return overridden(resource, is_pending == Some(true), known, host);
+            return overridden(resource, is_pending == Some(true), cache, host);
         };
         // A dry run has not added the `Match` line that begins this line's block.
         if is_pending.is_some() && self.follows_match {
             return Vec::new();
         }
-        let rivals = line.preferred_lines(&resource.common, self.follows_match, known, host);
+        let rivals = line.preferred_lines(&resource.common, self.follows_match, cache, host);
         let found = (!rivals.is_empty()).then_some(Overridden { own: None, rivals });
         found.into_iter().collect_small()
     }
@@ -114,15 +114,15 @@ struct Overridden {
 fn overridden(
     resource: &Ready,
     is_pending: bool,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Vec<Overridden> {
     let mut found = Vec::new();
-    let paths = files_of(resource, known, host);
+    let paths = files_of(resource, cache, host);
     if paths.is_empty() {
         return found;
     }
-    let wants = wants_of(resource, host);
+    let desired_state = wants_of(resource, host);
     for path in &paths {
         let edited = |old: &[u8]| resource.edited(path, old, Some(host)).unwrap_or_default();
         let Some(old) = read(path, host) else {
@@ -130,7 +130,7 @@ fn overridden(
         };
         let file = if is_pending { edited(&old) } else { old };
         // In an empty file, a resource leaves just its own lines.
-        let part = (!wants.is_whole(path)).then(|| edited(b""));
+        let part = (!desired_state.is_whole(path)).then(|| edited(b""));
         let is_own = |line: &[u8]| part.as_ref().is_none_or(|part| has_line(part, line));
         examine(path, &file, &is_own, host, &mut found);
     }
@@ -139,9 +139,9 @@ fn overridden(
 
 impl Overridden {
     /// The slip, unless the run removes the earlier lines, or the site has meant the exception.
-    fn slip(&self, known: &Known, host: &dyn Host) -> Option<Error> {
+    fn slip(&self, cache: &RunCache, host: &dyn Host) -> Option<Error> {
         let mut rivals = self.rivals.iter();
-        let winner = rivals.find(|rival| !rival.is_removed(known, host))?;
+        let winner = rivals.find(|rival| !rival.is_removed(cache, host))?;
         let Some(own) = &self.own else {
             return Some(winner.slip(format!(
                 "sshd ignores this line, because it takes the first value, from {}: remove that \
@@ -150,7 +150,7 @@ impl Overridden {
             )));
         };
         let is_elsewhere = winner.path != own.path;
-        if is_elsewhere && winner.is_decided_by_site(known, host) {
+        if is_elsewhere && winner.is_decided_by_site(cache, host) {
             return None;
         }
         // A README among the drop-ins repeats words too.
@@ -175,7 +175,7 @@ impl Overridden {
 }
 
 /// A drop-in of a resource that sshd does not read at all.
-fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -> Option<String> {
+fn unread_drop_in(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<String> {
     // Other files there, such as `README` or `10-old.conf.off`, are not meant to be read.
     let is_unread = |path: &str| {
         let name = path
@@ -195,7 +195,7 @@ fn unread_drop_in(resource: &Ready, known: &Known, host: &dyn Host) -> Option<St
             let path = line.path.as_deref().unwrap_or(&resource.common.name);
             is_unread(path).then(|| path.into())
         }
-        None => files_of(resource, known, host)
+        None => files_of(resource, cache, host)
             .into_iter()
             .find(|path| is_unread(path)),
     }
@@ -210,7 +210,7 @@ pub(super) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> 
 }
 
 /// The files of sshd that a resource writes.
-fn files_of(resource: &Ready, known: &Known, host: &dyn Host) -> Vec<String> {
+fn files_of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec<String> {
     let (kind, name) = (resource.kind, &*resource.common.name);
     if !kind.is_path || kind.interaction.is_part || &*resource.common.ensure == "absent" {
         return Vec::new();
@@ -232,7 +232,7 @@ fn files_of(resource: &Ready, known: &Known, host: &dyn Host) -> Vec<String> {
         let rest = path.strip_prefix(MAIN);
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(".d/"))
     };
-    let writes = resource.writes(known, host);
+    let writes = resource.writes(cache, host);
     writes
         .files()
         .filter(is_read)
@@ -277,10 +277,10 @@ fn read(path: &str, host: &dyn Host) -> Option<Vec<u8>> {
     }
 }
 
-fn wants_of(resource: &Ready, host: &dyn Host) -> Wants {
-    let mut wants = Wants::default();
-    resource.wants(Some(host), &mut wants);
-    wants
+fn wants_of(resource: &Ready, host: &dyn Host) -> DesiredState {
+    let mut desired_state = DesiredState::default();
+    resource.desired_state(Some(host), &mut desired_state);
+    desired_state
 }
 
 fn has_line(file: &[u8], line: &[u8]) -> bool {

@@ -8,24 +8,24 @@ use crate::resource::system::managed::with_parents;
 use crate::resource::system::sweep::Sweep;
 use crate::resource::system::text_file;
 use crate::resource::types::file::File;
-use crate::resource::{Known, Ready};
+use crate::resource::{Ready, RunCache};
 use crate::text::ssh_config::Setting;
 use crate::text::{lines, path};
 
 impl Entry {
     /// Whether a resource of the run removes or replaces the line.
-    pub(crate) fn is_removed(&self, known: &Known, host: &dyn Host) -> bool {
+    pub(crate) fn is_removed(&self, cache: &RunCache, host: &dyn Host) -> bool {
         let path = &*self.path;
         let old = text_file::read(path, host).unwrap_or_default();
         let any = |test: &dyn Fn(&Ready) -> bool| {
-            any_resource(&|target| is_within(path, target), test, known, host)
+            any_resource(&|target| is_within(path, target), test, cache, host)
         };
         let removes = |resource: &Ready| {
-            let wants = wants_of(resource, host);
-            let new = wants
+            let desired_state = wants_of(resource, host);
+            let new = desired_state
                 .edits(path)
                 .then(|| resource.edited(path, &old, Some(host)));
-            let writes = resource.writes(known, host);
+            let writes = resource.writes(cache, host);
             match new {
                 Some(new) => new.is_some_and(|new| !has_line(&new, &self.line)),
                 None => {
@@ -34,13 +34,13 @@ impl Entry {
                 }
             }
         };
-        let spares = |resource: &Ready| resource.writes(known, host).covers(path);
+        let spares = |resource: &Ready| resource.writes(cache, host).covers(path);
         has_line(&old, &self.line)
             && (any(&removes) || (any(&|resource| purges(resource, path)) && !any(&spares)))
     }
 
     /// Whether the run writes the line, or a drop-in that sets the keyword even earlier.
-    pub(super) fn is_decided_by_site(&self, known: &Known, host: &dyn Host) -> bool {
+    pub(super) fn is_decided_by_site(&self, cache: &RunCache, host: &dyn Host) -> bool {
         let (path, directory) = (&*self.path, path::parent(&self.path));
         let is_earlier = |file: &str| {
             let is_drop_in = file.contains(DROP_INS) && file.ends_with(".conf");
@@ -52,16 +52,17 @@ impl Entry {
             global.any(|setting| setting.keyword == self.setting.keyword)
         };
         let decides = |resource: &Ready| {
-            let (wants, writes) = (wants_of(resource, host), resource.writes(known, host));
+            let (desired_state, writes) = (wants_of(resource, host), resource.writes(cache, host));
             let earlier = writes.files().filter(|file| is_earlier(file));
             let mut contents = earlier.filter_map(|file| resource.edited(file, b"", Some(host)));
             let own = || resource.edited(path, b"", Some(host));
-            wants.is_whole(path)
-                || (wants.edits(path) && own().is_some_and(|own| has_line(&own, &self.line)))
+            desired_state.is_whole(path)
+                || (desired_state.edits(path)
+                    && own().is_some_and(|own| has_line(&own, &self.line)))
                 || contents.any(|content| has_keyword(&content))
         };
         let is_near = |target: &str| is_within(path, target) || is_earlier(target);
-        any_resource(&is_near, &decides, known, host)
+        any_resource(&is_near, &decides, cache, host)
     }
 }
 
@@ -70,13 +71,13 @@ impl Entry {
 fn any_resource(
     is_near: &dyn Fn(&str) -> bool,
     test: &dyn Fn(&Ready) -> bool,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> bool {
-    let manifests = known.run.manifests.borrow();
+    let manifests = cache.run.manifests.borrow();
     manifests.all().any(|manifest| {
         manifest.resources.iter().any(|resource| {
-            let entry_file = resource.entry_file(known, host);
+            let entry_file = resource.entry_file(cache, host);
             let preview = || resource.preview(&manifest.world.for_content(), host);
             is_near(entry_file.as_deref().unwrap_or(&resource.common.name))
                 && manifest.will_run(resource)

@@ -6,12 +6,12 @@ use alloc::format;
 use super::text_file::TextFile;
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host};
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::text::lines;
 
 /// Removes a user's crontab.
-pub(crate) fn remove_table(user: &str, known: &Known, host: &mut dyn Host) -> Result<()> {
-    for folder in known.layout(host)?.cron_tables {
+pub(crate) fn remove_table(user: &str, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
+    for folder in cache.layout(host)?.cron_tables {
         let path = format!("{folder}/{user}");
         if host
             .stat(&path)?

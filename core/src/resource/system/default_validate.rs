@@ -19,7 +19,7 @@ use super::validate::{TIMEOUT, Validate, secrets_of};
 use crate::collect::CollectSmall;
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Command, Host};
-use crate::resource::{Known, Planned, sshd};
+use crate::resource::{Planned, RunCache, sshd};
 use crate::text::{lines, path};
 
 /// A program that can check a file of its configuration.
@@ -88,12 +88,12 @@ impl Target<'_> {
         self,
         own: Option<&Validate>,
         write: &Write<'_, T>,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<T> {
         if let Some(own) = own {
             if sshd::reads(self.name, host) {
-                known.run.review.excuse_sshd(self.name);
+                cache.run.review.excuse_sshd(self.name);
             }
             let is_private = self.is_hidden(host);
             let check =
@@ -104,10 +104,10 @@ impl Target<'_> {
             return write(None, host);
         };
         if checker.program == "sshd" {
-            (known.run.review).note_sshd(self.name, &|| rejected_line(host).is_none());
+            (cache.run.review).note_sshd(self.name, &|| rejected_line(host).is_none());
         }
         // The lines that earlier resources have added to a draft are not new.
-        let draft = known.drafts.document(self.path, host);
+        let draft = cache.drafts.document(self.path, host);
         let draft = draft.map(|document| document.to_bytes());
         let has_run = Cell::new(false);
         let check = |host: &mut dyn Host, new: &str| {
@@ -116,7 +116,7 @@ impl Target<'_> {
             let may_clash = || {
                 loses_lines(
                     &|file| file == self.name || (checker.reads)(file, host),
-                    known,
+                    cache,
                 )
             };
             checker.check(&program, self, new, draft.as_deref(), &may_clash, host)
@@ -311,13 +311,13 @@ fn is_of_dnsmasq(file: &str, host: &dyn Host) -> bool {
 }
 
 /// Whether a resource of the run removes lines from a file that `counts`.
-fn loses_lines(counts: &dyn Fn(&str) -> bool, known: &Known) -> bool {
+fn loses_lines(counts: &dyn Fn(&str) -> bool, cache: &RunCache) -> bool {
     let removes = |Planned { common, .. }: &Planned| {
         let path = common.node("path").and_then(|path| path.text());
         (&*common.ensure == "absent" || common.gives("purge"))
             && counts(path.unwrap_or(&common.name))
     };
-    let manifests = known.run.manifests.borrow();
+    let manifests = cache.run.manifests.borrow();
     manifests
         .all()
         .flat_map(|manifest| &manifest.resources)

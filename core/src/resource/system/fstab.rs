@@ -11,7 +11,7 @@ use super::uci;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::{Known, Writes};
+use crate::resource::{RunCache, Writes};
 use crate::text::lines;
 use crate::text::secret::REDACTED;
 
@@ -36,8 +36,8 @@ pub(crate) fn is_running(host: &dyn Host) -> Result<bool> {
 }
 
 /// Lists the files to which a mount or swap entry may be written.
-pub(crate) fn list(known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()> {
-    if known.layout(host)?.settings == Settings::Uci {
+pub(crate) fn list(cache: &RunCache, host: &dyn Host, to: &mut Writes) -> Result<()> {
+    if cache.layout(host)?.settings == Settings::Uci {
         to.followed(&uci::path("fstab"), host)?;
         to.followed(SCRIPT, host)?;
     }
@@ -117,9 +117,9 @@ pub(crate) fn edit_script<'a>(
 
 /// On OpenWrt, waits until a boot in progress has finished `/etc/rc.local`, so that the script and
 /// this run do not both activate the same mount or swap.
-pub(crate) fn await_script(known: &Known, host: &dyn Host) -> Result<()> {
-    if known.layout(host)?.settings == Settings::Uci {
-        known.boot.turn(RC_LOCAL, true, host)?;
+pub(crate) fn await_script(cache: &RunCache, host: &dyn Host) -> Result<()> {
+    if cache.layout(host)?.settings == Settings::Uci {
+        cache.boot.turn(RC_LOCAL, true, host)?;
     }
     Ok(())
 }

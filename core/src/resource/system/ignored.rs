@@ -10,7 +10,7 @@ use super::managed::with_parents;
 use super::real_path;
 use crate::error::{Error, Lint, Result};
 use crate::host::Host;
-use crate::resource::{Common, Known, Writes};
+use crate::resource::{Common, RunCache, Writes};
 use crate::text::address::has_scheme;
 use crate::text::{folder, path};
 use crate::value::NameSet;
@@ -39,7 +39,7 @@ pub(crate) fn refuse(
     common: &Common,
     source: &str,
     copied: &mut dyn Iterator<Item = &str>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<()> {
     if common.allowed.has(Lint::IgnoredFile) {
@@ -50,14 +50,14 @@ pub(crate) fn refuse(
             .named(Lint::IgnoredFile)
             .about("source"))
     };
-    describe(common, source, copied, known, host).map_or(Ok(()), refusal)
+    describe(common, source, copied, cache, host).map_or(Ok(()), refusal)
 }
 
 fn describe(
     common: &Common,
     source: &str,
     copied: &mut dyn Iterator<Item = &str>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Option<String> {
     let mut copied = copied.peekable();
@@ -66,7 +66,7 @@ fn describe(
     let mut listed = NameSet::default();
     // Ignore errors: the run itself does not need a `.ccmignore`.
     for name in host
-        .list_ignored(&site(common, source, known, host)?, source)
+        .list_ignored(&site(common, source, cache, host)?, source)
         .ok()?
     {
         listed.insert(name.into());
@@ -87,8 +87,8 @@ fn describe(
 
 /// The directory that holds both the running manifest and its source. `None` if the source is a
 /// path of the machine, which never travels with the manifest.
-fn site(common: &Common, source: &str, known: &Known, host: &dyn Host) -> Option<String> {
-    let manifests = known.run.manifests.borrow();
+fn site(common: &Common, source: &str, cache: &RunCache, host: &dyn Host) -> Option<String> {
+    let manifests = cache.run.manifests.borrow();
     let directory = &real_path::absolute(manifests.running.last()?.world.directory(), host);
     let written = common.node("source")?.text()?;
     let is_relative = if written.starts_with(['{', '$']) {

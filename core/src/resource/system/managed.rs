@@ -15,7 +15,7 @@ use super::manifests::{Manifest, is_seed};
 use super::{purge, real_path};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::{Common, Extent, Known, Owned, Ready, Writes};
+use crate::resource::{Common, Extent, Owned, Ready, RunCache, Writes};
 use crate::text::case::lower;
 use crate::text::path;
 use crate::value::{NameMap, PathSet, Text};
@@ -106,7 +106,7 @@ impl Managed {
 
     /// Records the paths of `resource`, which is about to run. If it purges or changes ownership
     /// recursively, also records the paths of all other resources.
-    pub(crate) fn begin_step(&self, resource: &Ready, known: &Known, host: &dyn Host) {
+    pub(crate) fn begin_step(&self, resource: &Ready, cache: &RunCache, host: &dyn Host) {
         let common = &resource.common;
         if !self.has_sweep.get() || &*common.ensure == "absent" {
             return;
@@ -116,11 +116,11 @@ impl Managed {
             self.held.borrow_mut().push(common.clone());
         }
         if sweeps(common) {
-            self.list_others(known, host);
+            self.list_others(cache, host);
         }
         let (id, writes) = (
             with_place(&resource.id(), common),
-            resource.writes(known, host),
+            resource.writes(cache, host),
         );
         self.current.borrow_mut().clone_from(&id);
         // Clear this resource's "files unknown" mark before recording its paths again. Its files
@@ -150,14 +150,14 @@ impl Managed {
         self.warnings.take()
     }
 
-    fn list_others(&self, known: &Known, host: &dyn Host) {
+    fn list_others(&self, cache: &RunCache, host: &dyn Host) {
         let mut real = NameMap::default();
-        let unlisted = core::mem::take(&mut known.run.manifests.borrow_mut().unlisted);
+        let unlisted = core::mem::take(&mut cache.run.manifests.borrow_mut().unlisted);
         for manifest in unlisted {
             for resource in manifest.present() {
                 let counts = !manifest.is_discarded.get() || is_seed(resource);
                 if counts && !self.listed.borrow().contains(&address(&resource.common)) {
-                    let writes = resource.writes(&manifest.world, known, host);
+                    let writes = resource.writes(&manifest.world, cache, host);
                     let id = with_place(&resource.id(), &resource.common);
                     self.add(&id, &writes, &mut real, host);
                 }

@@ -16,7 +16,7 @@ use super::managed::with_parents;
 use super::sweep::Sweep;
 use crate::host::Host;
 use crate::render::World;
-use crate::resource::{Known, Planned};
+use crate::resource::{Planned, RunCache};
 use crate::text::address::has_scheme;
 use crate::text::path;
 use crate::value::{NameMap, Text};
@@ -279,7 +279,7 @@ impl Manifests {
     pub(crate) fn writers<'a>(
         &'a self,
         path: &'a str,
-        known: &'a Known,
+        cache: &'a RunCache,
         host: &'a dyn Host,
     ) -> impl Iterator<Item = (&'a Planned, &'a World)> {
         let all = self.all().flat_map(|manifest| {
@@ -288,7 +288,7 @@ impl Manifests {
             resources.map(|resource| (resource, &manifest.world))
         });
         all.filter(move |(resource, world)| {
-            let writes = resource.writes(world, known, host);
+            let writes = resource.writes(world, cache, host);
             writes.files().any(|file| file == path)
         })
     }

@@ -11,7 +11,7 @@ use crate::error::{Error, LackKind, Lint, Result, Severity};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::glob::PathPattern;
 use crate::text::{address, path};
 use crate::value::Text;
@@ -74,7 +74,7 @@ const MOST_FOLDERS: usize = 1000;
 /// The error for a path that is not clean. If an expression may have left a part empty, the clean
 /// path is not suggested, since it is a parent of what was meant.
 #[cold]
-pub(crate) fn not_canonical(what: &str, path: &str, site: Site) -> Error {
+pub(crate) fn not_canonical(what: &str, path: &str, site: Location) -> Error {
     let written = site.span.of(site.source.text()).trim_matches(['"', '\'']);
     let has_gap = |path: &str| path.ends_with('/') || path.contains("//");
     let text = if has_gap(path) && !has_gap(written) && written.contains('{') {

@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::render::Env;
 use crate::resource::property::Mode;
-use crate::resource::{Deltas, Known, Planned};
+use crate::resource::{Deltas, Planned, RunCache};
 use crate::text::{folder, path};
 use crate::value::Text;
 
@@ -69,14 +69,14 @@ impl Privacy {
         &self,
         path: &str,
         has_group: bool,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> NewMode {
         let mut mode = NewMode {
             bits: USUAL,
             reason: None,
         };
-        if let Some(bits) = self.mode_of_private_source(known, host) {
+        if let Some(bits) = self.mode_of_private_source(cache, host) {
             (mode.bits, mode.reason) = (bits, Some("its source is private"));
         }
         if self.is_secret && !is_exempt(path, host) {
@@ -87,17 +87,17 @@ impl Privacy {
     }
 
     /// Whether a diff must not show the content.
-    pub(crate) fn is_private(&self, known: &Known, host: &dyn Host) -> bool {
-        self.is_secret || self.mode_of_private_source(known, host).is_some()
+    pub(crate) fn is_private(&self, cache: &RunCache, host: &dyn Host) -> bool {
+        self.is_secret || self.mode_of_private_source(cache, host).is_some()
     }
 
     /// The mode of the sources that are more private than their manifest. Another difference comes
     /// from the umask of a checkout.
-    fn mode_of_private_source(&self, known: &Known, host: &dyn Host) -> Option<u32> {
-        let (files, usual) = (self.files.as_ref()?, mode_of_manifest(known, host));
+    fn mode_of_private_source(&self, cache: &RunCache, host: &dyn Host) -> Option<u32> {
+        let (files, usual) = (self.files.as_ref()?, mode_of_manifest(cache, host));
         let mode_if_private = |file: &Text| {
             let source = host.stat_target(file).ok()??;
-            let usual = if usual != USUAL && is_far_from_site(file, known, host) {
+            let usual = if usual != USUAL && is_far_from_site(file, cache, host) {
                 USUAL
             } else {
                 usual
@@ -112,7 +112,7 @@ impl Privacy {
 
     /// Whether the secret is, or would be, in an existing file that everybody can read, and no
     /// resource asks for that.
-    pub(crate) fn is_exposed(&self, path: &str, known: &Known, host: &dyn Host) -> bool {
+    pub(crate) fn is_exposed(&self, path: &str, cache: &RunCache, host: &dyn Host) -> bool {
         let is_readable = |found: Stat| found.kind == FileKind::Regular && found.mode & 0o004 != 0;
         self.is_secret
             && host
@@ -121,12 +121,17 @@ impl Privacy {
                 .flatten()
                 .is_some_and(is_readable)
             && !is_exempt(path, host)
-            && !is_decided(path, known, host)
+            && !is_decided(path, cache, host)
     }
 
     /// Refuses to write the secret into a file that [`Privacy::is_exposed`].
-    pub(crate) fn require_closed(&self, path: &str, known: &Known, host: &dyn Host) -> Result<()> {
-        if !self.is_exposed(path, known, host) {
+    pub(crate) fn require_closed(
+        &self,
+        path: &str,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Result<()> {
+        if !self.is_exposed(path, cache, host) {
             return Ok(());
         }
         Err(Error::invalid(format!(
@@ -135,8 +140,8 @@ impl Privacy {
     }
 
     /// The warning for a file that needs no change, and [`Privacy::is_exposed`].
-    pub(crate) fn warning(&self, path: &str, known: &Known, host: &dyn Host) -> Option<String> {
-        (self.is_exposed(path, known, host))
+    pub(crate) fn warning(&self, path: &str, cache: &RunCache, host: &dyn Host) -> Option<String> {
+        (self.is_exposed(path, cache, host))
             .then(|| format!("everybody can read the secret in {path}: {REMEDY}"))
     }
 }
@@ -191,8 +196,8 @@ pub(crate) fn in_place_of_link(
 }
 
 /// The mode of the running manifest. Without a file, it is the mode that a new one would get.
-pub(crate) fn mode_of_manifest(known: &Known, host: &dyn Host) -> u32 {
-    let manifests = known.run.manifests.borrow();
+pub(crate) fn mode_of_manifest(cache: &RunCache, host: &dyn Host) -> u32 {
+    let manifests = cache.run.manifests.borrow();
     let world = manifests.running.last().map(|manifest| &manifest.world);
     let file = world.and_then(|world| world.slips.manifest.as_ref());
     // In an archive, the name is like `site.tgz:manifest.yaml`.
@@ -207,8 +212,8 @@ pub(crate) fn mode_of_manifest(known: &Known, host: &dyn Host) -> u32 {
 }
 
 /// Whether a file cannot have come with the checkout of a running manifest.
-fn is_far_from_site(file: &str, known: &Known, host: &dyn Host) -> bool {
-    let manifests = known.run.manifests.borrow();
+fn is_far_from_site(file: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    let manifests = cache.run.manifests.borrow();
     let files = manifests
         .running
         .iter()
@@ -227,7 +232,7 @@ fn is_exempt(path: &str, host: &dyn Host) -> bool {
 }
 
 /// Whether a resource of the run gives `path` a mode, or closes a directory above it.
-fn is_decided(path: &str, known: &Known, host: &dyn Host) -> bool {
+fn is_decided(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
     let real_of = |path: &str| real_path::of(path, host).unwrap_or_else(|_| path.into());
     let real = real_of(path);
     let decides = |resource: &Planned| {
@@ -244,7 +249,7 @@ fn is_decided(path: &str, known: &Known, host: &dyn Host) -> bool {
                 && mode.text().and_then(Mode::parse).is_some_and(closes)
                 && is_above())
     };
-    let manifests = known.run.manifests.borrow();
+    let manifests = cache.run.manifests.borrow();
     let mut all = manifests.all().flat_map(|manifest| &manifest.resources);
     all.any(|resource| resource.kind.interaction.is_file && decides(resource))
 }

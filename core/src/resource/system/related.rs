@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::host::{FileKind, Host};
-use crate::resource::{Common, Extent, Known, Planned, Reference};
+use crate::resource::{Common, Extent, Planned, Reference, RunCache};
 use crate::roster::aliases_of;
 use crate::text::{path, wildcard};
 use crate::value::Text;
@@ -29,10 +29,10 @@ impl Related {
 
     /// The paths that the related resources manage, and those in a subscribed directory. A
     /// directory that is only required may hold the daemon's log, which must not be hidden.
-    pub(crate) fn paths(&self, known: &Known, host: &dyn Host) -> BTreeSet<Text> {
+    pub(crate) fn paths(&self, cache: &RunCache, host: &dyn Host) -> BTreeSet<Text> {
         let mut paths = BTreeSet::new();
         for (references, is_subscribed) in [(&self.subscribe, true), (&self.require, false)] {
-            visit_paths(references, known, host, &mut |path, extent| {
+            visit_paths(references, cache, host, &mut |path, extent| {
                 paths.insert(path.into());
                 if is_subscribed && matches!(extent, Extent::Directory | Extent::Unpacked) {
                     add_contents(path, &mut paths, host);
@@ -46,7 +46,7 @@ impl Related {
 /// Visits the paths of the resources that `references` match, and of the children of an `apply`.
 fn visit_paths(
     references: &[Reference],
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
     visit: &mut dyn FnMut(&str, Extent),
 ) {
@@ -65,7 +65,7 @@ fn visit_paths(
         })
     };
     let mut children = BTreeSet::new();
-    for manifest in &known.run.manifests.borrow().begun {
+    for manifest in &cache.run.manifests.borrow().begun {
         let is_whole = children.contains(&manifest.place);
         for (index, apply) in &manifest.applies {
             if is_whole || is_named(apply) {
@@ -75,7 +75,7 @@ fn visit_paths(
         for resource in &manifest.resources {
             let is_direct = is_named(resource);
             if is_direct || is_whole {
-                for (path, extent) in resource.writes(&manifest.world, known, host).iter() {
+                for (path, extent) in resource.writes(&manifest.world, cache, host).iter() {
                     visit(path, if is_direct { extent } else { Extent::File });
                 }
             }

@@ -12,7 +12,7 @@ use super::related::Related;
 use crate::collect::CollectSmall;
 use crate::error::{Allowed, Lint};
 use crate::host::{FileKind, Host, Output};
-use crate::resource::{Common, Known};
+use crate::resource::{Common, RunCache};
 use crate::text::printed::shortened;
 use crate::text::scan::is_word;
 use crate::text::secret::Secrets;
@@ -57,12 +57,12 @@ pub(crate) fn redacted(
     speaker: &str,
     lines: &[String],
     common: &Common,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Vec<String> {
     let mut warnings = warnings(speaker, &mut lines.iter().map(String::as_str));
     if !warnings.is_empty() {
-        let secrets = secrets_in(&warnings.join("\n"), &Related::of(common), known, host);
+        let secrets = secrets_in(&warnings.join("\n"), &Related::of(common), cache, host);
         for text in &mut warnings {
             *text = shortened(&secrets.hide(text));
         }
@@ -91,10 +91,15 @@ pub(crate) fn warnings(speaker: &str, lines: &mut dyn Iterator<Item = &str>) -> 
 
 /// The secrets that a program may quote in `text`: private data, the secret properties of earlier
 /// resources, and the lines of related files that are not world-readable.
-pub(crate) fn secrets_in(text: &str, related: &Related, known: &Known, host: &dyn Host) -> Secrets {
-    let mut secrets = known.run.conflicts.borrow().secrets_in(text);
+pub(crate) fn secrets_in(
+    text: &str,
+    related: &Related,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Secrets {
+    let mut secrets = cache.run.conflicts.borrow().secrets_in(text);
     secrets.merge(&host.private_values());
-    for path in &related.paths(known, host) {
+    for path in &related.paths(cache, host) {
         let is_file =
             matches!(host.stat_target(path), Ok(Some(file)) if file.kind == FileKind::Regular);
         if is_file && is_private_file(path, host) {

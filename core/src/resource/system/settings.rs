@@ -1,4 +1,4 @@
-//! Shared names for settings that several types can change, so that their [`Wants`] can be
+//! Shared names for settings that several types can change, so that their [`DesiredState`] can be
 //! compared.
 
 use alloc::format;
@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::entries::{self, Entries};
 use super::uci::Setting;
 use crate::collect::CollectSmall;
-use crate::resource::Wants;
+use crate::resource::DesiredState;
 
 pub(crate) const TIME_ZONE: &str = "the time zone";
 
@@ -28,7 +28,7 @@ pub(crate) fn groups_of(user: &str) -> String {
 }
 
 /// Records the desired value of the UCI option `name`, such as `network.lan.proto`, in `to`.
-pub(crate) fn uci_option(name: &str, setting: &Setting, to: &mut Wants) {
+pub(crate) fn uci_option(name: &str, setting: &Setting, to: &mut DesiredState) {
     let statements = setting.statements();
     let words = statements
         .iter()
@@ -44,7 +44,7 @@ pub(crate) fn uci_option(name: &str, setting: &Setting, to: &mut Wants) {
 
 /// Records the desired value of `option` in OpenWrt's `system` section, and that
 /// `/etc/config/system` is edited.
-pub(crate) fn system_option(option: &str, value: &str, to: &mut Wants) {
+pub(crate) fn system_option(option: &str, value: &str, to: &mut DesiredState) {
     let name = format!("system.@system[0].{option}");
     uci_option(&name, &Setting::Option(value.into()), to);
     to.entry(&super::uci::path("system"), "uci", false);

@@ -14,7 +14,7 @@ use super::text_file::{Edits, TextFile};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::{Known, Writes};
+use crate::resource::{RunCache, Writes};
 use crate::text::path;
 
 /// The path prefixes that OpenWrt preserves by default.
@@ -24,11 +24,11 @@ const KEPT: [&str; 2] = ["/etc/dropbear/", "/etc/sysctl.conf"];
 /// system has no `sysupgrade`.
 pub(crate) fn keep(
     files: &[&str],
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
     edits: &mut Edits<'_>,
 ) -> Result<()> {
-    let Some(list) = own_list(known, host)? else {
+    let Some(list) = own_list(cache, host)? else {
         return Ok(());
     };
     let mut paths = Writes::default();
@@ -41,7 +41,7 @@ pub(crate) fn keep(
         paths.followed(file, host)?;
     }
     let file = TextFile::at(list, host)?;
-    let listed = file.parsed(known, host, &|text| Ok(Entries::parse(text, key_of)))?;
+    let listed = file.parsed(cache, host, &|text| Ok(Entries::parse(text, key_of)))?;
     // Write blanks as `?`: the shell splits the lines at blanks, and then expands patterns.
     let lines = paths.files().map(|it| it.replace(char::is_whitespace, "?"));
     let missing: Vec<String> = lines.filter(|it| listed.get(it).is_empty()).collect_small();
@@ -54,13 +54,13 @@ pub(crate) fn keep(
 }
 
 /// Adds the path of the keep list, which [`keep`] writes, to `to`.
-pub(crate) fn list(known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()> {
-    own_list(known, host)?.map_or(Ok(()), |list| to.followed(list, host))
+pub(crate) fn list(cache: &RunCache, host: &dyn Host, to: &mut Writes) -> Result<()> {
+    own_list(cache, host)?.map_or(Ok(()), |list| to.followed(list, host))
 }
 
 /// The path of ccm's keep list. `None` if this system does not use `sysupgrade`.
-pub(crate) fn own_list(known: &Known, host: &dyn Host) -> Result<Option<&'static str>> {
-    let Some(list) = known.layout(host)?.upgrade_list else {
+pub(crate) fn own_list(cache: &RunCache, host: &dyn Host) -> Result<Option<&'static str>> {
+    let Some(list) = cache.layout(host)?.upgrade_list else {
         return Ok(None);
     };
     Ok(leads_somewhere(&path::parent(list), host)?.then_some(list))

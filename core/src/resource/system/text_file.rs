@@ -19,7 +19,7 @@ use super::real_path;
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{self, Attributes, Check, Content, FileKind, Host, Written};
-use crate::resource::{Done, Known};
+use crate::resource::{Done, RunCache};
 use crate::text::pieces::Pieces;
 
 /// A text file, which need not exist.
@@ -106,18 +106,18 @@ impl TextFile {
     /// many entries, where [`TextFile::differs`] is too slow.
     pub(crate) fn parsed<T: Any>(
         &self,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
         parse: &dyn Fn(&[u8]) -> Result<T>,
     ) -> Result<Rc<T>> {
         let read = || self.read(host);
-        known.files.get(&self.path, host, &read, &|it| parse(it))
+        cache.files.get(&self.path, host, &read, &|it| parse(it))
     }
 
     /// Like [`TextFile::parsed`], but for an editable format. The result includes edits that have
     /// not been written yet.
-    pub(crate) fn document<T: Document>(&self, known: &Known, host: &dyn Host) -> Result<Rc<T>> {
-        known.document_from(&self.path, &|| self.read(host), host)
+    pub(crate) fn document<T: Document>(&self, cache: &RunCache, host: &dyn Host) -> Result<Rc<T>> {
+        cache.document_from(&self.path, &|| self.read(host), host)
     }
 
     /// Whether an edit would change the content.
@@ -170,16 +170,16 @@ impl TextFile {
         &self,
         revision: &Revision<'_>,
         check: Option<&Check<'_>>,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<Vec<String>> {
-        known.drafts.check_refusal(&self.path)?;
-        if known.drafts.is_open() {
-            (known.drafts).change(self, (revision, check), &known.files, host)?;
+        cache.drafts.check_refusal(&self.path)?;
+        if cache.drafts.is_open() {
+            (cache.drafts).change(self, (revision, check), &cache.files, host)?;
             return Ok(Vec::new());
         }
         let read = || self.read(host);
-        let (base, mut document) = known.files.take(&self.path, revision, host, &read)?;
+        let (base, mut document) = cache.files.take(&self.path, revision, host, &read)?;
         revision.change(&mut document)?;
         let prepared = Prepared::of(base, document);
         let edit = |old: Option<&[u8]>| {
@@ -287,11 +287,11 @@ impl<'a> Edits<'a> {
         Difference::joined(each.collect_small())
     }
 
-    pub(crate) fn write(&self, known: &Known, host: &mut dyn Host) -> Result<Done> {
+    pub(crate) fn write(&self, cache: &RunCache, host: &mut dyn Host) -> Result<Done> {
         let mut done = Done::default();
         for (file, revision) in &self.0 {
             done.warnings
-                .extend(file.change(revision, None, known, host)?);
+                .extend(file.change(revision, None, cache, host)?);
         }
         Ok(done)
     }

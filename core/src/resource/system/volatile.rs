@@ -11,7 +11,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::review::finding;
-use crate::resource::{Extent, Known, Ready};
+use crate::resource::{Extent, Ready, RunCache};
 use crate::text::mount_table::{Entry, Info};
 use crate::text::{lines, path};
 use crate::value::{NameMap, NameSet};
@@ -21,7 +21,7 @@ pub(crate) const VOLATILE: [&str; 4] = ["/dev/", "/proc/", "/run/", "/sys/"];
 
 /// The finding for a resource that has written through a symlink into a volatile directory of an
 /// offline system. A path that names such a directory itself is meant to be temporary.
-pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Error> {
+pub(crate) fn lost_write(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Error> {
     let (interaction, common) = (&resource.kind.interaction, &resource.common);
     let is_removal = || &*common.ensure == "absent" && !interaction.is_part;
     if !host.is_offline() || interaction.lists_volatile_paths || is_removal() {
@@ -33,7 +33,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
         let top = VOLATILE.into_iter().find(|top| path.starts_with(top));
         top.or_else(|| (path.starts_with("/tmp/") && *has_tmp).then_some("/tmp/"))
     };
-    let writes = resource.writes(known, host);
+    let writes = resource.writes(cache, host);
     let (mut listed, mut unpacks) = (NameSet::default(), false);
     for (path, extent) in writes.iter() {
         unpacks |= extent == Extent::Unpacked;
@@ -87,7 +87,7 @@ pub(crate) fn lost_write(resource: &Ready, known: &Known, host: &dyn Host) -> Op
 ///
 /// The folder of an image builder has such an fstab too, and is split into partitions later. So the
 /// root must be a whole disk, and the mount point must be empty.
-pub(crate) fn require_mounted(resource: &Ready, known: &Known, host: &dyn Host) -> Result<()> {
+pub(crate) fn require_mounted(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Result<()> {
     if !host.is_offline() || resource.common.allowed.has(Lint::UnmountedPartition) {
         return Ok(());
     }
@@ -98,10 +98,10 @@ pub(crate) fn require_mounted(resource: &Ready, known: &Known, host: &dyn Host) 
         ))
     };
     // Refuse nothing if fstab cannot be read.
-    let Ok(partitions) = known.parsed(FSTAB, host, &find) else {
+    let Ok(partitions) = cache.parsed(FSTAB, host, &find) else {
         return Ok(());
     };
-    let writes = LazyCell::new(|| resource.writes(known, host));
+    let writes = LazyCell::new(|| resource.writes(cache, host));
     for Entry { device, point, .. } in &partitions.0 {
         let is_below = |path: &str| {
             path.strip_prefix(point)

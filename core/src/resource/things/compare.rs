@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::{LINE, Mark, Noun, PATTERN, TEXT, Thing, Things, above, is_path, key};
 use crate::collect::CollectSmall;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::pattern::Pattern;
 use crate::value::NameMap;
 
@@ -14,7 +14,7 @@ use crate::value::NameMap;
 pub(crate) struct Remains<'a> {
     /// The `type#name` of the resource.
     pub(crate) id: &'a str,
-    pub(crate) site: &'a Site,
+    pub(crate) site: &'a Location,
     /// Says what stays, without any content. `None` if nothing is known to stay.
     pub(crate) message: Option<String>,
     /// Whether the resource has things of which only the target can tell if they stay.

@@ -13,7 +13,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::property::Ensure;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::path;
 use crate::text::pattern::Pattern;
 use crate::value::{NameMap, NameSet};
@@ -29,7 +29,7 @@ pub(crate) use outline::outline;
 #[derive(Default)]
 pub(crate) struct Things {
     /// The `type#name` and the position of each resource.
-    resources: Vec<(String, Site)>,
+    resources: Vec<(String, Location)>,
     /// The things, in the order of their resources.
     list: Vec<Thing>,
     marks: NameMap<Marks>,
@@ -110,7 +110,7 @@ impl Marks {
 
 impl Things {
     /// Adds a resource of which only the `type#name` is known.
-    pub(crate) fn add_unread(&mut self, id: String, site: Site) {
+    pub(crate) fn add_unread(&mut self, id: String, site: Location) {
         self.unread.insert(id.as_str().into());
         self.resources.push((id, site));
         self.push(Noun::Unknown, "?".into(), String::new());

@@ -11,7 +11,7 @@ use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{keywords, properties};
 use crate::resource::things::{Detail, Things};
-use crate::resource::{Common, Context, Details, Done, Offer, Resource};
+use crate::resource::{Common, Context, Details, Done, ProviderInfo, Resource};
 use crate::value::{Map, Text};
 
 properties! {
@@ -92,8 +92,8 @@ impl State {
 
 impl Resource for Apply {
     const NAME: &'static str = "apply";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("ccmmanifest")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("ccmmanifest")];
     const IS_PATH: bool = true;
     type State = State;
     type Action = Infallible;

@@ -18,8 +18,8 @@ use crate::resource::system::settings;
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Known, Offer, Resource, Wants,
-    Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Doubt, ProviderInfo,
+    Resource, RunCache, Writes, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
 use crate::value::Text;
@@ -73,8 +73,8 @@ fn is_declared(gid: u32, manifests: &Manifests, host: &dyn Host) -> bool {
 
 impl Resource for Group {
     const NAME: &'static str = "group";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     type State = State;
     type Action = Action;
 
@@ -97,10 +97,10 @@ impl Resource for Group {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &*cx.common.name;
-        let found = Tables::read(cx.known, host)?;
+        let found = Tables::read(cx.cache, host)?;
         self.require_whole_removal(cx.common, &found)?;
         let mut wanted = found.clone();
-        self.change(name, &mut wanted, cx.known, host)?;
+        self.change(name, &mut wanted, cx.cache, host)?;
         let exists = found.entry(File::Group, name).is_some();
         Ok(State {
             found,
@@ -138,7 +138,7 @@ impl Resource for Group {
         Some(state.wanted.difference(&state.found, host))
     }
 
-    fn cautions(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+    fn warnings(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
         let is_unclear = seen.exists && self.ensure == Ensure::Absent && !self.members.is_empty();
         let text = "`ensure: absent` removes the whole group; to remove one member, set `only_groups` on \
              that user";
@@ -211,11 +211,11 @@ impl Interaction for Group {
     }
 
     /// The number of a new group depends on the users who return to their homes.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         self.ensure == Ensure::Present
             && self.gid.is_none()
             && matches!(host.group(&common.name), Ok(None))
-            && known.run.orphans.has_homes(host).unwrap_or_default()
+            && cache.run.orphans.has_homes(host).unwrap_or_default()
     }
 
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
@@ -226,7 +226,7 @@ impl Interaction for Group {
         Tables::list(&FILES, host, to)
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
         to.flag(settings::account(Self::NAME, name), is_present);
         to.entry(File::Group.path(), "accounts", is_present);
@@ -293,7 +293,7 @@ impl Group {
         &self,
         name: &str,
         tables: &mut Tables,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<()> {
         let old_gid = tables
@@ -313,12 +313,12 @@ impl Group {
         match (old_gid, self.gid) {
             (None, Some(gid)) => tables.add_group(name, tables.require_free(File::Group, gid)?),
             (None, None) => {
-                let manifests = known.run.manifests.borrow();
+                let manifests = cache.run.manifests.borrow();
                 let is_declared = &|gid| is_declared(gid, &manifests, host);
-                let leftovers = known
+                let leftovers = cache
                     .run
                     .orphans
-                    .for_group(name, is_declared, known, host)?;
+                    .for_group(name, is_declared, cache, host)?;
                 let rules = Rules::read(host)?;
                 let gid = match rules.former_id(File::Group, self.system, tables, &leftovers) {
                     Some(gid) => gid,

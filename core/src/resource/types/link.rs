@@ -18,7 +18,8 @@ use crate::resource::system::paths::{make_parents, missing_parents, require_path
 use crate::resource::system::{real_path, settings};
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Done, Doubt, ProviderInfo, Resource, Writes,
+    member,
 };
 use crate::text::path;
 use crate::value::Text;
@@ -83,8 +84,8 @@ pub(crate) enum Action {
 
 impl Resource for Link {
     const NAME: &'static str = "link";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     const IS_PATH: bool = true;
     type State = State;
     type Action = Action;
@@ -148,8 +149,8 @@ impl Resource for Link {
             host.remove(path)?;
             return Ok(Done::default());
         }
-        self.foresee(cx, action, host)?;
-        cx.known.run.early_homes.note(path, false, host);
+        self.check_preconditions(cx, action, host)?;
+        cx.cache.run.early_homes.note(path, false, host);
         make_parents(path, &Attributes::default(), host)?;
         let target = self.target.as_deref().unwrap_or_default();
         if self.replaces_directory(path, host)? {
@@ -164,7 +165,12 @@ impl Resource for Link {
         Ok(Done::default())
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         if self.replaces_directory(&cx.common.name, host)? {
             self.require_removable(cx, host)?;
         } else if *action == Action::Replace {
@@ -275,7 +281,7 @@ impl Interaction for Link {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let path = &*common.name;
         let Some(target) = self
             .target
@@ -343,9 +349,9 @@ impl Link {
             let refusal = refuse(format!("{mount} is a mount point: unmount it first"));
             return refusal.map_err(|it| it.lacking(LackKind::Removal, &format!("mount#{mount}")));
         }
-        cx.known.run.managed.require_no_failure(path, host)?;
-        let mut conflicts = cx.known.run.conflicts.borrow_mut();
-        match conflicts.user_of(path, cx.occasion.noop, host) {
+        cx.cache.run.managed.require_no_failure(path, host)?;
+        let mut conflicts = cx.cache.run.conflicts.borrow_mut();
+        match conflicts.user_of(path, cx.options.noop, host) {
             Some(earlier) => refuse(format!(
                 "{earlier} needs it: move the link earlier in the manifest"
             )),

@@ -423,9 +423,9 @@ fn the_metadata_of_a_package_has_the_members_of_the_reference() {
     ] {
         let mut host = machine(manager, version);
         let resource = read(PRESENT, &host).unwrap();
-        let noop = Occasion {
+        let noop = StepOptions {
             noop: true,
-            ..Occasion::default()
+            ..StepOptions::default()
         };
         let taken = taken(&resource, noop, &mut host).unwrap();
         assert_eq!(&*taken.reached, ensure);

@@ -15,9 +15,9 @@ fn openrc_does_not_boot_into_every_runlevel() {
             .with_file(&format!("/etc/runlevels/{level}/web"), "")
             .with_command("rc-service web status", Reply::exits(0))
             .with_command("rc-update show", Reply::says(&format!(" web | {level}\n")));
-        let noop = Occasion {
+        let noop = StepOptions {
             noop: true,
-            ..Occasion::default()
+            ..StepOptions::default()
         };
         let mut is_stable = |text| apply_on(noop, text, &mut host).unwrap().would.is_none();
         assert_eq!(is_stable("service: {name: web, enable: true}"), is_enabled);

@@ -8,7 +8,7 @@ use ccm_core::host::Files;
 
 use super::*;
 
-const REFRESH: Occasion = Occasion {
+const REFRESH: StepOptions = StepOptions {
     refresh: true,
     noop: false,
     noop_guards: false,
@@ -90,9 +90,9 @@ fn there_and_back(host: &mut Memory) -> [(String, Vec<String>); 2] {
     .map(|text| {
         host.forget();
         let would = apply_on(
-            Occasion {
+            StepOptions {
                 noop: true,
-                ..Occasion::default()
+                ..StepOptions::default()
             },
             text,
             host,
@@ -318,7 +318,7 @@ fn a_service_on_its_way_is_waited_for_but_not_for_ever() {
     );
     // What is still starting does so with its old settings.
     let would = apply_on(
-        Occasion {
+        StepOptions {
             noop: true,
             ..REFRESH
         },
@@ -410,9 +410,9 @@ fn state_and_properties_have_the_shape_of_the_reference() {
         json_of(&resource),
         r##"{"name":"web","ensure":"running","enable":false,"subscribe":["file#/x"]}"##
     );
-    let noop = Occasion {
+    let noop = StepOptions {
         noop: true,
-        ..Occasion::default()
+        ..StepOptions::default()
     };
     let taken = taken(&resource, noop, &mut host).unwrap();
     assert_eq!(&*taken.reached, "running");

@@ -15,7 +15,7 @@ use crate::resource::excerpt::is_secret;
 use crate::resource::property::Schema;
 use crate::resource::property::foreign::{suggestion, typographic_quotes};
 use crate::resource::property::tables::HEALTH_CHECK;
-use crate::span::{Site, Span};
+use crate::span::{Location, Span};
 use crate::text::secret::Secrets;
 use crate::yaml::pitfalls::odd_space_hint;
 use crate::yaml::{Entry, Node, Style};
@@ -150,7 +150,7 @@ impl Block<'_> {
 
     /// Warns about positional shell parameters, such as `${1}`, in the name and the properties.
     /// `content` is often long, so it is searched only once it has shown an expression.
-    pub(crate) fn warn_of_arguments(&self, name: Option<&str>, site: &Site) {
+    pub(crate) fn warn_of_arguments(&self, name: Option<&str>, site: &Location) {
         if self.reading.is_repeated {
             return;
         }

@@ -11,7 +11,7 @@ use crate::error::{Error, Result};
 use crate::render::{Env, Field};
 use crate::resource::Reference;
 use crate::resource::property::foreign::typographic_quotes;
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::time::duration;
 use crate::value::{Int, Map, Text, Value};
 use crate::yaml::Node;
@@ -77,7 +77,7 @@ impl Input<'_> {
 
     /// The position of the value in the manifest.
     #[must_use]
-    pub(crate) fn site(&self) -> Site {
+    pub(crate) fn site(&self) -> Location {
         self.block.reading.site(self.node.span)
     }
 

@@ -24,7 +24,7 @@ use crate::render::{
 };
 use crate::resource::property::Schema;
 use crate::resource::{Property, Reference, Type};
-use crate::span::{Site, Source, Span};
+use crate::span::{Location, Source, Span};
 use crate::text::bytes::is_same_key;
 use crate::text::time::duration;
 use crate::value::{Int, Map, Text};
@@ -123,7 +123,7 @@ impl<'a> Reading<'a> {
         Ok(())
     }
 
-    fn site(&self, span: Span) -> Site {
+    fn site(&self, span: Span) -> Location {
         self.source.at(span)
     }
 }
@@ -228,7 +228,7 @@ impl<'a> Block<'a> {
 
     /// The position of a property, or of the whole map if the property is omitted.
     #[must_use]
-    pub(crate) fn site(&self, key: &str) -> Site {
+    pub(crate) fn site(&self, key: &str) -> Location {
         self.reading
             .site(self.node(key).map_or(self.span, |node| node.span))
     }
@@ -269,7 +269,7 @@ impl<'a> Block<'a> {
     ///
     /// # Errors
     /// When an expression fails.
-    pub(crate) fn key_text(&self, text: &Text, site: &Site) -> Result<Text> {
+    pub(crate) fn key_text(&self, text: &Text, site: &Location) -> Result<Text> {
         if !slips::may_have_code(text) {
             return Ok(text.clone());
         }

@@ -14,7 +14,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::undo::Step;
-use crate::resource::{Difference, Known, Writes};
+use crate::resource::{Difference, RunCache, Writes};
 use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
 use crate::value::{Map, NameSet, Text};
 
@@ -84,12 +84,12 @@ impl File {
 pub(crate) struct Tables([Option<Arc<Table>>; 6]);
 
 impl Tables {
-    pub(crate) fn read(known: &Known, host: &dyn Host) -> Result<Self> {
+    pub(crate) fn read(cache: &RunCache, host: &dyn Host) -> Result<Self> {
         let mut tables = Self::default();
         for file in File::ALL {
             let text = TextFile::at(file.path(), host)?;
             if text.exists {
-                let table = text.parsed(known, host, &|bytes| Ok(Arc::new(Table::parse(bytes))))?;
+                let table = text.parsed(cache, host, &|bytes| Ok(Arc::new(Table::parse(bytes))))?;
                 tables.0[file as usize] = Some(Arc::clone(&table));
             }
         }

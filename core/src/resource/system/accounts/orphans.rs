@@ -9,7 +9,7 @@ use core::cell::RefCell;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
-use crate::resource::known::{Known, Memo};
+use crate::resource::cache::{Memo, RunCache};
 use crate::resource::system::manifests::Manifests;
 use crate::resource::system::optional::unless_refused;
 use crate::resource::system::processes;
@@ -117,19 +117,19 @@ impl Orphans {
         &self,
         name: &str,
         is_declared: &dyn Fn(u32) -> bool,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<Leftovers> {
-        let manifests = &*known.run.manifests.borrow();
-        let (owners, mut cache) = (self.owners(host)?, self.returning.borrow_mut());
-        cache.take_if(|(size, _)| *size != manifests.size);
-        if cache.is_none() && self.has_homes(host)? {
-            let groups = groups_of_directories(known, host);
+        let manifests = &*cache.run.manifests.borrow();
+        let (owners, mut memo) = (self.owners(host)?, self.returning.borrow_mut());
+        memo.take_if(|(size, _)| *size != manifests.size);
+        if memo.is_none() && self.has_homes(host)? {
+            let groups = groups_of_directories(cache, host);
             let declared = declared_users(manifests, host);
             let users = returning(&declared, &groups, &owners, is_declared, host);
-            *cache = Some((manifests.size, users));
+            *memo = Some((manifests.size, users));
         }
-        let returning = cache.as_ref().map_or(&[][..], |(_, users)| users);
+        let returning = memo.as_ref().map_or(&[][..], |(_, users)| users);
         let has_left = |uid| {
             is_orphan(uid, host)
                 && returning
@@ -200,13 +200,13 @@ fn declared_users(manifests: &Manifests, host: &dyn Host) -> Vec<DeclaredUser> {
 
 /// The groups that the run gives to directories, by path. With `recurse`, the path is also listed
 /// with a slash at its end.
-fn groups_of_directories(known: &Known, host: &dyn Host) -> NameMap<Text> {
+fn groups_of_directories(cache: &RunCache, host: &dyn Host) -> NameMap<Text> {
     let mut groups = NameMap::default();
-    for manifest in known.run.manifests.borrow().all() {
+    for manifest in cache.run.manifests.borrow().all() {
         for resource in &manifest.resources {
             if &*resource.common.ensure == "directory"
                 && resource.common.gives("group")
-                && let Some(top) = resource.writes(&manifest.world, known, host).owned.first()
+                && let Some(top) = resource.writes(&manifest.world, cache, host).owned.first()
                 && let Some(group) = &top.group
             {
                 let name = &resource.common.name;

@@ -10,7 +10,7 @@ use super::{File, Table, Tables};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::undo::{self, Stored};
 use crate::text::passwd::{Entry, ID, MEMBERS, NAME};
 use crate::text::sha256;
@@ -110,7 +110,7 @@ impl Lines {
     /// reverted either.
     pub(crate) fn restore(&self, host: &mut dyn Host) -> Result<()> {
         let _lock = host.lock_accounts()?;
-        let found = Tables::read(&Known::default(), host)?;
+        let found = Tables::read(&RunCache::default(), host)?;
         let mut wanted = found.clone();
         if let Some(table) = wanted.table_mut(self.file) {
             self.roll_back(table.lines_mut());
@@ -242,7 +242,7 @@ impl Lines {
         }
         let mut edited = Vec::new();
         if !fields.is_empty()
-            && let Ok(tables) = Tables::read(&Known::default(), host)
+            && let Ok(tables) = Tables::read(&RunCache::default(), host)
         {
             for (set, key) in fields.iter().zip(positions.iter()) {
                 let entry = tables.entry(set.file, set.name);

@@ -64,7 +64,7 @@ impl Tunnel {
     }
 
     /// For a dry run: whether the interface would change if the file had the content `text`.
-    pub(crate) fn foresee(&mut self, text: &str, host: &dyn Host) -> Result<bool> {
+    pub(crate) fn check_preconditions(&mut self, text: &str, host: &dyn Host) -> Result<bool> {
         let Some(live) = self.look(host)?.filter(|_| CAN_FOLLOW) else {
             return Ok(false);
         };

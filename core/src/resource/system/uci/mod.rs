@@ -20,7 +20,7 @@ use super::document::{Document, Revision};
 use super::text_file::{Edits, TextFile};
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
-use crate::resource::{Known, Writes};
+use crate::resource::{RunCache, Writes};
 use crate::value::Text;
 
 mod change;
@@ -56,12 +56,12 @@ const SYSTEM: Selector<'_> = Selector::Numbered("system", 0);
 impl UciFile {
     /// Reads the file `name`, such as `network`, in `/etc/config`. A missing file is treated as
     /// empty.
-    pub(crate) fn read(name: &str, known: &Known, host: &dyn Host) -> Result<Self> {
+    pub(crate) fn read(name: &str, cache: &RunCache, host: &dyn Host) -> Result<Self> {
         let file = TextFile {
             is_shared: true,
             ..TextFile::at(&path(name), host)?
         };
-        let config: Rc<Config> = file.document(known, host)?;
+        let config: Rc<Config> = file.document(cache, host)?;
         let awaits_boot = config.size() == 0 && first_boot::generates(name, host)?;
         Ok(Self {
             file,
@@ -178,12 +178,16 @@ pub(crate) fn path(name: &str) -> String {
 
 /// Reads the option `name` of the `system` section. If the first boot has yet to generate the file,
 /// reads it from ccm's first-boot script instead.
-pub(crate) fn system_option(name: &str, known: &Known, host: &dyn Host) -> Result<Option<String>> {
+pub(crate) fn system_option(
+    name: &str,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Result<Option<String>> {
     let UciFile {
         config,
         awaits_boot,
         ..
-    } = UciFile::read("system", known, host)?;
+    } = UciFile::read("system", cache, host)?;
     if awaits_boot {
         return first_boot::option(name, host);
     }
@@ -220,10 +224,10 @@ pub(crate) fn with_system_option(old: &[u8], option: &str, value: &str) -> Optio
 /// The edits that set options of the section `system`.
 pub(crate) fn system_edits<'a>(
     options: Vec<(&'a str, Setting)>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Edits<'a>> {
-    let file = UciFile::read("system", known, host)?;
+    let file = UciFile::read("system", cache, host)?;
     if file.awaits_boot {
         return first_boot::edits(options, host);
     }
@@ -243,9 +247,9 @@ pub(crate) fn system_edits<'a>(
 }
 
 /// Lists the files that [`system_edits`] may write.
-pub(crate) fn list_system(known: &Known, host: &dyn Host, to: &mut Writes) -> Result<()> {
+pub(crate) fn list_system(cache: &RunCache, host: &dyn Host, to: &mut Writes) -> Result<()> {
     to.followed(&path("system"), host)?;
-    if UciFile::read("system", known, host)?.awaits_boot {
+    if UciFile::read("system", cache, host)?.awaits_boot {
         to.followed(first_boot::SCRIPT, host)?;
     }
     Ok(())

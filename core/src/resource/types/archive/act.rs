@@ -16,7 +16,7 @@ use crate::host::{
 use crate::resource::property::Mode;
 use crate::resource::system::owner::Inherited;
 use crate::resource::system::{download, owner, paths};
-use crate::resource::{Done, Known};
+use crate::resource::{Done, RunCache};
 use crate::text::address::is_remote;
 
 impl Archive {
@@ -29,7 +29,12 @@ impl Archive {
 
     /// Whether only `creates` is missing, and the archive is still that of the server. A wrong
     /// `creates` would otherwise cause a download in each run.
-    pub(super) fn is_downloaded(&self, path: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+    pub(super) fn is_downloaded(
+        &self,
+        path: &str,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Result<bool> {
         let url = self.url.as_str();
         let may_ask = self.checksum.is_none() && !self.cleanup && is_remote(url);
         let Some(creates) = self.creates.as_deref().filter(|_| may_ask) else {
@@ -39,7 +44,7 @@ impl Archive {
             && host
                 .stat(path)?
                 .is_some_and(|found| found.kind == FileKind::Regular)
-            && !record::is_outdated(self, path, known, host)?
+            && !record::is_outdated(self, path, cache, host)?
             && host.is_current(path, url, &read::headers(self))?)
     }
 

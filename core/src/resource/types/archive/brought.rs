@@ -10,7 +10,7 @@ use alloc::string::String;
 use super::{Archive, record};
 use crate::error::Result;
 use crate::host::{FileKind, Host};
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::text::address;
 
 /// What an archive without a record needs.
@@ -27,11 +27,16 @@ pub(super) enum Need {
 }
 
 /// Examines the regular file `name`. `extract_parent` must not be missing.
-pub(super) fn need(wanted: &Archive, name: &str, known: &Known, host: &dyn Host) -> Result<Need> {
+pub(super) fn need(
+    wanted: &Archive,
+    name: &str,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Result<Need> {
     let (Some(into), None) = (wanted.extract_parent.as_deref(), &wanted.creates) else {
         return Ok(Need::Nothing);
     };
-    if record::exists(name, known, host)? {
+    if record::exists(name, cache, host)? {
         return Ok(Need::Nothing);
     }
     let how = wanted.unpacking(name, into);
@@ -62,7 +67,7 @@ pub(super) fn need(wanted: &Archive, name: &str, known: &Known, host: &dyn Host)
 pub(super) fn is_other_release(
     wanted: &Archive,
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<bool> {
     let Some(source) = comparable_source(wanted, name, host)? else {
@@ -73,11 +78,11 @@ pub(super) fn is_other_release(
         return Ok(false);
     }
     // Several archives may be stored under one name, and only the last one stays there.
-    let manifests = known.run.manifests.borrow();
+    let manifests = cache.run.manifests.borrow();
     Ok(
-        record::is_latest_here(wanted, name, known, host)? != Some(false)
+        record::is_latest_here(wanted, name, cache, host)? != Some(false)
             && !is_stub(wanted, name, host)
-            && manifests.writers(name, known, host).count() < 2,
+            && manifests.writers(name, cache, host).count() < 2,
     )
 }
 

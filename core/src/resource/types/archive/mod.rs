@@ -22,7 +22,8 @@ use crate::resource::system::managed::with_parents;
 use crate::resource::system::sources::Copied;
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Extent, Known, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Done, Extent, ProviderInfo, Resource, RunCache,
+    Writes, member,
 };
 use crate::text::{address, path};
 use crate::value::{Map, Text};
@@ -36,7 +37,7 @@ mod record;
 
 use crate::resource::system::download::Digest;
 use brought::Need;
-pub(crate) use read::Location;
+pub(crate) use read::ArchiveUrl;
 
 properties! {
     /// Downloads an archive and unpacks it.
@@ -96,7 +97,7 @@ properties! {
         /// the wanted state
         ensure: Ensure = Ensure::Present,
         /// where it comes from: a path, or an address with `http:`, `https:`, `obj:` or `file:`
-        url: Location = Location::default(),
+        url: ArchiveUrl = ArchiveUrl::default(),
         /// more headers for the web server
         #[secret]
         headers: Map = Map::new(),
@@ -131,8 +132,8 @@ properties! {
 
 impl Resource for Archive {
     const NAME: &'static str = "archive";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("http")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("http")];
     const STABLE_WHEN_DONE: bool = true;
     const IS_PATH: bool = true;
     type State = State;
@@ -179,15 +180,15 @@ impl Resource for Archive {
         let has_no_directory = matches!(parent.transpose()?, Some(None));
         let is_right = digest.as_deref() == self.checksum.as_ref().map(Digest::as_str);
         let need = if self.ensure == Ensure::Present && is_file && is_right && !has_no_directory {
-            brought::need(self, path, cx.known, host)?
+            brought::need(self, path, cx.cache, host)?
         } else {
             Need::Nothing
         };
         Ok(State {
             need,
             is_outdated: self.ensure == Ensure::Present
-                && (record::is_outdated(self, path, cx.known, host)?
-                    || brought::is_other_release(self, path, cx.known, host)?),
+                && (record::is_outdated(self, path, cx.cache, host)?
+                    || brought::is_other_release(self, path, cx.cache, host)?),
             has_no_directory,
             found,
             digest,
@@ -208,7 +209,7 @@ impl Resource for Archive {
         (!steps.is_empty()).then_some(steps)
     }
 
-    fn cautions(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
+    fn warnings(&self, _: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Vec<String> {
         match &seen.need {
             Need::Warning(text) => [text.clone()].into(),
             Need::Nothing | Need::Unpack | Need::Replace => Vec::new(),
@@ -226,17 +227,17 @@ impl Resource for Archive {
         let mut main = None;
         if self.ensure == Ensure::Present {
             // The stored archive shows the old owner, so it changes last.
-            if steps == &[Step::SetAttributes] || record::exists(path, cx.known, host)? {
+            if steps == &[Step::SetAttributes] || record::exists(path, cx.cache, host)? {
                 done.warnings.extend(owner::pass_on(self, path, host)?);
             }
             for new in self.extract_parent.as_deref().into_iter().chain([path]) {
-                (cx.known.run.early_homes).note(new, self.owner.is_some(), host);
+                (cx.cache.run.early_homes).note(new, self.owner.is_some(), host);
             }
         }
         for step in steps {
             match step {
                 Step::Remove | Step::CleanUp => host.remove(path)?,
-                Step::Download if self.is_downloaded(path, cx.known, host)? => {
+                Step::Download if self.is_downloaded(path, cx.cache, host)? => {
                     record::begin(self, path, host);
                     main = self.unpack(path, Source::File(path), host)?;
                     host.set_attributes(path, &self.attributes(host)?)?;
@@ -281,7 +282,12 @@ impl Resource for Archive {
         }
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, steps: &Vec<Step>, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        steps: &Vec<Step>,
+        host: &dyn Host,
+    ) -> Result<()> {
         if self.ensure == Ensure::Present {
             self.attributes(host)?;
         }
@@ -375,20 +381,20 @@ impl Interaction for Archive {
     }
 
     // A later role may store its archive under the same name.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         matches!(
             brought::comparable_source(self, &common.name, host),
             Ok(Some(_))
-        ) && matches!(record::exists(&common.name, known, host), Ok(false))
+        ) && matches!(record::exists(&common.name, cache, host), Ok(false))
     }
 
-    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        !self.findings(common, known, host).is_empty()
+    fn is_watched(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        !self.findings(common, cache, host).is_empty()
     }
 
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<crate::Error> {
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<crate::Error> {
         Vec::from_iter(
-            owner::finding(self, &common.name, known, host)
+            owner::finding(self, &common.name, cache, host)
                 .filter(|_| self.ensure == Ensure::Present),
         )
     }
@@ -420,7 +426,7 @@ impl Interaction for Archive {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let (path, is_present) = (&*common.name, self.ensure == Ensure::Present);
         to.exists(path, is_present && !self.cleanup);
         if !is_present {

@@ -9,7 +9,7 @@ use alloc::string::String;
 use super::{Archive, record};
 use crate::error::{Error, Result, Severity};
 use crate::host::{FileKind, Host, Owners};
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
 use crate::text::path;
@@ -67,11 +67,11 @@ pub(super) fn pass_on(wanted: &Archive, name: &str, host: &mut dyn Host) -> Resu
 pub(super) fn finding(
     wanted: &Archive,
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Option<Error> {
     let creates = wanted.creates.as_deref()?;
-    record::has_other_owner(wanted, name, known, host)
+    record::has_other_owner(wanted, name, cache, host)
         .ok()
         .filter(|has| *has)?;
     let (found, new) = (

@@ -114,9 +114,9 @@ pub(super) fn headers(of: &Archive) -> Vec<(String, String)> {
 
 /// A path or an address. A path is relative to the directory of the manifest.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Location(Text);
+pub(crate) struct ArchiveUrl(Text);
 
-impl Location {
+impl ArchiveUrl {
     /// The path or address as text.
     #[must_use]
     pub(crate) fn as_str(&self) -> &str {
@@ -124,7 +124,7 @@ impl Location {
     }
 }
 
-impl PropertyType for Location {
+impl PropertyType for ArchiveUrl {
     const SCHEMA: Schema = Schema::Form("an address or a path");
     type Resolved = Self;
     fn read(at: &Input<'_>) -> Result<Self> {

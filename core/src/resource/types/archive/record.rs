@@ -16,7 +16,7 @@ use super::Archive;
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::optional::{optional, unless_refused};
 use crate::text::secret::hide_user_info;
 use crate::text::{address, hex, path};
@@ -101,7 +101,7 @@ fn find<'a>(lines: &'a NameMap<String>, key: &str) -> Option<Record<'a>> {
 pub(super) fn is_outdated(
     wanted: &Archive,
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<bool> {
     let (Some(file), Some(mark)) = (file(host), mark(name, host)) else {
@@ -113,7 +113,7 @@ pub(super) fn is_outdated(
     if mark.is_some_and(|mark| mark == identity(wanted, host).as_bytes()) {
         return Ok(true);
     }
-    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
+    let records = unless_refused(cache.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
     let is_other = |record: Option<Record<'_>>| {
         record.map_or(Ok(false), |it| it.is_of(wanted, host).map(|is_of| !is_of))
     };
@@ -121,7 +121,7 @@ pub(super) fn is_outdated(
     let is_replaced = |main: &str| {
         let last = find(&records.by_main, main);
         is_other(last.filter(|last| {
-            last.name != name && !known.run.manifests.borrow().comes_after(last.name, name)
+            last.name != name && !cache.run.manifests.borrow().comes_after(last.name, name)
         }))
     };
     let place = place_hash(wanted);
@@ -141,13 +141,13 @@ pub(super) fn is_outdated(
 pub(super) fn has_other_owner(
     wanted: &Archive,
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<bool> {
     let Some(file) = file(host).filter(|_| wanted.cleanup) else {
         return Ok(false);
     };
-    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
+    let records = unless_refused(cache.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
     let own = find(
         &records.by_place_and_name,
         &[&place_hash(wanted), name].concat(),
@@ -162,25 +162,25 @@ fn owner_hash(wanted: &Archive) -> String {
 }
 
 /// Whether there is a record of the archive `name`.
-pub(super) fn exists(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
-    Ok(latest_place(name, known, host)?.is_some())
+pub(super) fn exists(name: &str, cache: &RunCache, host: &dyn Host) -> Result<bool> {
+    Ok(latest_place(name, cache, host)?.is_some())
 }
 
 /// Whether the latest archive of this name was unpacked where `wanted` is; `None` without a record.
 pub(super) fn is_latest_here(
     wanted: &Archive,
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Option<bool>> {
-    Ok(latest_place(name, known, host)?.map(|place| place == place_hash(wanted)))
+    Ok(latest_place(name, cache, host)?.map(|place| place == place_hash(wanted)))
 }
 
-fn latest_place(name: &str, known: &Known, host: &dyn Host) -> Result<Option<String>> {
+fn latest_place(name: &str, cache: &RunCache, host: &dyn Host) -> Result<Option<String>> {
     let Some(file) = file(host) else {
         return Ok(None);
     };
-    let records = unless_refused(known.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
+    let records = unless_refused(cache.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
     Ok(find(&records.by_name, name).map(|record| record.place.into()))
 }
 

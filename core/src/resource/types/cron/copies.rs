@@ -13,7 +13,7 @@ use super::table::Table;
 use super::{Cron, is_name_letter, schedule};
 use crate::host::Host;
 use crate::resource::system::text_file::TextFile;
-use crate::resource::{Context, Known};
+use crate::resource::{Context, RunCache};
 use crate::value::NameMap;
 
 /// The paths of the system crontabs that have each unmarked job, by the job's [`key`]. They are
@@ -38,7 +38,7 @@ impl Cron {
     ) -> Option<String> {
         let (of_user, of_system) = (self.key(false)?, self.key(true)?);
         let has = |path: &str, key: &str| {
-            read(path, cx.known, host).is_some_and(|table| !table.unmarked_lines(key).is_empty())
+            read(path, cx.cache, host).is_some_and(|table| !table.unmarked_lines(key).is_empty())
         };
         let spools = match daemon.dialect {
             Dialect::Debian => &SPOOLS[..1],
@@ -48,7 +48,7 @@ impl Cron {
             .map(|folder| format!("{folder}/{}", self.user))
             .find(|path| has(path, &of_user));
         let path = in_spool.or_else(|| {
-            let all = (cx.known.run.system_jobs.0).get_or_init(|| system_jobs(cx.known, host));
+            let all = (cx.cache.run.system_jobs.0).get_or_init(|| system_jobs(cx.cache, host));
             let own = format!("{FOLDER}/{}", cx.common.name);
             // Read the file again, since an earlier resource may have changed it.
             let is_copy = |path: &&String| **path != own && has(path, &of_system);
@@ -61,20 +61,20 @@ impl Cron {
 }
 
 /// Reads a crontab. Errors are ignored, since only a warning depends on the result.
-fn read(path: &str, known: &Known, host: &dyn Host) -> Option<Rc<Table>> {
+fn read(path: &str, cache: &RunCache, host: &dyn Host) -> Option<Rc<Table>> {
     let file = TextFile::at(path, host).ok().filter(|file| file.exists)?;
-    file.document(known, host).ok()
+    file.document(cache, host).ok()
 }
 
-fn system_jobs(known: &Known, host: &dyn Host) -> NameMap<Vec<String>> {
+fn system_jobs(cache: &RunCache, host: &dyn Host) -> NameMap<Vec<String>> {
     let names = host.list(FOLDER).unwrap_or_default();
     let files = (names.iter())
         .filter(|name| name.bytes().all(is_name_letter))
-        .map(|name| (format!("{FOLDER}/{name}"), known.has_job(name)));
+        .map(|name| (format!("{FOLDER}/{name}"), cache.has_job(name)));
     let mut jobs = NameMap::<Vec<String>>::default();
     for (path, is_of_job) in files.chain([("/etc/crontab".into(), false)]) {
         // The only line of a job's own file has no marker, but belongs to that job.
-        let table = read(&path, known, host).filter(|table| !(is_of_job && table.is_lone_job()));
+        let table = read(&path, cache, host).filter(|table| !(is_of_job && table.is_lone_job()));
         for key in table.iter().flat_map(|table| table.unmarked_keys()) {
             jobs.or_default(key).push(path.clone());
         }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::review::finding;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::optional::{find, is_visible, target_optional, unless_refused};
@@ -32,7 +32,7 @@ pub(super) enum Dialect {
 }
 
 impl Daemon {
-    pub(super) fn of(known: &Known, host: &dyn Host) -> Result<Self> {
+    pub(super) fn of(cache: &RunCache, host: &dyn Host) -> Result<Self> {
         // Treat inaccessible paths as missing: only root can enter /var/spool/cron, so other users
         // could not change a job there anyway.
         let exists = |path: &&str| is_visible(path, host);
@@ -45,7 +45,7 @@ impl Daemon {
                 tables: None,
             });
         }
-        let folders = known.layout(host)?.cron_tables.iter().copied();
+        let folders = cache.layout(host)?.cron_tables.iter().copied();
         let tables = find(folders.clone(), exists)?;
         let program = find(OTHERS, exists)?;
         let size = |path| target_optional(path, host).map(|file| file.map(|it| it.size));
@@ -79,12 +79,12 @@ impl Daemon {
         })
     }
 
-    pub(super) fn is_missing(known: &Known, host: &dyn Host) -> bool {
-        Self::of(known, host).is_ok_and(|daemon| daemon.program.is_none())
+    pub(super) fn is_missing(cache: &RunCache, host: &dyn Host) -> bool {
+        Self::of(cache, host).is_ok_and(|daemon| daemon.program.is_none())
     }
 
     /// Checks that the daemon can run a job at boot, which depends on how BusyBox was built.
-    pub(super) fn require_boot_jobs(&self, known: &Known, host: &dyn Host) -> Result<()> {
+    pub(super) fn require_boot_jobs(&self, cache: &RunCache, host: &dyn Host) -> Result<()> {
         if self.dialect != Dialect::BusyBox {
             return Ok(());
         }
@@ -94,7 +94,7 @@ impl Daemon {
         let is_able = if contains(&code, "fbSc:") {
             contains(&code, "annually") && contains(&code, "fbSc:d:")
         } else {
-            known.layout(host)?.settings != Settings::Uci
+            cache.layout(host)?.settings != Settings::Uci
         };
         let text = "the crond of this BusyBox cannot run @reboot: use a service, or a line in /etc/rc.local";
         is_able

@@ -24,8 +24,8 @@ use crate::resource::system::accounts::check_name;
 use crate::resource::system::{crontabs, processes};
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Planned, Resource,
-    Wants, Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Extent, Planned,
+    ProviderInfo, Resource, RunCache, Writes, member,
 };
 use crate::value::Text;
 
@@ -101,8 +101,8 @@ pub(crate) struct State {
 
 impl Resource for Cron {
     const NAME: &'static str = "cron";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     type State = State;
     type Action = State;
 
@@ -126,15 +126,15 @@ impl Resource for Cron {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let daemon = Daemon::of(cx.known, host)?;
+        let daemon = Daemon::of(cx.cache, host)?;
         if daemon.reads_folder && self.ensure == Ensure::Present {
-            cx.known.run.job_users.reserve(&self.user, cx)?;
+            cx.cache.run.job_users.reserve(&self.user, cx)?;
         }
         let own = self.own_place(&daemon, cx, host)?;
         let exists = own.has_job() && !self.is_of_another_user(&own, cx);
         let path = own.path.clone();
         // A real run warns when it has made the backup.
-        let takeover = cx.occasion.noop.then(|| own.takeover(host)).flatten();
+        let takeover = cx.options.noop.then(|| own.takeover(host)).flatten();
         let warning = takeover.or_else(|| Self::warning(&own));
         let wrong = self.wrong_places(own, &daemon, cx, host)?;
         Ok(State {
@@ -151,14 +151,14 @@ impl Resource for Cron {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
-        self.foresee(cx, to, host)?;
-        let daemon = Daemon::of(cx.known, host)?;
+        self.check_preconditions(cx, to, host)?;
+        let daemon = Daemon::of(cx.cache, host)?;
         let own = self.own_place(&daemon, cx, host)?;
         let is_first =
             self.ensure == Ensure::Present && !own.job.has_own_file && !own.table.has_jobs();
         let mut done = Done::default();
         for place in self.wrong_places(own, &daemon, cx, host)? {
-            done.warnings.extend(place.write(cx.known, host)?);
+            done.warnings.extend(place.write(cx.cache, host)?);
         }
         if is_first
             && !host.is_in_chroot()
@@ -170,7 +170,7 @@ impl Resource for Cron {
         Ok(done)
     }
 
-    fn foresee(&self, _: &Context<'_, Self>, _: &State, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(&self, _: &Context<'_, Self>, _: &State, host: &dyn Host) -> Result<()> {
         if self.ensure == Ensure::Present && host.user(&self.user)?.is_none() {
             let missing = format!("user {}", self.user);
             return Err(
@@ -181,19 +181,19 @@ impl Resource for Cron {
     }
 
     fn difference(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Option<Difference> {
-        let daemon = Daemon::of(cx.known, host).ok()?;
+        let daemon = Daemon::of(cx.cache, host).ok()?;
         let own = self.own_place(&daemon, cx, host).ok()?;
         let wrong = self.wrong_places(own, &daemon, cx, host).ok()?;
         let each = wrong.iter().filter_map(|place| place.difference(host));
         Some(Difference::joined(each.collect_small()))
     }
 
-    fn remark(seen: &State) -> Option<String> {
+    fn state_warning(seen: &State) -> Option<String> {
         seen.warning.clone()
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
-        let daemon = Daemon::of(cx.known, host).ok();
+    fn warnings(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+        let daemon = Daemon::of(cx.cache, host).ok();
         let daemon = daemon.filter(|daemon| daemon.reads_folder && self.ensure == Ensure::Present);
         Vec::from_iter(daemon.and_then(|daemon| self.copy_warning(&daemon, cx, host)))
     }
@@ -209,7 +209,7 @@ impl Resource for Cron {
         if self.ensure == Ensure::Absent {
             return deltas.act("remove", "");
         }
-        let own = Daemon::of(cx.known, host).and_then(|daemon| self.own_place(&daemon, cx, host));
+        let own = Daemon::of(cx.cache, host).and_then(|daemon| self.own_place(&daemon, cx, host));
         match own {
             Ok(own) if own.has_job() => own.table.deltas(&own.job, deltas),
             _ if seen.exists => deltas.act("move", ""),
@@ -256,26 +256,26 @@ impl Interaction for Cron {
         );
     }
 
-    fn is_watched(&self, _: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.ensure == Ensure::Present && Daemon::is_missing(known, host)
+    fn is_watched(&self, _: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        self.ensure == Ensure::Present && Daemon::is_missing(cache, host)
     }
 
-    fn findings(&self, _: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        Vec::from_iter(Daemon::is_missing(known, host).then(|| daemon::not_installed(host)))
+    fn findings(&self, _: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+        Vec::from_iter(Daemon::is_missing(cache, host).then(|| daemon::not_installed(host)))
     }
 
-    fn on_read(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
+    fn on_read(resource: &Planned, resolve: &Resolve<'_>, cache: &RunCache) {
         if let Some(job) = resolve(resource) {
-            known.run.job_users.declare(&job);
+            cache.run.job_users.declare(&job);
         }
     }
 
-    fn on_name(name: &Text, known: &Known) {
-        known.add_job(name);
+    fn on_name(name: &Text, cache: &RunCache) {
+        cache.add_job(name);
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let daemon = Daemon::of(cx.known, host)?;
+        let daemon = Daemon::of(cx.cache, host)?;
         match daemon.tables.filter(|_| !daemon.reads_folder) {
             Some(folder) => to.followed(&format!("{folder}/{}", self.user), host)?,
             None => to.followed(&format!("{}/{}", daemon::FOLDER, cx.common.name), host)?,
@@ -290,7 +290,7 @@ impl Interaction for Cron {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
         let line = self.line(Dialect::Debian, true).ok().filter(|_| is_present);
         to.value(
@@ -341,8 +341,13 @@ impl Interaction for Cron {
         false
     }
 
-    fn entry_file(read: &Self::Read, _: &Common, known: &Known, host: &dyn Host) -> Option<String> {
-        let daemon = Daemon::of(known, host).ok()?;
+    fn entry_file(
+        read: &Self::Read,
+        _: &Common,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Option<String> {
+        let daemon = Daemon::of(cache, host).ok()?;
         let folder = daemon.tables.filter(|_| !daemon.reads_folder)?;
         Some(format!("{folder}/{}", read.user))
     }
@@ -358,7 +363,7 @@ impl Cron {
     ) -> Result<Place<'a>> {
         let tables = daemon.tables.filter(|_| !daemon.reads_folder);
         let owner = tables.map(|folder| (folder, String::from(&*self.user)));
-        let mut place = Place::read(&cx.common.name, owner, cx.known, host)?;
+        let mut place = Place::read(&cx.common.name, owner, cx.cache, host)?;
         if self.ensure == Ensure::Absent {
             return Ok(place);
         }
@@ -406,7 +411,7 @@ impl Cron {
         host: &dyn Host,
     ) -> Result<()> {
         if !daemon.reads_folder && daemon.tables.is_none() {
-            let folders = cx.known.layout(host)?.cron_tables.iter().copied();
+            let folders = cx.cache.layout(host)?.cron_tables.iter().copied();
             return Err(folders.fold(Daemon::missing(), |error, name| {
                 error.or_missing(LackKind::Path, name)
             }));
@@ -416,7 +421,7 @@ impl Cron {
             return Err(Error::invalid(text).about("user"));
         }
         if self.schedule.as_deref() == Some(schedule::AT_BOOT) {
-            daemon.require_boot_jobs(cx.known, host)?;
+            daemon.require_boot_jobs(cx.cache, host)?;
         }
         Ok(())
     }
@@ -440,15 +445,15 @@ impl Cron {
         }
         if let Some(folder) = daemon.tables {
             // Several users can each have a job of this name.
-            let is_repeated = cx.known.is_repeated_job(name);
+            let is_repeated = cx.cache.is_repeated_job(name);
             for user in users_in(folder, host)? {
-                let is_shared = is_repeated || cx.known.run.job_users.wants(name, &user);
+                let is_shared = is_repeated || cx.cache.run.job_users.wants(name, &user);
                 if !is_shared || *user == *self.user {
-                    wrong.push(Place::read(name, Some((folder, user)), cx.known, host)?);
+                    wrong.push(Place::read(name, Some((folder, user)), cx.cache, host)?);
                 }
             }
         }
-        wrong.push(Place::read(name, None, cx.known, host)?);
+        wrong.push(Place::read(name, None, cx.cache, host)?);
         wrong.retain(|place| place.path != own.path && place.has_job());
         wrong.extend_small((!is_right && !stays).then_some(own));
         Ok(wrong)
@@ -459,7 +464,7 @@ impl Cron {
     fn is_of_another_user(&self, place: &Place<'_>, cx: &Context<'_, Self>) -> bool {
         let user = place.table.user_of(&place.job);
         user.is_some_and(|it| {
-            *it != *self.user && cx.known.run.job_users.wants(place.job.name, &it)
+            *it != *self.user && cx.cache.run.job_users.wants(place.job.name, &it)
         })
     }
 

@@ -14,7 +14,7 @@ use crate::resource::system::crontabs::announce;
 use crate::resource::system::document::Revision;
 use crate::resource::system::optional::{filter, target_optional, unless_refused};
 use crate::resource::system::text_file::TextFile;
-use crate::resource::{Difference, Known};
+use crate::resource::{Difference, RunCache};
 use crate::text::sha256;
 
 /// A crontab file, and the state that one job must have in it.
@@ -35,7 +35,7 @@ impl<'a> Place<'a> {
     pub(super) fn read(
         name: &'a str,
         owner: Option<(&'static str, String)>,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<Self> {
         let (path, mode) = match &owner {
@@ -49,7 +49,7 @@ impl<'a> Place<'a> {
             mode: Some(mode),
         };
         let mut place = Self {
-            table: file.document(known, host)?,
+            table: file.document(cache, host)?,
             job: Job {
                 name,
                 has_own_file: owner.is_none(),
@@ -139,10 +139,10 @@ impl<'a> Place<'a> {
     }
 
     /// Changes the file, and returns warnings.
-    pub(super) fn write(self, known: &Known, host: &mut dyn Host) -> Result<Vec<String>> {
+    pub(super) fn write(self, cache: &RunCache, host: &mut dyn Host) -> Result<Vec<String>> {
         let mut warnings = Vec::new();
         if let Some(text) = self.takeover(host) {
-            let copy = known
+            let copy = cache
                 .run
                 .backups
                 .keep(&self.file.path, host)
@@ -158,7 +158,7 @@ impl<'a> Place<'a> {
         // The record comes first, since no run would write it once the job is right. Ignore errors:
         // without the record, the next change only warns and keeps a backup.
         let _ = self.record(host).map(|path| self.write_record(&path, host));
-        warnings.extend(self.change(known, host)?);
+        warnings.extend(self.change(cache, host)?);
         Ok(warnings)
     }
 
@@ -171,7 +171,7 @@ impl<'a> Place<'a> {
         host.write_state(path, &all.as_bytes()[..all.len().min(RECORDED)])
     }
 
-    fn change(self, known: &Known, host: &mut dyn Host) -> Result<Vec<String>> {
+    fn change(self, cache: &RunCache, host: &mut dyn Host) -> Result<Vec<String>> {
         if self.is_removed() {
             return host.remove(&self.path).map(|()| Vec::new());
         }
@@ -192,8 +192,8 @@ impl<'a> Place<'a> {
             table.set(&self.job);
             Ok(())
         };
-        let warnings = self.file.change(&Revision::of(set), None, known, host)?;
-        known.drafts.after_writing(Box::new(notify), host)?;
+        let warnings = self.file.change(&Revision::of(set), None, cache, host)?;
+        cache.drafts.after_writing(Box::new(notify), host)?;
         Ok(warnings)
     }
 }

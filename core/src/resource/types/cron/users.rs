@@ -45,7 +45,7 @@ impl Users {
     /// An earlier job has reserved the file for another user.
     pub(super) fn reserve(&self, user: &Text, cx: &Context<'_, Cron>) -> Result<()> {
         let name = &cx.common.name;
-        let first = &mut self.first.borrow_mut()[usize::from(cx.occasion.noop)];
+        let first = &mut self.first.borrow_mut()[usize::from(cx.options.noop)];
         if let Some(other) = first.get(name).filter(|it| *it != user) {
             let text = format!(
                 "{FOLDER}/{name} is already used for user {other}: give this job another name"

@@ -12,7 +12,7 @@ use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
 use crate::resource::system::relay;
-use crate::resource::{Common, Done, Known, property};
+use crate::resource::{Common, Done, RunCache, property};
 use crate::text::{operators, path};
 
 /// Runs the command.
@@ -25,7 +25,7 @@ pub(super) fn carry_out(
     common: &Common,
     action: Action,
     shell: &dyn Shell,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<Done> {
     if action == Action::AskGuard {
@@ -53,7 +53,7 @@ pub(super) fn carry_out(
     if relays {
         let mut lines = Vec::new();
         relay::add_notable(&output, &mut lines);
-        warnings.extend(relay::redacted("the command", &lines, common, known, host));
+        warnings.extend(relay::redacted("the command", &lines, common, cache, host));
     }
     Ok(Done {
         warnings,
@@ -90,7 +90,7 @@ pub(super) fn with_timeout_hint(error: Error, wanted: &Exec, common: &Common) ->
 ///
 /// # Errors
 /// When one of them does not exist.
-pub(super) fn foresee(
+pub(super) fn check_preconditions(
     wanted: &Exec,
     name: &str,
     action: Action,

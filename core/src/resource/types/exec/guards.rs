@@ -7,7 +7,7 @@ use super::{Action, Exec, Shell, State};
 use crate::error::{Error, Lint, Result};
 use crate::host::{Host, Output};
 use crate::render::needs_bash;
-use crate::resource::{Context, Occasion};
+use crate::resource::{Context, StepOptions};
 use crate::text::path;
 use crate::text::shell::{MISUNDERSTOOD, is_misunderstood};
 use crate::value::Text;
@@ -17,7 +17,7 @@ use crate::value::Text;
 /// # Errors
 /// When a guard cannot start, is ended by a signal, takes too long, or is misread by the shell.
 pub(super) fn observe(wanted: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) -> Result<State> {
-    let (name, shell, occasion) = (&*cx.common.name, *cx.provider, cx.occasion);
+    let (name, shell, options) = (&*cx.common.name, *cx.provider, cx.options);
     let creates = match &wanted.creates {
         Some(path) => host.stat_target(path)?.is_some(),
         None => false,
@@ -26,8 +26,8 @@ pub(super) fn observe(wanted: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) ->
         creates,
         ..State::default()
     };
-    let is_decided = occasion.refresh || creates || wanted.refreshonly;
-    let may_run_guards = !occasion.noop || occasion.noop_guards || wanted.pure;
+    let is_decided = options.refresh || creates || wanted.refreshonly;
+    let may_run_guards = !options.noop || options.noop_guards || wanted.pure;
     if is_decided {
         return Ok(state);
     }
@@ -90,11 +90,11 @@ fn ask(
 }
 
 /// Decides whether the command must run.
-pub(super) fn decide(wanted: &Exec, seen: &State, occasion: Occasion) -> Option<Action> {
+pub(super) fn decide(wanted: &Exec, seen: &State, options: StepOptions) -> Option<Action> {
     if seen.skips_reboot {
         return None;
     }
-    if occasion.refresh {
+    if options.refresh {
         return Some(Action::Run { refresh: true });
     }
     if seen.creates || wanted.refreshonly || seen.onlyif == Some(false) || seen.unless == Some(true)

@@ -19,7 +19,7 @@ use crate::resource::property::{
 };
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Resource, Undo, member,
+    Common, Context, Deltas, Details, Done, Doubt, Provider, ProviderInfo, Resource, Undo, member,
 };
 use crate::text::operators;
 use crate::text::shell::MISUNDERSTOOD;
@@ -36,7 +36,7 @@ mod shell;
 mod tries;
 mod undo;
 
-use act::{carry_out, foresee, verify};
+use act::{carry_out, check_preconditions, verify};
 use guards::{decide, observe, refuse_misread};
 use read::{CommandLine, Directory, SearchPath, Unchanged, Variable};
 
@@ -200,8 +200,8 @@ impl PropertyType for Ensure {
 }
 
 impl Provider for &'static dyn Shell {
-    fn offer(&self) -> Offer {
-        Offer {
+    fn info(&self) -> ProviderInfo {
+        ProviderInfo {
             name: self.name(),
             needs: self.needs(),
             home: &[],
@@ -231,9 +231,9 @@ impl Resource for Exec {
 
     /// Warns about shell syntax and a relative `creates`. If the main command actually runs, its
     /// syntax warning is reported with its result instead.
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        let action = decide(self, seen, cx.occasion);
-        let would_run = cx.occasion.noop && action.is_some();
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        let action = decide(self, seen, cx.options);
+        let would_run = cx.options.noop && action.is_some();
         let matters = |(property, _): &(&str, String)| match *property {
             "onlyif" => seen.onlyif.is_some() || action == Some(Action::AskGuard),
             "unless" => seen.unless.is_some() || action == Some(Action::AskGuard),
@@ -261,7 +261,7 @@ impl Resource for Exec {
             });
         }
         let seen = observe(self, cx, host)?;
-        if let Some(action) = decide(self, &seen, cx.occasion) {
+        if let Some(action) = decide(self, &seen, cx.options) {
             creates::refuse_misplaced(self, cx, &seen, host)?;
             if action != Action::AskGuard {
                 refuse_misread(self.command.or(&cx.common.name), cx, host)?;
@@ -272,7 +272,7 @@ impl Resource for Exec {
     }
 
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
-        decide(self, seen, cx.occasion)
+        decide(self, seen, cx.options)
     }
 
     fn carry_out(
@@ -283,19 +283,26 @@ impl Resource for Exec {
     ) -> Result<Done> {
         if self.reboots {
             // The command runs after the end of the run.
-            return self.foresee(cx, action, host).map(|()| Done::default());
+            return self
+                .check_preconditions(cx, action, host)
+                .map(|()| Done::default());
         }
         if *action != Action::AskGuard {
-            let refreshers = Vec::from_iter(cx.refreshers().filter(|_| cx.occasion.refresh));
+            let refreshers = Vec::from_iter(cx.refreshers().filter(|_| cx.options.refresh));
             let line = self.command.or(&cx.common.name);
-            cx.known.run.review.before_command(line, &refreshers, host);
+            cx.cache.run.review.before_command(line, &refreshers, host);
         }
-        let done = carry_out(self, cx.common, *action, *cx.provider, cx.known, host);
+        let done = carry_out(self, cx.common, *action, *cx.provider, cx.cache, host);
         done.map_err(|error| act::with_timeout_hint(error, self, cx.common))
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
-        foresee(self, &cx.common.name, *action, *cx.provider, host)
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
+        check_preconditions(self, &cx.common.name, *action, *cx.provider, host)
     }
 
     fn undo(
@@ -331,7 +338,7 @@ impl Resource for Exec {
     }
 
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
-        let reason = match decide(self, seen, cx.occasion)? {
+        let reason = match decide(self, seen, cx.options)? {
             Action::AskGuard => "only a real run can tell whether the command is needed",
             Action::Run { .. } if self.unchanged_if.is_some() => {
                 "only a real run can tell whether the command changes anything"

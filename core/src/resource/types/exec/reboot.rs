@@ -11,7 +11,7 @@ use crate::host::{Command, Host};
 use crate::need;
 use crate::render::Field;
 use crate::resource::property::read::Block;
-use crate::resource::{Common, Context, Planned, Ready, offer};
+use crate::resource::{Common, Context, Planned, Ready, provider};
 use crate::text::{path, words};
 use crate::value::Text;
 
@@ -55,7 +55,7 @@ impl Ready {
         let (Some(exec), name) = (self.own::<Exec>(), &self.common.name) else {
             return Ok(None);
         };
-        let shell = offer::choose(&SHELLS, self.common.provider.as_deref(), host)?;
+        let shell = provider::choose(&SHELLS, self.common.provider.as_deref(), host)?;
         let mut command = command(exec, name, exec.command.or(name), *shell, host)?;
         command.stream = exec.logoutput;
         let returns = exec.allowed().to_vec();
@@ -118,7 +118,7 @@ pub(super) fn refuse_unmarked(exec: &Exec, cx: &Context<'_, Exec>) -> Result<()>
     let line = exec.command.or(&cx.common.name);
     // A here-document may only be written to a file.
     let line = line.split("<<").next().unwrap_or(line);
-    if cx.occasion.has_later
+    if cx.options.has_later
         && is_unmarked(line, When::Now, cx.common)
         && !cx.common.allowed.has(Lint::UnmarkedReboot)
     {

@@ -18,7 +18,7 @@ use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
 use crate::resource::system::text_file::{self, TextFile};
 use crate::resource::system::{backup, privacy};
-use crate::resource::{Common, Done, Known};
+use crate::resource::{Common, Done, RunCache};
 
 /// Carries out an action. `name` is the path before `follow` has resolved it.
 ///
@@ -29,14 +29,14 @@ pub(super) fn carry_out(
     common: &Common,
     name: &str,
     action: &Action,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<Done> {
-    let (path, managed) = (&*common.name, &known.run.managed);
-    let attributes = prepare(wanted, path, action, known, host)?;
+    let (path, managed) = (&*common.name, &cache.run.managed);
+    let attributes = prepare(wanted, path, action, cache, host)?;
     let mut done = Done::default();
     if wanted.backup && matches!(action, Action::Write { .. } | Action::RemoveFile) {
-        let copy = known
+        let copy = cache
             .run
             .backups
             .keep(path, host)
@@ -73,7 +73,7 @@ pub(super) fn carry_out(
         }
         Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
         Action::MakeDirectory => {
-            known
+            cache
                 .run
                 .early_homes
                 .note(path, wanted.owner.is_some(), host);
@@ -84,7 +84,7 @@ pub(super) fn carry_out(
             host.make_directory(path, &inherited.owning(Attributes { mode, ..attributes }))?;
         }
         Action::Write { .. } => {
-            known
+            cache
                 .run
                 .early_homes
                 .note(path, wanted.owner.is_some(), host);
@@ -98,9 +98,9 @@ pub(super) fn carry_out(
                 is_private: wanted.is_private(),
             };
             let write = |check: Option<&Check<'_>>, host: &mut dyn Host| {
-                write(wanted, common, &attributes, check, known, host)
+                write(wanted, common, &attributes, check, cache, host)
             };
-            if target.write(wanted.validate.as_ref(), &write, known, host)? == Written::InPlace {
+            if target.write(wanted.validate.as_ref(), &write, cache, host)? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
             }
         }
@@ -129,16 +129,16 @@ pub(super) fn difference(
     wanted: &File,
     common: &Common,
     action: &Action,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Option<Difference> {
     let path = &*common.name;
     if wanted.is_tree() {
-        return tree::difference(wanted, path, &known.run.managed, host).ok();
+        return tree::difference(wanted, path, &cache.run.managed, host).ok();
     }
     let is_private = || {
         wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
-            || wanted.privacy.is_private(known, host)
+            || wanted.privacy.is_private(cache, host)
     };
     let new = match action {
         Action::RemoveFile => Side::Missing,
@@ -148,14 +148,14 @@ pub(super) fn difference(
                 found
                     .as_ref()
                     .filter(|found| found.kind == FileKind::Regular)?;
-                let file = SharedFile::at(path, known, host).ok()?;
+                let file = SharedFile::at(path, cache, host).ok()?;
                 let excerpt = file.excerpt(&block::splices(wanted, common, &file).ok()??)?;
                 Difference::of_excerpt(path, &excerpt, None, is_private(), host)
             };
             if let Some(difference) = near_change() {
                 return Some(difference);
             }
-            match block::after(wanted, common, found.as_ref(), known, host).ok()? {
+            match block::after(wanted, common, found.as_ref(), cache, host).ok()? {
                 After::Same => return None,
                 After::Bytes(bytes) => Side::Bytes(bytes),
                 After::Gone => Side::Missing,
@@ -190,7 +190,7 @@ pub(super) fn prepare(
     wanted: &File,
     path: &str,
     action: &Action,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Attributes> {
     let attributes = attributes(wanted, host)?;
@@ -198,9 +198,9 @@ pub(super) fn prepare(
         backup::require_no_file(path, host)?;
     }
     if let Action::Write { .. } = action {
-        wanted.privacy.require_closed(path, known, host)?;
+        wanted.privacy.require_closed(path, cache, host)?;
     }
-    let attributes = with_defaults(attributes, wanted, path, action, known, host)?;
+    let attributes = with_defaults(attributes, wanted, path, action, cache, host)?;
     if !matches!(action, Action::MakeDirectory | Action::Write { .. }) {
         return Ok(attributes);
     }
@@ -253,12 +253,12 @@ fn write(
     common: &Common,
     attributes: &Attributes,
     check: Option<&Check<'_>>,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
     if wanted.into.is_some() {
-        return write_block(wanted, common, attributes, check, known, host);
+        return write_block(wanted, common, attributes, check, cache, host);
     }
     let headers = wanted.request_headers();
     let content = match (&wanted.content, &wanted.source) {
@@ -276,7 +276,7 @@ fn write_block(
     common: &Common,
     attributes: &Attributes,
     check: Option<&Check<'_>>,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<Written> {
     let path = &*common.name;
@@ -286,7 +286,7 @@ fn write_block(
         // Try the edit first, so that values that are invalid for a new file fail before anything
         // is created.
         block::changed(wanted, common, None)?;
-    } else if block::is_gone(wanted, common, known, host)? {
+    } else if block::is_gone(wanted, common, cache, host)? {
         return host.remove(path).map(|()| Written::Atomically);
     }
     let attributes = Attributes {
@@ -297,14 +297,14 @@ fn write_block(
     // allows those bits.
     let modes = [found.map(|it| it.mode), attributes.mode];
     let is_privileged = modes.iter().flatten().any(|mode| mode & 0o6000 != 0);
-    if known.drafts.is_open() && !is_privileged {
+    if cache.drafts.is_open() && !is_privileged {
         let change = |file: &mut SharedFile| block::change(wanted, common, file, exists);
         let file = TextFile::of_any_bytes(path, exists, attributes);
         // A batched write reports its warnings later.
-        file.change(&Revision::of(change), check, known, host)?;
+        file.change(&Revision::of(change), check, cache, host)?;
         return Ok(Written::Atomically);
     }
-    known.files.forget::<SharedFile>(path);
+    cache.files.forget::<SharedFile>(path);
     let edit = |before: Option<&[u8]>| match block::changed(wanted, common, before)? {
         After::Same => Ok(before.unwrap_or_default().to_vec()),
         After::Bytes(bytes) => text_file::readable(path, bytes),
@@ -320,7 +320,7 @@ fn with_defaults(
     wanted: &File,
     path: &str,
     action: &Action,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Attributes> {
     let inherited = match action {
@@ -336,7 +336,7 @@ fn with_defaults(
             0o755 | inherited.setgid
         } else {
             let has_group = wanted.group.is_some();
-            wanted.privacy.new_mode(path, has_group, known, host).bits
+            wanted.privacy.new_mode(path, has_group, cache, host).bits
         };
         given = privacy::in_place_of_link(path, mode, given, host);
     }

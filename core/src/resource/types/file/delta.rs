@@ -29,7 +29,7 @@ pub(super) fn list(
             Change::Create | Change::CreateEmpty => {
                 deltas.act("create", "");
                 let (path, has_group) = (&*cx.common.name, wanted.group.is_some());
-                let mode = wanted.privacy.new_mode(path, has_group, cx.known, host);
+                let mode = wanted.privacy.new_mode(path, has_group, cx.cache, host);
                 return mode.explain("", deltas);
             }
             Change::RemoveBlock if wanted.values.is_some() => {}
@@ -79,7 +79,7 @@ fn keys(
     deltas: &mut Deltas,
 ) {
     let found = place::followed(wanted, cx.common, host)
-        .and_then(|it| Ok((SharedFile::at(&it.name, cx.known, host)?, it)));
+        .and_then(|it| Ok((SharedFile::at(&it.name, cx.cache, host)?, it)));
     let (Some(keys), Ok((file, common))) = (single_keys(values), found) else {
         return deltas.name("values");
     };

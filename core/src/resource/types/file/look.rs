@@ -12,7 +12,7 @@ use crate::host::{FileKind, Files, Host, Stat, Survey};
 use crate::resource::property::RawText;
 use crate::resource::system::inittab;
 use crate::resource::system::optional::unless_refused;
-use crate::resource::{Common, Known};
+use crate::resource::{Common, RunCache};
 use crate::text::sha256;
 
 /// Reads the state of the path.
@@ -25,10 +25,10 @@ pub(super) fn observe(
     wanted: &File,
     common: &Common,
     may_write: bool,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<State> {
-    let (path, managed) = (&*common.name, &known.run.managed);
+    let (path, managed) = (&*common.name, &cache.run.managed);
     let found = match host.stat(path) {
         // A path below a regular file cannot exist, so it counts as absent.
         Err(error) if wanted.ensure == Ensure::Absent && caused_by(&error, Cause::NotDirectory) => {
@@ -58,12 +58,12 @@ pub(super) fn observe(
     };
     if wanted.ensure == Ensure::Absent {
         if wanted.into.is_some() {
-            state.content = compare(wanted, common, &state, known, host)?;
+            state.content = compare(wanted, common, &state, cache, host)?;
         }
         return Ok(state);
     }
     refuse_kind(wanted, path, &state)?;
-    state.content = compare(wanted, common, &state, known, host)?;
+    state.content = compare(wanted, common, &state, cache, host)?;
     state.ids = (
         number(wanted.owner.as_deref(), |name| host.user(name))?,
         number(wanted.group.as_deref(), |name| host.group(name))?,
@@ -75,7 +75,7 @@ pub(super) fn observe(
         state.modeless = host.modeless(path);
     }
     if wanted.is_tree() {
-        (state.tree, state.tree_warnings) = tree::compare(wanted, common, may_write, known, host)?;
+        (state.tree, state.tree_warnings) = tree::compare(wanted, common, may_write, cache, host)?;
     } else if wanted.owns_tree() {
         state.owners = owners::survey(wanted, path, &state, managed, host)?;
         state.tree.written = state.owners.differing.count;
@@ -127,12 +127,12 @@ fn compare(
     wanted: &File,
     common: &Common,
     seen: &State,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Bytes> {
     let path = &*common.name;
     if wanted.into.is_some() {
-        return compare_block(wanted, common, seen, known, host);
+        return compare_block(wanted, common, seen, cache, host);
     }
     let Some(met) = seen.met() else {
         return Ok(Bytes::Unmanaged);
@@ -189,12 +189,12 @@ fn compare_block(
     wanted: &File,
     common: &Common,
     seen: &State,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Bytes> {
     match &seen.found {
         Some(found) if matches!(found.kind, FileKind::Regular | FileKind::Symlink) => {
-            let differs = block::differs(wanted, common, found, known, host)?;
+            let differs = block::differs(wanted, common, found, cache, host)?;
             Ok(if differs { Bytes::Other } else { Bytes::Same })
         }
         _ => Ok(Bytes::Unmanaged),

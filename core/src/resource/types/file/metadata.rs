@@ -28,7 +28,7 @@ pub(super) fn of(wanted: &File, cx: &Context<'_, File>, seen: &State, host: &dyn
             }
             _ if wanted.into.is_some() && seen.content != Bytes::Unmanaged => {
                 let file = place::followed(wanted, cx.common, host)
-                    .and_then(|it| SharedFile::at(&it.name, cx.known, host));
+                    .and_then(|it| SharedFile::at(&it.name, cx.cache, host));
                 file.ok().map(|it| it.checksum())
             }
             _ => host.digest(path).ok(),

@@ -10,7 +10,7 @@
 //! - `decide` chooses an action, and `act` carries it out.
 //! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
 //! - `owners` sets the owner and group recursively.
-//! - `backup` keeps the old content. `wants` tells other resources what this one enforces.
+//! - `backup` keeps the old content. `desired_state` tells other resources what this one enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
 //!   and `formats` lists the editors `ini`, `json` and `words`.
 //! - `shared` caches a file that several resources edit, with an `index` for each format.
@@ -38,8 +38,8 @@ use crate::resource::system::{ignored, real_path, submodule};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Extent, Known, Offer, Privacy, Resource, Wants,
-    Writes,
+    Common, Context, Deltas, DesiredState, Details, Done, Doubt, Extent, Privacy, ProviderInfo,
+    Resource, RunCache, Writes,
 };
 use crate::text::path;
 use crate::value::{Map, Text, show};
@@ -48,6 +48,7 @@ mod act;
 mod block;
 mod decide;
 mod delta;
+mod desired_state;
 mod formats;
 mod index;
 mod ini;
@@ -66,7 +67,6 @@ mod state;
 mod things;
 mod tree;
 mod values;
-mod wants;
 mod words;
 
 use decide::{attributes_differ, difference, if_accepted};
@@ -254,8 +254,8 @@ keywords! {
 
 impl Resource for File {
     const NAME: &'static str = "file";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     const STABLE_WHEN_DONE: bool = true;
     const IS_PATH: bool = true;
     type State = State;
@@ -282,8 +282,8 @@ impl Resource for File {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let common = place::followed(self, cx.common, host)?;
-        block::claim(self, &common, &cx.known.run.managed)?;
-        look::observe(self, &common, !cx.occasion.is_in_dry_child, cx.known, host)
+        block::claim(self, &common, &cx.cache.run.managed)?;
+        look::observe(self, &common, !cx.options.is_in_dry_child, cx.cache, host)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -297,9 +297,9 @@ impl Resource for File {
         })
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         if self.owns_tree() {
-            return owners::cautions(&seen.owners);
+            return owners::warnings(&seen.owners);
         }
         if self.is_tree() {
             return seen.tree_warnings.clone();
@@ -314,9 +314,9 @@ impl Resource for File {
         }
         // Ignore read errors here; they fail the resource when the file is written.
         let mut warnings =
-            settings::cautions(self, cx.common, seen, cx.known, host).unwrap_or_default();
+            settings::warnings(self, cx.common, seen, cx.cache, host).unwrap_or_default();
         if seen.content == Bytes::Same && self.replace {
-            warnings.extend(self.privacy.warning(&cx.common.name, cx.known, host));
+            warnings.extend(self.privacy.warning(&cx.common.name, cx.cache, host));
         }
         warnings
     }
@@ -328,18 +328,23 @@ impl Resource for File {
         host: &mut dyn Host,
     ) -> Result<Done> {
         let common = place::followed(self, cx.common, host)?;
-        act::carry_out(self, &common, &cx.common.name, action, cx.known, host)
+        act::carry_out(self, &common, &cx.common.name, action, cx.cache, host)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         let common = place::followed(self, cx.common, host)?;
         if matches!(action, Action::RemoveTree) {
-            cx.known
+            cx.cache
                 .run
                 .managed
                 .require_no_failure(&common.name, host)?;
         }
-        act::prepare(self, &common.name, action, cx.known, host)?;
+        act::prepare(self, &common.name, action, cx.cache, host)?;
         act::find_download(self, &common.name, action, host)
     }
 
@@ -353,7 +358,7 @@ impl Resource for File {
         if self.owns_tree() {
             return Some(owners::difference(&self.observe(cx, host).ok()?.owners));
         }
-        act::difference(self, &common, action, cx.known, host)
+        act::difference(self, &common, action, cx.cache, host)
     }
 
     fn unseen(&self) -> Cow<'static, str> {
@@ -398,7 +403,7 @@ impl Resource for File {
         settings::would(self, action).unwrap_or_else(|| action.would())
     }
 
-    fn remark(seen: &State) -> Option<String> {
+    fn state_warning(seen: &State) -> Option<String> {
         let modeless = seen.modeless.filter(|modeless| !modeless.was_reported);
         modeless.map(|_| {
             "its file system stores neither owners nor modes (like FAT): `owner`, `group` and \
@@ -445,25 +450,25 @@ impl Interaction for File {
     }
 
     // A later role may give the file a mode.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.privacy.is_exposed(&common.name, known, host)
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        self.privacy.is_exposed(&common.name, cache, host)
     }
 
     fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
         things::list(self, common, (detail == Detail::All).then_some(files), to);
     }
 
-    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+    fn is_watched(&self, _: &Common, _: &RunCache, _: &dyn Host) -> bool {
         (self.variable.as_deref()).is_some_and(words::grub::is_for_kernel)
     }
 
-    fn findings(&self, common: &Common, _: &Known, host: &dyn Host) -> Vec<Error> {
+    fn findings(&self, common: &Common, _: &RunCache, host: &dyn Host) -> Vec<Error> {
         Vec::from_iter(settings::overridden(self, common, host))
     }
 
-    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    fn sweeps_nothing(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         place::followed(self, common, host)
-            .and_then(|common| look::observe(self, &common, false, known, host))
+            .and_then(|common| look::observe(self, &common, false, cache, host))
             .is_ok_and(|seen| seen.tree.removed == 0 && seen.owners.differing.count == 0)
     }
 
@@ -542,8 +547,8 @@ impl Interaction for File {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
-        wants::list(self, common, files, to);
+    fn desired_state(&self, common: &Common, files: Option<&dyn Files>, to: &mut DesiredState) {
+        desired_state::list(self, common, files, to);
     }
 
     fn edited(
@@ -553,7 +558,7 @@ impl Interaction for File {
         old: &[u8],
         files: Option<&dyn Files>,
     ) -> Option<Vec<u8>> {
-        wants::edited(self, common, path, old, files)
+        desired_state::edited(self, common, path, old, files)
     }
 
     /// Whether creating `path` may provide `missing`: the path itself, a parent directory, or a
@@ -568,7 +573,12 @@ impl Interaction for File {
             || (unit.ends_with('@') && missing.starts_with(unit))
     }
 
-    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+    fn entry_file(
+        read: &Self::Read,
+        common: &Common,
+        _: &RunCache,
+        _: &dyn Host,
+    ) -> Option<String> {
         read.into.map(|_| String::from(&*common.name))
     }
 }

@@ -134,7 +134,7 @@ impl Exceptions {
 
 /// Warns about skipped hard links and mount points, and about cleared setuid, setgid and
 /// capabilities.
-pub(super) fn cautions(survey: &Survey) -> Vec<String> {
+pub(super) fn warnings(survey: &Survey) -> Vec<String> {
     let mut warnings = Vec::new();
     let mut add = |start: &str, paths: &Sample| {
         warnings.extend(paths.first.first().map(|path| match paths.count - 1 {

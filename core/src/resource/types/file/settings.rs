@@ -18,7 +18,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::text_file;
-use crate::resource::{Common, Known};
+use crate::resource::{Common, RunCache};
 use crate::text::lines;
 use crate::value::Text;
 
@@ -49,15 +49,15 @@ impl<'a> Edit<'a> {
 
 /// Warns about values that may be misread, keys that are not removed, and a region
 /// inside an OpenSSH `Match` or `Host` block.
-pub(super) fn cautions(
+pub(super) fn warnings(
     wanted: &File,
     common: &Common,
     seen: &State,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
     let (Some(values), Some(Part::Ini | Part::Words)) = (&wanted.values, wanted.into) else {
-        return Ok(block::caution(wanted, common, known, host)
+        return Ok(block::caution(wanted, common, cache, host)
             .into_iter()
             .collect_small());
     };
@@ -69,7 +69,7 @@ pub(super) fn cautions(
     }
     let path = &*place::followed(wanted, common, host)?.name.clone();
     let file = match seen.found {
-        Some(_) => SharedFile::at(path, known, host)?,
+        Some(_) => SharedFile::at(path, cache, host)?,
         None => Rc::default(),
     };
     let (old, edit) = (file.text(), Edit::of(wanted, &values.0, path)?);

@@ -13,7 +13,7 @@ use super::block::LIMIT;
 use super::index::{Index, Splice, spliced, spliced_within};
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::diff::LARGEST;
 use crate::resource::system::document::{Bytes, Document};
 use crate::text::diff::{Excerpt, MARGIN};
@@ -32,8 +32,8 @@ pub(super) struct SharedFile {
 
 impl SharedFile {
     /// Reads the regular file at `path`. The content is cached until the file changes.
-    pub(super) fn at(path: &str, known: &Known, host: &dyn Host) -> Result<Rc<Self>> {
-        known.document_from(path, &|| host.read_unfollowed(path, LIMIT), host)
+    pub(super) fn at(path: &str, cache: &RunCache, host: &dyn Host) -> Result<Rc<Self>> {
+        cache.document_from(path, &|| host.read_unfollowed(path, LIMIT), host)
     }
 
     pub(super) fn bytes(&self) -> &[u8] {

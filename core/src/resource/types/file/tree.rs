@@ -23,7 +23,7 @@ use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::owner::{Inherited, SETGID};
 use crate::resource::system::{ignored, privacy, purge, real_path, submodule};
-use crate::resource::{Common, Known};
+use crate::resource::{Common, RunCache};
 use crate::text::case::lower;
 use crate::text::path;
 use crate::value::{NameSet, Text};
@@ -60,18 +60,18 @@ pub(super) fn compare(
     wanted: &File,
     common: &Common,
     may_write: bool,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<(Changes, Vec<String>)> {
     let top = &*common.name;
-    let (removed, written) = changes(wanted, top, &known.run.managed, host)?;
+    let (removed, written) = changes(wanted, top, &cache.run.managed, host)?;
     let mut copied = written
         .iter()
         .filter(|step| matches!(step.operation, Operation::Copy { .. } | Operation::Link(_)))
         .filter_map(|step| Some(step.path.strip_prefix(top)?.trim_start_matches('/')));
     let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
     if may_write {
-        ignored::refuse(common, source, &mut copied, known, host)?;
+        ignored::refuse(common, source, &mut copied, cache, host)?;
     }
     let mut warnings = Vec::new();
     for step in &written {

@@ -8,7 +8,7 @@ use core::net::IpAddr;
 use super::{Hostname, KERNEL, at_boot, name_in};
 use crate::host::Host;
 use crate::resource::system::text_file;
-use crate::resource::{Known, Ready};
+use crate::resource::{Ready, RunCache};
 use crate::text::lines;
 
 /// The name that `new` is about to replace, if /etc/hosts has only that one.
@@ -27,13 +27,13 @@ pub(super) fn outdated_name(wanted: &Hostname, new: &str, host: &dyn Host) -> Op
 pub(super) fn replaced_name(
     wanted: &Hostname,
     new: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Option<String> {
     let old = outdated_name(wanted, new, host).filter(|_| wanted.persist)?;
     let file = text_file::read(HOSTS, host).ok()?;
-    let manifests = known.run.manifests.borrow();
-    let is_written = manifests.writers(HOSTS, known, host).next().is_some();
+    let manifests = cache.run.manifests.borrow();
+    let is_written = manifests.writers(HOSTS, cache, host).next().is_some();
     (!is_written && with_new_name(&file, &old, new) != file).then_some(old)
 }
 
@@ -77,15 +77,15 @@ pub fn canonical(line: &str, host_name: &str) -> Option<String> {
 }
 
 /// The warning for an [`outdated_name`], unless a resource of the run may write the `new` name.
-pub(super) fn warning(old: &str, new: &str, known: &Known, host: &dyn Host) -> Option<String> {
+pub(super) fn warning(old: &str, new: &str, cache: &RunCache, host: &dyn Host) -> Option<String> {
     let file = text_file::read(HOSTS, host).unwrap_or_default();
     let is_other_line = |line: Ready| {
         let edited = line.edited(HOSTS, &file, Some(host));
         edited.is_some_and(|edited| lists(&edited, old) && !lists(&edited, new))
     };
-    let manifests = known.run.manifests.borrow();
+    let manifests = cache.run.manifests.borrow();
     let is_written = manifests
-        .writers(HOSTS, known, host)
+        .writers(HOSTS, cache, host)
         .any(|(resource, world)| {
             !(resource.is_part() && resource.preview(world, host).is_ok_and(is_other_line))
         });

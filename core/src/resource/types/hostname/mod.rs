@@ -22,7 +22,8 @@ use crate::resource::system::uci::{self, Setting};
 use crate::resource::system::{entries, next_boot, settings};
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, ProviderInfo, Resource,
+    RunCache, Writes,
 };
 use crate::text::lines;
 use crate::value::Text;
@@ -119,14 +120,14 @@ impl Rename {
 #[must_use]
 pub fn at_boot(host: &dyn Host) -> Option<String> {
     let in_file = host.read(STORED, 4096).ok().map(|bytes| name_in(&bytes));
-    let in_uci = || uci::system_option("hostname", &Known::default(), host).ok()?;
+    let in_uci = || uci::system_option("hostname", &RunCache::default(), host).ok()?;
     in_file.filter(|name| !name.is_empty()).or_else(in_uci)
 }
 
 impl Resource for Hostname {
     const NAME: &'static str = "hostname";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     type State = State;
     type Action = Vec<&'static str>; // the files to write
 
@@ -154,9 +155,9 @@ impl Resource for Hostname {
             // an error.
             needs_kernel: is_running && (kernel.is_some() || !self.persist),
             kernel,
-            stored: match cx.known.layout(host)?.settings {
+            stored: match cx.cache.layout(host)?.settings {
                 Settings::Files => read(STORED)?,
-                Settings::Uci => uci::system_option("hostname", cx.known, host)?,
+                Settings::Uci => uci::system_option("hostname", cx.cache, host)?,
             },
         })
     }
@@ -180,7 +181,7 @@ impl Resource for Hostname {
         let edits = self.edits(cx, host)?;
         let (name, mut warnings) = (&cx.common.name, Vec::new());
         // This comes first, since a later run would not know the old name.
-        let replaced = hosts::replaced_name(self, name, cx.known, host).filter(|old| {
+        let replaced = hosts::replaced_name(self, name, cx.cache, host).filter(|old| {
             let edit = |file: &[u8]| Ok(hosts::with_new_name(file, old, name));
             let written = TextFile::at(HOSTS, host).and_then(|file| file.write(&edit, host));
             let warn = |error| warnings.push(format!("{HOSTS} keeps the old name: {error}"));
@@ -189,28 +190,33 @@ impl Resource for Hostname {
         if files.contains(&KERNEL) {
             set_in_kernel(name, host)?;
         }
-        let mut done = edits.write(cx.known, host)?;
+        let mut done = edits.write(cx.cache, host)?;
         done.warnings.append(&mut warnings);
-        cx.known.run.rename.note(name, replaced, host);
+        cx.cache.run.rename.note(name, replaced, host);
         Ok(done)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, _: &Self::Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Self::Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         self.edits(cx, host)?;
-        if !cx.occasion.is_in_dry_child {
-            let replaced = hosts::replaced_name(self, &cx.common.name, cx.known, host);
-            cx.known.run.rename.note(&cx.common.name, replaced, host);
+        if !cx.options.is_in_dry_child {
+            let replaced = hosts::replaced_name(self, &cx.common.name, cx.cache, host);
+            cx.cache.run.rename.note(&cx.common.name, replaced, host);
         }
         Ok(())
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let mut warnings = next_boot::unless_persistent(self.persist, &cx.common.name, host);
         if self.decide(cx, seen).is_some()
             && let Some(old) = hosts::outdated_name(self, &cx.common.name, host)
-            && hosts::replaced_name(self, &cx.common.name, cx.known, host).is_none()
+            && hosts::replaced_name(self, &cx.common.name, cx.cache, host).is_none()
         {
-            warnings.extend(hosts::warning(&old, &cx.common.name, cx.known, host));
+            warnings.extend(hosts::warning(&old, &cx.common.name, cx.cache, host));
         }
         warnings
     }
@@ -222,7 +228,7 @@ impl Resource for Hostname {
         host: &dyn Host,
     ) -> Option<Difference> {
         let (name, mut edits) = (&*cx.common.name, self.edits(cx, host).ok()?);
-        if let Some(old) = hosts::replaced_name(self, name, cx.known, host) {
+        if let Some(old) = hosts::replaced_name(self, name, cx.cache, host) {
             let edit = move |file: &[u8]| Ok(hosts::with_new_name(file, &old, name));
             edits.add(TextFile::at(HOSTS, host).ok()?, Box::new(edit));
         }
@@ -248,7 +254,7 @@ impl Resource for Hostname {
                 name,
             );
         }
-        if hosts::replaced_name(self, name, cx.known, host).is_some() {
+        if hosts::replaced_name(self, name, cx.cache, host).is_some() {
             deltas.name(HOSTS);
         }
     }
@@ -280,7 +286,7 @@ impl Interaction for Hostname {
     }
 
     // A later role may write /etc/hosts.
-    fn needs_later(&self, common: &Common, _: &Known, host: &dyn Host) -> bool {
+    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
         hosts::outdated_name(self, &common.name, host).is_some()
     }
 
@@ -288,14 +294,14 @@ impl Interaction for Hostname {
         if self.persist && hosts::outdated_name(self, &cx.common.name, host).is_some() {
             to.followed(HOSTS, host)?;
         }
-        match cx.known.layout(host)?.settings {
+        match cx.cache.layout(host)?.settings {
             _ if !self.persist => Ok(()),
             Settings::Files => to.followed(STORED, host),
-            Settings::Uci => uci::list_system(cx.known, host, to),
+            Settings::Uci => uci::list_system(cx.cache, host, to),
         }
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         to.value(settings::parameter("kernel/hostname"), &*common.name);
         if self.persist {
             to.entry(STORED, Self::NAME, true);
@@ -331,7 +337,7 @@ impl Hostname {
     fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
         let name = &*cx.common.name;
         let mut edits = Edits::default();
-        match cx.known.layout(host)?.settings {
+        match cx.cache.layout(host)?.settings {
             _ if !self.persist => {}
             Settings::Files => {
                 let edit = move |old: &[u8]| Ok(with_name(old, name));
@@ -339,7 +345,7 @@ impl Hostname {
             }
             Settings::Uci => {
                 let options = [("hostname", Setting::Option(name.into()))];
-                edits = uci::system_edits(options.into(), cx.known, host)?;
+                edits = uci::system_edits(options.into(), cx.cache, host)?;
             }
         }
         Ok(edits)

@@ -28,8 +28,8 @@ use crate::resource::system::text_file::TextFile;
 use crate::resource::system::validate::Validate;
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Known, Offer, Planned, Privacy, Resource, Wants,
-    Writes, member, sshd,
+    Common, Context, Deltas, DesiredState, Details, Done, Doubt, Planned, Privacy, ProviderInfo,
+    Resource, RunCache, Writes, member, sshd,
 };
 use crate::text::ssh_config::{self, Reader, Setting};
 use crate::text::{path, shell};
@@ -135,8 +135,8 @@ pub(crate) enum State {
 
 impl Resource for Line {
     const NAME: &'static str = "line";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     const IS_PATH: bool = true;
     type State = State;
     type Action = Ensure;
@@ -167,7 +167,7 @@ impl Resource for Line {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        self.note_match(cx.common, cx.known);
+        self.note_match(cx.common, cx.cache);
         Ok(match self.lines(cx, host)? {
             None => State::Missing,
             Some(lines) if self.edit_in(cx)?.patches(&lines)?.is_empty() => State::Right,
@@ -183,10 +183,10 @@ impl Resource for Line {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
-        self.foresee(cx, &self.ensure, host)?;
+        self.check_preconditions(cx, &self.ensure, host)?;
         let (file, edit) = (self.file(cx, host)?, self.edit_in(cx)?);
         if !file.exists {
-            cx.known.run.early_homes.note(&file.path, false, host);
+            cx.cache.run.early_homes.note(&file.path, false, host);
         }
         let target = Target {
             name: self.path(cx),
@@ -195,16 +195,21 @@ impl Resource for Line {
         };
         let revision = Revision::of(|lines| edit.change(lines));
         let write = |check: Option<&Check<'_>>, host: &mut dyn Host| {
-            file.change(&revision, check, cx.known, host)
+            file.change(&revision, check, cx.cache, host)
         };
-        let warnings = target.write(self.validate.as_ref(), &write, cx.known, host)?;
+        let warnings = target.write(self.validate.as_ref(), &write, cx.cache, host)?;
         Ok(Done {
             warnings,
             ..Done::default()
         })
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, _: &Ensure, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Ensure,
+        host: &dyn Host,
+    ) -> Result<()> {
         let path = self.path(cx);
         let (file, edit) = (TextFile::at(path, host)?, self.edit_in(cx)?);
         if !file.exists {
@@ -219,9 +224,9 @@ impl Resource for Line {
                 return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
             }
         }
-        self.privacy.require_closed(path, cx.known, host)?;
+        self.privacy.require_closed(path, cx.cache, host)?;
         if edit.backrefs {
-            edit.tried(&*file.document(cx.known, host)?)?;
+            edit.tried(&*file.document(cx.cache, host)?)?;
         }
         self.validate
             .as_ref()
@@ -236,15 +241,15 @@ impl Resource for Line {
     ) -> Option<Difference> {
         let (file, edit) = (self.file(cx, host).ok()?, self.edit_in(cx).ok()?);
         // A secret that a function has changed would not be redacted.
-        if self.privacy.is_exposed(&file.path, cx.known, host) {
+        if self.privacy.is_exposed(&file.path, cx.cache, host) {
             return None;
         }
-        let lines: Rc<Lines> = file.document(cx.known, host).ok()?;
+        let lines: Rc<Lines> = file.document(cx.cache, host).ok()?;
         let (touched, new) = edit.preview(&lines)?;
         Some(file.difference_in(&lines.lines, touched, &new, None, host))
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let (Ensure::Present, Ok(Some(lines)), Ok(edit)) =
             (self.ensure, self.lines(cx, host), self.edit_in(cx))
         else {
@@ -272,7 +277,7 @@ impl Resource for Line {
              it if it is meant for the last block"
                 .into()
         });
-        let exposed = || self.privacy.warning(self.path(cx), cx.known, host);
+        let exposed = || self.privacy.warning(self.path(cx), cx.cache, host);
         rival
             .into_iter()
             .chain((*seen == State::Right).then(exposed).flatten())
@@ -298,7 +303,7 @@ impl Resource for Line {
             };
             deltas.act(action, what);
             if self.create {
-                let mode = self.privacy.new_mode(self.path(cx), false, cx.known, host);
+                let mode = self.privacy.new_mode(self.path(cx), false, cx.cache, host);
                 mode.explain("", deltas);
             }
             return;
@@ -355,15 +360,15 @@ impl Interaction for Line {
     const PASSES_FOR_FILE: bool = true;
     const DONE: &'static str = "is set";
 
-    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
+    fn is_watched(&self, common: &Common, _: &RunCache, _: &dyn Host) -> bool {
         self.ensure == Ensure::Present
             && self.matches == Choice::Active
             && self.pattern.is_some()
             && shell::is_of_variables(self.path.as_deref().unwrap_or(&common.name))
     }
 
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let cx = Context::after_run(common, known);
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+        let cx = Context::after_run(common, cache);
         let find = || {
             self.edit_in(&cx)
                 .ok()?
@@ -384,16 +389,16 @@ impl Interaction for Line {
     }
 
     // A later role may give the file a mode.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         let path = self.path.as_deref().unwrap_or(&common.name);
-        self.privacy.is_exposed(path, known, host)
+        self.privacy.is_exposed(path, cache, host)
     }
 
-    fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, known: &Known) {
+    fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, cache: &RunCache) {
         if let Some(ready) = resolve(resource)
             && let Some(line) = ready.own::<Self>()
         {
-            line.note_match(&ready.common, known);
+            line.note_match(&ready.common, cache);
         }
     }
 
@@ -410,7 +415,7 @@ impl Interaction for Line {
         to.followed(self.path(cx), host)
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let path = self.path.as_deref().unwrap_or(&common.name);
         if self.ensure == Ensure::Present {
             to.exists(path, true);
@@ -442,7 +447,12 @@ impl Interaction for Line {
             .then(|| self.path.as_deref().unwrap_or(&common.name))
     }
 
-    fn entry_file(read: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+    fn entry_file(
+        read: &Self::Read,
+        common: &Common,
+        _: &RunCache,
+        _: &dyn Host,
+    ) -> Option<String> {
         Some(read.path.as_deref().unwrap_or(&common.name).into())
     }
 }
@@ -456,7 +466,7 @@ impl Line {
     fn file(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<TextFile> {
         let mut file = TextFile::at(self.path(cx), host)?;
         if !file.exists {
-            let mode = self.privacy.new_mode(&file.path, false, cx.known, host);
+            let mode = self.privacy.new_mode(&file.path, false, cx.cache, host);
             file.attributes.mode = Some(mode.bits);
             file.attributes = Inherited::at(&file.path, host)?.owning(file.attributes);
         }
@@ -469,7 +479,7 @@ impl Line {
         &self,
         common: &Common,
         follows_match: bool,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Vec<sshd::Entry> {
         let Some((path, Ok(mut edit))) = self
@@ -482,7 +492,7 @@ impl Line {
         let search = || {
             let line = edit.line.filter(|_| edit.is_present && !edit.backrefs)?;
             let wanted = Setting::of(line.as_bytes()).filter(Setting::first_wins)?;
-            let file = known.document::<Lines>(path, host).ok()?;
+            let file = cache.document::<Lines>(path, host).ok()?;
             let earlier = sshd::before(path, &|at| file.get(at), edit.position(&file)?, host);
             Some(sshd::rivals(&wanted, &earlier))
         };
@@ -502,7 +512,7 @@ impl Line {
     /// The lines of the file; `None` if it does not exist.
     fn lines(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<Option<Rc<Lines>>> {
         let file = TextFile::at(self.path(cx), host)?;
-        let parsed = || file.document(cx.known, host);
+        let parsed = || file.document(cx.cache, host);
         file.exists.then(parsed).transpose()
     }
 
@@ -537,14 +547,14 @@ impl Line {
     }
 
     /// Notes an OpenSSH `Match` line, below which the later lines for the same file belong.
-    fn note_match(&self, common: &Common, known: &Known) {
+    fn note_match(&self, common: &Common, cache: &RunCache) {
         let line = self
             .line
             .as_ref()
             .filter(|_| self.ensure == Ensure::Present);
         if line.is_some_and(|line| ssh_config::is_match(line.0.as_bytes())) {
             let path = self.path.as_deref().unwrap_or(&common.name);
-            known.with_match.borrow_mut().insert(path.into());
+            cache.with_match.borrow_mut().insert(path.into());
         }
     }
 
@@ -553,7 +563,7 @@ impl Line {
     fn edit_in(&self, cx: &Context<'_, Self>) -> Result<Edit<'_>> {
         let path = self.path(cx);
         Ok(Edit {
-            follows_match: cx.known.with_match.borrow().contains(path),
+            follows_match: cx.cache.with_match.borrow().contains(path),
             ..self.edit(path)?
         })
     }

@@ -5,7 +5,7 @@ use alloc::string::String;
 
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::entries::{Entries, KeyOf};
 use crate::resource::system::optional::read_optional;
 use crate::text::{lines, path};
@@ -21,20 +21,20 @@ pub(super) fn line_in(
     file: &str,
     key_of: KeyOf,
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Option<String>> {
-    let entries = known.parsed(file, host, &|bytes| Ok(Entries::parse(bytes, key_of)))?;
+    let entries = cache.parsed(file, host, &|bytes| Ok(Entries::parse(bytes, key_of)))?;
     Ok(entries.get(&name.replace('-', "_")).first().cloned())
 }
 
 /// Whether the module `name` is loaded or built in. The name may be an alias, such as `fs-xfs`.
-pub(super) fn has(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+pub(super) fn has(name: &str, cache: &RunCache, host: &dyn Host) -> Result<bool> {
     let has_module = |name: &str| -> Result<bool> {
         let directory = format!("/sys/module/{}", name.replace('-', "_"));
         Ok(host.stat_target(&directory)?.is_some()
-            || line_in("/proc/modules", first_name, name, known, host)?.is_some()
-            || is_built_in(name, known, host)?)
+            || line_in("/proc/modules", first_name, name, cache, host)?.is_some()
+            || is_built_in(name, cache, host)?)
     };
     if has_module(name)? {
         return Ok(true);
@@ -42,16 +42,16 @@ pub(super) fn has(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
     // Skip aliases with `:`. They are device patterns, which a manifest cannot name.
     let key_of =
         |line: &str| first_name(line.strip_prefix("alias ").filter(|it| !it.contains(':'))?);
-    let alias = line_in(&index("modules.alias", host)?, key_of, name, known, host)?;
+    let alias = line_in(&index("modules.alias", host)?, key_of, name, cache, host)?;
     let module = alias.as_deref().and_then(|line| line.rsplit(' ').next());
     module.map_or(Ok(false), has_module)
 }
 
 /// Whether the module `name` is built into the kernel. Uses `modules.builtin`, because
 /// `/sys/module` omits built-in modules without parameters.
-pub(super) fn is_built_in(name: &str, known: &Known, host: &dyn Host) -> Result<bool> {
+pub(super) fn is_built_in(name: &str, cache: &RunCache, host: &dyn Host) -> Result<bool> {
     let key_of = |line: &str| first_name(path::name(line).strip_suffix(".ko")?);
-    Ok(line_in(&index("modules.builtin", host)?, key_of, name, known, host)?.is_some())
+    Ok(line_in(&index("modules.builtin", host)?, key_of, name, cache, host)?.is_some())
 }
 
 /// The path of the file `name`, such as `modules.alias`, in the running kernel's module directory.

@@ -19,8 +19,8 @@ use crate::resource::system::{command, entries, next_boot, sysupgrade};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, ProviderInfo, Resource,
+    RunCache, Writes, member,
 };
 use crate::text::lines;
 use crate::value::Text;
@@ -69,8 +69,8 @@ fn load_file(name: &str) -> String {
 
 impl Resource for Module {
     const NAME: &'static str = "module";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("linux")];
     type State = State;
     type Action = State;
 
@@ -84,7 +84,7 @@ impl Resource for Module {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let is_loaded = !host.is_offline() && kernel::has(&cx.common.name, cx.known, host)?;
+        let is_loaded = !host.is_offline() && kernel::has(&cx.common.name, cx.cache, host)?;
         let wanted = self.ensure == Ensure::Present;
         let is_visible =
             host.stat_target("/proc/self")?.is_some() || host.stat_target("/sys/module")?.is_some();
@@ -100,26 +100,31 @@ impl Resource for Module {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
-        self.foresee(cx, to, host)?;
+        self.check_preconditions(cx, to, host)?;
         if to.live {
             let program = match self.ensure {
                 Ensure::Present => &["modprobe"],
-                Ensure::Absent => cx.known.layout(host)?.unload,
+                Ensure::Absent => cx.cache.layout(host)?.unload,
             };
             let name = &*cx.common.name;
             if let Err(error) = command::run(&[program, &[name]].concat(), host) {
-                return Err(match reason::find(name, cx.known, host) {
+                return Err(match reason::find(name, cx.cache, host) {
                     Ok(Some(reason)) => error.with_hint(&reason),
                     _ => error,
                 });
             }
         }
-        self.edits(cx, host)?.write(cx.known, host)
+        self.edits(cx, host)?.write(cx.cache, host)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, to: &State, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        to: &State,
+        host: &dyn Host,
+    ) -> Result<()> {
         let name = &*cx.common.name;
-        if to.live && to.is_loaded && kernel::is_built_in(name, cx.known, host)? {
+        if to.live && to.is_loaded && kernel::is_built_in(name, cx.cache, host)? {
             let text = format!("{name} is built into this kernel, and cannot be unloaded");
             return Err(Error::invalid(text));
         }
@@ -131,7 +136,7 @@ impl Resource for Module {
         Ok(to.live.then(step).unwrap_or_default())
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, _: &State, host: &dyn Host) -> Vec<String> {
         next_boot::unless_persistent(self.persist, &cx.common.name, host)
     }
 
@@ -192,13 +197,13 @@ impl Interaction for Module {
         to.system_entry("module", &name, &file.unwrap_or_default(), self.ensure);
     }
 
-    fn is_watched(&self, _: &Common, _: &Known, _: &dyn Host) -> bool {
+    fn is_watched(&self, _: &Common, _: &RunCache, _: &dyn Host) -> bool {
         self.ensure == Ensure::Absent && self.persist
     }
 
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let list = |places| lists_with_module(places, &common.name, known, host);
-        let lists = known.layout(host).and_then(|it| list(it.packaged_modules));
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+        let list = |places| lists_with_module(places, &common.name, cache, host);
+        let lists = cache.layout(host).and_then(|it| list(it.packaged_modules));
         let mut lists = lists.unwrap_or_default();
         lists.retain(|_| !is_blacklisted(&common.name, host));
         let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
@@ -208,19 +213,19 @@ impl Interaction for Module {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let places = cx.known.layout(host)?.modules;
+        let places = cx.cache.layout(host)?.modules;
         let paths = match self.ensure {
             _ if !self.persist => Vec::new(),
             Ensure::Present => {
-                sysupgrade::list(cx.known, host, to)?;
+                sysupgrade::list(cx.cache, host, to)?;
                 [own_list(&cx.common.name, places, host)?].into()
             }
-            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.known, host)?,
+            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.cache, host)?,
         };
         paths.iter().try_for_each(|path| to.followed(path, host))
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
         to.flag(
             format!("`ensure` of module {}", name.replace('-', "_")),
@@ -261,17 +266,17 @@ impl Interaction for Module {
 impl Module {
     /// The file edits that control whether the module is loaded at boot.
     fn edits<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
-        let (name, places) = (&*cx.common.name, cx.known.layout(host)?.modules);
+        let (name, places) = (&*cx.common.name, cx.cache.layout(host)?.modules);
         let mut edits = Edits::default();
         let paths = match self.ensure {
             _ if !self.persist => Vec::new(),
             Ensure::Present => {
                 let own = own_list(name, places, host)?;
-                sysupgrade::keep(&[&own], cx.known, host, &mut edits)?;
-                let is_listed = line_in(&own, first_name, name, cx.known, host)?.is_some();
+                sysupgrade::keep(&[&own], cx.cache, host, &mut edits)?;
+                let is_listed = line_in(&own, first_name, name, cx.cache, host)?.is_some();
                 Vec::from_iter((!is_listed).then_some(own))
             }
-            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.known, host)?,
+            Ensure::Absent => lists_with_module(places, &cx.common.name, cx.cache, host)?,
         };
         let line = (self.ensure == Ensure::Present).then_some(name);
         let edit =
@@ -287,7 +292,7 @@ impl Module {
 fn lists_with_module(
     places: &[BootFiles],
     name: &str,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Vec<String>> {
     let mut lists = Vec::new();
@@ -296,7 +301,7 @@ fn lists_with_module(
             let is_file = host
                 .stat_target(&path)?
                 .is_some_and(|it| it.kind == FileKind::Regular);
-            if is_file && line_in(&path, first_name, name, known, host)?.is_some() {
+            if is_file && line_in(&path, first_name, name, cache, host)?.is_some() {
                 lists.push(path);
             }
         }

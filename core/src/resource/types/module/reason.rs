@@ -6,16 +6,16 @@ use alloc::string::String;
 use super::kernel::{first_name, index, line_in};
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::optional::list_optional;
 
 /// The likely reason for a failure; `None` on systems whose module tools print their own errors.
-pub(super) fn find(name: &str, known: &Known, host: &dyn Host) -> Result<Option<String>> {
-    let Some(packages) = known.layout(host)?.module_packages else {
+pub(super) fn find(name: &str, cache: &RunCache, host: &dyn Host) -> Result<Option<String>> {
+    let Some(packages) = cache.layout(host)?.module_packages else {
         return Ok(None);
     };
     // A line looks like `nf_nat 45056 2 nft_redir,nft_masq, Live 0xbf0c5000`.
-    if let Some(line) = line_in("/proc/modules", first_name, name, known, host)? {
+    if let Some(line) = line_in("/proc/modules", first_name, name, cache, host)? {
         let mut fields = line.split(' ').skip(2);
         return Ok(Some(match (fields.next(), fields.next()) {
             (_, Some(users)) if users.ends_with(',') && !users.starts_with('[') => {

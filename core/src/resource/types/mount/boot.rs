@@ -104,15 +104,15 @@ impl Mount {
         }
         let path = &*cx.common.name;
         let (file, names) = (TextFile::at(FSTAB, host)?, names(cx, host)?);
-        let table: Rc<Fstab> = file.document(cx.known, host)?;
+        let table: Rc<Fstab> = file.document(cx.cache, host)?;
         let (mut edits, mut wanted) = (Edits::default(), None);
         if self.ensure != Ensure::Absent {
             let old = self.predecessor(&table, &names, cx, host)?;
             let is_same = |old: &str, new: &str| live::is_same_device(old, new, host);
             wanted = Some(self.inheriting(old.as_ref(), cx.common, &is_same));
         }
-        if cx.known.layout(host)?.settings == Settings::Uci {
-            openwrt::plan(path, wanted.as_ref(), &mut edits, cx.known, host)?;
+        if cx.cache.layout(host)?.settings == Settings::Uci {
+            openwrt::plan(path, wanted.as_ref(), &mut edits, cx.cache, host)?;
         }
         let entry = wanted.clone().unwrap_or_else(|| self.entry(path));
         let is_right = table.is_right(&names, wanted.as_ref());
@@ -138,10 +138,10 @@ impl Mount {
         host: &dyn Host,
     ) -> Result<Option<Entry>> {
         let line = table.predecessor(names, self.device.as_deref());
-        if cx.known.layout(host)?.settings != Settings::Uci {
+        if cx.cache.layout(host)?.settings != Settings::Uci {
             return Ok(line);
         }
-        let section = openwrt::listed(&cx.common.name, cx.known, host)?;
+        let section = openwrt::listed(&cx.common.name, cx.cache, host)?;
         let (Some(line), Some(section)) = (&line, &section) else {
             return Ok(line.or(section));
         };
@@ -156,7 +156,7 @@ impl Mount {
 
     fn partial_boot<'a>(&self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Boot<'a>> {
         let (path, file) = (&*cx.common.name, TextFile::at(FSTAB, host)?);
-        let table: Rc<Fstab> = file.document(cx.known, host)?;
+        let table: Rc<Fstab> = file.document(cx.cache, host)?;
         let names = names(cx, host)?;
         let line = match &table.at(&names)[..] {
             [] => None,
@@ -172,8 +172,8 @@ impl Mount {
                 return Err(Error::invalid(text));
             }
         };
-        let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
-        let section = is_uci.then(|| openwrt::listed(path, cx.known, host));
+        let is_uci = cx.cache.layout(host)?.settings == Settings::Uci;
+        let section = is_uci.then(|| openwrt::listed(path, cx.cache, host));
         let section = section.transpose()?.flatten();
         let Some(old) = line.clone().or_else(|| section.clone()) else {
             let text = format!("{FSTAB} has no entry for {path}: give `device` to add one");
@@ -185,9 +185,9 @@ impl Mount {
         };
         let (wanted, mut edits) = (self.amended(&old, cx.common), Edits::default());
         if section.is_none() && is_uci {
-            openwrt::plan(path, Some(&wanted), &mut edits, cx.known, host)?;
+            openwrt::plan(path, Some(&wanted), &mut edits, cx.cache, host)?;
         } else if is_uci && cx.common.gives("options") {
-            openwrt::plan_options(path, &wanted, &mut edits, cx.known, host)?;
+            openwrt::plan_options(path, &wanted, &mut edits, cx.cache, host)?;
         }
         if let Some(line) = line.filter(|line| *line != wanted) {
             let new = wanted.clone();
@@ -227,7 +227,7 @@ impl Mount {
         }
         let table: Rc<Fstab> = TextFile::at(FSTAB, host)
             .ok()?
-            .document(cx.known, host)
+            .document(cx.cache, host)
             .ok()?;
         let old = self.predecessor(&table, &names(cx, host).ok()?, cx, host);
         let (old, wanted) = (old.ok()??, self.boot(cx, host).ok()?.wanted);
@@ -246,7 +246,7 @@ impl Mount {
 /// The paths under which fstab may list the mount point: as written, and with symlinks resolved.
 fn names(cx: &Context<'_, Mount>, host: &dyn Host) -> Result<Vec<String>> {
     let path = &*cx.common.name;
-    let mut names = Vec::from([path.into(), live::mount_point(path, cx.known, host)?]);
+    let mut names = Vec::from([path.into(), live::mount_point(path, cx.cache, host)?]);
     names.dedup();
     Ok(names)
 }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::options::is_bind;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Special};
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::fstab::MOUNTS;
 use crate::resource::system::optional::{leads_somewhere, target_optional};
 use crate::resource::system::volatile::VOLATILE;
@@ -31,7 +31,7 @@ pub(super) fn is_volatile(path: &str, host: &dyn Host) -> bool {
 }
 
 /// The last mount at `path`, which hides any earlier ones.
-pub(super) fn mounted_at(path: &str, known: &Known, host: &dyn Host) -> Result<Option<Entry>> {
+pub(super) fn mounted_at(path: &str, cache: &RunCache, host: &dyn Host) -> Result<Option<Entry>> {
     if host.is_offline() {
         return Ok(None);
     }
@@ -42,14 +42,14 @@ pub(super) fn mounted_at(path: &str, known: &Known, host: &dyn Host) -> Result<O
         }
         Ok(mounts)
     };
-    Ok(known.parsed(MOUNTS, host, &parse)?.get(path).cloned())
+    Ok(cache.parsed(MOUNTS, host, &parse)?.get(path).cloned())
 }
 
 /// Resolves a path to the form used in the kernel's mount table.
-pub(super) fn mount_point(path: &str, known: &Known, host: &dyn Host) -> Result<String> {
+pub(super) fn mount_point(path: &str, cache: &RunCache, host: &dyn Host) -> Result<String> {
     // A path in the mount table is already resolved. Avoid accessing it, which fails if its file
     // server is down.
-    if mounted_at(path, known, host)?.is_some() {
+    if mounted_at(path, cache, host)?.is_some() {
         return Ok(path.into());
     }
     real_path::trusted(path, host)
@@ -69,11 +69,16 @@ pub(super) fn command_line<'a>(wanted: &'a Entry, options: &'a str, path: &'a st
     .into()
 }
 
-pub(super) fn mount(wanted: &Entry, path: &str, known: &Known, host: &mut dyn Host) -> Result<()> {
+pub(super) fn mount(
+    wanted: &Entry,
+    path: &str,
+    cache: &RunCache,
+    host: &mut dyn Host,
+) -> Result<()> {
     command::run(&command_line(wanted, &wanted.options, path), host)?;
     // Verify the result: with `nofail`, `mount` succeeds even if the device is missing, and BusyBox
     // ignores the flags of a new bind mount.
-    match mounted_at(path, known, host)? {
+    match mounted_at(path, cache, host)? {
         None => Err(Error::invalid("the device was not found").about("device")),
         Some(live) if flags_differ(wanted, &live) => remount(wanted, path, host),
         Some(_) => Ok(()),

@@ -28,8 +28,8 @@ use crate::resource::system::paths::{make_parents, require_path};
 use crate::resource::system::{command, real_path};
 use crate::resource::things::{Detail, Mark, Noun, Things, key, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Privacy, Resource,
-    Undo, Wants, Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Extent, Privacy,
+    ProviderInfo, Resource, RunCache, Undo, Writes, member,
 };
 use crate::text::mount_table::Entry;
 use crate::value::Text;
@@ -135,8 +135,8 @@ enum Live {
 
 impl Resource for Mount {
     const NAME: &'static str = "mount";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("linux")];
     const IS_PATH: bool = true;
     type State = State;
     type Action = State;
@@ -175,11 +175,11 @@ impl Resource for Mount {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let path = &*cx.common.name;
-        if self.ensure != Ensure::Present && !cx.occasion.noop {
-            await_script(cx.known, host)?;
+        if self.ensure != Ensure::Present && !cx.options.noop {
+            await_script(cx.cache, host)?;
         }
-        let real = live::mount_point(path, cx.known, host)?;
-        let mounted = live::mounted_at(&real, cx.known, host)?;
+        let real = live::mount_point(path, cx.cache, host)?;
+        let mounted = live::mounted_at(&real, cx.cache, host)?;
         let boot = self.boot(cx, host)?;
         let wanted = &boot.wanted;
         let format = self.needs_format(mounted.as_ref(), host)?;
@@ -223,10 +223,10 @@ impl Resource for Mount {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, to: &State, host: &mut dyn Host) -> Result<Done> {
-        self.foresee(cx, to, host)?;
-        let real = live::mount_point(&cx.common.name, cx.known, host)?;
+        self.check_preconditions(cx, to, host)?;
+        let real = live::mount_point(&cx.common.name, cx.cache, host)?;
         let boot = self.boot(cx, host)?;
-        let mounted = live::mounted_at(&real, cx.known, host)?;
+        let mounted = live::mounted_at(&real, cx.cache, host)?;
         let wanted = match &mounted {
             Some(live) => self.for_remount(&boot.wanted, live, host),
             None => boot.wanted.clone(),
@@ -234,17 +234,17 @@ impl Resource for Mount {
         // Flush pending edits first, since the command may hide their files or make them read-only.
         let is_protecting = to.live == Some(Live::Remount) && wanted.has("ro");
         if is_protecting || (to.live.is_some() && holds_entries(&real, host)?) {
-            cx.known.drafts.write_now(host)?;
+            cx.cache.drafts.write_now(host)?;
         }
         if to.format {
             self.format(host)?;
         }
         if to.point {
-            cx.known.run.early_homes.note(&real, false, host);
+            cx.cache.run.early_homes.note(&real, false, host);
             make_mount_point(&wanted, &real, host)?;
         }
         match to.live {
-            Some(Live::Mount) => live::mount(&wanted, &real, cx.known, host)?,
+            Some(Live::Mount) => live::mount(&wanted, &real, cx.cache, host)?,
             Some(Live::Remount) => live::remount(&wanted, &real, host)?,
             Some(Live::Unmount) => command::run(&["umount", &real], host)?,
             None => {}
@@ -253,9 +253,9 @@ impl Resource for Mount {
             host.keep_writable(&real);
         }
         // Write fstab last: an entry that cannot be mounted would break the next boot.
-        let mut done = boot.edits.write(cx.known, host)?;
+        let mut done = boot.edits.write(cx.cache, host)?;
         if to.live == Some(Live::Remount)
-            && let Some(live) = live::mounted_at(&real, cx.known, host)?
+            && let Some(live) = live::mounted_at(&real, cx.cache, host)?
         {
             let left = options::not_applied(&wanted, boot.old.as_ref(), &live).join(",");
             if !left.is_empty() {
@@ -273,7 +273,12 @@ impl Resource for Mount {
         Ok(done)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, to: &State, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        to: &State,
+        host: &dyn Host,
+    ) -> Result<()> {
         let is_password =
             |option: &str| option.starts_with("pass") || option.starts_with("secret=");
         let mut privacy = Privacy::default();
@@ -285,7 +290,7 @@ impl Resource for Mount {
                 .found_in(&self.options)
                 .next()
                 .is_some();
-        (privacy.require_closed(FSTAB, cx.known, host)).map_err(|error| {
+        (privacy.require_closed(FSTAB, cx.cache, host)).map_err(|error| {
             error.with_hint("or use the option `credentials=` with a private file")
         })
     }
@@ -295,8 +300,8 @@ impl Resource for Mount {
         let Some(change) = to.live else {
             return Ok(irreversible.map(Undo::impossible).unwrap_or_default());
         };
-        let point = live::mount_point(&cx.common.name, cx.known, host)?;
-        let now = live::mounted_at(&point, cx.known, host)?;
+        let point = live::mount_point(&cx.common.name, cx.cache, host)?;
+        let now = live::mounted_at(&point, cx.cache, host)?;
         let boot = self.boot(cx, host)?;
         let stays = change == Live::Remount && boot.ends_protection(&point, host);
         let irreversible =
@@ -306,7 +311,7 @@ impl Resource for Mount {
         Ok(undo)
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         if !seen.file || self.ensure == Ensure::Absent {
             return Vec::new();
         }
@@ -431,10 +436,10 @@ impl Interaction for Mount {
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         to.add(&*cx.common.name, Extent::Directory);
-        list(cx.known, host, to)
+        list(cx.cache, host, to)
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let path = &*common.name;
         let entry = (self.ensure != Ensure::Absent).then(|| self.entry(path));
         if !self.is_partial() {
@@ -488,7 +493,7 @@ impl Interaction for Mount {
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
 
-    fn entry_file(_: &Self, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+    fn entry_file(_: &Self, _: &Common, _: &RunCache, _: &dyn Host) -> Option<String> {
         // Use a batch key other than the path, so that `mount` and `line` never share a batch: the
         // `mount` command may need to read a change made by `line`.
         Some(format!("the entries of {FSTAB}"))

@@ -12,7 +12,7 @@ use super::{fstab, live, options};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::entries;
 use crate::resource::system::fstab::{BLOCK, block_device, block_option, edit_script};
 use crate::resource::system::text_file::Edits;
@@ -26,13 +26,13 @@ pub(super) fn plan<'a>(
     path: &'a str,
     wanted: Option<&Entry>,
     edits: &mut Edits<'a>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<()> {
     let (section, command) = match wanted.map(|entry| (entry, block_option(&entry.device))) {
         None => (Wanted::Absent, None),
         Some((entry, None)) => {
-            let real = live::mount_point(path, known, host)?;
+            let real = live::mount_point(path, cache, host)?;
             let command = (!entry.has("noauto")).then(|| command(entry, &real));
             (Wanted::Absent, command)
         }
@@ -48,14 +48,14 @@ pub(super) fn plan<'a>(
         section: Selector::ByOption("mount", "target", path),
         wanted: section,
     };
-    UciFile::read("fstab", known, host)?.plan(change, edits)?;
+    UciFile::read("fstab", cache, host)?.plan(change, edits)?;
     let edit = move |old: &[u8]| Ok(with_command(old, path, command.as_deref()));
     edit_script(Box::new(edit), edits, host)
 }
 
 /// Reads the `/etc/config/fstab` section for a mount point as an fstab entry.
-pub(super) fn listed(path: &str, known: &Known, host: &dyn Host) -> Result<Option<Entry>> {
-    let config = UciFile::read("fstab", known, host)?.config;
+pub(super) fn listed(path: &str, cache: &RunCache, host: &dyn Host) -> Result<Option<Entry>> {
+    let config = UciFile::read("fstab", cache, host)?.config;
     let entry = |section| {
         let value = |option, default| config.value(section, option).unwrap_or(default).into();
         Some(Entry {
@@ -75,7 +75,7 @@ pub(super) fn plan_options<'a>(
     path: &'a str,
     wanted: &Entry,
     edits: &mut Edits<'a>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<()> {
     let change = Change {
@@ -85,7 +85,7 @@ pub(super) fn plan_options<'a>(
             options: settings(wanted).into(),
         },
     };
-    UciFile::read("fstab", known, host)?.plan(change, edits)
+    UciFile::read("fstab", cache, host)?.plan(change, edits)
 }
 
 fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {

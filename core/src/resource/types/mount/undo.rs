@@ -7,7 +7,7 @@ use super::{Live, live, options};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::command;
 use crate::resource::system::fstab::is_running;
 use crate::resource::undo::{Step, Stored, Undo};
@@ -95,7 +95,7 @@ impl Before {
         if !is_running(host)? {
             return Ok(());
         }
-        let (point, known) = (&*self.point, &Known::default());
+        let (point, known) = (&*self.point, &RunCache::default());
         match (&self.mounted, live::mounted_at(point, known, host)?) {
             (None, None) => Ok(()),
             (None, Some(_)) => command::run(&["umount", point], host),

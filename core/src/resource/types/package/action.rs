@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use super::answers::Found;
+use super::cache::Scope;
 use super::debconf::Mismatch;
-use super::known::Scope;
 use super::marks::Marks;
 use super::steps::{self, Step};
 use super::{Ensure, Manager, Package, State, state};
@@ -164,7 +164,7 @@ pub(super) fn done_earlier(
     seen: &State,
     scope: Scope<'_>,
 ) -> Option<Verb> {
-    scope.known.early(name).or_else(|| {
+    scope.cache.early(name).or_else(|| {
         let mut before = scope.original(name).filter(|_| !seen.is_provided)?;
         // Ignore the same package for other architectures.
         let own = seen.found.as_ref().map_or(name, |found| &found.name);

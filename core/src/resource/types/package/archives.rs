@@ -12,8 +12,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::cache::Scope;
 use super::change::Change;
-use super::known::Scope;
 use super::source::Method;
 use super::{call, database, guard, source};
 use crate::collect::CollectSmall;
@@ -46,7 +46,7 @@ impl PrivateCache {
             return None;
         }
         Self::try_make(changes, scope, host).unwrap_or_else(|error| {
-            scope.known.warn(format!(
+            scope.cache.warn(format!(
                 "apt may take another build of the same version instead of the file: {error}"
             ));
             None
@@ -167,7 +167,7 @@ pub(super) fn prepare(scope: Scope<'_>, host: &mut dyn Host) {
         && let Err(error) = remove_leftovers(&shared, host)
     {
         let text = format!("cannot remove what a killed run has left in {shared}: {error}");
-        scope.known.warn(text);
+        scope.cache.warn(text);
     }
 }
 

@@ -5,8 +5,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::cache::Scope;
 use super::debconf::Given;
-use super::known::Scope;
 use super::manager::MANAGERS;
 use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
@@ -88,7 +88,7 @@ pub(super) fn run_after_repair(
     let mut repair = run(&words("dpkg --force-confold --configure -a", &[], ""), host)?;
     if repair.code == 0 {
         answers.hide(&mut repair, scope, host);
-        scope.known.relay(&repair);
+        scope.cache.relay(&repair);
     }
     run(line, host)
 }

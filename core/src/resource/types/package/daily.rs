@@ -7,8 +7,8 @@
 use alloc::format;
 use alloc::string::String;
 
+use super::cache::Scope;
 use super::database;
-use super::known::Scope;
 use super::lists::{DAY, Lists};
 use crate::error::Result;
 use crate::host::{Host, Timestamp};
@@ -91,8 +91,8 @@ pub(super) fn is_allowed(
     scope: Scope<'_>,
     host: &dyn Host,
 ) -> bool {
-    !(scope.known.has_tried_daily.get()
-        || scope.known.is_trial.get()
+    !(scope.cache.has_tried_daily.get()
+        || scope.cache.is_trial.get()
         || last.is_some_and(|last| last.is_recent(host))
         || host.stays_read_only("/")
         || host.stays_read_only(lists.folders[0]))

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{OnceCell, RefCell};
 
-use super::Known;
+use super::PackageCache;
 use super::answers::{Found, Status, found, rpm_query, words_after};
 use super::call::{ask, failed};
 use super::manager::{Manager, Query};
@@ -142,11 +142,11 @@ impl Snapshot {
     pub(super) fn versions(
         &self,
         name: &str,
-        known: &Known,
+        cache: &PackageCache,
         host: &dyn Host,
     ) -> Result<Vec<Found>> {
         if matches!(self.manager.database, Database::Rpm) && self.get(name).is_none() {
-            self.ask_rpm(name, known, host)?;
+            self.ask_rpm(name, cache, host)?;
         }
         if let Some(versions) = self.get(name) {
             return Ok(versions);
@@ -202,8 +202,8 @@ impl Snapshot {
 
     /// Queries rpm for this package and all others in the manifest at once, then for providers of
     /// the missing ones.
-    fn ask_rpm(&self, name: &str, known: &Known, host: &dyn Host) -> Result<()> {
-        let mut others = known.names();
+    fn ask_rpm(&self, name: &str, cache: &PackageCache, host: &dyn Host) -> Result<()> {
+        let mut others = cache.names();
         others.retain(|other| &**other != name && self.get(other).is_none());
         let mut names = Vec::from([name]);
         names.extend(others.iter().map(|other| &**other));

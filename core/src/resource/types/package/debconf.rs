@@ -11,8 +11,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::cache::{Declared, Scope};
 use super::change::Change;
-use super::known::{Declared, Scope};
 use super::preseed::Answers;
 use super::questions::{Question, Questions};
 use super::record::Record;
@@ -87,7 +87,7 @@ pub(super) fn prepare(
             // debconf may be installed along with the package, so mark the package for
             // reconfiguration afterwards.
             debconf.record(Stage::Unfinished, host)?;
-        } else if scope.known.preseeded.borrow_mut().insert(name.clone()) {
+        } else if scope.cache.preseeded.borrow_mut().insert(name.clone()) {
             debconf.preseed(host)?;
         }
     }
@@ -241,7 +241,7 @@ impl<'a> Debconf<'a> {
         if differs || old.exists || self.lacks_record(host)? {
             self.record(Stage::Configured, host)?;
         }
-        let is_preseeded = self.scope.known.preseeded.borrow().contains(self.name);
+        let is_preseeded = self.scope.cache.preseeded.borrow().contains(self.name);
         self.each(host, &mut |name, answer, question| {
             let Some(it) = question else { return };
             // Warn about an unrecorded cleared answer, which may have been discarded instead of
@@ -254,11 +254,11 @@ impl<'a> Debconf<'a> {
                 && old.has(name, answer, question).is_none();
             if it.kind.is_empty() {
                 let text = format!("no package has the debconf question {name}: see debconf-show {package}");
-                self.scope.known.warn(text);
+                self.scope.cache.warn(text);
             } else if is_doubtful {
                 let text =
                     format!("{package} has cleared the answer to {name}: ccm assumes that the given answer is in use");
-                self.scope.known.warn(text);
+                self.scope.cache.warn(text);
             }
         })?;
         Ok(differs)
@@ -359,7 +359,7 @@ impl<'a> Debconf<'a> {
         if output.code != 0 {
             return Err(call::failed(verb, self.name, program, &output));
         }
-        self.scope.known.relay(&output);
+        self.scope.cache.relay(&output);
         Ok(())
     }
 

@@ -8,8 +8,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::cache::Scope;
 use super::change::Change;
-use super::known::Scope;
 use super::{Manager, call, guard, names, source, steps};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};

@@ -9,8 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::answers::{names_after, words_after};
+use super::cache::Scope;
 use super::change::Change;
-use super::known::Scope;
 use super::{call, database, guard, source};
 use crate::collect::CollectSmall;
 use crate::error::Result;

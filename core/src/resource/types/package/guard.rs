@@ -12,8 +12,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::answers::Found;
+use super::cache::{Declared, Scope};
 use super::change::Change;
-use super::known::{Declared, Scope};
 use super::{call, dependants, names, source};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
@@ -88,7 +88,7 @@ pub(super) fn allow(
 
 /// The checks of a removal, for a dry run. A package that is yet to be installed may take the place
 /// of the removed one, so nothing is certain until all wanted packages are installed.
-pub(super) fn foresee(
+pub(super) fn check_preconditions(
     removed: &[String],
     changes: &[Change],
     scope: Scope<'_>,

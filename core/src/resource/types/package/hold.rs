@@ -4,7 +4,7 @@ use alloc::string::String;
 
 use super::action::Verb;
 use super::answers::Found;
-use super::known::Scope;
+use super::cache::Scope;
 use super::manager::{Manager, Query};
 use super::{call, database, marks, names};
 use crate::error::Result;

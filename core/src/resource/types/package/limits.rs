@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 
 use super::action::Verb;
-use super::known::Scope;
+use super::cache::Scope;
 use super::steps::Step;
 use super::upgrade::Upgrades;
 use super::{Ensure, call, marks, names, source};
@@ -55,7 +55,7 @@ impl Limits {
             if wanted.ensure.removes() {
                 // Read the old state now, so that the package's resource can report a removal by
                 // the upgrade.
-                scope.database(host).versions(name, scope.known, host)?;
+                scope.database(host).versions(name, scope.cache, host)?;
                 add(name, Limit::Absent);
                 continue;
             }

@@ -10,8 +10,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::cache::Scope;
 use super::daily::{self, Attempt};
-use super::known::Scope;
 use super::{Manager, call, world};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output, Timestamp};
@@ -154,7 +154,7 @@ pub(super) fn renew(scope: Scope<'_>, host: &mut dyn Host) -> Result<bool> {
 
 /// Records that a package was installed, which allows a failed fetch to be retried.
 pub(super) fn note_installation(scope: Scope<'_>) {
-    if let Some(fetch) = &mut *scope.known.fetch.borrow_mut() {
+    if let Some(fetch) = &mut *scope.cache.fetch.borrow_mut() {
         fetch.may_succeed_now = fetch.failure.is_some();
     }
 }
@@ -175,7 +175,7 @@ pub(super) fn output(scope: Scope<'_>) -> Option<Rc<Output>> {
 
 fn latest(scope: Scope<'_>) -> Option<Fetch> {
     scope
-        .known
+        .cache
         .fetch
         .borrow()
         .clone()
@@ -185,7 +185,7 @@ fn latest(scope: Scope<'_>) -> Option<Fetch> {
 /// Fetches the package lists. A failure is only a warning, since the package may be in a cache or
 /// on local media.
 fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
-    let Scope { manager, known } = scope;
+    let Scope { manager, cache } = scope;
     let words = call::words(manager.update, &[], &age.as_secs().to_string());
     let output = world::keeping_files(scope, host, &|host| call::run(&words, host));
     let failure = match &output {
@@ -194,7 +194,7 @@ fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Re
     };
     let failure =
         failure.map(|why| format!("the package lists may be old: {}", hide_user_info(&why)));
-    known.warnings.borrow_mut().extend(failure.clone());
+    cache.warnings.borrow_mut().extend(failure.clone());
     let sources = source_times(manager, host)?;
     let stamp = manager.lists.as_ref().map(|lists| lists.fetched(host));
     let stamp = stamp.transpose()?.flatten();
@@ -203,7 +203,7 @@ fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Re
         Need::Required => None,
     };
     if need != Need::Required || Attempt::read(host)?.is_some() {
-        known.has_tried_daily.set(true);
+        cache.has_tried_daily.set(true);
         Attempt::record(stamp, unchanged, &sources, host);
     }
     // A failed daily fetch does not take the place of a required one.
@@ -216,7 +216,7 @@ fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Re
         Some(mark) if stamp.is_some() && !is_visible(&mark, host)? => host.write_state(&mark, b""),
         _ => Ok(()),
     };
-    known.fetch.replace(Some(Fetch {
+    cache.fetch.replace(Some(Fetch {
         manager,
         sources,
         age,

@@ -19,13 +19,13 @@ use super::source::{Files, Method};
 use super::unreached;
 use super::upgrade::Upgrades;
 use super::{steps, version};
-use crate::resource::offer::Offer;
+use crate::resource::provider::ProviderInfo;
 
 /// A package manager.
 #[derive(Debug)]
 pub(crate) struct Manager {
     /// The manager's name and required programs. The first program is the one that makes changes.
-    pub offer: Offer,
+    pub info: ProviderInfo,
     /// Lists the installed versions of a package.
     pub(super) installed: Query,
     /// Where all packages can be read at once.
@@ -88,7 +88,7 @@ pub(crate) struct Manager {
 impl Manager {
     /// The program that makes the changes.
     pub(super) fn program(&self) -> &'static str {
-        self.offer.needs.first().copied().unwrap_or_default()
+        self.info.needs.first().copied().unwrap_or_default()
     }
 }
 
@@ -101,7 +101,7 @@ pub(super) enum Purge {
 
 impl PartialEq for Manager {
     fn eq(&self, other: &Self) -> bool {
-        self.offer.name == other.offer.name
+        self.info.name == other.info.name
     }
 }
 
@@ -120,7 +120,7 @@ pub(super) struct Query {
 pub(super) static MANAGERS: &[Manager] = &[APT, DNF, APK, OPKG];
 
 const APT: Manager = Manager {
-    offer: Offer {
+    info: ProviderInfo {
         name: "apt",
         needs: &["apt-get", "apt-cache", "dpkg-query"],
         home: &["debian", "ubuntu"],
@@ -223,7 +223,7 @@ macro_rules! rpm_control {
 }
 
 const DNF: Manager = Manager {
-    offer: Offer {
+    info: ProviderInfo {
         name: "dnf",
         needs: &["dnf", "rpm"],
         home: &["fedora", "rhel", "centos"],
@@ -310,7 +310,7 @@ const DNF: Manager = Manager {
 };
 
 const APK: Manager = Manager {
-    offer: Offer {
+    info: ProviderInfo {
         name: "apk",
         needs: &["apk"],
         home: &["alpine"],
@@ -395,7 +395,7 @@ const APK: Manager = Manager {
 };
 
 const OPKG: Manager = Manager {
-    offer: Offer {
+    info: ProviderInfo {
         name: "opkg",
         needs: &["opkg"],
         home: &["openwrt"],

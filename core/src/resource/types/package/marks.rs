@@ -8,8 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::answers::Found;
+use super::cache::Scope;
 use super::database::{self, Snapshot};
-use super::known::Scope;
 use super::{call, names};
 use crate::collect::CollectSmall;
 use crate::error::Result;

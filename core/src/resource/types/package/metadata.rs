@@ -42,7 +42,7 @@ pub(super) fn of(name: &Text, seen: &State) -> Details {
         member("name", Some(&**name)),
         member("version", Some(version)),
         member("arch", installed.map(|found| &*found.arch)),
-        member("provider", Some(manager.offer.name)),
+        member("provider", Some(manager.info.name)),
         member(
             "extended",
             (!extended.is_empty()).then_some(Value::Map(extended)),

@@ -33,14 +33,15 @@ use crate::resource::system::relay;
 use crate::resource::system::sweep::Sweep;
 use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Offer, Planned, Provider, Ready,
-    Resource, Undo, Wants,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Doubt, Planned, Provider,
+    ProviderInfo, Ready, Resource, RunCache, Undo,
 };
 use crate::value::Text;
 
 mod action;
 mod answers;
 mod archives;
+mod cache;
 mod call;
 mod change;
 mod daily;
@@ -51,7 +52,6 @@ mod ensure;
 mod feeds;
 mod guard;
 mod hold;
-mod known;
 mod limits;
 mod lists;
 mod manager;
@@ -74,17 +74,17 @@ pub mod version;
 mod world;
 
 pub(crate) use action::Action;
+pub(crate) use cache::PackageCache;
 pub(crate) use ensure::Ensure;
-pub(crate) use known::Known;
 pub(crate) use manager::Manager;
 pub(crate) use preseed::Answers;
 pub(crate) use state::State;
 pub(crate) use upgrade::ALL;
 
 use action::Verb;
+use cache::Scope;
 use change::Change;
 use debconf::Debconf;
-use known::Scope;
 use lists::MaxAge;
 use upgrade::Upgrade;
 
@@ -204,8 +204,8 @@ properties! {
 }
 
 impl Provider for Manager {
-    fn offer(&self) -> Offer {
-        self.offer
+    fn info(&self) -> ProviderInfo {
+        self.info
     }
 }
 
@@ -244,15 +244,15 @@ impl Resource for Package {
             },
             _ => self.observe_one(cx, host)?,
         };
-        if !cx.occasion.noop && archives::is_used(cx.into(), host) {
-            cx.known.packages.uses_apt.set(true);
+        if !cx.options.noop && archives::is_used(cx.into(), host) {
+            cx.cache.packages.uses_apt.set(true);
         }
         let Some(upgrade) = self.upgrade(cx, host)? else {
             return Ok(seen);
         };
-        cx.known
+        cx.cache
             .packages
-            .survey(&cx.known.run.manifests.borrow(), host);
+            .survey(&cx.cache.run.manifests.borrow(), host);
         seen.is_outdated |= upgrade.is_outdated(host)?;
         let plans = match upgrade.plans(host) {
             // Ignore the error if the package lists are outdated: new lists may fix it.
@@ -269,7 +269,7 @@ impl Resource for Package {
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
         // A failure to fetch the lists must be reported even if no package changes.
         let is_due = seen.needs_upkeep()
-            || (!cx.known.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest);
+            || (!cx.cache.packages.warnings.borrow().is_empty() && self.ensure == Ensure::Latest);
         let needed = action::needed(self, seen);
         // Report a change that an earlier shared transaction has made for this package, even if
         // only a hold or a reconfiguration is left to do.
@@ -277,7 +277,7 @@ impl Resource for Package {
             .filter(|verb| verb.installs() || matches!(verb, Verb::Remove | Verb::Purge))
             .or_else(|| action::done_earlier(self, &cx.common.name, seen, cx.into()))
             .or(needed)
-            .or_else(|| (is_due && !cx.occasion.noop).then_some(Verb::Upkeep))?;
+            .or_else(|| (is_due && !cx.options.noop).then_some(Verb::Upkeep))?;
         let ensure = cx.common.ensure.clone();
         let from = action::version_before(&cx.common.name, seen, cx.into());
         let hold = self.hold.filter(|hold| *hold != seen.is_held);
@@ -306,16 +306,21 @@ impl Resource for Package {
             done.said += &said;
             done.had_no_effect &= made.is_empty();
         }
-        cx.known.packages.made.replace(made);
-        done.warnings = cx.known.packages.warnings.take();
-        let (speaker, printed) = (cx.provider.offer.name, cx.known.packages.printed.take());
+        cx.cache.packages.made.replace(made);
+        done.warnings = cx.cache.packages.warnings.take();
+        let (speaker, printed) = (cx.provider.info.name, cx.cache.packages.printed.take());
         done.warnings.extend(relay::redacted(
-            speaker, &printed, cx.common, cx.known, host,
+            speaker, &printed, cx.common, cx.cache, host,
         ));
         Ok(done)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         let seen = self.observe(cx, host)?;
         let change = Change::of(self, &cx.common.name, &seen)?;
         // Only check the answers if the version stays: another version may have other choices.
@@ -324,7 +329,7 @@ impl Resource for Package {
         {
             debconf.check(host)?;
         }
-        guard::foresee(&seen.dependants, change.as_slice(), cx.into(), host)
+        guard::check_preconditions(&seen.dependants, change.as_slice(), cx.into(), host)
     }
 
     fn undo(
@@ -380,19 +385,19 @@ impl Resource for Package {
         Err(Error::invalid(text).with_output(&*done.said))
     }
 
-    fn remark(seen: &State) -> Option<String> {
+    fn state_warning(seen: &State) -> Option<String> {
         let names = &seen.dependants;
         let removal =
             (!names.is_empty()).then(|| format!("would also remove {}", names.join(", ")));
         removal.or_else(|| seen.left_out.clone())
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, _: &State, _: &dyn Host) -> Vec<String> {
         let is_ignored = !self.answers.is_empty() && !cx.provider.has_debconf;
         let warning = || {
             format!(
                 "`answers` is ignored: {} has no debconf",
-                cx.provider.offer.name
+                cx.provider.info.name
             )
         };
         Vec::from_iter(is_ignored.then(warning))
@@ -406,7 +411,7 @@ impl Resource for Package {
         _: &dyn Host,
         deltas: &mut Deltas,
     ) {
-        let version = if cx.occasion.noop {
+        let version = if cx.options.noop {
             self.ensure.version().or(seen.available.as_deref())
         } else {
             seen.installed().map(|found| &*found.version)
@@ -456,7 +461,7 @@ impl Interaction for Package {
     const DONE: &'static str = "is installed";
     const OF_THE_SYSTEM: bool = true;
     const INSTALLS: bool = true;
-    const TOGETHER: bool = true;
+    const HAS_TRANSACTION: bool = true;
 
     fn is_destructive(&self) -> bool {
         self.ensure.removes() || self.autoremove
@@ -475,50 +480,41 @@ impl Interaction for Package {
     }
 
     /// A later role may declare the dependants absent.
-    fn needs_later(
-        &self,
-        common: &Common,
-        known: &crate::resource::Known,
-        host: &dyn Host,
-    ) -> bool {
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         let provider = common.provider.as_deref();
-        let choose = || known.choice.of(Self::PROVIDERS, provider, Self::NAME, host);
+        let choose = || cache.choice.of(Self::PROVIDERS, provider, Self::NAME, host);
         self.ensure.removes()
             && choose().is_ok_and(|manager| {
                 let scope = Scope {
                     manager,
-                    known: &known.packages,
+                    cache: &cache.packages,
                 };
                 State::read(self, &common.name, scope, host)
                     .is_ok_and(|seen| !self.dependants(&seen, scope, host).is_empty())
             })
     }
 
-    fn on_begin(resource: &Planned, resolve: &Resolve<'_>, known: &crate::resource::Known) {
+    fn on_begin(resource: &Planned, resolve: &Resolve<'_>, cache: &RunCache) {
         if &*resource.common.name != ALL
             && let Some(package) = resolve(resource)
         {
-            let manifests = known.run.manifests.borrow();
+            let manifests = cache.run.manifests.borrow();
             let mut running = manifests.running.last().into_iter();
             let will_run = running.all(|manifest| manifest.will_run(resource));
-            known.packages.declare(&package, will_run);
+            cache.packages.declare(&package, will_run);
         }
     }
 
-    fn on_end(resource: &Planned, is_skipped: bool, known: &crate::resource::Known) {
+    fn on_end(resource: &Planned, is_skipped: bool, cache: &RunCache) {
         if &*resource.common.name != ALL {
-            known.packages.finish(&resource.common, is_skipped);
+            cache.packages.finish(&resource.common, is_skipped);
         }
     }
 
-    fn has_changed_early(
-        resource: &Planned,
-        known: &crate::resource::Known,
-        host: &dyn Host,
-    ) -> bool {
+    fn has_changed_early(resource: &Planned, cache: &RunCache, host: &dyn Host) -> bool {
         crate::need!("select", false);
         let name = &resource.common.name;
-        known
+        cache
             .packages
             .after_transaction(name)
             .is_some_and(|(wanted, scope)| {
@@ -532,7 +528,7 @@ impl Interaction for Package {
             })
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let name = names::without_tag(&common.name);
         if name == ALL {
             return;
@@ -558,13 +554,13 @@ impl Interaction for Package {
         name != ALL
     }
 
-    fn ahead(
+    fn run_transaction(
         all: &[Ready],
-        known: &crate::resource::Known,
+        cache: &RunCache,
         before: &mut dyn FnMut(&Common, &mut dyn Host),
         host: &mut dyn Host,
     ) {
-        together::change(all, known, before, host);
+        together::change(all, cache, before, host);
     }
 }
 
@@ -578,11 +574,11 @@ impl Package {
     ) -> Result<Option<Upgrade<'a>>> {
         let upgrade = Upgrade::of(&cx.common.name, self, cx.into())?;
         if upgrade.is_some_and(Upgrade::moves_all)
-            && let Some(reason) = cx.known.layout(host)?.upgrade_refusal
+            && let Some(reason) = cx.cache.layout(host)?.upgrade_refusal
         {
             return Err(Error::invalid(reason));
         }
-        Ok(upgrade.filter(|_| !cx.known.run.managed.is_held.get()))
+        Ok(upgrade.filter(|_| !cx.cache.run.managed.is_held.get()))
     }
 
     /// How old the lists of available packages may be.
@@ -612,10 +608,10 @@ impl Package {
         let mut seen = State::read(self, &cx.common.name, cx.into(), host)?;
         let dependants = self.dependants(&seen, cx.into(), host);
         if !dependants.is_empty() {
-            let manifests = cx.known.run.manifests.borrow();
-            cx.known.packages.survey(&manifests, host);
+            let manifests = cx.cache.run.manifests.borrow();
+            cx.cache.packages.survey(&manifests, host);
         }
-        if cx.occasion.noop {
+        if cx.options.noop {
             seen.dependants = dependants;
         }
         let debconf = self.debconf(&cx.common.name, cx.into());
@@ -634,7 +630,7 @@ impl Package {
     /// Makes the changes that earlier transactions have not made. The state is read again after
     /// each step, which may have installed another version or a provider of the name.
     fn change(&self, name: &Text, scope: Scope<'_>, host: &mut dyn Host) -> Result<Done> {
-        scope.known.failure(name).map_or(Ok(()), Err)?;
+        scope.cache.failure(name).map_or(Ok(()), Err)?;
         let mut seen = State::read_afresh(self, name, scope, host)?;
         let verb = action::needed(self, &seen);
         let mut done = Done {
@@ -660,7 +656,7 @@ impl Package {
         if seen.is_dependency
             && let Err(error) = marks::mark_wanted(scope, host)
         {
-            scope.known.warn(format!("{error}"));
+            scope.cache.warn(format!("{error}"));
         }
         Ok(done)
     }
@@ -668,10 +664,10 @@ impl Package {
 
 /// The planned steps in a dry run, or the steps actually performed in a real run.
 fn steps_of(cx: &Context<'_, Package>, action: &Action) -> Vec<steps::Step> {
-    if cx.occasion.noop {
+    if cx.options.noop {
         action.steps.clone()
     } else {
-        cx.known.packages.made.borrow().clone()
+        cx.cache.packages.made.borrow().clone()
     }
 }
 

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::answers::Found;
-use super::known::Scope;
+use super::cache::Scope;
 use super::{call, lists};
 use crate::error::Result;
 use crate::host::Host;
@@ -66,14 +66,14 @@ pub(super) fn resolve(
     host: &dyn Host,
 ) -> Result<Meaning> {
     let (name, database) = (without_tag(name), scope.database(host));
-    let mut versions = database.versions(name, scope.known, host)?;
+    let mut versions = database.versions(name, scope.cache, host)?;
     choose_architecture(name, &mut versions, scope, host)?;
     let mut providers = Vec::new();
     if versions.iter().all(Found::is_removed) {
         providers = database.providers(name, removes);
     }
     if removes {
-        providers.retain(|found| versions.is_empty() && !scope.known.wants(&found.name));
+        providers.retain(|found| versions.is_empty() && !scope.cache.wants(&found.name));
     }
     let needs_lists = !providers.is_empty();
     // Remove a provider only if complete lists show that the name is virtual. Otherwise `dnsmasq:

@@ -11,8 +11,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::action::Verb;
+use super::cache::{Declared, Scope};
 use super::change::Change;
-use super::known::{Declared, Scope};
 use super::{State, call, guard, lists};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
@@ -76,7 +76,7 @@ pub(super) fn download(
 
 /// The options that make an installation use the previously downloaded packages.
 pub(super) fn options(changes: &[Change], scope: Scope<'_>, host: &dyn Host) -> Vec<String> {
-    let downloaded = scope.known.downloaded.borrow();
+    let downloaded = scope.cache.downloaded.borrow();
     if changes.iter().any(|it| downloaded.contains(&it.name)) {
         return cache_options(scope, host);
     }
@@ -85,7 +85,7 @@ pub(super) fn options(changes: &[Change], scope: Scope<'_>, host: &dyn Host) -> 
 
 /// Deletes the download cache, which is in RAM, once its last package is installed.
 pub(super) fn finish(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) {
-    let mut downloaded = scope.known.downloaded.borrow_mut();
+    let mut downloaded = scope.cache.downloaded.borrow_mut();
     let used = changes.iter().filter(|it| downloaded.remove(&it.name));
     if used.count() > 0 && downloaded.is_empty() {
         // Ignore errors: the cache is cleared again before the next download.
@@ -105,7 +105,7 @@ fn download_one(
     };
     let seen = State::read_afresh(&other.wanted, name, scope, host)?;
     let change = Change::of(&other.wanted, name, &seen)?.filter(|it| it.verb == Verb::Install);
-    let Some(change) = change.filter(|_| !scope.known.downloaded.borrow().contains(name)) else {
+    let Some(change) = change.filter(|_| !scope.cache.downloaded.borrow().contains(name)) else {
         return Ok(());
     };
     if !other.is_ahead() {
@@ -124,7 +124,7 @@ fn download_one(
             scope,
         ));
     }
-    if scope.known.downloaded.borrow().is_empty() {
+    if scope.cache.downloaded.borrow().is_empty() {
         clear(host)?;
         host.make_directories(&directory, &Attributes::of_mode(0o700))?;
     }
@@ -142,7 +142,7 @@ fn download_one(
             return Err(call::failed("download", name, line, &output));
         }
     }
-    scope.known.downloaded.borrow_mut().insert(name.clone());
+    scope.cache.downloaded.borrow_mut().insert(name.clone());
     Ok(())
 }
 

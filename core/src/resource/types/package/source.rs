@@ -59,7 +59,7 @@ pub(super) fn version(
     if !path.ends_with(ending) {
         return Err(fault(&format!(
             "must end with {ending} for {}",
-            manager.offer.name
+            manager.info.name
         )));
     }
     match host.stat_target(path)? {

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::answers::Found;
+use super::cache::Scope;
 use super::debconf::{Debconf, Mismatch};
-use super::known::Scope;
 use super::lists::MaxAge;
 use super::steps::Step;
 use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
@@ -117,7 +117,7 @@ impl State {
         if !tag.is_empty() && manager.marks != Some(marks::Marks::World) {
             let text = format!(
                 "only apk has tags such as {tag}, and not {}",
-                manager.offer.name
+                manager.info.name
             );
             return Err(Error::invalid(text));
         }
@@ -145,7 +145,7 @@ impl State {
         );
         let installed = found.as_ref().filter(|found| found.is_installed());
         // The mark cannot be undone, so a trial that would refuse it leaves it to a later run.
-        let may_mark = !scope.known.is_reversible_only.get();
+        let may_mark = !scope.cache.is_reversible_only.get();
         let mut seen = Self {
             is_dependency: !removes
                 && may_mark
@@ -165,7 +165,7 @@ impl State {
             ..Self::empty(manager)
         };
         seen.is_other_build =
-            scope.known.is_fetched(name) && seen.available.as_ref().is_some_and(|it| seen.has(it));
+            scope.cache.is_fetched(name) && seen.available.as_ref().is_some_and(|it| seen.has(it));
         if !removes && !wanted.answers.is_empty() && seen.installed().is_some() {
             let name = name.into();
             let debconf = Debconf::of(&name, &wanted.answers, scope);
@@ -254,7 +254,7 @@ impl State {
             return Ok(());
         };
         let manager = self.manager;
-        let program = manager.offer.name;
+        let program = manager.info.name;
         let text = match &self.available {
             Some(only) if (manager.compare)(only, version).is_eq() => return Ok(()),
             Some(only) => format!(

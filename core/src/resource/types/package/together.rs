@@ -8,13 +8,13 @@
 use alloc::vec::Vec;
 
 use super::answers::Found;
+use super::cache::Scope;
 use super::change::Change;
-use super::known::Scope;
 use super::manager::MANAGERS;
 use super::{Package, State, transaction};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::{Common, Ready, Resource, Undo};
+use crate::resource::{Common, Ready, Resource, RunCache, Undo};
 use crate::value::NameMap;
 
 /// The changes for the next transaction.
@@ -31,7 +31,7 @@ struct Batch<'a> {
 }
 
 impl Undo {
-    /// The undo plan for a change made by [`Interaction::ahead`]: such a change is irreversible.
+    /// The undo plan for a change made by [`Interaction::run_transaction`]: such a change is irreversible.
     pub(crate) fn of_batch() -> Self {
         super::irreversible()
     }
@@ -40,12 +40,12 @@ impl Undo {
 /// Applies the changes of these resources in shared transactions, if more than one needs a change.
 pub(super) fn change(
     all: &[Ready],
-    known: &crate::resource::Known,
+    cache: &RunCache,
     before: &mut dyn FnMut(&Common, &mut dyn Host),
     host: &mut dyn Host,
 ) {
     let manager = |it: &Ready| {
-        known
+        cache
             .choice
             .of(MANAGERS, it.common.provider.as_deref(), Package::NAME, host)
             .ok()
@@ -55,7 +55,7 @@ pub(super) fn change(
     };
     let scope = Scope {
         manager: first,
-        known: &known.packages,
+        cache: &cache.packages,
     };
     if !scope.database(host).is_cheap() {
         return;
@@ -120,7 +120,7 @@ impl<'a> Batch<'a> {
         self.has_begun = true;
         for (common, change) in self.resources.drain(..).zip(&self.changes) {
             (self.before)(common, host);
-            self.scope.known.set_early(&change.name, change.verb);
+            self.scope.cache.set_early(&change.name, change.verb);
         }
         if let Err(error) = transaction::run(&self.changes, self.scope, host) {
             self.has_failed = true;
@@ -131,7 +131,7 @@ impl<'a> Batch<'a> {
 
     /// Saves the error for resources that would not reproduce it when they run individually.
     fn keep_failure(&self, error: &Error, host: &dyn Host) {
-        let Scope { manager, known } = self.scope;
+        let Scope { manager, cache } = self.scope;
         let mut is_work_left = false;
         for Change { name, wanted, .. } in &self.changes {
             let Ok(seen) = State::read(wanted, name, self.scope, host) else {
@@ -140,11 +140,11 @@ impl<'a> Batch<'a> {
             is_work_left |= !matches!(Change::of(wanted, name, &seen), Ok(None));
             // A retry would use `apk fix`, which runs different scripts and could hide this error.
             if manager.repair.is_some() && seen.found.as_ref().is_some_and(Found::is_partial) {
-                known.set_failure(name, error);
+                cache.set_failure(name, error);
             }
         }
         if !is_work_left && let Some(first) = self.changes.first() {
-            known.set_failure(&first.name, error);
+            cache.set_failure(&first.name, error);
         }
     }
 }

@@ -10,8 +10,8 @@ use alloc::vec::Vec;
 
 use super::action::Verb;
 use super::archives::{self, PrivateCache};
+use super::cache::{Declared, Scope};
 use super::change::Change;
-use super::known::{Declared, Scope};
 use super::recommended::is_any_missing;
 use super::source::Method;
 use super::{
@@ -94,10 +94,10 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
             error
         });
     }
-    scope.known.relay(&output);
+    scope.cache.relay(&output);
     lists::note_installation(scope);
     if transaction.skips_recommended {
-        scope.known.warn(NO_RECOMMENDED.into());
+        scope.cache.warn(NO_RECOMMENDED.into());
     }
     held.and(released).and(put_back)?;
     transaction.restore(&reached, host)?;
@@ -212,7 +212,7 @@ impl Transaction<'_> {
             .filter_map(|it| self.early_change(it, host))
             .collect_small();
         for change in &changes {
-            self.scope.known.set_early(&change.name, change.verb);
+            self.scope.cache.set_early(&change.name, change.verb);
         }
         self.add(&changes);
         !changes.is_empty()
@@ -289,7 +289,7 @@ impl Transaction<'_> {
         let mut offline = self.execute(options, host)?;
         if !lists::lacks_package(&offline) {
             if online.is_some() && offline.code == 0 {
-                self.scope.known.warn(NO_RECOMMENDED.into());
+                self.scope.cache.warn(NO_RECOMMENDED.into());
             }
             return Ok(offline);
         }
@@ -370,16 +370,16 @@ impl Transaction<'_> {
     /// Records which packages came from a repository, and warns of any other packages that were
     /// removed.
     fn record(&self, output: Output) -> Output {
-        let Scope { manager, known } = self.scope;
+        let Scope { manager, cache } = self.scope;
         for name in (manager.files.installed)(&String::from_utf8_lossy(&output.stdout)) {
-            known.set_fetched(&name, true);
+            cache.set_fetched(&name, true);
         }
         for change in self.changes.iter().filter(|it| it.wanted.file().is_some()) {
-            known.set_fetched(&change.name, change.is_reinstall && output.code != 0);
+            cache.set_fetched(&change.name, change.is_reinstall && output.code != 0);
         }
         let removed = guard::removed(&output, &self.arguments(), self.scope);
         if output.code == 0 && !removed.is_empty() {
-            known.warn(format!("also removed {}", removed.join(", ")));
+            cache.warn(format!("also removed {}", removed.join(", ")));
         }
         output
     }

@@ -5,7 +5,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::known::Scope;
+use super::cache::Scope;
 use super::{call, database, lists};
 use crate::host::{Host, Output};
 use crate::resource::system::optional::list_optional;

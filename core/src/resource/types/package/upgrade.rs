@@ -16,7 +16,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::action::Verb;
-use super::known::Scope;
+use super::cache::Scope;
 use super::limits::Limits;
 use super::lists::MaxAge;
 use super::marks::Marks;
@@ -328,11 +328,11 @@ impl<'a> Upgrade<'a> {
                     error
                 });
             }
-            scope.known.relay(&output);
+            scope.cache.relay(&output);
             lists::note_installation(scope);
             said = command::said(&output);
             for name in steps::arriving(&plan.steps) {
-                scope.known.set_fetched(&name, true);
+                scope.cache.set_fetched(&name, true);
             }
             made.extend_from_slice(&plan.steps);
             previous = plan;
@@ -341,7 +341,7 @@ impl<'a> Upgrade<'a> {
             && let Some(error) = self.unreached(host)
         {
             // The error replaces the warning about old lists.
-            scope.known.warnings.take();
+            scope.cache.warnings.take();
             return Err(error);
         }
         Ok((made, said))

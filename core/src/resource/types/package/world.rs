@@ -7,8 +7,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::cache::Scope;
 use super::change::Change;
-use super::known::Scope;
 use super::{call, database, guard, marks};
 use crate::collect::CollectSmall;
 use crate::error::Result;
@@ -48,7 +48,7 @@ pub(super) fn set_aside(
     if blocking.is_empty() || call::run(&words, host)?.code != 0 {
         return Ok(None);
     }
-    scope.known.warn(format!(
+    scope.cache.warn(format!(
         "went on without {}, which {} lists but apk cannot install",
         blocking.join(", "),
         marks::WORLD

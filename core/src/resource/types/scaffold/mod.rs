@@ -28,8 +28,8 @@ use crate::resource::system::sweep::Sweep;
 use crate::resource::system::{ignored, submodule};
 use crate::resource::things::{Detail, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Extent, Known, Offer, Resource, Wants,
-    Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Extent, ProviderInfo,
+    Resource, RunCache, Writes, member,
 };
 use crate::text::path;
 use crate::value::{Map, Text, Value};
@@ -111,8 +111,8 @@ keywords! {
 
 impl Resource for Scaffold {
     const NAME: &'static str = "scaffold";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("choria")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("choria")];
     const STABLE_WHEN_DONE: bool = true;
     const IS_PATH: bool = true;
     type State = State;
@@ -139,7 +139,7 @@ impl Resource for Scaffold {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let target = &*cx.common.name;
         let record = Record::read(target, host)?;
-        target::find(self, target, &record, &cx.known.run.managed, host).map(State)
+        target::find(self, target, &record, &cx.cache.run.managed, host).map(State)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -162,23 +162,28 @@ impl Resource for Scaffold {
         }
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let stable = seen.0.stable.iter().map(String::as_str);
         (self.secret_files(&cx.common.name, stable))
-            .filter_map(|(path, privacy)| privacy.warning(&path, cx.known, host))
+            .filter_map(|(path, privacy)| privacy.warning(&path, cx.cache, host))
             .collect_small()
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         if self.ensure == Ensure::Absent {
             return Ok(());
         }
         let State(found) = self.observe(cx, host)?;
         let wrong = found.wrong.iter().map(String::as_str);
         let source = self.source.directory();
-        ignored::refuse(cx.common, source, &mut wrong.clone(), cx.known, host)?;
+        ignored::refuse(cx.common, source, &mut wrong.clone(), cx.cache, host)?;
         (self.secret_files(&cx.common.name, wrong))
-            .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.known, host))
+            .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.cache, host))
     }
 
     fn carry_out(
@@ -190,20 +195,20 @@ impl Resource for Scaffold {
         let target = &*cx.common.name;
         // Read the state again, since the action holds only a file count.
         let record = Record::read(target, host)?;
-        let found = target::find(self, target, &record, &cx.known.run.managed, host)?;
+        let found = target::find(self, target, &record, &cx.cache.run.managed, host)?;
         match action {
             Action::Render(_) => {
-                self.foresee(cx, action, host)?;
-                self.write(target, &found, record, cx.known, host)?;
+                self.check_preconditions(cx, action, host)?;
+                self.write(target, &found, record, cx.cache, host)?;
                 let (own, others) = (
                     self.directories(),
-                    cx.known.run.managed.others_in(target, host)?,
+                    cx.cache.run.managed.others_in(target, host)?,
                 );
                 let is_kept =
                     |name: &str, host: &dyn Host| own.contains(name) || others.needs(name, host);
                 target::remove(target, &found.foreign, Some(&is_kept), host)?;
                 for name in &found.foreign {
-                    cx.known
+                    cx.cache
                         .run
                         .managed
                         .add_purged(&path::join(&[target, name]));
@@ -225,7 +230,7 @@ impl Resource for Scaffold {
     ) -> Option<Difference> {
         let target = &*cx.common.name;
         let record = Record::read(target, host).ok()?;
-        let found = target::find(self, target, &record, &cx.known.run.managed, host).ok()?;
+        let found = target::find(self, target, &record, &cx.cache.run.managed, host).ok()?;
         let (removed, written) = match action {
             Action::Render(_) => (found.foreign, found.wrong),
             Action::Remove(_) => (found.existing, Vec::new()),
@@ -245,7 +250,7 @@ impl Resource for Scaffold {
             let rendered = self.source.files().get(name).cloned();
             let new = Side::Bytes(rendered.unwrap_or_default());
             let origin = self.source.origins().get(name);
-            let is_private = origin.is_some_and(|origin| origin.privacy.is_private(cx.known, host));
+            let is_private = origin.is_some_and(|origin| origin.privacy.is_private(cx.cache, host));
             FileChange::new(&path, old, new, is_private, host).into()
         };
         Some(Difference::in_directory(&removed, &written, show))
@@ -266,7 +271,7 @@ impl Resource for Scaffold {
             deltas.act("write", name);
             let path = path::join(&[&cx.common.name, name]);
             if !post::applies(&self.post, name) && matches!(host.stat(&path), Ok(None)) {
-                self.new_mode(name, &path, cx.known, host)
+                self.new_mode(name, &path, cx.cache, host)
                     .explain(name, deltas);
             }
         }
@@ -328,15 +333,15 @@ impl Interaction for Scaffold {
     }
 
     // A later role may give a file a mode.
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         let mut files =
             self.secret_files(&common.name, self.source.files().keys().map(|name| &**name));
-        files.any(|(path, privacy)| privacy.is_exposed(&path, known, host))
+        files.any(|(path, privacy)| privacy.is_exposed(&path, cache, host))
     }
 
-    fn sweeps_nothing(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    fn sweeps_nothing(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         Record::read(&common.name, host)
-            .and_then(|record| target::find(self, &common.name, &record, &known.run.managed, host))
+            .and_then(|record| target::find(self, &common.name, &record, &cache.run.managed, host))
             .is_ok_and(|found| found.foreign.is_empty())
     }
 
@@ -382,7 +387,7 @@ impl Interaction for Scaffold {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let (target, is_present) = (&*common.name, self.ensure == Ensure::Present);
         // Scaffolds with the same directory share one file record, so their `ensure` must agree.
         to.value_in(target, "`ensure` of the scaffold", self.ensure.word());
@@ -431,7 +436,7 @@ impl Scaffold {
         target: &str,
         found: &Found,
         old: Record,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<()> {
         // Run the `post` commands first, so that nothing has changed if one fails.
@@ -450,7 +455,7 @@ impl Scaffold {
                     Attributes::default(),
                 ),
                 None => {
-                    let mode = self.new_mode(name, &path, known, host).bits;
+                    let mode = self.new_mode(name, &path, cache, host).bits;
                     let new = privacy::in_place_of_link(&path, mode, Attributes::default(), host);
                     let new = Inherited::at(&path, host)?.owning(new);
                     (new.mode.unwrap_or(mode), new)
@@ -466,7 +471,7 @@ impl Scaffold {
             }
         }
         record.write(target, host)?;
-        known.run.early_homes.note(target, false, host);
+        cache.run.early_homes.note(target, false, host);
         for path in &found.missing_directories {
             let directory = Inherited::at(path, host)?.directory(Attributes::default());
             host.make_directory(path, &directory)?;
@@ -480,11 +485,11 @@ impl Scaffold {
     }
 
     /// The mode of the new file `name` at `path`, before any command of `post`.
-    fn new_mode(&self, name: &str, path: &str, known: &Known, host: &dyn Host) -> NewMode {
+    fn new_mode(&self, name: &str, path: &str, cache: &RunCache, host: &dyn Host) -> NewMode {
         let origin = self.source.origins().get(name).cloned().unwrap_or_default();
-        let mut mode = origin.privacy.new_mode(path, false, known, host);
+        let mut mode = origin.privacy.new_mode(path, false, cache, host);
         // On FAT, each file is executable, and so is the manifest.
-        if origin.is_program && privacy::mode_of_manifest(known, host) & 0o100 == 0 {
+        if origin.is_program && privacy::mode_of_manifest(cache, host) & 0o100 == 0 {
             mode.bits |= (mode.bits & 0o444) >> 2;
         }
         mode

@@ -16,7 +16,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::review::fw4;
 use crate::resource::system::related::Related;
-use crate::resource::{Context, Done, Occasion};
+use crate::resource::{Context, Done, StepOptions};
 
 /// The changes that a service needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -95,14 +95,14 @@ impl Action {
 }
 
 /// Decides what to change.
-pub(super) fn decide(wanted: &Service, seen: &State, occasion: Occasion) -> Option<Action> {
-    let may_be_job = occasion.refresh && seen.runs == Report::UNPROVEN && wanted.ensure.is_none();
+pub(super) fn decide(wanted: &Service, seen: &State, options: StepOptions) -> Option<Action> {
+    let may_be_job = options.refresh && seen.runs == Report::UNPROVEN && wanted.ensure.is_none();
     let runs = if may_be_job {
         Answer::Yes
     } else {
         seen.runs.answer
     };
-    let run = match verb(wanted, runs, occasion.refresh) {
+    let run = match verb(wanted, runs, options.refresh) {
         Some(Verb::Reload) if seen.needs_restart => Some(Verb::Restart),
         run => run,
     };
@@ -159,7 +159,7 @@ pub(super) fn carry_out(
         change_mask(&Unit::find(name, init, host)?, false, host)?;
         // Observe again: while the service was masked, systemd did not say whether it is enabled.
         let seen = observe(wanted, name, init, Reported::default(), host)?;
-        match decide(wanted, &seen, cx.occasion) {
+        match decide(wanted, &seen, cx.options) {
             Some(rest) => action = rest,
             None => return Ok(Done::default()),
         }
@@ -225,8 +225,8 @@ fn change_run(
     host: &mut dyn Host,
 ) -> Result<Done> {
     let rules = unit.init.rules;
-    let mut later = later::of(cx.known);
-    if cx.known.services.is_ahead.get() {
+    let mut later = later::of(cx.cache);
+    if cx.cache.services.is_ahead.get() {
         boot::leave(unit, verb, host)?;
         later.add(unit, Step::Queued);
         return Ok(postponed(verb, "is due to start later in this boot"));
@@ -244,9 +244,9 @@ fn change_run(
     }
     let mut done = rules.act(unit, verb, host)?;
     later.update_latest(unit);
-    let checked = cx.known.services.checked.take();
+    let checked = cx.cache.services.checked.take();
     done.warnings.retain(|warning| !checked.contains(warning));
-    if unit.name == fw4::SERVICE && unit.init.offer.name == "procd" {
+    if unit.name == fw4::SERVICE && unit.init.info.name == "procd" {
         fw4::note_load(verb != Verb::Reload, host);
     }
     if may_be_job && unit.runs(host)? == Report::UNPROVEN {

@@ -13,14 +13,15 @@ use super::later::Later;
 use super::unit::{ASK_TIMEOUT, MAX_SCRIPT};
 use crate::collect::CollectSmall;
 use crate::host::{Command, Host, Output};
-use crate::resource::{known, system::command};
+use crate::resource::cache::{Memo, RunCache};
+use crate::resource::system::command;
 use crate::value::{NameMap, Text, Value, json};
 
 /// The cache and other state that the services of a run share.
 #[derive(Debug, Default)]
-pub(crate) struct Known {
+pub(crate) struct ServiceCache {
     /// The state of services by name.
-    states: known::Memo<NameMap<Reported>>,
+    states: Memo<NameMap<Reported>>,
     pub(super) later: RefCell<Later>,
     /// Whether the user was told that no service of this run is started.
     pub(super) was_remarked: Cell<bool>,
@@ -68,14 +69,14 @@ pub(super) enum Layout {
 pub(super) fn reported(
     name: &Text,
     init: &'static Init,
-    known: &known::Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Reported {
     let Some(overview) = init.all.as_ref().filter(|_| !host.is_offline()) else {
         return Reported::default();
     };
     let read = || {
-        let mut names = known.names("service");
+        let mut names = cache.names("service");
         names.retain(|name| !systemd::is_template(name));
         // A single service needs no batch query.
         if names.len() < 2 {
@@ -83,7 +84,7 @@ pub(super) fn reported(
         }
         read(overview, &names, init, host)
     };
-    let states = known.services.states.get(init.offer.name, host, read);
+    let states = cache.services.states.get(init.info.name, host, read);
     states.get(name).copied().unwrap_or_default()
 }
 

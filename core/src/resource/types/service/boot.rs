@@ -24,7 +24,7 @@ use crate::host::{Attributes, Content, Host};
 use crate::resource::system::boot::Turn;
 use crate::resource::system::optional::list_optional;
 use crate::resource::undo::ensure_resource;
-use crate::resource::{Context, Known, Resource};
+use crate::resource::{Context, Resource, RunCache};
 use crate::value::NameMap;
 
 pub use crate::resource::system::boot::await_end;
@@ -39,7 +39,7 @@ const NOT_DUE: Report = Report::new("not started", Answer::No);
 
 /// The state that the service will have after the boot, if the boot has not reached it yet.
 /// Otherwise its present state.
-pub(super) fn foresee(
+pub(super) fn check_preconditions(
     wanted: &Service,
     cx: &Context<'_, Service>,
     seen: State,
@@ -63,24 +63,24 @@ pub(super) fn foresee(
     let runs = if let Some((_, is_due)) = read(name, host)? {
         if is_due { DUE } else { NOT_DUE }
     } else {
-        match cx.known.boot.turn(&script, !cx.occasion.noop, host)? {
+        match cx.cache.boot.turn(&script, !cx.options.noop, host)? {
             Turn::Ahead { .. } if is_job && seen.is_enabled() && is_done => DUE,
             Turn::Ahead { .. } if seen.is_enabled() => LINKED,
             Turn::Ahead { is_late: false } => seen.runs,
             // It is safe to act now: the boot will not start this service, and has started
             // everything it may depend on.
             Turn::Ahead { is_late: true } => return Ok(seen),
-            Turn::Passed if !cx.known.boot.was_seen() => return Ok(seen),
+            Turn::Passed if !cx.cache.boot.was_seen() => return Ok(seen),
             Turn::Passed => return state::observe(wanted, name, init, Reported::default(), host),
         }
     };
-    cx.known.services.is_ahead.set(true);
+    cx.cache.services.is_ahead.set(true);
     Ok(State { runs, ..seen })
 }
 
 /// Records whether `unit` must run after the boot, instead of starting or stopping it now.
 pub(super) fn leave(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
-    let note = format!("{} {}", unit.init.offer.name, word(verb != Verb::Stop));
+    let note = format!("{} {}", unit.init.info.name, word(verb != Verb::Stop));
     host.make_directories(NOTES, &Attributes::of_mode(0o755))?;
     let (path, mode) = (path(&unit.name), Attributes::of_mode(0o644));
     host.write(&path, Content::Bytes(note.as_bytes()), &mode)
@@ -95,8 +95,8 @@ pub fn has_work(host: &dyn Host) -> bool {
 
 /// Applies the deferred service changes in boot order. Returns the errors.
 pub fn finish(host: &mut dyn Host) -> Vec<Error> {
-    let known = Known::default();
-    known.boot.end();
+    let cache = RunCache::default();
+    cache.boot.end();
     let names = match list_optional(NOTES, host) {
         Ok(names) => names.unwrap_or_default(),
         Err(error) => return [error].into(),
@@ -111,7 +111,7 @@ pub fn finish(host: &mut dyn Host) -> Vec<Error> {
         }
     }
     for (_, (unit, is_due)) in due.iter() {
-        let reached = reach(unit, *is_due, &known, host);
+        let reached = reach(unit, *is_due, &cache, host);
         errors.extend(reached.err().map(|error| blame(&unit.name, error)));
     }
     errors
@@ -122,7 +122,7 @@ pub fn finish(host: &mut dyn Host) -> Vec<Error> {
 fn take(name: &str, host: &mut dyn Host) -> Result<Option<(String, (Unit, bool))>> {
     let note = read(name, host)?;
     host.remove(&path(name))?;
-    let init = |provider: &str| INITS.iter().find(|it| it.offer.name == provider);
+    let init = |provider: &str| INITS.iter().find(|it| it.info.name == provider);
     let Some((Some(init), is_due)) = note.map(|(provider, is_due)| (init(&provider), is_due))
     else {
         return Ok(None);
@@ -136,16 +136,16 @@ fn take(name: &str, host: &mut dyn Host) -> Result<Option<(String, (Unit, bool))
     Ok(Some((turn, (unit, is_due))))
 }
 
-fn reach(unit: &Unit, is_due: bool, known: &Known, host: &mut dyn Host) -> Result<()> {
+fn reach(unit: &Unit, is_due: bool, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
     // Accept a started service without an instance: it may still be waiting for an interface.
     if is_due && unit.runs(host)? == procd::NO_INSTANCE {
         return Ok(());
     }
-    let (provider, ensure) = (unit.init.offer.name, word(is_due));
+    let (provider, ensure) = (unit.init.info.name, word(is_due));
     let properties = format!("{{provider: {provider}, ensure: {ensure}}}");
-    ensure_resource((Service::NAME, &unit.name), properties, false, known, host)?;
+    ensure_resource((Service::NAME, &unit.name), properties, false, cache, host)?;
     // Drops the follow-up check of the service, since no run waits for its result.
-    let _ = later::of(known).take();
+    let _ = later::of(cache).take();
     Ok(())
 }
 

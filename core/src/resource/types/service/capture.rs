@@ -6,7 +6,7 @@ use super::{OnChange, Service, inits, state};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::capture::answer::{Answer, flag};
-use crate::resource::offer::choose;
+use crate::resource::provider::choose;
 
 pub(crate) fn capture(name: &str, host: &dyn Host, answer: &mut Answer<'_>) -> Result<()> {
     let unmanaged = Service {

@@ -35,7 +35,7 @@ pub(super) fn run(
     };
     let is_in_use = match wanted.ensure {
         Some(ensure) => ensure == Ensure::Running,
-        None if cx.occasion.refresh && seen.runs.answer == Answer::Yes => true,
+        None if cx.options.refresh && seen.runs.answer == Answer::Yes => true,
         None => wanted.enable.unwrap_or(seen.runs.answer == Answer::Yes),
     };
     // The check queries the kernel, so it needs root and a running system.
@@ -57,7 +57,7 @@ pub(super) fn run(
     let error = refused(&command, &output, "");
     // Only warn in a dry run: the check saw the old files, which an earlier resource might have
     // fixed.
-    if cx.occasion.noop && cx.known.services.may_be_outdated.get() {
+    if cx.options.noop && cx.cache.services.may_be_outdated.get() {
         return Ok([format!(
             "with the old files (a dry run writes none), {error}"
         )]

@@ -16,7 +16,7 @@ use super::unit::{MAX_SCRIPT, Unit, is_started_in, text_of};
 use super::{fstab, links};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
-use crate::resource::offer;
+use crate::resource::provider;
 use crate::resource::system::command;
 use crate::resource::system::inittab::{self, ARGUMENTS, INITTAB, starts_services};
 use crate::resource::system::layout::Layout;
@@ -96,7 +96,7 @@ impl Hook {
             );
             return Err(Error::invalid(text));
         }
-        let init = offer::choose(INITS, None, host).map(|init| init.offer.name);
+        let init = provider::choose(INITS, None, host).map(|init| init.info.name);
         // Detect BusyBox init by an inittab without a default runlevel. SysV directories prove
         // nothing, since packages may have created them.
         let table = text_of(INITTAB, host)?;

@@ -10,13 +10,13 @@ use super::all::Overview;
 use super::inits::Rules;
 use super::unit::Unit;
 use crate::host::{Host, Output};
-use crate::resource::offer::Offer;
+use crate::resource::provider::ProviderInfo;
 
 /// An init system.
 #[derive(Debug)]
 pub(crate) struct Init {
     /// The init system's name and required programs.
-    pub offer: Offer,
+    pub info: ProviderInfo,
     /// The names of the programs that `/sbin/init` may resolve to with this init system.
     pub(super) first_programs: &'static [&'static str],
     /// Starts, stops or restarts a service.
@@ -46,7 +46,7 @@ pub(crate) struct Init {
 
 impl PartialEq for Init {
     fn eq(&self, other: &Self) -> bool {
-        self.offer.name == other.offer.name
+        self.info.name == other.info.name
     }
 }
 

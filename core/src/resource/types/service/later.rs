@@ -15,7 +15,7 @@ use super::inits::systemd;
 use super::unit::{POLL_INTERVAL, Unit, has_passed};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::{Known, Writes};
+use crate::resource::{RunCache, Writes};
 use crate::value::Text;
 
 /// How long a daemon must have run before its start counts as a success.
@@ -81,8 +81,8 @@ pub(super) struct Started {
 }
 
 /// The [`Later`] of a run.
-pub(crate) fn of(known: &Known) -> RefMut<'_, Later> {
-    known.services.later.borrow_mut()
+pub(crate) fn of(cache: &RunCache) -> RefMut<'_, Later> {
+    cache.services.later.borrow_mut()
 }
 
 impl Later {
@@ -193,8 +193,8 @@ impl FollowUp {
     ///
     /// # Errors
     /// When the daemon has died, or a command fails.
-    pub(crate) fn carry_out(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
-        let later = of(known);
+    pub(crate) fn carry_out(&self, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
+        let later = of(cache);
         // `enable` may have renamed the script. A service that was removed since needs nothing.
         let Ok(unit) = &Unit::find(&self.unit.name, self.unit.init, host) else {
             return Ok(());
@@ -229,7 +229,7 @@ impl FollowUp {
                 };
                 started.was_left_alone = later.commands == self.commands;
                 check(unit, started, may_respawn, host).map_err(|it| {
-                    super::secrets::redact(it, &unit.name, &unit.related, known, host)
+                    super::secrets::redact(it, &unit.name, &unit.related, cache, host)
                 })
             }
         }

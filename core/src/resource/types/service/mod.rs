@@ -25,7 +25,8 @@ use crate::resource::system::next_boot;
 use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Offer, Provider, Resource, Wants, Writes,
+    Common, Context, Deltas, DesiredState, Details, Done, Doubt, Provider, ProviderInfo, Resource,
+    RunCache, Writes,
 };
 use crate::value::Text;
 
@@ -53,7 +54,7 @@ mod undo;
 mod unit;
 
 pub(crate) use action::Action;
-pub(crate) use all::Known;
+pub(crate) use all::ServiceCache;
 pub(crate) use capture::capture;
 pub use hook::Hook;
 pub(crate) use init::Init;
@@ -182,8 +183,8 @@ keywords! {
 }
 
 impl Provider for Init {
-    fn offer(&self) -> Offer {
-        self.offer
+    fn info(&self) -> ProviderInfo {
+        self.info
     }
 
     fn is_for_next_boot(&self, host: &dyn Host) -> bool {
@@ -237,12 +238,12 @@ impl Resource for Service {
         let name = &cx.common.name;
         // Report the error that `is_for_next_boot` has ignored, since the provider may be wrong.
         next_boot::first_program(host)?;
-        let reported = all::reported(name, cx.provider, cx.known, host);
-        cx.known.services.is_ahead.set(false);
+        let reported = all::reported(name, cx.provider, cx.cache, host);
+        cx.cache.services.is_ahead.set(false);
         let seen = state::observe(self, name, cx.provider, reported, host)?;
-        let mut seen = boot::foresee(self, cx, seen, host)?;
+        let mut seen = boot::check_preconditions(self, cx, seen, host)?;
         // Before the first login only the socket of sshd runs, and it needs the refresh too.
-        if cx.occasion.refresh
+        if cx.options.refresh
             && seen.runs.answer == Answer::No
             && self.ensure != Some(Ensure::Stopped)
             && unit::Unit::find(name, cx.provider, host)
@@ -250,12 +251,12 @@ impl Resource for Service {
         {
             seen.runs.answer = Answer::Yes;
         }
-        seen.needs_restart = cx.occasion.refresh
+        seen.needs_restart = cx.options.refresh
             && self.on_change == OnChange::Reload
             && cx.provider.rules.needs_restart(cx, host);
         seen.lacks_preset = !preset::edits(self, cx, host)?.is_empty();
         if seen.runs.answer != Answer::Unknown {
-            later::of(cx.known).note_online(name, cx.provider);
+            later::of(cx.cache).note_online(name, cx.provider);
         }
         let warnings = check::run(self, cx, &seen, host);
         let warnings = secrets::hide(
@@ -263,12 +264,12 @@ impl Resource for Service {
             cx,
             host,
         );
-        cx.known.services.checked.replace(warnings);
+        cx.cache.services.checked.replace(warnings);
         Ok(seen)
     }
 
     fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
-        action::decide(self, seen, cx.occasion)
+        action::decide(self, seen, cx.options)
     }
 
     fn carry_out(
@@ -281,14 +282,19 @@ impl Resource for Service {
         let done = done.map_err(|error| action::suggest_unmasking(error, &cx.common.name));
         let mut done = done.map_err(|it| secrets::hide_in(it, cx, host))?;
         done.warnings = secrets::hide(done.warnings, cx, host);
-        let is_ssh = ssh::is_service(&cx.common.name) && cx.provider.offer.name == "systemd";
-        (cx.known.services.has_changed_ssh).set(is_ssh && cx.occasion.refresh);
-        let written = preset::edits(self, cx, host)?.write(cx.known, host)?;
+        let is_ssh = ssh::is_service(&cx.common.name) && cx.provider.info.name == "systemd";
+        (cx.cache.services.has_changed_ssh).set(is_ssh && cx.options.refresh);
+        let written = preset::edits(self, cx, host)?.write(cx.cache, host)?;
         done.warnings.extend(written.warnings);
         Ok(done)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, action: &Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         if action.run.is_none() || !cx.provider.has_scripts {
             return Ok(());
         }
@@ -310,14 +316,14 @@ impl Resource for Service {
 
     fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {
         let mut wanted = self.clone();
-        if later::of(cx.known).is_postponed() {
+        if later::of(cx.cache).is_postponed() {
             wanted.ensure = None;
         }
         let reached =
             state::verify(&wanted, cx, host).map_err(|it| secrets::hide_in(it, cx, host))?;
         if reached.runs.answer == Answer::Skipped {
             // The service was skipped, so it needs no follow-up check.
-            let _ = later::of(cx.known).take();
+            let _ = later::of(cx.cache).take();
         }
         Ok(reached)
     }
@@ -366,20 +372,20 @@ impl Resource for Service {
         matches!(action.run, Some(Verb::Restart | Verb::Reload))
     }
 
-    fn remark(seen: &State) -> Option<String> {
-        seen.remark()
+    fn state_warning(seen: &State) -> Option<String> {
+        seen.state_warning()
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let is_first = host.is_offline()
             && self.ensure.is_some()
-            && !cx.known.services.was_remarked.replace(true);
+            && !cx.cache.services.was_remarked.replace(true);
         let text = "this system is not running: services are only enabled and disabled";
-        let mut warnings = cx.known.services.checked.borrow().clone();
+        let mut warnings = cx.cache.services.checked.borrow().clone();
         warnings.extend(is_first.then(|| text.into()));
         // ccm may misjudge a plain script, unlike a service that its init system tracks.
-        let is_skipped = cx.occasion.refresh
-            && cx.provider.offer.name == "sysv"
+        let is_skipped = cx.options.refresh
+            && cx.provider.info.name == "sysv"
             && seen.runs.answer == Answer::No
             && self.ensure.is_none()
             && self.enable != Some(false)
@@ -398,7 +404,7 @@ impl Resource for Service {
     fn details(&self, cx: &Context<'_, Self>, seen: &State, _: &dyn Host) -> Details {
         let mut members = alloc::vec![
             ("name", (&*cx.common.name).into()),
-            ("provider", seen.init.offer.name.into()),
+            ("provider", seen.init.info.name.into()),
             ("enabled", seen.is_enabled().into()),
             ("running", (seen.runs.answer == Answer::Yes).into()),
         ];
@@ -414,11 +420,11 @@ impl Interaction for Service {
     const RESTARTS: bool = true;
     const OF_THE_SYSTEM: bool = true;
 
-    fn is_watched(&self, _: &Common, known: &crate::resource::Known, _: &dyn Host) -> bool {
-        known.services.has_changed_ssh.take()
+    fn is_watched(&self, _: &Common, cache: &RunCache, _: &dyn Host) -> bool {
+        cache.services.has_changed_ssh.take()
     }
 
-    fn findings(&self, _: &Common, _: &crate::resource::Known, host: &dyn Host) -> Vec<Error> {
+    fn findings(&self, _: &Common, _: &RunCache, host: &dyn Host) -> Vec<Error> {
         Vec::from_iter(ssh::finding(host))
     }
 
@@ -433,8 +439,8 @@ impl Interaction for Service {
         }
     }
 
-    fn on_name(name: &Text, known: &crate::resource::Known) {
-        known.add_name(Self::NAME, name);
+    fn on_name(name: &Text, cache: &RunCache) {
+        cache.add_name(Self::NAME, name);
     }
 
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
@@ -456,7 +462,7 @@ impl Interaction for Service {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let name = common.name.trim_end_matches(".service");
         let runs = self.ensure.map(|ensure| ensure == Ensure::Running);
         // A masked service does not start at boot.

@@ -8,7 +8,7 @@ use crate::error::Error;
 use crate::host::Host;
 use crate::resource::system::related::Related;
 use crate::resource::system::relay;
-use crate::resource::{Context, Known};
+use crate::resource::{Context, RunCache};
 use crate::text::printed::shortened;
 
 pub(super) fn hide(
@@ -20,7 +20,7 @@ pub(super) fn hide(
         let secrets = relay::secrets_in(
             &warnings.join("\n"),
             &Related::of(cx.common),
-            cx.known,
+            cx.cache,
             host,
         );
         for text in &mut warnings {
@@ -35,7 +35,7 @@ pub(super) fn hide_in(error: Error, cx: &Context<'_, Service>, host: &dyn Host) 
         error,
         &cx.common.name,
         &Related::of(cx.common),
-        cx.known,
+        cx.cache,
         host,
     )
 }
@@ -45,9 +45,9 @@ pub(super) fn redact(
     error: Error,
     name: &str,
     related: &Related,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Error {
-    let secrets = relay::secrets_in(&error.to_string(), related, known, host);
+    let secrets = relay::secrets_in(&error.to_string(), related, cache, host);
     error.reworded(|text| shortened(&secrets.hide_except(text, &[name])))
 }

@@ -11,7 +11,7 @@ use super::unit::{POLL_INTERVAL, SETTLE_TIMEOUT, Unit, has_passed};
 use super::{Ensure, Service, later, links};
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
-use crate::resource::{Context, Occasion};
+use crate::resource::{Context, StepOptions};
 
 /// The state of a service.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -64,8 +64,8 @@ impl State {
     }
 
     /// A warning if the service cannot be started.
-    pub(super) fn remark(&self) -> Option<String> {
-        let name = self.init.offer.name;
+    pub(super) fn state_warning(&self) -> Option<String> {
+        let name = self.init.info.name;
         if self.runs.answer == Answer::Skipped {
             return Some(
                 "the service is not started, because a condition of its unit is not met".into(),
@@ -97,7 +97,7 @@ pub(super) fn observe(
     host: &dyn Host,
 ) -> Result<State> {
     if wanted.mask.is_some() && init.mask.is_none() {
-        let text = format!("{} cannot mask services", init.offer.name);
+        let text = format!("{} cannot mask services", init.info.name);
         return Err(Error::invalid(text).about("mask"));
     }
     // A missing service counts as stopped and disabled.
@@ -175,11 +175,11 @@ pub(super) fn verify(
         if state.boots.answer == Answer::Outdated {
             state.boots.answer = Answer::Yes;
         }
-        let Some(remaining) = decide(wanted, &state, Occasion::default()) else {
+        let Some(remaining) = decide(wanted, &state, StepOptions::default()) else {
             return Ok(state);
         };
         if host.is_offline() || has_passed(timeout, began, host) {
-            if state.runs.answer == Answer::Failing && later::of(cx.known).recovers(host)? {
+            if state.runs.answer == Answer::Failing && later::of(cx.cache).recovers(host)? {
                 continue;
             }
             return Err(not_reached(remaining, &state, cx, host));
@@ -206,7 +206,7 @@ fn not_reached(
     };
     let explanation = match remaining.run {
         Some(_) => Unit::find(&cx.common.name, state.init, host).map(|unit| {
-            let started = later::of(cx.known)
+            let started = later::of(cx.cache)
                 .latest()
                 .filter(|it| it.name == unit.name);
             started.unwrap_or(unit).explain(host)

@@ -18,7 +18,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{any, leads_somewhere};
 use crate::resource::undo::{Stored, ensure_resource, texts};
-use crate::resource::{Known, Ready, Resource, access, offer};
+use crate::resource::{Ready, Resource, RunCache, access, provider};
 use crate::value::{Map, NameMap};
 
 /// The state of a service before a change. A field that the change does not affect is `None`.
@@ -78,10 +78,10 @@ impl Before {
 
     /// The state of a service that is running before its resource is applied. `None` for other
     /// resources.
-    pub(crate) fn of_running(resource: &Ready, known: &Known, host: &dyn Host) -> Option<Self> {
+    pub(crate) fn of_running(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Self> {
         let (wanted, common) = (resource.own::<Service>()?, &resource.common);
-        let init = offer::choose(INITS, common.provider.as_deref(), host).ok()?;
-        let reported = all::reported(&common.name, init, known, host);
+        let init = provider::choose(INITS, common.provider.as_deref(), host).ok()?;
+        let reported = all::reported(&common.name, init, cache, host);
         let seen = state::observe(wanted, &common.name, init, reported, host).ok()?;
         let restart = Action {
             run: Some(Verb::Restart),
@@ -119,7 +119,7 @@ impl Before {
     pub(crate) fn to_map(&self) -> Map {
         let mut map = Map::new();
         map.insert("name", &*self.name);
-        map.insert("provider", self.init.offer.name);
+        map.insert("provider", self.init.info.name);
         if !self.triggers.is_empty() {
             map.insert("triggers", texts(&self.triggers));
         }
@@ -142,7 +142,7 @@ impl Before {
         let provider = step.text("provider")?;
         Some(Self {
             name: step.text("name")?.into(),
-            init: INITS.iter().find(|init| init.offer.name == provider)?,
+            init: INITS.iter().find(|init| init.info.name == provider)?,
             ran: step.flag("running"),
             ran_untouched: step.flag("untouched"),
             was_enabled: step.flag("enabled"),
@@ -154,20 +154,20 @@ impl Before {
     }
 
     /// Stops, disables or masks the service if the change started, enabled or unmasked it.
-    fn stop(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+    fn stop(&self, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
         let mut stopped = Ok(());
         for name in &self.triggers {
-            let properties = format!("{{provider: {}, ensure: stopped}}", self.init.offer.name);
+            let properties = format!("{{provider: {}, ensure: stopped}}", self.init.info.name);
             let trigger = (Service::NAME, &**name);
-            stopped = stopped.and(ensure_resource(trigger, properties, false, known, host));
+            stopped = stopped.and(ensure_resource(trigger, properties, false, cache, host));
         }
-        let stopped = self.ensure(false, false, known, host).and(stopped);
+        let stopped = self.ensure(false, false, cache, host).and(stopped);
         self.remove_new_link(host).and(stopped)
     }
 
     /// Stops a refreshed service that only applies settings. This happens before the files are
     /// restored, because `ifdown` and `ufw` need the new files to tear down what they set up.
-    fn take_down(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
+    fn take_down(&self, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
         let unit = Unit::find(&self.name, self.init, host)?;
         let rules = self.init.rules;
         if unit.runs(host)?.answer != Answer::Yes
@@ -179,7 +179,7 @@ impl Before {
         }
         let mut stopped = self.clone();
         (stopped.ran, stopped.was_enabled, stopped.was_masked) = (Some(false), None, None);
-        stopped.ensure(false, false, known, host)
+        stopped.ensure(false, false, cache, host)
     }
 
     /// Removes the runit link that the change has made. Disabling is not enough: it only adds a
@@ -194,19 +194,25 @@ impl Before {
 
     /// Unmasks and enables the service if that was its old state, and starts or restarts it if it
     /// was running.
-    fn start(&self, known: &Known, host: &mut dyn Host) -> Result<()> {
-        let started = self.ensure(true, self.reloads, known, host);
+    fn start(&self, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
+        let started = self.ensure(true, self.reloads, cache, host);
         if started.is_err() && self.reloads && !access::restart_locks_out(&self.name, host) {
             // Fall back to a restart: a daemon that refuses the reload must not keep the new
             // configuration.
-            return self.ensure(true, false, known, host);
+            return self.ensure(true, false, cache, host);
         }
         started
     }
 
     /// With `is_on`, restores the parts of the old state that let the service run. Otherwise
     /// restores the parts that keep it from running.
-    fn ensure(&self, is_on: bool, reloads: bool, known: &Known, host: &mut dyn Host) -> Result<()> {
+    fn ensure(
+        &self,
+        is_on: bool,
+        reloads: bool,
+        cache: &RunCache,
+        host: &mut dyn Host,
+    ) -> Result<()> {
         let ensure = match self.ran.or(self.ran_untouched) {
             Some(true) if is_on => "running",
             Some(false) if !is_on => "stopped",
@@ -224,12 +230,12 @@ impl Before {
             return Ok(());
         }
         let on_change = if reloads { "reload" } else { "restart" };
-        let provider = self.init.offer.name;
+        let provider = self.init.info.name;
         let properties =
             format!("{{provider: {provider}, ensure: {ensure}, on_change: {on_change}{more}}}");
         let resource = (Service::NAME, &*self.name);
         let refresh = is_managed && self.ran.is_some();
-        ensure_resource(resource, properties, refresh, known, host)?;
+        ensure_resource(resource, properties, refresh, cache, host)?;
         // If the unit also has a SysV script, run systemctl to restore the script's links. The boot
         // hook restores only the links of the unit.
         let script = format!("{SCRIPTS}/{}", self.name.trim_end_matches(".service"));
@@ -295,16 +301,16 @@ impl Services {
     pub(crate) fn stop(
         &mut self,
         (before, is_saved): (&Before, bool),
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<()> {
         if before.ran == Some(true) && (is_saved || !before.reloads) && !host.is_offline() {
             // Ignore a failure, which broken new files can cause. Only the later start must
             // succeed.
-            let _ = before.take_down(known, host);
+            let _ = before.take_down(cache, host);
         }
-        let stopped = before.stop(known, host);
-        self.keep_follow_up(&before.name, stopped, known)
+        let stopped = before.stop(cache, host);
+        self.keep_follow_up(&before.name, stopped, cache)
     }
 
     /// Enables and starts the service `name` as it was before the run. Does nothing unless `change`
@@ -313,7 +319,7 @@ impl Services {
         &mut self,
         name: &str,
         change: Option<usize>,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<()> {
         let Some((before, _)) = self.old.get(name).filter(|(_, last)| *last == change) else {
@@ -322,14 +328,14 @@ impl Services {
         if self.started.get(name) == Some(&true) {
             return Ok(());
         }
-        let started = before.start(known, host);
+        let started = before.start(cache, host);
         self.started.insert(name.into(), started.is_ok());
-        self.keep_follow_up(name, started, known)
+        self.keep_follow_up(name, started, cache)
     }
 
     /// Whether the service `name` is running; `None` if that is not known.
     pub(crate) fn runs(name: &str, host: &dyn Host) -> Option<bool> {
-        let init = offer::choose(INITS, None, host).ok()?;
+        let init = provider::choose(INITS, None, host).ok()?;
         match Unit::find(name, init, host)
             .ok()?
             .settled(None, host)
@@ -348,23 +354,23 @@ impl Services {
         &mut self,
         name: &str,
         on_change: Option<&str>,
-        known: &Known,
+        cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<()> {
         let verb = on_change.unwrap_or("restart");
         let properties = format!("{{ensure: running, on_change: {verb}}}");
         let resource = (Service::NAME, name);
-        let started = ensure_resource(resource, properties, on_change.is_some(), known, host);
+        let started = ensure_resource(resource, properties, on_change.is_some(), cache, host);
         // An init script may have no `reload`.
         if started.is_err() && verb == "reload" && !access::restart_locks_out(name, host) {
-            return self.bring_up(name, Some("restart"), known, host);
+            return self.bring_up(name, Some("restart"), cache, host);
         }
-        self.keep_follow_up(name, started, known)
+        self.keep_follow_up(name, started, cache)
             .map_err(|error| blame(name, error))
     }
 
-    fn keep_follow_up(&mut self, name: &str, changed: Result<()>, known: &Known) -> Result<()> {
-        let follow_up = later::of(known).take();
+    fn keep_follow_up(&mut self, name: &str, changed: Result<()>, cache: &RunCache) -> Result<()> {
+        let follow_up = later::of(cache).take();
         let follow_up = follow_up.filter(|it| changed.is_ok() || it.ends_run());
         self.follow_ups
             .extend_small(follow_up.map(|it| (name.into(), it)));
@@ -372,14 +378,14 @@ impl Services {
     }
 
     /// Restarts the subscribers that the run has not changed, and checks that the daemons still run.
-    pub(crate) fn check(&mut self, known: &Known, host: &mut dyn Host) -> Vec<Error> {
+    pub(crate) fn check(&mut self, cache: &RunCache, host: &mut dyn Host) -> Vec<Error> {
         let mut errors = Vec::new();
         for name in self.subscribers.clone() {
-            let started = self.start(&name, None, known, host);
+            let started = self.start(&name, None, cache, host);
             errors.extend(started.err().map(|error| blame(&name, error)));
         }
         for (name, follow_up) in self.follow_ups.extract_if(.., |(_, it)| !it.ends_run()) {
-            if let Err(error) = follow_up.carry_out(known, host) {
+            if let Err(error) = follow_up.carry_out(cache, host) {
                 errors.push(blame(&name, error));
                 self.started.insert(name.into(), false);
             }
@@ -394,10 +400,10 @@ impl Services {
     }
 
     /// Restarts or stops the service that runs ccm. Call this last, since it may end the process.
-    pub(crate) fn finish(self, known: &Known, host: &mut dyn Host) -> Vec<Error> {
+    pub(crate) fn finish(self, cache: &RunCache, host: &mut dyn Host) -> Vec<Error> {
         let mut errors = Vec::new();
         for (name, follow_up) in &self.follow_ups {
-            let ended = follow_up.carry_out(known, host);
+            let ended = follow_up.carry_out(cache, host);
             errors.extend(ended.err().map(|error| blame(name, error)));
         }
         errors
@@ -420,14 +426,14 @@ fn blame(name: &str, error: Error) -> Error {
 /// Makes a running systemd read its unit files again, if one of these paths is such a file.
 pub(crate) fn load_units<'a>(
     mut paths: impl Iterator<Item = &'a str>,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<()> {
     let init = &systemd::INIT;
-    if !any(init.offer.home, |home| leads_somewhere(home, host))? || host.is_in_chroot() {
+    if !any(init.info.home, |home| leads_somewhere(home, host))? || host.is_in_chroot() {
         return Ok(());
     }
-    let mut later = later::of(known);
+    let mut later = later::of(cache);
     if paths.any(systemd::is_unit_path) {
         later.note_online(&"default.target".into(), init);
         later.note_files(true);

@@ -15,7 +15,7 @@ use super::{ALL, live};
 use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::fstab::{self, BLOCK, FSTAB, block_device, block_option};
 use crate::resource::system::layout::Settings;
 use crate::resource::system::optional::{any, exists, leads_somewhere, list_optional};
@@ -90,13 +90,13 @@ fn swap_entry(line: &[u8]) -> Option<Entry> {
 pub(super) fn plan<'a>(
     wanted: Wanted<'a>,
     (space, header): (&Space, Option<Header>),
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Boot<'a>> {
     let file = TextFile::at(FSTAB, host)?;
-    let table = file.parsed(known, host, &Table::parse)?;
-    let is_uci = known.layout(host)?.settings == Settings::Uci;
-    let config = is_uci.then(|| UciFile::read("fstab", known, host));
+    let table = file.parsed(cache, host, &Table::parse)?;
+    let is_uci = cache.layout(host)?.settings == Settings::Uci;
+    let config = is_uci.then(|| UciFile::read("fstab", cache, host));
     let config = config.transpose()?.map(|file| file.config);
     let sections = config.iter().flat_map(|config| swap_sections(config));
     let in_sections: Vec<String> = sections.map(|(_, device)| device).collect_small();
@@ -133,7 +133,7 @@ pub(super) fn plan<'a>(
     if is_uci {
         let ours = in_sections.into_iter().filter(|it| is_among(it, &names));
         boot.old.extend(ours);
-        plan_openwrt(wanted, &names, &mut boot, known, host)?;
+        plan_openwrt(wanted, &names, &mut boot, cache, host)?;
     }
     // A swap file must be listed by path: it cannot be found by UUID or label at boot.
     let is_file = matches!(space, Space::File(_));
@@ -232,10 +232,10 @@ fn plan_openwrt<'a>(
     wanted: Wanted<'a>,
     names: &[String],
     boot: &mut Boot<'a>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<()> {
-    let file = UciFile::read("fstab", known, host)?;
+    let file = UciFile::read("fstab", cache, host)?;
     let name = wanted.name;
     let option = block_option(name).or(name.starts_with('/').then_some(("device", name)));
     let has_block = leads_somewhere(BLOCK, host)?;

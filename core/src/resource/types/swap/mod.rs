@@ -25,8 +25,8 @@ use crate::resource::system::paths::require_path;
 use crate::resource::things::{Detail, Noun, Things, key, path_key};
 use crate::resource::undo::Step;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Undo, Wants, Writes,
-    member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, ProviderInfo, Resource, Undo,
+    Writes, member,
 };
 use crate::value::Text;
 
@@ -104,8 +104,8 @@ const ALL: &str = "*";
 
 impl Resource for Swap {
     const NAME: &'static str = "swap";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("linux")];
     const IS_PATH: bool = true;
     type State = State;
     type Action = State;
@@ -136,8 +136,8 @@ impl Resource for Swap {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        if !cx.occasion.noop {
-            fstab::await_script(cx.known, host)?;
+        if !cx.options.noop {
+            fstab::await_script(cx.cache, host)?;
         }
         Ok(self.plan(cx, host)?.0)
     }
@@ -159,7 +159,7 @@ impl Resource for Swap {
         if self.ensure != Ensure::Absent {
             set_up(path, to, boot.discard.as_deref(), host)?;
         }
-        let mut done = boot.edits.write(cx.known, host)?;
+        let mut done = boot.edits.write(cx.cache, host)?;
         if to.adds_service {
             host.make_link(boot::SERVICE[0], boot::SERVICE[1])?;
         }
@@ -195,7 +195,7 @@ impl Resource for Swap {
         })
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let (name, mut warnings) = (&*cx.common.name, Vec::new());
         if self.ensure == Ensure::Absent {
             for Active { path, .. } in &seen.active {
@@ -331,10 +331,10 @@ impl Interaction for Swap {
         if self.ensure != Ensure::Absent && host.stat_target(boot::SERVICE[1])?.is_some() {
             to.file(boot::SERVICE[0]);
         }
-        fstab::list(cx.known, host, to)
+        fstab::list(cx.cache, host, to)
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         const LIST: &str = "the list of swap";
         let (name, is_wanted) = (&*common.name, self.ensure != Ensure::Absent);
         to.entry(FSTAB, Self::NAME, is_wanted);

@@ -69,7 +69,7 @@ impl Swap {
             }
             Space::Unseen => (None, None),
         };
-        let boot = boot::plan(self.entry(name), (&space, header), cx.known, host)?;
+        let boot = boot::plan(self.entry(name), (&space, header), cx.cache, host)?;
         let is_outdated = |now: &Active| {
             matches!(work, Some(Work::Make(_)))
                 || (self.ensure == Ensure::Active

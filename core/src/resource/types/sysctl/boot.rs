@@ -48,12 +48,12 @@ pub(super) fn plan(wanted: &Sysctl, cx: &Context<'_, Sysctl>, host: &dyn Host) -
     };
     if wanted.ensure == Ensure::Absent {
         parameter.set(&wanted.file)?;
-        parameter.set(cx.known.layout(host)?.last_parameters)?;
+        parameter.set(cx.cache.layout(host)?.last_parameters)?;
         parameter.name_remaining(&wanted.file)?;
     } else if wanted.persist {
         parameter.set(&wanted.file)?;
         parameter.override_later(&wanted.file)?;
-        sysupgrade::keep(&[&wanted.file], cx.known, host, &mut parameter.boot.edits)?;
+        sysupgrade::keep(&[&wanted.file], cx.cache, host, &mut parameter.boot.edits)?;
     }
     Ok(parameter.boot)
 }
@@ -69,11 +69,11 @@ pub(super) fn list(
         return Ok(());
     }
     to.followed(&wanted.file, host)?;
-    sysupgrade::list(cx.known, host, to)?;
-    let last = cx.known.layout(host)?.last_parameters;
+    sysupgrade::list(cx.cache, host, to)?;
+    let last = cx.cache.layout(host)?.last_parameters;
     let key = kernel_parameter::path(&cx.common.name);
     let (edits, last_file) = (plan(wanted, cx, host)?.edits, TextFile::at(last, host)?);
-    let lines: Rc<Parameters> = cx.known.document(last, host)?;
+    let lines: Rc<Parameters> = cx.cache.document(last, host)?;
     let has_line = !lines.get(&key).is_empty();
     if has_line || edits.paths().any(|path| path == last_file.path) {
         to.followed(last, host)?;
@@ -87,7 +87,7 @@ impl Parameter<'_> {
     fn set(&mut self, path: &str) -> Result<()> {
         let line = line(&self.cx.common.name, self.value.as_deref());
         let file = TextFile::at(path, self.host)?;
-        let old: Rc<Parameters> = file.document(self.cx.known, self.host)?;
+        let old: Rc<Parameters> = file.document(self.cx.cache, self.host)?;
         if old.get(&self.key) != line.as_slice() {
             let key = self.key.clone();
             let set = move |file: &mut Parameters| {
@@ -102,7 +102,7 @@ impl Parameter<'_> {
     /// Plans edits so that no file read after `own`, the resource's file, overrides the value.
     fn override_later(&mut self, own: &str) -> Result<()> {
         let (cx, host) = (self.cx, self.host);
-        let last = cx.known.layout(host)?.last_parameters;
+        let last = cx.cache.layout(host)?.last_parameters;
         let is_own = |path: &String| path == own || host.is_same_inode(path, own);
         let order = self.order(own)?;
         // systemd reads /etc/sysctl.conf only through a link in one of its folders.
@@ -111,7 +111,7 @@ impl Parameter<'_> {
         let is_read = |path: &String| !has_systemd || path != LAST_FILE;
         let Some(at) = order.iter().position(|path| is_read(path) && is_own(path)) else {
             // A system that reads no folder gets the line in its only file too.
-            if matches!(cx.known.layout(host)?.parameters, [BootFiles::File(_)])
+            if matches!(cx.cache.layout(host)?.parameters, [BootFiles::File(_)])
                 && own.starts_with(FOLDER)
             {
                 return self.set(last);
@@ -154,7 +154,7 @@ impl Parameter<'_> {
 
     /// Warns if another file in `/etc` still sets a parameter that must be absent.
     fn name_remaining(&mut self, own: &str) -> Result<()> {
-        let ours = [own, self.cx.known.layout(self.host)?.last_parameters];
+        let ours = [own, self.cx.cache.layout(self.host)?.last_parameters];
         let is_other = |path: &String| {
             path.starts_with("/etc/") && !ours.iter().any(|our| self.host.is_same_inode(path, our))
         };
@@ -171,7 +171,7 @@ impl Parameter<'_> {
     /// resource's file.
     fn order(&self, own: &str) -> Result<Vec<String>> {
         let mut order = Vec::new();
-        for files in self.cx.known.layout(self.host)?.parameters {
+        for files in self.cx.cache.layout(self.host)?.parameters {
             order.extend(files.paths(Some(own), self.host)?);
         }
         Ok(order)
@@ -180,7 +180,7 @@ impl Parameter<'_> {
     fn has_other_value(&self, path: &str) -> Result<bool> {
         // Skip a file if access is denied. That happens only to non-root users, who could not
         // correct it anyway.
-        let Some(file) = unless_refused(self.cx.known.document(path, self.host))? else {
+        let Some(file) = unless_refused(self.cx.cache.document(path, self.host))? else {
             return Ok(false);
         };
         Ok(sets_other_value(&file, &self.key, self.value.as_deref()))

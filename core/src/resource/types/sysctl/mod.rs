@@ -14,8 +14,8 @@ use crate::resource::review::finding;
 use crate::resource::system::{next_boot, settings};
 use crate::resource::things::{Detail, Noun, Things, key, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Resource, Wants, Writes,
-    member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, ProviderInfo, Resource,
+    RunCache, Writes, member,
 };
 use crate::text::kernel_parameter::{self, is_shown_as, spaced};
 use crate::text::path;
@@ -69,8 +69,8 @@ pub(crate) struct Wrong {
 
 impl Resource for Sysctl {
     const NAME: &'static str = "sysctl";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("linux")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("linux")];
     /// The value in the running kernel, and what must change.
     type State = (Option<String>, Wrong);
     type Action = Wrong;
@@ -124,7 +124,7 @@ impl Resource for Sysctl {
         wrong: &Wrong,
         host: &mut dyn Host,
     ) -> Result<Done> {
-        self.foresee(cx, wrong, host)?;
+        self.check_preconditions(cx, wrong, host)?;
         let (path, value) = (live_path(&cx.common.name), self.spaced_value());
         let before = live_value(&path, host);
         if wrong.live {
@@ -135,7 +135,7 @@ impl Resource for Sysctl {
                 &Attributes::default(),
             )?;
         }
-        let mut done = boot::plan(self, cx, host)?.edits.write(cx.known, host)?;
+        let mut done = boot::plan(self, cx, host)?.edits.write(cx.cache, host)?;
         // Warn if the kernel accepted the value but rounded or reformatted it.
         if let Some(shown) =
             live_value(&path, host).filter(|it| wrong.live && !is_shown_as(&value, it))
@@ -158,13 +158,18 @@ impl Resource for Sysctl {
         Ok((live, wrong))
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, _: &Self::State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, _: &Self::State, host: &dyn Host) -> Vec<String> {
         let mut warnings = next_boot::unless_persistent(self.persist, &cx.common.name, host);
         warnings.extend(boot::plan(self, cx, host).unwrap_or_default().warnings);
         warnings
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, wrong: &Wrong, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        wrong: &Wrong,
+        host: &dyn Host,
+    ) -> Result<()> {
         let name = &*cx.common.name;
         if wrong.live && host.stat_target(&live_path(name))?.is_none() {
             let text = format!("this kernel has no parameter {name}: a module may be missing");
@@ -220,12 +225,12 @@ impl Resource for Sysctl {
 impl Interaction for Sysctl {
     const DONE: &'static str = "is set";
 
-    fn is_watched(&self, common: &Common, _: &Known, _: &dyn Host) -> bool {
+    fn is_watched(&self, common: &Common, _: &RunCache, _: &dyn Host) -> bool {
         self.ensure == Ensure::Present && self.persist && common.gives("file")
     }
 
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let cx = Context::after_run(common, known);
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+        let cx = Context::after_run(common, cache);
         let is_unread = boot::plan(self, &cx, host).is_ok_and(|boot| boot.is_unread);
         let text = || {
             format!(
@@ -257,7 +262,7 @@ impl Interaction for Sysctl {
         boot::list(self, cx, host, to)
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let name = settings::parameter(&kernel_parameter::path(&common.name));
         let value = (self.ensure == Ensure::Present).then(|| self.spaced_value());
         if let Some(value) = &value {
@@ -298,7 +303,7 @@ impl Interaction for Sysctl {
         false
     }
 
-    fn entry_file(read: &Self::Read, _: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+    fn entry_file(read: &Self::Read, _: &Common, _: &RunCache, _: &dyn Host) -> Option<String> {
         Some((*read.file).into())
     }
 }

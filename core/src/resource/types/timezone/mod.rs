@@ -22,7 +22,8 @@ use crate::resource::system::text_file::{Edits, TextFile};
 use crate::resource::system::uci::{self, Setting};
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Offer, Resource, Wants, Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, ProviderInfo, Resource,
+    Writes, member,
 };
 use crate::text::path;
 
@@ -73,8 +74,8 @@ pub(crate) struct State {
 
 impl Resource for Timezone {
     const NAME: &'static str = "timezone";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     type State = State;
     type Action = State;
 
@@ -92,7 +93,7 @@ impl Resource for Timezone {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let zone = Zone::named(&cx.common.name, host)?;
-        let is_right = match cx.known.layout(host)?.settings {
+        let is_right = match cx.cache.layout(host)?.settings {
             Settings::Files => is_local_time(&zone, host)?,
             // OpenWrt creates the link at boot if the zone is installed, so check it only on a
             // running system with that zone.
@@ -116,7 +117,7 @@ impl Resource for Timezone {
         wrong: &State,
         host: &mut dyn Host,
     ) -> Result<Done> {
-        self.foresee(cx, wrong, host)?;
+        self.check_preconditions(cx, wrong, host)?;
         if wrong.localtime {
             let (zone, link) = (Zone::named(&cx.common.name, host)?, last_link(host)?);
             if zone.is_installed {
@@ -128,10 +129,15 @@ impl Resource for Timezone {
         if let Some(target) = new_rule_link(&cx.common.name, host)? {
             host.make_link(RULE, &target)?;
         }
-        edits(cx, host)?.write(cx.known, host)
+        edits(cx, host)?.write(cx.cache, host)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, wrong: &State, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        wrong: &State,
+        host: &dyn Host,
+    ) -> Result<()> {
         let zone = Zone::named(&cx.common.name, host)?;
         if wrong.localtime && !zone.is_installed && !zone.is_utc() {
             return Err(zone.missing());
@@ -200,9 +206,9 @@ impl Interaction for Timezone {
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
-        let is_uci = cx.known.layout(host)?.settings == Settings::Uci;
+        let is_uci = cx.cache.layout(host)?.settings == Settings::Uci;
         if is_uci {
-            uci::list_system(cx.known, host, to)?;
+            uci::list_system(cx.cache, host, to)?;
         }
         to.file(LOCALTIME);
         to.file(last_link(host)?);
@@ -217,7 +223,7 @@ impl Interaction for Timezone {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         to.value(settings::TIME_ZONE, &*common.name);
         if &*common.name != "UTC" {
             to.exists(LOCALTIME, true);
@@ -298,12 +304,12 @@ fn edits(cx: &Context<'_, Timezone>, host: &dyn Host) -> Result<Edits<'static>> 
     let mut edits = Edits::default();
     // Do not write through a link into the time zone database.
     let mut needs_rule = rule_file.exists && !rule_file.path.contains("zoneinfo");
-    if cx.known.layout(host)?.settings == Settings::Uci {
+    if cx.cache.layout(host)?.settings == Settings::Uci {
         let options = [
             ("zonename", Setting::Option(zone.name.into())),
             ("timezone", Setting::Option(zone.rule(host)?)),
         ];
-        edits = uci::system_edits(options.into(), cx.known, host)?;
+        edits = uci::system_edits(options.into(), cx.cache, host)?;
         needs_rule = (needs_rule || !zone.is_installed) && !host.is_in_chroot();
     }
     let mut hold = |file: TextFile, text: String| {

@@ -11,7 +11,7 @@ pub(super) fn list(wanted: &Uci, cx: &Context<'_, Uci>, host: &dyn Host, deltas:
     let Some(path) = Path::parse(&cx.common.name) else {
         return;
     };
-    let Ok(UciFile { config, .. }) = UciFile::read(path.file, cx.known, host) else {
+    let Ok(UciFile { config, .. }) = UciFile::read(path.file, cx.cache, host) else {
         return;
     };
     let Some(section) = config.find(path.section) else {

@@ -24,8 +24,8 @@ use crate::resource::system::uci::{
 };
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Known, Offer, Planned, Resource, Wants,
-    Writes,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Planned, ProviderInfo,
+    Resource, RunCache, Writes,
 };
 use crate::value::{NameSet, Text};
 use crate::yaml::Node;
@@ -146,8 +146,8 @@ pub(crate) struct State {
 
 impl Resource for Uci {
     const NAME: &'static str = "uci";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("openwrt")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("openwrt")];
     type State = State;
     type Action = Ensure;
 
@@ -289,7 +289,7 @@ impl Resource for Uci {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
-        self.edits(cx, host)?.write(cx.known, host)
+        self.edits(cx, host)?.write(cx.cache, host)
     }
 
     fn difference(
@@ -309,22 +309,22 @@ impl Resource for Uci {
         quick.or_else(|| Some(self.edits(cx, host).ok()?.difference(host)))
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let (file, path) = (file_of(cx.common), Path::parse(&cx.common.name));
         let mut warnings = Vec::new();
         // Changes that name the section itself are a finding, if the section stays.
         let is_finding = || {
-            self.ensure == Ensure::Present && staged::examine(cx.common, cx.known, host).is_some()
+            self.ensure == Ensure::Present && staged::examine(cx.common, cx.cache, host).is_some()
         };
         if seen.is_wrong && !is_finding() {
-            warnings.extend(staged::warning(cx.common, cx.known, host));
+            warnings.extend(staged::warning(cx.common, cx.cache, host));
         }
         warnings.extend(slips::warning(self, cx, seen.is_wrong, host));
         let Some(path) = path else {
             return warnings;
         };
         if self.ensure == Ensure::Present
-            && let Ok(file) = UciFile::read(file, cx.known, host)
+            && let Ok(file) = UciFile::read(file, cx.cache, host)
         {
             warnings.extend(file.first_boot_warning());
         }
@@ -344,7 +344,7 @@ impl Resource for Uci {
         deltas: &mut Deltas,
     ) {
         match Purge::parse(&cx.common.name) {
-            Some(purge) => purge.list(cx.known, host, deltas),
+            Some(purge) => purge.list(cx.cache, host, deltas),
             None => delta::list(self, cx, host, deltas),
         }
     }
@@ -360,7 +360,7 @@ impl Resource for Uci {
         // Show values only for `absent`, which `resource::look` uses to query the state. An event
         // must not reveal the values that its resource sets.
         let is_shown = self.ensure == Ensure::Absent;
-        status::details(&cx.common.name, is_shown, cx.known, host)
+        status::details(&cx.common.name, is_shown, cx.cache, host)
     }
 }
 
@@ -381,23 +381,23 @@ impl Interaction for Uci {
         self.purge.then_some(Sweep::Sections)
     }
 
-    fn is_watched(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        let is_misplaced = self.ensure == Ensure::Present && order::note(&common.name, known, host);
-        is_misplaced || staged::examine(common, known, host).is_some()
+    fn is_watched(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        let is_misplaced = self.ensure == Ensure::Present && order::note(&common.name, cache, host);
+        is_misplaced || staged::examine(common, cache, host).is_some()
     }
 
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
-        let mut findings = Vec::from_iter(staged::examine(common, known, host));
-        findings.extend(order::examine(&common.name, known, host));
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+        let mut findings = Vec::from_iter(staged::examine(common, cache, host));
+        findings.extend(order::examine(&common.name, cache, host));
         findings
     }
 
-    fn on_read(resource: &Planned, _: &Resolve<'_>, known: &Known) {
-        known.run.sections.add(resource);
+    fn on_read(resource: &Planned, _: &Resolve<'_>, cache: &RunCache) {
+        cache.run.sections.add(resource);
     }
 
-    fn on_end(resource: &Planned, is_skipped: bool, known: &Known) {
-        known.run.sections.finish(resource, is_skipped);
+    fn on_end(resource: &Planned, is_skipped: bool, cache: &RunCache) {
+        cache.run.sections.finish(resource, is_skipped);
     }
 
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
@@ -410,7 +410,7 @@ impl Interaction for Uci {
         to.followed(&uci::path(file_of(cx.common)), host)
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let Some(path) = Path::parse(&common.name) else {
             return;
         };
@@ -451,7 +451,7 @@ impl Interaction for Uci {
         path.is_some_and(|path| missing == format!("section {}", path.section))
     }
 
-    fn entry_file(_: &Self::Read, common: &Common, _: &Known, _: &dyn Host) -> Option<String> {
+    fn entry_file(_: &Self::Read, common: &Common, _: &RunCache, _: &dyn Host) -> Option<String> {
         Some(uci::path(file_of(common)))
     }
 }
@@ -482,7 +482,7 @@ fn path_of(common: &Common) -> Result<Path<'_>> {
 impl Uci {
     fn edits<'a>(&'a self, cx: &Context<'a, Self>, host: &dyn Host) -> Result<Edits<'a>> {
         match Purge::parse(&cx.common.name) {
-            Some(purge) if self.purge => return purge.edits(cx.known, host),
+            Some(purge) if self.purge => return purge.edits(cx.cache, host),
             Some(_) => return Ok(Edits::default()),
             None => {}
         }
@@ -498,12 +498,12 @@ impl Uci {
         host: &dyn Host,
     ) -> Result<(UciFile, Change<'a>, Option<Text>)> {
         let path = path_of(cx.common)?;
-        let mut file = UciFile::read(path.file, cx.known, host)?;
+        let mut file = UciFile::read(path.file, cx.cache, host)?;
         if self.ensure == Ensure::Present {
             file = file.required()?;
         }
         let change = self.change(&path, &file.config);
-        let next = order::successor(path.file, &change, &file.config, &cx.known.run.sections);
+        let next = order::successor(path.file, &change, &file.config, &cx.cache.run.sections);
         Ok((file, change, next))
     }
 

@@ -13,7 +13,7 @@ use crate::render::{Env, Field, literal};
 use crate::resource::property::read::{Input, resolving};
 use crate::resource::property::{PropertyType, Purpose, Schema};
 use crate::resource::system::uci::{Setting, shown};
-use crate::span::Site;
+use crate::span::Location;
 use crate::text::secret::Secrets;
 use crate::value::{NameSet, Text, Value, show};
 
@@ -27,7 +27,7 @@ struct Entry {
     /// The values. An empty list removes the option.
     values: Vec<Field<Text>>,
     is_list: bool,
-    site: Site,
+    site: Location,
 }
 
 impl Options {

@@ -9,7 +9,7 @@ use super::naming::Naming;
 use super::path::Path;
 use crate::error::{Error, Lint};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::review::finding;
 use crate::resource::system::uci::{Change, Config, Section, UciFile, Wanted};
 use crate::value::Text;
@@ -45,10 +45,10 @@ pub(super) fn successor(
 
 /// Notes whether this resource's firewall rule precedes, in the file, a rule that the manifests
 /// declare earlier. Call it once in the step of each resource that is to be present.
-pub(super) fn note(name: &Text, known: &Known, host: &dyn Host) -> bool {
-    let declared = &known.run.sections;
+pub(super) fn note(name: &Text, cache: &RunCache, host: &dyn Host) -> bool {
+    let declared = &cache.run.sections;
     let is_first = name.starts_with("firewall.") && !declared.has_run(name);
-    let Some(Ok(file)) = is_first.then(|| UciFile::read("firewall", known, host)) else {
+    let Some(Ok(file)) = is_first.then(|| UciFile::read("firewall", cache, host)) else {
         return false;
     };
     let config = &*file.config;
@@ -88,9 +88,9 @@ pub(super) fn note(name: &Text, known: &Known, host: &dyn Host) -> bool {
 }
 
 /// The finding for a rule that [`note`] has found, if it is still too high in the file.
-pub(super) fn examine(name: &str, known: &Known, host: &dyn Host) -> Option<Error> {
-    let earlier = known.run.sections.misplaced.borrow().get(name)?.clone();
-    let config = &*UciFile::read("firewall", known, host).ok()?.config;
+pub(super) fn examine(name: &str, cache: &RunCache, host: &dyn Host) -> Option<Error> {
+    let earlier = cache.run.sections.misplaced.borrow().get(name)?.clone();
+    let config = &*UciFile::read("firewall", cache, host).ok()?.config;
     let own = rule_of(name, config)?;
     let other = rule_of(&earlier, config).filter(|other| other.index > own.index)?;
     let text = format!(

@@ -16,7 +16,7 @@ use crate::host::Host;
 use crate::resource::property::read::Block;
 use crate::resource::system::text_file::Edits;
 use crate::resource::system::uci::{Config, Section, UciFile, shown};
-use crate::resource::{Common, Deltas, Known};
+use crate::resource::{Common, Deltas, RunCache};
 
 /// The parts of a name such as `firewall.@redirect`.
 #[derive(Clone, Copy)]
@@ -48,20 +48,20 @@ impl<'a> Purge<'a> {
         Ok(())
     }
 
-    pub(super) fn edits(self, known: &'a Known, host: &dyn Host) -> Result<Edits<'a>> {
+    pub(super) fn edits(self, cache: &'a RunCache, host: &dyn Host) -> Result<Edits<'a>> {
         let mut edits = Edits::default();
-        let choose = move |config: &Config| self.choose(config, known);
-        UciFile::read(self.file, known, host)?.plan_removal(Box::new(choose), &mut edits)?;
+        let choose = move |config: &Config| self.choose(config, cache);
+        UciFile::read(self.file, cache, host)?.plan_removal(Box::new(choose), &mut edits)?;
         Ok(edits)
     }
 
     /// The indexes of the sections to remove.
-    fn choose(self, config: &Config, known: &Known) -> Result<Vec<usize>> {
-        let naming = Naming::of(self.file, config, &known.run.sections);
+    fn choose(self, config: &Config, cache: &RunCache) -> Result<Vec<usize>> {
+        let naming = Naming::of(self.file, config, &cache.run.sections);
         let all = config.sections.iter();
         let unnamed = all.filter(|it| it.kind == self.kind && !naming.is_named(it));
         let unnamed: Vec<usize> = unnamed.map(|it| it.index).collect_small();
-        let Some(&first) = unnamed.first().filter(|_| !known.run.managed.is_held.get()) else {
+        let Some(&first) = unnamed.first().filter(|_| !cache.run.managed.is_held.get()) else {
             return Ok(Vec::new());
         };
         match naming.shifted(self.kind, first, config) {
@@ -74,11 +74,11 @@ impl<'a> Purge<'a> {
     }
 
     /// Adds a `remove` entry to `deltas` for each section that would be purged.
-    pub(super) fn list(self, known: &Known, host: &dyn Host, deltas: &mut Deltas) {
-        let Ok(UciFile { config, .. }) = UciFile::read(self.file, known, host) else {
+    pub(super) fn list(self, cache: &RunCache, host: &dyn Host, deltas: &mut Deltas) {
+        let Ok(UciFile { config, .. }) = UciFile::read(self.file, cache, host) else {
             return;
         };
-        let chosen = self.choose(&config, known).unwrap_or_default();
+        let chosen = self.choose(&config, cache).unwrap_or_default();
         let of_kind = config.sections.iter().filter(|it| it.kind == self.kind);
         for (number, section) in of_kind.enumerate() {
             if chosen.binary_search(&section.index).is_ok() {

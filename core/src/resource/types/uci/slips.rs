@@ -28,7 +28,7 @@ pub(super) fn warning(
         return None;
     }
     let (file, path) = (file_of(cx.common), Path::parse(&cx.common.name));
-    let config = &*UciFile::read(file, cx.known, host).ok()?.config;
+    let config = &*UciFile::read(file, cx.cache, host).ok()?.config;
     let missing = |what: &str, name: &str, near: &str| {
         format!("the {what} {name} does not exist: did you mean {near}?")
     };
@@ -65,7 +65,7 @@ pub(super) fn warning(
         && let Some(near) = peers
             .iter()
             .find(|section| nearly_selects(path.section, section, config))
-        && !Naming::of(file, config, &cx.known.run.sections).is_named(near)
+        && !Naming::of(file, config, &cx.cache.run.sections).is_named(near)
     {
         // The value of an option may be a secret.
         return Some(format!(

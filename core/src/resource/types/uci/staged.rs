@@ -9,16 +9,16 @@ use crate::error::{Error, Lint};
 use crate::host::Host;
 use crate::resource::review::finding;
 use crate::resource::system::uci::{Selector, UciFile};
-use crate::resource::{Common, Known};
+use crate::resource::{Common, RunCache};
 use crate::value::{NameSet, Text};
 
 /// The finding that staged changes name the section of a resource.
-pub(super) fn examine(common: &Common, known: &Known, host: &dyn Host) -> Option<Error> {
+pub(super) fn examine(common: &Common, cache: &RunCache, host: &dyn Host) -> Option<Error> {
     let file = file_of(common);
-    let staged = read(file, known, host)?;
+    let staged = read(file, cache, host)?;
     let name = match Path::parse(&common.name)?.section {
         Selector::Named(name) => name.into(),
-        selector => UciFile::read(file, known, host)
+        selector => UciFile::read(file, cache, host)
             .ok()?
             .config
             .find(selector)?
@@ -29,15 +29,15 @@ pub(super) fn examine(common: &Common, known: &Known, host: &dyn Host) -> Option
 
 /// The warning for a resource that is about to write a file with any staged changes. They identify
 /// an unnamed section by position, so each edit of the file can affect them.
-pub(super) fn warning(common: &Common, known: &Known, host: &dyn Host) -> Option<String> {
+pub(super) fn warning(common: &Common, cache: &RunCache, host: &dyn Host) -> Option<String> {
     let file = file_of(common);
-    read(file, known, host)?;
+    read(file, cache, host)?;
     common.allowed.warning(Lint::StagedChanges, &text(file))
 }
 
 /// The sections that have staged changes. `None` if there are none.
-fn read(file: &str, known: &Known, host: &dyn Host) -> Option<Rc<NameSet>> {
-    let staged = known.parsed(&format!("/tmp/.uci/{file}"), host, &|text| {
+fn read(file: &str, cache: &RunCache, host: &dyn Host) -> Option<Rc<NameSet>> {
+    let staged = cache.parsed(&format!("/tmp/.uci/{file}"), host, &|text| {
         Ok(sections(text))
     });
     staged.ok().filter(|sections| !sections.is_empty())

@@ -9,7 +9,7 @@ use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::uci::{Config, Section, UciFile, shown};
-use crate::resource::{Details, Known, member};
+use crate::resource::{Details, RunCache, member};
 use crate::value::{Map, NameMap, Text, Value};
 
 /// Reads the state of `file`, `file.section` or `file.section.option`.
@@ -17,9 +17,9 @@ use crate::value::{Map, NameMap, Text, Value};
 /// # Errors
 /// When the name is not valid, or the file cannot be read.
 pub fn look(name: &str, host: &dyn Host) -> Result<Details> {
-    let known = Known::default();
+    let cache = RunCache::default();
     if is_name(name) {
-        let config = UciFile::read(name, &known, host)?.required()?.config;
+        let config = UciFile::read(name, &cache, host)?.required()?.config;
         let fields = [
             member("name", Some(name)),
             member("sections", Some(sections(&config))),
@@ -31,15 +31,15 @@ pub fn look(name: &str, host: &dyn Host) -> Result<Details> {
             "{name:?} must have the form file, file.section or file.section.option"
         ))
     })?;
-    UciFile::read(path.file, &known, host)?;
-    Ok(details(name, true, &known, host))
+    UciFile::read(path.file, &cache, host)?;
+    Ok(details(name, true, &cache, host))
 }
 
 /// The state of a section or option. Values are included only if `is_shown` is true.
-pub(super) fn details(name: &str, is_shown: bool, known: &Known, host: &dyn Host) -> Details {
+pub(super) fn details(name: &str, is_shown: bool, cache: &RunCache, host: &dyn Host) -> Details {
     let found = || {
         let path = Path::parse(name)?;
-        let config = UciFile::read(path.file, known, host).ok()?.config;
+        let config = UciFile::read(path.file, cache, host).ok()?.config;
         let section = config.find(path.section)?;
         Some(match path.option {
             Some(option) => [

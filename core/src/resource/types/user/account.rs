@@ -9,7 +9,7 @@ use super::login::default_shell;
 use super::password::{NO_PASSWORD, SHADOWED};
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::accounts::{File, Leftovers, Rules, Tables};
 use crate::text::passwd::{COMMENT, GID, HOME, ID, MEMBERS, NAME, SHELL};
 use crate::value::Text;
@@ -21,7 +21,7 @@ impl User {
         &self,
         name: &str,
         tables: &mut Tables,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<()> {
         let gid = self
@@ -37,7 +37,7 @@ impl User {
             .transpose()?;
         if old.is_none() {
             let home = self.home.as_deref();
-            let leftovers = known.run.orphans.for_user(name, home, host)?;
+            let leftovers = cache.run.orphans.for_user(name, home, host)?;
             self.add(name, uid, &Rules::read(host)?, &leftovers, tables)?;
             tables.set(File::Passwd, name, SHELL, default_shell(host)?);
         }

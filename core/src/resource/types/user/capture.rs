@@ -7,7 +7,7 @@ use super::login::Login;
 use super::password::{NO_PASSWORD, SHADOWED, field_of, is_hash};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::capture::Names;
 use crate::resource::capture::answer::{Answer, flag};
 use crate::resource::system::accounts::{File, Tables, check_name};
@@ -18,12 +18,12 @@ use crate::text::{lines, path};
 pub(crate) fn capture(
     name: &str,
     names: &Names,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
     answer: &mut Answer<'_>,
 ) -> Result<()> {
     check_name(name).map_err(Error::invalid)?;
-    let tables = Tables::read(known, host)?;
+    let tables = Tables::read(cache, host)?;
     let missing = || Error::invalid("/etc/passwd has no such user");
     let user = tables.entry(File::Passwd, name).ok_or_else(missing)?;
     let group = user
@@ -45,13 +45,13 @@ pub(crate) fn capture(
     for group in tables.groups_of(name) {
         answer.add(&["member", name, group.text(ID), group.text(NAME)]);
     }
-    let managed = login.key_paths(known, host)?;
-    for path in managed.iter().chain(&login.searched_paths(known, host)?) {
+    let managed = login.key_paths(cache, host)?;
+    for path in managed.iter().chain(&login.searched_paths(cache, host)?) {
         // A file that is captured whole has the keys already.
         if names.has_path(path) || !matches!(host.stat_target(path), Ok(Some(_))) {
             continue;
         }
-        if managed.contains(path) && is_accepted(path, &login, known, host)? {
+        if managed.contains(path) && is_accepted(path, &login, cache, host)? {
             add_keys(name, path, host, answer)?;
         } else {
             answer.leave_out(
@@ -82,12 +82,12 @@ fn password(name: &str, tables: &Tables, answer: &mut Answer<'_>) -> String {
 }
 
 /// Whether a `user` with keys would leave the file and its directories as they are.
-fn is_accepted(file: &str, login: &Login<'_>, known: &Known, host: &dyn Host) -> Result<bool> {
+fn is_accepted(file: &str, login: &Login<'_>, cache: &RunCache, host: &dyn Host) -> Result<bool> {
     let is_right = |path: &str| matches!(host.stat(path), Ok(Some(found)) if !login.must_take(path, &found, host));
     Ok(
         TextFile::at(file, host).is_ok_and(|real| is_right(&real.path))
             && is_right(&path::parent(file))
-            && login.obstacle(known, host)?.is_none(),
+            && login.obstacle(cache, host)?.is_none(),
     )
 }
 

@@ -10,7 +10,7 @@ use crate::host::{Attributes, Content, FileKind, Host, Owners};
 use crate::resource::review::NewHome;
 use crate::resource::system::accounts::{File, Rules, Tables, other_gid_of_dotfiles};
 use crate::resource::system::paths::make_parents;
-use crate::resource::{Common, Known, Planned};
+use crate::resource::{Common, Planned, RunCache};
 use crate::text::passwd::{GID, HOME, ID};
 use crate::text::path;
 
@@ -25,17 +25,17 @@ impl User {
     }
 
     /// Whether this run has created `home` only as a parent, and no resource manages it.
-    pub(super) fn is_early_home(&self, home: &str, known: &Known) -> bool {
-        let (home, manifests) = (home.trim_end_matches('/'), known.run.manifests.borrow());
+    pub(super) fn is_early_home(&self, home: &str, cache: &RunCache) -> bool {
+        let (home, manifests) = (home.trim_end_matches('/'), cache.run.manifests.borrow());
         let mut resources = manifests.all().flat_map(|manifest| &manifest.resources);
-        known.run.early_homes.has(home)
+        cache.run.early_homes.has(home)
             && self.needs_home(home)
             && !resources.any(|resource| &*resource.common.name == home)
     }
 
     /// Lets the end of the run check that a new user can write in a home that was there before.
     /// A later resource may still set its owner.
-    pub(super) fn review_home(&self, common: &Common, tables: &Tables, known: &Known) {
+    pub(super) fn review_home(&self, common: &Common, tables: &Tables, cache: &RunCache) {
         let (name, allowed) = (&*common.name, common.allowed);
         let path = home_of(name, tables);
         let uid = owner_of(name, tables).uid.filter(|uid| *uid != 0);
@@ -43,13 +43,13 @@ impl User {
         let is_home = |name: &str| name.trim_end_matches('/') == path.trim_end_matches('/');
         let sets_owner =
             |other: &Planned| is_home(&other.common.name) && other.common.gives("owner");
-        let manifests = known.run.manifests.borrow();
+        let manifests = cache.run.manifests.borrow();
         let is_meant = manifests
             .all()
             .any(|manifest| manifest.resources.iter().any(sets_owner));
         if let Some(uid) = uid.filter(|_| !self.system && self.needs_home(path) && !is_meant) {
             let (user, path) = (name.into(), path.into());
-            known.run.review.add_home(NewHome {
+            cache.run.review.add_home(NewHome {
                 user,
                 uid,
                 path,
@@ -132,14 +132,14 @@ pub(super) fn make_home(home: &str, owner: &Attributes, host: &mut dyn Host) -> 
 pub(super) fn take_early(
     home: &str,
     owner: &Attributes,
-    known: &Known,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<()> {
     let home = home.trim_end_matches('/');
     if host.stat_target(SKELETON)?.is_some() {
         copy_skeleton(home, owner, host)?;
     }
-    known.run.early_homes.give(home, owner, host)?;
+    cache.run.early_homes.give(home, owner, host)?;
     host.set_attributes(home, &attributes(owner, host)?)
         .map(drop)
 }

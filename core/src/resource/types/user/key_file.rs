@@ -13,7 +13,7 @@ use super::login::Login;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 use crate::resource::system::text_file::TextFile;
-use crate::resource::{Difference, Known};
+use crate::resource::{Difference, RunCache};
 use crate::text::{lines, path};
 use crate::value::{NameMap, NameSet};
 
@@ -61,14 +61,14 @@ impl User {
     pub(super) fn key_files(
         &self,
         login: &Login<'_>,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<Vec<KeyFile>> {
         let mut files = Vec::new();
         if self.authorized_keys.is_empty() && !self.only_keys {
             return Ok(files);
         }
-        for path in login.key_paths(known, host)? {
+        for path in login.key_paths(cache, host)? {
             files.extend(self.key_file(&path, Missing::Added, login, host)?);
             if self.only_keys {
                 // Also remove other keys from `authorized_keys2`, which OpenSSH reads too.

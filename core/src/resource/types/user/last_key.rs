@@ -11,7 +11,7 @@ use super::{State, User};
 use crate::host::Host;
 use crate::resource::system::manifests::{Manifest, is_seed};
 use crate::resource::system::text_file;
-use crate::resource::{Common, Context, Known, Planned, Ready};
+use crate::resource::{Common, Context, Planned, Ready, RunCache};
 use crate::text::lines;
 
 impl User {
@@ -64,7 +64,7 @@ pub(super) fn any_on(
     host: &dyn Host,
     test: &dyn Fn(&Ready) -> bool,
 ) -> bool {
-    let manifests = cx.known.run.manifests.borrow();
+    let manifests = cx.cache.run.manifests.borrow();
     let has_one = |manifest: &Manifest, resources: &[Planned]| {
         resources.iter().any(|resource| {
             // An earlier seed is judged by the file that it has left.
@@ -101,7 +101,7 @@ pub(super) fn any_on(
 }
 
 /// Whether a later resource is going to give any account a key.
-pub(super) fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) -> bool {
+pub(super) fn will_give_key(resource: &Ready, cache: &RunCache, host: &dyn Host) -> bool {
     let is_set = |key| resource.common.node(key).is_some();
     let has_key = match resource.own::<User>() {
         Some(user) => user.has_keys(),
@@ -113,7 +113,7 @@ pub(super) fn will_give_key(resource: &Ready, known: &Known, host: &dyn Host) ->
     has_key
         && &*resource.common.ensure != "absent"
         && resource
-            .writes(known, host)
+            .writes(cache, host)
             .files()
             .any(|path| path.contains("/authorized_keys"))
 }
@@ -129,10 +129,10 @@ pub(super) fn gives_key(
     if &*resource.common.ensure == "absent" || resource.own().is_some_and(gives_none) {
         return false;
     }
-    resource.writes(cx.known, host).files().any(|path| {
+    resource.writes(cx.cache, host).files().any(|path| {
         path.contains("/authorized_keys")
             && emptied.iter().all(|file| file.path != path)
-            && (cx.occasion.noop || has_key(path, host))
+            && (cx.options.noop || has_key(path, host))
     })
 }
 

@@ -21,7 +21,7 @@ use crate::host::{FileKind, Host};
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::{real_path, text_file};
-use crate::resource::{Common, Context, Extent, Known, Ready, sshd};
+use crate::resource::{Common, Context, Extent, Ready, RunCache, sshd};
 use crate::text::passwd::{NAME, SHELL};
 use crate::text::{lines, path};
 use crate::value::NameSet;
@@ -47,11 +47,11 @@ struct Guard<'a> {
 
 impl User {
     /// Whether there may be a [`Threat`], so that the guard needs the later resources.
-    pub(super) fn may_lock_out(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
+    pub(super) fn may_lock_out(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         let may_be = |tables: Tables| {
             let name = &*common.name;
             let has_key = || {
-                let paths = Login::of(name, &tables).searched_paths(known, host);
+                let paths = Login::of(name, &tables).searched_paths(cache, host);
                 (paths.unwrap_or_default().iter()).any(|path| opens_shell(path, host))
             };
             tables.entry(File::Passwd, name).is_some()
@@ -61,7 +61,7 @@ impl User {
         };
         self.ensure == Ensure::Present
             && (self.moves_without_keys(common, host)
-                || Tables::read(known, host).is_ok_and(may_be))
+                || Tables::read(cache, host).is_ok_and(may_be))
     }
 
     /// Fails if the resource would close a login that must stay open.
@@ -99,9 +99,9 @@ impl User {
             if threat != Threat::NewHome || !may_be_filled(seen, cx, host) {
                 return Err(error.doing(format!("refusing to {what}")));
             }
-            if !cx.occasion.noop {
+            if !cx.options.noop {
                 let paths = guard.key_paths(guard.name(), &seen.wanted);
-                let mut keyless = cx.known.run.review.keyless.borrow_mut();
+                let mut keyless = cx.cache.run.review.keyless.borrow_mut();
                 keyless.insert(cx.common.name.clone(), (paths, error));
             }
         }
@@ -220,7 +220,7 @@ impl Guard<'_> {
         if host.is_in_chroot() || self.user.has_no_shell() {
             return false;
         }
-        let servers = Servers::read(cx.known, host);
+        let servers = Servers::read(cx.cache, host);
         let can_log_in = |name: &str, tables: &Tables, emptied: &[String]| {
             let shell = shell_of(name, tables);
             (shell.is_empty() || is_real_shell(shell))
@@ -262,7 +262,7 @@ impl Guard<'_> {
         };
         for side in [Side::Earlier, Side::Later] {
             let is_earlier = side == Side::Earlier;
-            if !is_earlier || self.cx.occasion.noop {
+            if !is_earlier || self.cx.options.noop {
                 any_on(side, self.cx, self.host, &|other| {
                     note(other, is_earlier);
                     false
@@ -276,19 +276,19 @@ impl Guard<'_> {
     fn is_pending(&self, test: &dyn Fn(&Ready) -> bool) -> bool {
         let Self { cx, host, .. } = *self;
         any_on(Side::Later, cx, host, test)
-            || (cx.occasion.noop && any_on(Side::Earlier, cx, host, test))
+            || (cx.options.noop && any_on(Side::Earlier, cx, host, test))
     }
 
     /// Whether a resource gives a key that can log in despite the threat.
     fn opens(&self, threat: Threat, other: &Ready) -> bool {
-        will_give_key(other, self.cx.known, self.host) && !self.is_in_vain(threat, other)
+        will_give_key(other, self.cx.cache, self.host) && !self.is_in_vain(threat, other)
     }
 
     /// Whether a resource writes keys for an account that cannot use any.
     fn is_in_vain(&self, threat: Threat, other: &Ready) -> bool {
         let is_own = || {
             let paths = self.key_paths(self.name(), &self.seen.wanted);
-            let writes = other.writes(self.cx.known, self.host);
+            let writes = other.writes(self.cx.cache, self.host);
             writes.files().any(|file| paths.contains(&self.real(file)))
         };
         let is_closed = |user: &User| {
@@ -313,7 +313,7 @@ impl Guard<'_> {
                 && user.ensure == Ensure::Present
                 && !user.has_no_shell()
                 && name != self.name()
-                && (user.change(name, &mut tables, self.cx.known, self.host)).is_ok()
+                && (user.change(name, &mut tables, self.cx.cache, self.host)).is_ok()
                 && servers.admit(Account {
                     name,
                     tables: &tables,
@@ -344,11 +344,11 @@ impl Guard<'_> {
         let is_package = |other: &Ready| {
             other.kind.name == "package" && *other.common.name == *path::name(shell)
         };
-        self.cx.known.run.manifests.borrow().has_gaps()
+        self.cx.cache.run.manifests.borrow().has_gaps()
             || self.is_pending(&|other| {
                 &*other.common.ensure != "absent"
                     && (is_package(other)
-                        || other.writes(self.cx.known, self.host).iter().any(brings))
+                        || other.writes(self.cx.cache, self.host).iter().any(brings))
             })
     }
 
@@ -359,7 +359,7 @@ impl Guard<'_> {
 
     /// The files with the keys of an account. Symlinks are resolved, since accounts can share a file.
     fn key_paths(&self, name: &str, tables: &Tables) -> Vec<String> {
-        let paths = Login::of(name, tables).searched_paths(self.cx.known, self.host);
+        let paths = Login::of(name, tables).searched_paths(self.cx.cache, self.host);
         let mut paths = paths.unwrap_or_default();
         for path in &mut paths {
             *path = self.real(path);

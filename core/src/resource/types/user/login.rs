@@ -12,7 +12,7 @@ use super::home::{home_of, owner_of};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::layout::BootFiles;
 use crate::resource::system::optional::{find, leads_somewhere, read_optional, unless_refused};
@@ -56,8 +56,8 @@ impl<'a> Login<'a> {
     }
 
     /// The files in which this machine's SSH servers look for keys.
-    pub(super) fn key_paths(&self, known: &Known, host: &dyn Host) -> Result<Vec<String>> {
-        let special = known
+    pub(super) fn key_paths(&self, cache: &RunCache, host: &dyn Host) -> Result<Vec<String>> {
+        let special = cache
             .layout(host)?
             .root_keys
             .filter(|_| self.owner.uid == Some(0));
@@ -71,8 +71,8 @@ impl<'a> Login<'a> {
     }
 
     /// As [`Login::key_paths`], with the files that sshd reads but ccm does not fill.
-    pub(super) fn searched_paths(&self, known: &Known, host: &dyn Host) -> Result<Vec<String>> {
-        let mut paths = self.key_paths(known, host)?;
+    pub(super) fn searched_paths(&self, cache: &RunCache, host: &dyn Host) -> Result<Vec<String>> {
+        let mut paths = self.key_paths(cache, host)?;
         if paths.pop_if(|path| *path == self.keys_at_home()).is_some() {
             let setting = sshd_setting("authorizedkeysfile", host)?;
             let setting = setting.unwrap_or_else(|| format!("{KEYS} {KEYS}2"));
@@ -104,9 +104,9 @@ impl<'a> Login<'a> {
 
     /// The problem with the home directory, if any, that makes SSH refuse the keys. ccm does not
     /// correct its owner and mode, since it may be a directory such as `/var/www`.
-    pub(super) fn obstacle(&self, known: &Known, host: &dyn Host) -> Result<Option<String>> {
+    pub(super) fn obstacle(&self, cache: &RunCache, host: &dyn Host) -> Result<Option<String>> {
         let Self { name, home, .. } = self;
-        if !self.key_paths(known, host)?.contains(&self.keys_at_home()) {
+        if !self.key_paths(cache, host)?.contains(&self.keys_at_home()) {
             return Ok(None);
         }
         let Some(mut found) = host.stat_target(home)? else {

@@ -22,8 +22,8 @@ use crate::resource::system::{crontabs, settings, sysupgrade};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, Details, Difference, Done, Doubt, Extent, Known, Offer, Resource,
-    Wants, Writes, member,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Doubt, Extent, ProviderInfo,
+    Resource, RunCache, Writes, member,
 };
 use crate::text::passwd::{GID, HOME, ID, NAME, SHELL};
 use crate::text::path;
@@ -32,6 +32,7 @@ use crate::value::Text;
 mod account;
 mod capture;
 mod delta;
+mod desired_state;
 mod home;
 mod key;
 mod key_file;
@@ -44,7 +45,6 @@ mod ssh_server;
 mod things;
 mod unread_keys;
 mod upgrade;
-mod wants;
 
 pub(crate) use capture::capture;
 use home::{home_of, make_home, own_home, owner_of};
@@ -189,8 +189,8 @@ pub(crate) struct State {
 
 impl Resource for User {
     const NAME: &'static str = "user";
-    type Provider = Offer;
-    const PROVIDERS: &'static [Offer] = &[Offer::own("posix")];
+    type Provider = ProviderInfo;
+    const PROVIDERS: &'static [ProviderInfo] = &[ProviderInfo::own("posix")];
     type State = State;
     type Action = Action;
 
@@ -235,7 +235,7 @@ impl Resource for User {
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let name = &*cx.common.name;
-        let found = Tables::read(cx.known, host)?;
+        let found = Tables::read(cx.cache, host)?;
         let mut wanted = found.clone();
         let mut state = State {
             exists: found.entry(File::Passwd, name).is_some(),
@@ -259,15 +259,15 @@ impl Resource for User {
                 state.leftover = own_home(name, &state.found, host)?;
             }
         } else {
-            self.change(name, &mut wanted, cx.known, host)?;
+            self.change(name, &mut wanted, cx.cache, host)?;
             let home = home_of(name, &wanted);
             state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
             let login = Login::of(name, &wanted);
-            state.key_files = self.key_files(&login, cx.known, host)?;
-            state.has_lost_home = self.has_lost_home(&login, cx.known, host)?;
-            state.loses_keys = !self.keep_keys(&login, cx.known, host)?.is_empty();
+            state.key_files = self.key_files(&login, cx.cache, host)?;
+            state.has_lost_home = self.has_lost_home(&login, cx.cache, host)?;
+            state.loses_keys = !self.keep_keys(&login, cx.cache, host)?.is_empty();
             if !self.authorized_keys.is_empty() && !state.is_homeless {
-                state.obstacle = login.obstacle(cx.known, host)?;
+                state.obstacle = login.obstacle(cx.cache, host)?;
             }
         }
         state.wanted = wanted;
@@ -304,10 +304,10 @@ impl Resource for User {
         }
         if self.ensure == Ensure::Absent && state.exists {
             // Remove the crontab: a later user of this name would inherit the jobs.
-            crontabs::remove_table(name, cx.known, host)?;
+            crontabs::remove_table(name, cx.cache, host)?;
             let owner = owner_of(name, &state.found);
             if let (Some(uid), Some(gid)) = (owner.uid, owner.gid) {
-                cx.known.run.orphans.add_removed([uid, gid]);
+                cx.cache.run.orphans.add_removed([uid, gid]);
             }
         }
         // The account shows the old number, so it changes last.
@@ -322,7 +322,12 @@ impl Resource for User {
         self.furnish(cx, &state, host)
     }
 
-    fn foresee(&self, cx: &Context<'_, Self>, _: &Action, host: &dyn Host) -> Result<()> {
+    fn check_preconditions(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Action,
+        host: &dyn Host,
+    ) -> Result<()> {
         let state = self.observe(cx, host)?;
         require_removable(cx, &state, host)?;
         let name = &*cx.common.name;
@@ -339,7 +344,7 @@ impl Resource for User {
         Err(error.or_missing(LackKind::Removal, &format!("file#{home}")))
     }
 
-    fn cautions(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+    fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let entry = seen.wanted.entry(File::Passwd, &cx.common.name);
         match self.ensure {
             Ensure::Present => {
@@ -441,14 +446,14 @@ impl Interaction for User {
         things::list(self, &common.name, detail, to);
     }
 
-    fn is_watched(&self, common: &Common, known: &Known, _: &dyn Host) -> bool {
+    fn is_watched(&self, common: &Common, cache: &RunCache, _: &dyn Host) -> bool {
         (self.ensure == Ensure::Present && !self.authorized_keys.is_empty())
-            || known.run.review.keyless.borrow().contains_key(&common.name)
+            || cache.run.review.keyless.borrow().contains_key(&common.name)
     }
 
-    fn findings(&self, common: &Common, known: &Known, host: &dyn Host) -> Vec<Error> {
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
         if self.authorized_keys.is_empty() {
-            return Vec::from_iter(new_home::finding(&common.name, known, host));
+            return Vec::from_iter(new_home::finding(&common.name, cache, host));
         }
         Vec::from_iter(unread_keys::examine(self, &common.name, host))
     }
@@ -462,8 +467,8 @@ impl Interaction for User {
         })
     }
 
-    fn needs_later(&self, common: &Common, known: &Known, host: &dyn Host) -> bool {
-        self.may_lock_out(common, known, host)
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        self.may_lock_out(common, cache, host)
     }
 
     fn effects(&self, change: &Foreseen<'_>, to: &mut Effects) {
@@ -477,11 +482,11 @@ impl Interaction for User {
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         let name = &*cx.common.name;
         Tables::list(&File::ALL, host, to)?;
-        let tables = Tables::read(cx.known, host)?;
+        let tables = Tables::read(cx.cache, host)?;
         let new_home = format!("/home/{name}");
         let login = Login::planned(name, self, &new_home, &tables);
         if self.ensure == Ensure::Absent {
-            for folder in cx.known.layout(host)?.cron_tables {
+            for folder in cx.cache.layout(host)?.cron_tables {
                 to.file(format!("{folder}/{name}"));
             }
             if self.remove_home {
@@ -493,8 +498,8 @@ impl Interaction for User {
             to.add(path::clean(login.home), Extent::Directory);
         }
         if !self.authorized_keys.is_empty() || self.only_keys {
-            sysupgrade::list(cx.known, host, to)?;
-            for path in login.key_paths(cx.known, host)? {
+            sysupgrade::list(cx.cache, host, to)?;
+            for path in login.key_paths(cx.cache, host)? {
                 to.own(&path, Some(&cx.common.name), None);
                 to.own(&path::parent(&path), Some(&cx.common.name), None);
                 to.followed(&path, host)?;
@@ -506,8 +511,8 @@ impl Interaction for User {
         Ok(())
     }
 
-    fn wants(&self, common: &Common, _: Option<&dyn Files>, to: &mut Wants) {
-        wants::list(self, &common.name, to);
+    fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
+        desired_state::list(self, &common.name, to);
     }
 
     fn edited(
@@ -547,19 +552,19 @@ impl User {
         let login = Login::of(name, &state.wanted);
         let has_keys = !self.authorized_keys.is_empty();
         let mut done = self
-            .keep_keys(&login, cx.known, host)?
-            .write(cx.known, host)?;
-        let is_early = !state.exists && self.is_early_home(login.home, cx.known);
+            .keep_keys(&login, cx.cache, host)?
+            .write(cx.cache, host)?;
+        let is_early = !state.exists && self.is_early_home(login.home, cx.cache);
         if state.is_homeless || is_early {
-            let mut created = cx.known.run.review.created_homes.borrow_mut();
+            let mut created = cx.cache.run.review.created_homes.borrow_mut();
             created.add(&path::clean(login.home));
         }
         if state.is_homeless {
             make_home(login.home, &login.owner, host)?;
         } else if is_early {
-            home::take_early(login.home, &login.owner, cx.known, host)?;
+            home::take_early(login.home, &login.owner, cx.cache, host)?;
         } else if !state.exists {
-            self.review_home(cx.common, &state.wanted, cx.known);
+            self.review_home(cx.common, &state.wanted, cx.cache);
         }
         if state.has_lost_home {
             upgrade::return_home(&login, host)?;
@@ -569,11 +574,11 @@ impl User {
                 "files outside of a home of {name} still belong to uid {old}: change them with chown"
             ));
         }
-        let obstacle = login.obstacle(cx.known, host)?.filter(|_| has_keys);
+        let obstacle = login.obstacle(cx.cache, host)?.filter(|_| has_keys);
         // Read the key files again, because /etc/skel may have added keys. Write them even if SSH
         // currently refuses them: otherwise a revoked key would work again once that problem is
         // fixed.
-        let files = self.key_files(&login, cx.known, host)?;
+        let files = self.key_files(&login, cx.cache, host)?;
         let written = files.iter().try_for_each(|file| file.write(host));
         obstacle.map_or(written, |text| Err(Error::invalid(text)))?;
         Ok(done)
@@ -592,7 +597,7 @@ impl State {
 fn process_warning(cx: &Context<'_, User>, seen: &State, host: &dyn Host) -> Option<String> {
     let uid = owner_of(&cx.common.name, &seen.found).uid;
     let uid = uid.filter(|uid| seen.wanted.by_id(File::Passwd, *uid).is_none())?;
-    let process = cx.known.run.orphans.process_of(uid, host)?;
+    let process = cx.cache.run.orphans.process_of(uid, host)?;
     Some(format!(
         "the user's processes, such as {process}, keep running, and a later account may get their \
          uid: end them with `pkill -KILL -U {uid}`"
@@ -604,6 +609,6 @@ fn require_removable(cx: &Context<'_, User>, state: &State, host: &dyn Host) -> 
     let Some(home) = &state.leftover else {
         return Ok(());
     };
-    let allowed = cx.known.run.managed.require_no_failure(home, host);
+    let allowed = cx.cache.run.managed.require_no_failure(home, host);
     allowed.map_err(|error| error.doing("only the account goes, so remove its home yourself"))
 }

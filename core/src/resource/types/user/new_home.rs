@@ -12,7 +12,7 @@ use crate::host::Host;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::manifests::Manifest;
 use crate::resource::system::real_path;
-use crate::resource::{Common, Context, Known, Planned, Ready};
+use crate::resource::{Common, Context, Planned, Ready, RunCache};
 use crate::text::path;
 
 impl User {
@@ -37,7 +37,7 @@ impl User {
         }
         let name = &*cx.common.name;
         // Errors are ignored: they only mean that a warning is missed.
-        let paths = |login: &Login<'_>| login.searched_paths(cx.known, host).unwrap_or_default();
+        let paths = |login: &Login<'_>| login.searched_paths(cx.cache, host).unwrap_or_default();
         let finds_key = |login: &Login<'_>| paths(login).iter().any(|path| has_key(path, host));
         let [old, new, mut skeleton] =
             [&seen.found, &seen.wanted, &seen.wanted].map(|tables| Login::of(name, tables));
@@ -47,11 +47,11 @@ impl User {
         }
         let new_paths = paths(&new);
         let writes_key = |other: &Ready| {
-            let writes = other.writes(cx.known, host);
+            let writes = other.writes(cx.cache, host);
             new_paths
                 .iter()
                 .any(|path| writes.files().any(|file| file == path))
-                && will_give_key(other, cx.known, host)
+                && will_give_key(other, cx.cache, host)
         };
         let lists_key = |other: &Ready| {
             let has_keys = |user: &User| user.has_keys();
@@ -59,7 +59,7 @@ impl User {
         };
         let gets_key = any_on(Side::Later, cx, host, &|other| {
             lists_key(other) || writes_key(other)
-        }) || (cx.occasion.noop && any_on(Side::Earlier, cx, host, &writes_key));
+        }) || (cx.options.noop && any_on(Side::Earlier, cx, host, &writes_key));
         (!gets_key).then(|| {
             format!(
                 "the SSH keys of {name} stay in {}, and the new home {} has none: list them in \
@@ -82,7 +82,7 @@ pub(super) fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Hos
     };
     let may_fill = |other: &Ready| {
         let is_this_user = other.own::<User>().is_some() && other.common.name == cx.common.name;
-        let writes = other.writes(cx.known, host);
+        let writes = other.writes(cx.cache, host);
         other.kind.interaction.is_command
             || other.common.gives("post")
             || (!is_this_user && writes.iter().any(|(path, _)| is_near(path)))
@@ -91,7 +91,7 @@ pub(super) fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Hos
         let preview = resource.preview(&manifest.world, host).ok();
         manifest.will_run(resource) && preview.as_ref().is_none_or(may_fill)
     };
-    let manifests = cx.known.run.manifests.borrow();
+    let manifests = cx.cache.run.manifests.borrow();
     // In a role that was read ahead, `~NAME` still means the old home.
     let mut later = manifests.ahead().flat_map(|role| role.resources.iter());
     manifests.has_gaps()
@@ -103,8 +103,8 @@ pub(super) fn may_be_filled(seen: &State, cx: &Context<'_, User>, host: &dyn Hos
 }
 
 /// The finding that no later resource has put a key into the new home of a login that must stay open.
-pub(super) fn finding(name: &str, known: &Known, host: &dyn Host) -> Option<Error> {
-    let keyless = known.run.review.keyless.borrow();
+pub(super) fn finding(name: &str, cache: &RunCache, host: &dyn Host) -> Option<Error> {
+    let keyless = cache.run.review.keyless.borrow();
     let (paths, error) = keyless.get(name)?;
     let is_closed = !paths.iter().any(|path| has_key(path, host));
     is_closed.then(|| error.copy().with_severity(Severity::FailsResource))

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::password::{SHADOWED, password_of};
 use crate::host::Host;
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::sshd::Config;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::command::locate;
@@ -40,12 +40,12 @@ struct Dropbear {
 }
 
 impl Servers {
-    pub(super) fn read(known: &Known, host: &dyn Host) -> Self {
+    pub(super) fn read(cache: &RunCache, host: &dyn Host) -> Self {
         let openssh = locate("sshd", host).map(|_| Config::read(host).unwrap_or_default());
         // Without its directory of host keys, the program is not in use as a server.
         let has_dropbear = locate("dropbear", host).is_some()
             && is_visible("/etc/dropbear", host).unwrap_or(false);
-        let dropbear = has_dropbear.then(|| Dropbear::instances(known, host));
+        let dropbear = has_dropbear.then(|| Dropbear::instances(cache, host));
         Self {
             openssh,
             dropbear: dropbear.unwrap_or_default(),
@@ -145,9 +145,9 @@ impl Account<'_> {
 }
 
 impl Dropbear {
-    fn instances(known: &Known, host: &dyn Host) -> Vec<Self> {
+    fn instances(cache: &RunCache, host: &dyn Host) -> Vec<Self> {
         let mut all = Vec::new();
-        if let Ok(UciFile { config, .. }) = UciFile::read("dropbear", known, host) {
+        if let Ok(UciFile { config, .. }) = UciFile::read("dropbear", cache, host) {
             let sections = (0..).map_while(|at| config.find(Selector::Numbered("dropbear", at)));
             for section in sections {
                 let is_on = |option| {

@@ -8,7 +8,7 @@ use super::login::{KEYS, Login};
 use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host};
-use crate::resource::Known;
+use crate::resource::RunCache;
 use crate::resource::system::optional::unless_refused;
 use crate::resource::system::sysupgrade;
 use crate::resource::system::text_file::Edits;
@@ -19,14 +19,14 @@ impl User {
     pub(super) fn keep_keys(
         &self,
         login: &Login<'_>,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<Edits<'static>> {
         let mut edits = Edits::default();
         if !self.authorized_keys.is_empty() {
-            let paths = login.key_paths(known, host)?;
+            let paths = login.key_paths(cache, host)?;
             let paths: Vec<&str> = paths.iter().map(String::as_str).collect_small();
-            sysupgrade::keep(&paths, known, host, &mut edits)?;
+            sysupgrade::keep(&paths, cache, host, &mut edits)?;
         }
         Ok(edits)
     }
@@ -36,11 +36,11 @@ impl User {
     pub(super) fn has_lost_home(
         &self,
         login: &Login<'_>,
-        known: &Known,
+        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<bool> {
         let may_be = self.create_home && !self.authorized_keys.is_empty();
-        if !may_be || login.owner.uid == Some(0) || sysupgrade::own_list(known, host)?.is_none() {
+        if !may_be || login.owner.uid == Some(0) || sysupgrade::own_list(cache, host)?.is_none() {
             return Ok(false);
         }
         for directory in directories(login) {

@@ -18,7 +18,7 @@ use crate::host::{FileKind, Host, Stat};
 use crate::resource::system::managed::Managed;
 use crate::resource::system::real_path;
 use crate::resource::system::validate::Validate;
-use crate::resource::{Common, Known};
+use crate::resource::{Common, RunCache};
 use crate::text::lines;
 use crate::text::region::{self, Anchor, Region, Rest};
 use crate::text::ssh_config::{self, Blocks, Reader};
@@ -73,11 +73,11 @@ pub(super) fn differs(
     wanted: &File,
     common: &Common,
     found: &Stat,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<bool> {
     refuse_link(wanted, &common.name, found, host)?;
-    let file = SharedFile::at(&common.name, known, host)?;
+    let file = SharedFile::at(&common.name, cache, host)?;
     if let Some(values) = &wanted.values {
         return settings::differs(wanted, &values.0, &common.name, &file);
     }
@@ -129,13 +129,13 @@ pub(super) fn change(
 pub(super) fn is_gone(
     wanted: &File,
     common: &Common,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<bool> {
     if !wanted.is_block() || wanted.ensure != Ensure::Absent {
         return Ok(false);
     }
-    let file = SharedFile::at(&common.name, known, host)?;
+    let file = SharedFile::at(&common.name, cache, host)?;
     Ok(excerpt::splices(wanted, common, &file, false).is_none()
         && changed(wanted, common, Some(file.bytes()))? == After::Gone)
 }
@@ -145,14 +145,14 @@ pub(super) fn after(
     wanted: &File,
     common: &Common,
     found: Option<&Stat>,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<After> {
     let Some(found) = found else {
         return changed(wanted, common, None);
     };
     refuse_link(wanted, &common.name, found, host)?;
-    let file = SharedFile::at(&common.name, known, host)?;
+    let file = SharedFile::at(&common.name, cache, host)?;
     changed(wanted, common, Some(file.bytes()))
 }
 
@@ -223,7 +223,7 @@ fn above_match(wanted: &File, path: &str, file: &[u8]) -> Option<Anchor<'static>
 pub(super) fn caution(
     wanted: &File,
     common: &Common,
-    known: &Known,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Option<String> {
     let path = &*common.name;
@@ -234,7 +234,7 @@ pub(super) fn caution(
     let reader = reader(wanted, path).filter(|_| is_general(wanted))?;
     // Ignore read errors: a missing file has no blocks, and other errors fail the resource
     // elsewhere.
-    let file = SharedFile::at(path, known, host).ok()?;
+    let file = SharedFile::at(path, cache, host).ok()?;
     let region = region_of(wanted, common);
     if excerpt::is_unconditional(&file, &region, reader) {
         return None;

@@ -8,7 +8,7 @@ use super::{Rules, runlevels};
 use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::Offer;
+use crate::resource::ProviderInfo;
 use crate::resource::system::optional::{any, exists, filter, leads_somewhere, list_optional};
 use crate::resource::types::service::all::{Layout, Overview};
 use crate::resource::types::service::init::Answer::{
@@ -21,7 +21,7 @@ use crate::resource::types::service::unit::{Unit, text_of};
 use crate::resource::types::service::{Service, links, process};
 
 pub(super) const INIT: Init = Init {
-    offer: Offer {
+    info: ProviderInfo {
         name: "openrc",
         needs: &["rc-service", "rc-update"],
         home: &["/run/openrc"],

@@ -29,12 +29,12 @@ use crate::resource::types::service::log;
 use crate::resource::types::service::script::Script;
 use crate::resource::types::service::unit::{Unit, order};
 use crate::resource::types::service::{Service, check, mark, process};
-use crate::resource::{Context, Done, Offer};
+use crate::resource::{Context, Done, ProviderInfo};
 use crate::text::path;
 use crate::value::{Map, Value, json};
 
 pub(super) const INIT: Init = Init {
-    offer: Offer {
+    info: ProviderInfo {
         name: "procd",
         needs: &["/sbin/procd", "ubus"],
         home: &[],

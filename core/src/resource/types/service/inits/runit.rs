@@ -20,10 +20,10 @@ use crate::resource::types::service::init::{Boots, Init, Question, Report};
 use crate::resource::types::service::later::Started;
 use crate::resource::types::service::unit::{POLL_INTERVAL, Unit, has_passed, text_of};
 use crate::resource::types::service::{Service, links, own, process};
-use crate::resource::{Done, Offer};
+use crate::resource::{Done, ProviderInfo};
 
 pub(in crate::resource::types::service) const INIT: Init = Init {
-    offer: Offer {
+    info: ProviderInfo {
         name: "runit",
         needs: &["sv"],
         home: &["/run/runit"],

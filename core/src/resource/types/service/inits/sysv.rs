@@ -16,11 +16,11 @@ use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::unit::{Unit, is_started_in, order};
 use crate::resource::types::service::{Service, check, links, log, mark, process};
-use crate::resource::{Done, Offer};
+use crate::resource::{Done, ProviderInfo};
 use crate::text::path;
 
 pub(super) const INIT: Init = Init {
-    offer: Offer {
+    info: ProviderInfo {
         name: "sysv",
         needs: &["/etc/init.d/rcS"],
         home: &["/run/initctl"],

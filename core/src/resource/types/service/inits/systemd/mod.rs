@@ -28,7 +28,7 @@ use crate::resource::types::service::later::Started;
 use crate::resource::types::service::log;
 use crate::resource::types::service::unit::Unit;
 use crate::resource::types::service::{Service, mark, own};
-use crate::resource::{Done, Offer};
+use crate::resource::{Done, ProviderInfo};
 
 mod dependents;
 mod file;
@@ -44,7 +44,7 @@ pub(in crate::resource::types::service) use file::{has_units, is_template, is_un
 pub(in crate::resource::types::service) use links::mask;
 
 pub(in crate::resource::types::service) const INIT: Init = Init {
-    offer: Offer {
+    info: ProviderInfo {
         name: "systemd",
         needs: &["systemctl"],
         home: &["/run/systemd/system"],

@@ -40,7 +40,7 @@ pub(in crate::resource::types::service) fn path(
     host: &dyn Host,
 ) -> Result<Option<&'static str>> {
     // Leave the presets alone in an undo, which has no resources: its journal restores the file.
-    if *cx.provider != INIT || !cx.known.has_resources(Service::NAME) || !host.is_in_chroot() {
+    if *cx.provider != INIT || !cx.cache.has_resources(Service::NAME) || !host.is_in_chroot() {
         return Ok(None);
     }
     let id = read_optional("/etc/machine-id", 256, host)?;
@@ -63,7 +63,7 @@ pub(in crate::resource::types::service) fn edits(
         return Ok(edits);
     };
     let file = TextFile::at(own, host)?;
-    let listed = file.parsed(cx.known, host, &parse)?;
+    let listed = file.parsed(cx.cache, host, &parse)?;
     let verb = if enable {
         disables_all(cx, host)?.then_some("enable")
     } else {
@@ -125,7 +125,7 @@ fn names(name: &str, enable: bool, host: &dyn Host) -> Result<Vec<String>> {
 /// Whether any preset file has the line `disable *`.
 fn disables_all(cx: &Context<'_, Service>, host: &dyn Host) -> Result<bool> {
     any(ALL.paths(None, host)?, |path| {
-        let presets = cx.known.parsed(path, host, &parse)?;
+        let presets = cx.cache.parsed(path, host, &parse)?;
         Ok(presets.get("*").iter().any(|it| it.starts_with("disable")))
     })
 }

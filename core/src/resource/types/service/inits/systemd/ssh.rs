@@ -15,12 +15,12 @@ use crate::resource::system::optional::leads_somewhere;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::inits::INITS;
 use crate::resource::types::service::unit::Unit;
-use crate::resource::{Done, offer, review};
+use crate::resource::{Done, provider, review};
 
 /// Whether `unit` is sshd, and its socket is active. A failed socket counts if sshd requires it,
 /// since an ordinary restart would then leave no server.
 pub(in crate::resource::types::service) fn has_socket(unit: &Unit, host: &dyn Host) -> bool {
-    if unit.init.offer.name != INIT.offer.name || !is_service(&unit.name) {
+    if unit.init.info.name != INIT.info.name || !is_service(&unit.name) {
         return false;
     }
     let shown = unit.printed(SHOW, host);
@@ -44,7 +44,7 @@ pub(super) fn ends_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
 /// The running units, such as tunnels, that stop with sshd or its socket.
 pub(crate) fn running_dependents(host: &dyn Host) -> Vec<String> {
     let is_systemd =
-        offer::choose(INITS, None, host).is_ok_and(|init| init.offer.name == INIT.offer.name);
+        provider::choose(INITS, None, host).is_ok_and(|init| init.info.name == INIT.info.name);
     match Unit::find(SERVICE, &INIT, host) {
         Ok(unit) if is_systemd => {
             let names = "ssh.socket ssh.service sshd.socket sshd.service";

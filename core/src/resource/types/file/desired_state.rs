@@ -11,10 +11,10 @@ use super::{Ensure, File, tree};
 use crate::error::Result;
 use crate::host::{FileKind, Files};
 use crate::resource::conflicts::{self, BLOCK, Copied};
-use crate::resource::{Common, Wants};
+use crate::resource::{Common, DesiredState};
 use crate::text::{path, sha256};
 
-pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut Wants) {
+pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut DesiredState) {
     let (path, is_wanted) = (&*common.name, file.ensure != Ensure::Absent);
     if file.ensure == Ensure::Present && file.into.is_none() && !file.follow && to.postpones(path) {
         return;
@@ -53,7 +53,7 @@ fn owners(file: &File) -> [Option<&str>; 2] {
     [file.owner.as_deref(), file.group.as_deref()]
 }
 
-fn list_part(file: &File, common: &Common, to: &mut Wants) {
+fn list_part(file: &File, common: &Common, to: &mut DesiredState) {
     let path = &*common.name;
     if file.is_block() && (file.replace || file.ensure == Ensure::Absent) {
         let name = [BLOCK, &block::marks(file, common)].concat();
@@ -75,7 +75,7 @@ fn list_part(file: &File, common: &Common, to: &mut Wants) {
     }
 }
 
-fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut Wants) -> Result<()> {
+fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut DesiredState) -> Result<()> {
     tree::list(file, files, &mut |below, found| {
         let path = path::join(&[top, below]);
         if found.kind == FileKind::Symlink {

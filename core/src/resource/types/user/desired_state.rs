@@ -6,12 +6,12 @@ use alloc::string::ToString;
 use super::key::Key;
 use super::login::KEYS;
 use super::{Ensure, User};
-use crate::resource::Wants;
+use crate::resource::DesiredState;
 use crate::resource::system::accounts::File;
 use crate::resource::system::settings::{account, groups_of};
 use crate::text::path;
 
-pub(super) fn list(user: &User, name: &str, to: &mut Wants) {
+pub(super) fn list(user: &User, name: &str, to: &mut DesiredState) {
     to.flag(account("user", name), user.ensure == Ensure::Present);
     to.entry(
         File::Passwd.path(),
@@ -53,7 +53,7 @@ pub(super) fn list(user: &User, name: &str, to: &mut Wants) {
     list_files(user, name, to);
 }
 
-fn list_keys(user: &User, name: &str, to: &mut Wants) {
+fn list_keys(user: &User, name: &str, to: &mut DesiredState) {
     let list = format!("the keys of {name}");
     for line in user.key_lines() {
         to.member(&list, line, true);
@@ -69,7 +69,7 @@ fn list_keys(user: &User, name: &str, to: &mut Wants) {
 
 /// Lists the home directory and the key files. Without `home`, the account is assumed to have the
 /// default home directory.
-fn list_files(user: &User, name: &str, to: &mut Wants) {
+fn list_files(user: &User, name: &str, to: &mut DesiredState) {
     let usual = if name == "root" {
         "/root".into()
     } else {

@@ -1,5 +1,5 @@
 //! A resource's desired state, in a form that can be compared between resources: see
-//! [`Interaction::wants`](crate::resource::Behaviour::wants).
+//! [`Interaction::desired_state`](crate::resource::Behaviour::wants).
 
 use alloc::format;
 use alloc::string::String;
@@ -13,8 +13,7 @@ use crate::value::Text;
 /// The desired state: what a resource enforces in every run. What it only sets once, when it
 /// creates something, is left out.
 #[derive(Debug, Default)]
-#[doc(alias = "DesiredState")]
-pub(crate) struct Wants(pub(super) Vec<Want>, pub(super) Detail);
+pub(crate) struct DesiredState(pub(super) Vec<Want>, pub(super) Detail);
 
 /// How much of its desired state a resource lists.
 #[derive(Debug, Default)]
@@ -97,7 +96,7 @@ pub(crate) enum Edit {
     Lines(String),
 }
 
-impl Wants {
+impl DesiredState {
     /// Offers to describe a whole file only once another resource concerns its path. Most files
     /// never need that description. Returns whether the offer is accepted.
     pub(crate) fn postpones(&mut self, path: &str) -> bool {

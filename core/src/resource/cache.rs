@@ -42,8 +42,7 @@ pub(crate) use later::FollowUp;
 /// The run state, and the cache of what was read for many resources at once. All runs of a session
 /// share it.
 #[derive(Debug, Default)]
-#[doc(alias("RunState", "Cache"))]
-pub struct Known {
+pub struct RunCache {
     /// The names of the resources of each type in the manifests that have been read.
     names: RefCell<NameMap<BTreeSet<Text>>>,
     /// Maps each cron job name to whether more than one resource uses that name.
@@ -53,11 +52,11 @@ pub struct Known {
     /// The state that lasts for one run of the session.
     pub(crate) run: RunState,
     /// The provider of the latest resource.
-    pub(super) choice: super::offer::Choice,
+    pub(super) choice: super::provider::Choice,
     /// The installed packages.
-    pub(super) packages: package::Known,
+    pub(super) packages: package::PackageCache,
     /// The state of the services.
-    pub(super) services: service::Known,
+    pub(super) services: service::ServiceCache,
     /// The cache of parsed files in which many resources manage entries.
     pub(super) files: ParsedFiles,
     /// Edits to the parsed files that have not been written to disk yet.
@@ -93,7 +92,7 @@ pub(crate) struct Checkpoint {
     sections: uci::Progress,
 }
 
-impl Known {
+impl RunCache {
     /// Adds the resources of a manifest that is about to run.
     pub(crate) fn begin_manifest(&self, resources: &[Planned], resolve: &Resolve<'_>) {
         for resource in resources.iter().rev() {
@@ -204,7 +203,7 @@ impl Known {
         self.files.get(path, host, &read, &|it| parse(it))
     }
 
-    /// Like [`Known::parsed`], but for an editable format. The result includes edits that have not
+    /// Like [`RunCache::parsed`], but for an editable format. The result includes edits that have not
     /// been written yet.
     pub(super) fn document<T: Document>(&self, path: &str, host: &dyn Host) -> Result<Rc<T>> {
         self.document_from(path, &|| text_file::read(path, host), host)
@@ -225,7 +224,7 @@ impl Known {
         }
     }
 
-    /// Whether [`Known::add_name`] was called for the resource type `kind`.
+    /// Whether [`RunCache::add_name`] was called for the resource type `kind`.
     pub(super) fn has_resources(&self, kind: &str) -> bool {
         self.names.borrow().get(kind).is_some()
     }

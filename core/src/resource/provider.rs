@@ -11,10 +11,9 @@ use crate::hints;
 use crate::host::Host;
 use crate::resource::system::optional::{any, find, leads_somewhere};
 
-/// Provider requirements: the name of a provider, and what it needs on the machine.
+/// The name of a provider, and what it needs on the machine.
 #[derive(Clone, Copy, Debug)]
-#[doc(alias = "ProviderRequirements")]
-pub struct Offer {
+pub struct ProviderInfo {
     /// The provider's name, as written in the `provider` property.
     pub name: &'static str,
     /// Programs that must be on the machine.
@@ -27,23 +26,23 @@ pub struct Offer {
 /// A provider of a resource type.
 pub(crate) trait Provider: core::fmt::Debug + 'static {
     /// The provider's name and requirements.
-    fn offer(&self) -> Offer;
+    fn info(&self) -> ProviderInfo;
 
     /// Whether an offline system may use this provider after its next boot. The paths in
-    /// [`Offer::home`] may not exist until then.
+    /// [`ProviderInfo::home`] may not exist until then.
     fn is_for_next_boot(&self, _host: &dyn Host) -> bool {
         false
     }
 }
 
-/// Lets a resource type with a single provider use an `Offer` as that provider.
-impl Provider for Offer {
-    fn offer(&self) -> Offer {
+/// Lets a resource type with a single provider use an `ProviderInfo` as that provider.
+impl Provider for ProviderInfo {
+    fn info(&self) -> ProviderInfo {
         *self
     }
 }
 
-impl Offer {
+impl ProviderInfo {
     /// A provider without requirements, because ccm itself does the work.
     #[must_use]
     pub(crate) const fn own(name: &'static str) -> Self {
@@ -64,16 +63,16 @@ pub(crate) fn choose<P: Provider>(
     asked: Option<&str>,
     host: &dyn Host,
 ) -> Result<&'static P> {
-    let is_planned = |one: &&P| one.is_for_next_boot(host) && missing(&one.offer(), host).is_none();
+    let is_planned = |one: &&P| one.is_for_next_boot(host) && missing(&one.info(), host).is_none();
     if asked.is_none()
         && let Some(planned) = all.iter().find(is_planned)
     {
         return Ok(planned);
     }
     let index = match (all, asked) {
-        ([only], None) if only.offer().needs.is_empty() => 0,
+        ([only], None) if only.info().needs.is_empty() => 0,
         _ => one_of(
-            &all.iter().map(Provider::offer).collect_small::<Vec<_>>(),
+            &all.iter().map(Provider::info).collect_small::<Vec<_>>(),
             asked,
             host,
         )?,
@@ -109,12 +108,12 @@ impl Choice {
         let latest = self.0.take().filter(|it| {
             it.kind == kind && it.runs == runs && asked == it.was_asked.then_some(it.provider)
         });
-        let same = latest.and_then(|it| all.iter().find(|one| one.offer().name == it.provider));
+        let same = latest.and_then(|it| all.iter().find(|one| one.info().name == it.provider));
         let chosen = same.map_or_else(|| choose(all, asked, host), Ok)?;
         if all.len() > 1 {
             self.0.set(Some(Chosen {
                 kind,
-                provider: chosen.offer().name,
+                provider: chosen.info().name,
                 was_asked: asked.is_some(),
                 runs,
             }));
@@ -124,8 +123,8 @@ impl Choice {
 }
 
 /// Requires that a requested provider exists, whether or not it works on this machine.
-pub(crate) fn require_known(offers: &[Offer], asked: Option<&str>) -> Result<()> {
-    let names = || offers.iter().map(|offer| offer.name);
+pub(crate) fn require_known(infos: &[ProviderInfo], asked: Option<&str>) -> Result<()> {
+    let names = || infos.iter().map(|info| info.name);
     match asked {
         Some(name) if names().all(|known| known != name) => Err(unknown(name, names())),
         _ => Ok(()),
@@ -134,16 +133,12 @@ pub(crate) fn require_known(offers: &[Offer], asked: Option<&str>) -> Result<()>
 
 /// The index of the requested provider, or of the first that works on this machine. If several
 /// work, the first whose `home` matches is preferred.
-fn one_of(offers: &[Offer], asked: Option<&str>, host: &dyn Host) -> Result<usize> {
-    let missing = |offer: &Offer| missing(offer, host);
+fn one_of(infos: &[ProviderInfo], asked: Option<&str>, host: &dyn Host) -> Result<usize> {
+    let missing = |info: &ProviderInfo| missing(info, host);
     if let Some(name) = asked {
-        let found = offers
-            .iter()
-            .enumerate()
-            .find(|(_, offer)| offer.name == name);
-        let (at, offer) =
-            found.ok_or_else(|| unknown(name, offers.iter().map(|offer| offer.name)))?;
-        return match missing(offer) {
+        let found = infos.iter().enumerate().find(|(_, info)| info.name == name);
+        let (at, info) = found.ok_or_else(|| unknown(name, infos.iter().map(|info| info.name)))?;
+        return match missing(info) {
             Some(program) => Err(Error::invalid(format!(
                 "provider {name} does not work here: {program} is missing"
             ))
@@ -152,43 +147,43 @@ fn one_of(offers: &[Offer], asked: Option<&str>, host: &dyn Host) -> Result<usiz
             None => Ok(at),
         };
     }
-    let mut usable = offers
+    let mut usable = infos
         .iter()
         .enumerate()
-        .filter(|(_, offer)| missing(offer).is_none());
-    let Some((first, offer)) = usable.next() else {
-        let needs = listed(offers.iter().filter_map(missing));
+        .filter(|(_, info)| missing(info).is_none());
+    let Some((first, info)) = usable.next() else {
+        let needs = listed(infos.iter().filter_map(missing));
         let error = Error::invalid(format!("no provider found: needs one of {needs}"));
-        let programs = offers.iter().filter_map(missing);
+        let programs = infos.iter().filter_map(missing);
         return Err(
             programs.fold(error.lacking(LackKind::Other, &needs), |error, name| {
                 error.or_missing(LackKind::Program, name)
             }),
         );
     };
-    if offer.home.is_empty() {
+    if info.home.is_empty() {
         return Ok(first);
     }
     let others: Vec<_> = usable.collect_small();
-    if others.is_empty() || is_home(offer, host)? {
+    if others.is_empty() || is_home(info, host)? {
         return Ok(first);
     }
-    Ok(find(others, |(_, offer)| is_home(offer, host))?.map_or(first, |(at, _)| at))
+    Ok(find(others, |(_, info)| is_home(info, host))?.map_or(first, |(at, _)| at))
 }
 
 /// The first program that `offer` needs and the machine lacks.
-fn missing(offer: &Offer, host: &dyn Host) -> Option<&'static str> {
-    let mut needs = offer.needs.iter().copied();
+fn missing(info: &ProviderInfo, host: &dyn Host) -> Option<&'static str> {
+    let mut needs = info.needs.iter().copied();
     needs.find(|program| host.find(program).is_none())
 }
 
-fn is_home(offer: &Offer, host: &dyn Host) -> Result<bool> {
-    let paths = offer.home.iter().filter(|home| home.starts_with('/'));
+fn is_home(info: &ProviderInfo, host: &dyn Host) -> Result<bool> {
+    let paths = info.home.iter().filter(|home| home.starts_with('/'));
     if any(paths, |path| leads_somewhere(path, host))? {
         return Ok(true);
     }
     let release = layout::os_release(host)?;
-    Ok(release.ids().any(|id| offer.home.contains(&id)))
+    Ok(release.ids().any(|id| info.home.contains(&id)))
 }
 
 #[cold]

@@ -23,7 +23,7 @@ use crate::value::{NameMap, Text};
 
 /// The package state cached during a run.
 #[derive(Debug, Default)]
-pub(crate) struct Known {
+pub(crate) struct PackageCache {
     current: RefCell<Option<Rc<Snapshot>>>,
     /// The packages before the transactions of this run, the oldest state first.
     original: RefCell<Vec<Rc<Snapshot>>>,
@@ -34,7 +34,7 @@ pub(crate) struct Known {
     pub(super) downloaded: RefCell<BTreeSet<Text>>,
     /// The packages that this run has installed from a repository, without their architectures.
     fetched: RefCell<BTreeSet<Text>>,
-    /// The packages declared in any manifest of the run, as of the last [`Known::survey`].
+    /// The packages declared in any manifest of the run, as of the last [`PackageCache::survey`].
     anywhere: RefCell<Vec<Declared>>,
     /// The changes made by the last resource's full upgrade or `autoremove`.
     pub(super) made: RefCell<Vec<Step>>,
@@ -92,11 +92,11 @@ impl Declared {
 
     fn may_belong_to(&self, manager: &Manager) -> bool {
         let provider = self.common.provider.as_deref();
-        provider.is_none_or(|name| name == manager.offer.name)
+        provider.is_none_or(|name| name == manager.info.name)
     }
 }
 
-impl Known {
+impl PackageCache {
     /// Registers a resource that will be managed. A manifest's resources are registered in reverse
     /// order.
     pub(crate) fn declare(&self, resource: &Ready, will_run: bool) {
@@ -180,7 +180,7 @@ impl Known {
         let declared = self.entries.borrow().get(name)?.declared.clone()?;
         let scope = Scope {
             manager,
-            known: self,
+            cache: self,
         };
         declared
             .may_belong_to(manager)
@@ -241,14 +241,14 @@ fn without_architecture(name: &str) -> &str {
 #[derive(Clone, Copy)]
 pub(super) struct Scope<'a> {
     pub(super) manager: &'static Manager,
-    pub(super) known: &'a Known,
+    pub(super) cache: &'a PackageCache,
 }
 
 impl<'a> From<&Context<'a, Package>> for Scope<'a> {
     fn from(cx: &Context<'a, Package>) -> Self {
         Self {
             manager: cx.provider,
-            known: &cx.known.packages,
+            cache: &cx.cache.packages,
         }
     }
 }
@@ -256,7 +256,7 @@ impl<'a> From<&Context<'a, Package>> for Scope<'a> {
 impl Scope<'_> {
     /// The installed packages. They are read again only after a command that may have changed them.
     pub(super) fn database(self, host: &dyn Host) -> Rc<Snapshot> {
-        let mut current = self.known.current.borrow_mut();
+        let mut current = self.cache.current.borrow_mut();
         current.take_if(|it| it.manager != self.manager || it.runs != host.runs());
         current
             .get_or_insert_with(|| Rc::new(Snapshot::read(self.manager, host)))
@@ -265,7 +265,7 @@ impl Scope<'_> {
 
     /// The packages of the manifests that may belong to this manager.
     pub(super) fn declared(self) -> Vec<Declared> {
-        let entries = self.known.entries.borrow();
+        let entries = self.cache.entries.borrow();
         let all = entries
             .iter()
             .filter_map(|(_, entry)| entry.declared.clone());
@@ -275,7 +275,7 @@ impl Scope<'_> {
 
     /// As [`Scope::declared`], with the packages of child manifests that were read ahead.
     pub(super) fn declared_anywhere(self) -> Vec<Declared> {
-        let anywhere = self.known.anywhere.borrow();
+        let anywhere = self.cache.anywhere.borrow();
         let ours = anywhere.iter().filter(|it| it.may_belong_to(self.manager));
         let mut all = self.declared();
         all.extend_small(ours.cloned());
@@ -284,7 +284,7 @@ impl Scope<'_> {
 
     /// Saves a snapshot before a transaction, unless a complete one was already saved.
     pub(super) fn keep_original(self, host: &dyn Host) {
-        let mut original = self.known.original.borrow_mut();
+        let mut original = self.cache.original.borrow_mut();
         if !original
             .iter()
             .any(|it| it.manager == self.manager && it.is_complete)
@@ -296,9 +296,9 @@ impl Scope<'_> {
     /// The versions of the package `name` before this run's transactions. `None` if there were no
     /// transactions, or its resource has already run.
     pub(super) fn original(self, name: &str) -> Option<Vec<Found>> {
-        let original = self.known.original.borrow();
+        let original = self.cache.original.borrow();
         let mut ours = original.iter().filter(|it| it.manager == self.manager);
         let versions = ours.find_map(|it| it.get(super::names::without_tag(name)))?;
-        (!self.known.entries.borrow().get(name)?.is_reported).then_some(versions)
+        (!self.cache.entries.borrow().get(name)?.is_reported).then_some(versions)
     }
 }
