@@ -29,7 +29,6 @@ mod syntax;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::parts::IS_REDUCED;
 use ccm_platform::remote::received;
 
@@ -85,9 +84,9 @@ fn run_command_line(console: &mut Console) -> u8 {
                 return command::confirm::answer(question, request.id, console)
                     .unwrap_or_else(|error| problem::show(console, &error));
             }
-            None => request.words.iter().map(Into::into).collect_small(),
+            None => request.words.iter().map(Into::into).collect(),
         },
-        None => std::env::args_os().skip(1).collect_small(),
+        None => std::env::args_os().skip(1).collect(),
     };
     match args::parse(words.into_iter()) {
         Request::Send(call) => call

@@ -7,7 +7,6 @@
 use std::sync::LazyLock;
 
 use argh::{ArgsInfo, FlagInfoKind, Optionality, SubCommandInfo};
-use ccm_core::collect::CollectSmall;
 use ccm_core::parts;
 
 use crate::command::{Ccm, ensure};
@@ -157,6 +156,6 @@ pub(crate) fn shown(argument: &Argument) -> String {
 
 /// Joins the command names in `path` as a user would type them: `ccm ensure file`.
 pub(crate) fn spelled(path: &[&'static Command]) -> String {
-    let names: Vec<&str> = path.iter().map(|command| command.name).collect_small();
+    let names: Vec<&str> = path.iter().map(|command| command.name).collect();
     names.join(" ")
 }

@@ -60,8 +60,6 @@
 
 extern crate alloc;
 
-#[doc(hidden)]
-pub mod collect;
 pub mod span;
 
 pub mod error;

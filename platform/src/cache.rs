@@ -9,7 +9,6 @@ use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::secret::{hide_credentials, hide_user_info};
 use ccm_core::text::{hex, path};
 use ccm_core::value::json::{self, JsonStyle};
@@ -244,7 +243,7 @@ impl Cache {
             'a'..='z' | 'A'..='Z' | '0'..='9' | '-' | '.' => letter,
             _ => '_',
         };
-        let name: String = rest.chars().take(60).map(letter).collect_small();
+        let name: String = rest.chars().take(60).map(letter).collect();
         let name = format!(
             "{}-{}",
             name.trim_start_matches('.'),

@@ -7,7 +7,6 @@ use std::fs::File;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::fs::MetadataExt;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::fcntl::AT_FDCWD;
@@ -29,7 +28,7 @@ pub fn directories() -> Vec<String> {
     let own = if geteuid().is_root() { None } else { own() };
     std::iter::once("/etc/choria/ccm".to_owned())
         .chain(own)
-        .collect_small()
+        .collect()
 }
 
 /// The directory for files that are kept between runs; `None` for a user without a home directory.

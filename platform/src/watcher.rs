@@ -15,7 +15,6 @@ use std::process::Stdio;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Command, Processes};
 use ccm_core::{Error, Result};
 use nix::libc::O_NOFOLLOW;
@@ -237,7 +236,7 @@ fn start_unit(arguments: &[&str], machine: &mut Linux) -> bool {
             .iter()
             .chain(arguments)
             .map(|it| (*it).to_owned())
-            .collect_small(),
+            .collect(),
         timeout: Some(START_TIMEOUT),
         ..Command::default()
     };

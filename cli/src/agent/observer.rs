@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use ccm_core::collect::ExtendSmall;
 use ccm_core::engine::event::Properties;
 use ccm_core::engine::{Event, Health, Note, Observer, Outcome};
 use ccm_core::resource::{Planned, Ready};
@@ -99,7 +98,7 @@ impl Recorder<'_> {
         if !event.errors.is_empty() {
             pairs.push(("errors", event.errors.join(", ")));
         }
-        pairs.extend_small(
+        pairs.extend(
             event
                 .unmet
                 .iter()

@@ -6,7 +6,6 @@
 //! worker. Keys must therefore never be renamed, and new keys must be optional.
 
 use ccm_core::agent::Config;
-use ccm_core::collect::CollectSmall;
 use ccm_core::manifest::Unknown;
 use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
@@ -55,13 +54,7 @@ impl Settings {
     /// Allows this process to remount the file systems in the `remount` setting.
     pub(crate) fn allow_remount(&self) {
         if let Ok((config, _)) = self.config() {
-            remount::allow(
-                config
-                    .remount
-                    .iter()
-                    .map(ToString::to_string)
-                    .collect_small(),
-            );
+            remount::allow(config.remount.iter().map(ToString::to_string).collect());
         }
     }
 
@@ -141,7 +134,7 @@ impl Order {
         map.insert("has_old_facts", self.has_old_facts);
         map.insert("revision_waits", self.revision_waits);
         let manifests = self.manifests.iter().map(|source| Value::from(&**source));
-        map.insert("manifests", Value::list(manifests.collect_small()));
+        map.insert("manifests", Value::list(manifests.collect()));
         map.insert("unready", Value::list(self.unready.clone()));
         if let Some(context) = &self.settings.context {
             map.insert("context", &**context);
@@ -182,7 +175,7 @@ impl Order {
             unready: unready.unwrap_or_default().to_vec(),
             seen: Seen::read(&map),
             has_old_facts: map.get("has_old_facts") == Some(&Value::Bool(true)),
-            manifests: manifests.map(str::to_owned).collect_small(),
+            manifests: manifests.map(str::to_owned).collect(),
             revision_waits: map.get("revision_waits") == Some(&Value::Bool(true)),
             facts,
         })

@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::Config;
 use ccm_core::agent::config::{LogLevel, Registration};
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Command, Processes};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
@@ -227,7 +226,7 @@ impl Worker<'_> {
         let failure = |program: &str, arguments: &[&str]| {
             let asked = self.setup.host().ask(&Command {
                 program: program.to_owned(),
-                arguments: arguments.iter().map(|it| (*it).to_owned()).collect_small(),
+                arguments: arguments.iter().map(|it| (*it).to_owned()).collect(),
                 ..Command::default()
             });
             match asked {
@@ -374,7 +373,7 @@ impl Worker<'_> {
             } else {
                 0
             },
-            failures: failures.map(Value::from).collect_small(),
+            failures: failures.map(Value::from).collect(),
             unready: recorder.unready,
             has_checks: Some(has_checks),
             critical: recorder.critical,

@@ -3,7 +3,6 @@
 //! The tables of [`super::foreign`] come before the nearest name, which may mean something else.
 //! A build without hints has only the nearest name and [`DRY_RUN`].
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::parts::HAS_HINTS;
 use ccm_core::resource::{TYPES, Type};
 use ccm_core::text::nearest::{hint, nearest};
@@ -67,9 +66,7 @@ fn nearest_flag(path: &[&'static Command], name: &str) -> Option<&'static str> {
 
 /// The hint for a word that is not a subcommand of `parent`.
 pub(super) fn for_command(parent: &'static Command, word: &str) -> String {
-    let names: Vec<&str> = syntax::commands(parent)
-        .map(|below| below.name)
-        .collect_small();
+    let names: Vec<&str> = syntax::commands(parent).map(|below| below.name).collect();
     let near = hint(word, names.iter().copied());
     if !HAS_HINTS {
         return near;
@@ -93,9 +90,7 @@ pub(super) fn for_topic(word: &str) -> String {
     if !HAS_HINTS {
         return for_command(&CCM, word);
     }
-    let mut names: Vec<&str> = syntax::commands(&CCM)
-        .map(|below| below.name)
-        .collect_small();
+    let mut names: Vec<&str> = syntax::commands(&CCM).map(|below| below.name).collect();
     let topics = TOPICS.iter().map(|(name, _)| *name);
     for name in topics.chain(TYPES.iter().map(|kind| kind.name)) {
         if !names.contains(&name) {

@@ -1,7 +1,6 @@
 //! `ccm agent`: a daemon that keeps this machine in its desired state.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
 use ccm_platform::{environment, trusted};
 
@@ -82,11 +81,7 @@ impl Agent {
             None => agent::run(settings, console),
             Some("status") => agent::status(&settings, self.json, self.exit_code, console),
             Some("run") => agent::run_now(&settings, self.retry, self.json, console),
-            Some("pause") => agent::pause(
-                settings,
-                &words.collect_small::<Vec<_>>().join(" "),
-                console,
-            ),
+            Some("pause") => agent::pause(settings, &words.collect::<Vec<_>>().join(" "), console),
             // Of the actions, only `resume` is left.
             Some(_) => agent::resume(settings, console),
         }

@@ -1,7 +1,6 @@
 //! `ccm apply`: brings this machine to the state of a manifest.
 
 use ccm_core::agent::fleet::{State, Status};
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::{Loaded, Plan, Rendered};
 use ccm_core::{Error, Result, need, yaml};
 
@@ -184,7 +183,7 @@ impl Request {
         let guard = guard.with_data(hiera.iter().map(String::as_str));
         let noop = self.options.noop;
         let options = Options {
-            hiera: hiera.into_iter().map(Data::Required).collect_small(),
+            hiera: hiera.into_iter().map(Data::Required).collect(),
             ..self.options
         };
         let mut setup = Setup::new(options, console)?;

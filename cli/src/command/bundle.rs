@@ -1,7 +1,6 @@
 //! `ccm bundle`: creates and verifies signed manifests, and lists those that were applied.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Accounts;
 use ccm_core::manifest::Document;
 use ccm_core::span::Source;
@@ -139,10 +138,7 @@ impl Create {
         };
         let contents = contents(&new, &host, console)?;
         let (seal, files) = bundle::create(&mut host, &new, &contents, &key)?;
-        let list: String = files
-            .iter()
-            .map(|file| format!("\n  {file}"))
-            .collect_small();
+        let list: String = files.iter().map(|file| format!("\n  {file}")).collect();
         Ok(described(&seal) + &list)
     }
 }
@@ -201,16 +197,12 @@ impl Status {
             return Err(Error::invalid(text));
         }
         if self.json {
-            let values = records.iter().map(to_value).collect_small();
+            let values = records.iter().map(to_value).collect();
             return json::to_string(&Value::list(values), JsonStyle::GO_INDENTED);
         } else if records.is_empty() {
             return Ok("No bundle has been applied.".into());
         }
-        Ok(records
-            .iter()
-            .map(to_line)
-            .collect_small::<Vec<_>>()
-            .join("\n"))
+        Ok(records.iter().map(to_line).collect::<Vec<_>>().join("\n"))
     }
 }
 

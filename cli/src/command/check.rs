@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::check::{self, Dropped, Finding, Since};
 use ccm_core::engine::{Loaded, Run};
 use ccm_core::span::Source;
@@ -218,7 +217,7 @@ impl Check {
         site.secrets = site.data.len();
         if hiera.is_none() {
             let read = |name: &String| load::read(console, name, || load_overlay(host, name));
-            *hiera = Some(self.hiera.iter().map(read).collect_small());
+            *hiera = Some(self.hiera.iter().map(read).collect());
         }
         for source in hiera.iter().flatten() {
             match source {
@@ -254,7 +253,7 @@ impl Check {
     /// The `--facts` files of some machines.
     pub(super) fn files(&self, machines: &[usize]) -> Vec<&str> {
         let files = machines.iter().filter_map(|at| self.facts.get(*at));
-        files.map(String::as_str).collect_small()
+        files.map(String::as_str).collect()
     }
 
     /// Returns a prefix that names the manifest and facts files that a finding applies to. Each
@@ -336,7 +335,7 @@ impl Check {
         let record = |&(manifest, finding): &Found<'_>| {
             let mut record = with_position(manifest, &finding.error);
             let files = self.files(&finding.machines).into_iter().map(Value::from);
-            record.insert("facts", files.collect_small::<Vec<_>>());
+            record.insert("facts", files.collect::<Vec<_>>());
             Value::Map(record)
         };
         let warning = |&(manifest, warning): &(&str, &Error)| {
@@ -353,19 +352,13 @@ impl Check {
             self.facts
                 .iter()
                 .map(|it| Value::from(&**it))
-                .collect_small::<Vec<_>>(),
+                .collect::<Vec<_>>(),
         );
         let unchecked = unchecked.iter().map(record).chain([state.into()]);
         let mut result = Map::new();
-        result.insert(
-            "mistakes",
-            mistakes.iter().map(record).collect_small::<Vec<_>>(),
-        );
-        result.insert(
-            "warnings",
-            warnings.iter().map(warning).collect_small::<Vec<_>>(),
-        );
-        result.insert("not_checked", unchecked.collect_small::<Vec<_>>());
+        result.insert("mistakes", mistakes.iter().map(record).collect::<Vec<_>>());
+        result.insert("warnings", warnings.iter().map(warning).collect::<Vec<_>>());
+        result.insert("not_checked", unchecked.collect::<Vec<_>>());
         if cfg!(feature = "since")
             && let Some(dropped) = dropped
         {

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::remote::{Message, Question};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
@@ -100,7 +99,7 @@ pub(crate) fn answer(question: Question, request: u64, console: &Console) -> Res
     let reason = record
         .iter()
         .flat_map(|it| [it.reason_text()].into_iter().chain(it.failures()));
-    let reason = reason.collect_small::<Vec<_>>().join("; ");
+    let reason = reason.collect::<Vec<_>>().join("; ");
     console.out.send(match record.map(|it| it.run.state) {
         None => Message::Unknown,
         Some(State::Kept) => Message::Kept,

@@ -1,7 +1,6 @@
 //! `ccm hiera`: prints resolved data, for people and shell scripts.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
 use ccm_core::hiera::{Document, Origins, Resolved};
@@ -140,10 +139,10 @@ impl Parse {
         let mut unread = Check::default();
         let check = self.explain.then_some(&mut unread);
         let (document, mut sources) = load_with_secrets(&input, check, &host, console)?;
-        let unread: Vec<_> = unread.findings().map(|it| &it.error).collect_small();
+        let unread: Vec<_> = unread.findings().map(|it| &it.error).collect();
         let document = Document::read(&document)?;
         let shared = load_shared(document.source(), &host)?;
-        let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect_small();
+        let hiera: Vec<_> = hiera.into_iter().map(Data::Required).collect();
         // On the target of `--host`, the secrets are the first files of `--hiera`.
         let secrets = SecretFile::all_of(document.source())?.len() - unread.len();
         sources.extend(inputs::overlay_sources(&hiera, &host, console)?);

@@ -1,7 +1,6 @@
 //! `ccm history`: lists the runs that have a journal. It never shows the content of a file.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Reason, texts};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
@@ -170,7 +169,7 @@ fn to_value(record: &Record, has_details: bool) -> Value {
                 .paths
                 .iter()
                 .map(|(path, _)| Value::Text(path.clone()));
-            resource.insert("paths", Value::list(paths.collect_small()));
+            resource.insert("paths", Value::list(paths.collect()));
             if let Some(reason) = &change.irreversible {
                 resource.insert("irreversible", reason.as_str());
             }

@@ -4,7 +4,6 @@ use std::io::IsTerminal;
 use std::time::Duration;
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Processes;
 use ccm_core::registration::{Change, Entry, Filter, Ttl};
 use ccm_core::text::time::duration;
@@ -229,7 +228,7 @@ impl Query {
             problem::warn(console, fault);
         }
         if self.json || self.yaml {
-            let list = Value::list(entries.iter().map(Entry::to_value).collect_small());
+            let list = Value::list(entries.iter().map(Entry::to_value).collect());
             let text = if self.json {
                 json::to_string(&list, JsonStyle::GO_INDENTED)? + "\n"
             } else {

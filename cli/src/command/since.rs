@@ -1,6 +1,5 @@
 //! `ccm check --since`: loads the old revision, and shows what it leaves on the machine.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::check::{self, Dropped, Revision, Since};
 use ccm_core::manifest::SecretFile;
 use ccm_core::text::secret::hide_credentials;
@@ -103,12 +102,12 @@ impl Check {
             record.insert("resource", console.private.hide(&dropped.resource));
             record.insert("message", console.private.hide(&dropped.message));
             let files = self.files(&dropped.machines).into_iter().map(Value::from);
-            record.insert("facts", files.collect_small::<Vec<_>>());
+            record.insert("facts", files.collect::<Vec<_>>());
             record.insert("file", &*hide_credentials(dropped.site.source.name()));
             record.insert("line", u64::from(dropped.site.position().line));
             Value::Map(record)
         };
-        Value::list(all.iter().map(record).collect_small())
+        Value::list(all.iter().map(record).collect())
     }
 }
 
@@ -118,7 +117,7 @@ fn lend_secrets(new: &Site, old: &mut Site) {
     let listed = || SecretFile::all_of(&old.loaded.source).map_or(0, |files| files.len());
     if new.secrets > 0 && listed() > old.secrets {
         let lent = new.data.iter().take(new.secrets).cloned();
-        old.data = lent.chain(old.data.drain(..)).collect_small();
+        old.data = lent.chain(old.data.drain(..)).collect();
         old.secrets += new.secrets;
     }
 }

@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ccm_core::Error;
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::secret::{Filter, REDACTED, Secrets};
 use ccm_core::value::{Map, Value};
 
@@ -74,7 +73,7 @@ impl Private {
             .sites()
             .iter()
             .map(|site| site.source.name())
-            .collect_small();
+            .collect();
         secrets.hide_except(&message, &files).into_owned()
     }
 }

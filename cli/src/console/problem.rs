@@ -11,7 +11,6 @@ use std::cell::LazyCell;
 use std::borrow::Cow;
 
 use ccm_core::Error;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Accounts;
 use ccm_core::manifest::allowed_by;
 use ccm_core::resource::excerpt::secret_from;
@@ -160,7 +159,7 @@ pub(crate) fn snippet(
         line = format!("{visible} {REDACTED}").into();
     }
     if site.source.is_printed() {
-        let before: String = line.chars().take(column).collect_small();
+        let before: String = line.chars().take(column).collect();
         line = private.hide(&line).into();
         column = private
             .hide(&before)
@@ -170,7 +169,7 @@ pub(crate) fn snippet(
     }
     if screen.is_some() {
         // Hide credentials before the line is cut, or a password would not be recognised.
-        let before: String = line.chars().take(column).collect_small();
+        let before: String = line.chars().take(column).collect();
         line = hide_credentials(&line).into_owned().into();
         column = hide_credentials(&before)
             .chars()
@@ -183,7 +182,7 @@ pub(crate) fn snippet(
         .skip(from)
         .take(WIDTH)
         .map(|letter| if letter.is_control() { ' ' } else { letter })
-        .collect_small();
+        .collect();
     let meant = site
         .span
         .of(site.source.text())

@@ -2,8 +2,6 @@
 //! what can follow: the fixed values of a flag or an argument, flags after a dash, subcommands, and
 //! files otherwise.
 
-use ccm_core::collect::CollectSmall;
-
 use super::Position;
 use crate::flag::Flag;
 use crate::syntax::{self, HELP, VERSION};
@@ -55,16 +53,8 @@ complete -o default -F _ccm ccm
     };
     let mut all = String::new();
     for position in positions {
-        let flags: Vec<String> = position
-            .flags
-            .iter()
-            .copied()
-            .flat_map(spellings)
-            .collect_small();
-        let words: Vec<&str> = commands(position)
-            .iter()
-            .map(|(name, _)| *name)
-            .collect_small();
+        let flags: Vec<String> = position.flags.iter().copied().flat_map(spellings).collect();
+        let words: Vec<&str> = commands(position).iter().map(|(name, _)| *name).collect();
         all += &format!(
             "        '{}') flags='{}' words='{}' ;;\n",
             position.path,
@@ -247,7 +237,7 @@ fn argument_values(positions: &[Position], case: impl Fn(&str, &[&str]) -> Strin
         let choice = position.choice.iter();
         choice.map(|(number, words)| case(&format!("{} {number}", position.path), words))
     });
-    cases.collect_small()
+    cases.collect()
 }
 
 /// Generates a `case` branch for each flag with fixed values. It matches the command path and the
@@ -257,14 +247,14 @@ fn flag_values(positions: &[Position], case: impl Fn(&str, &[&str]) -> String) -
         let values = position.values.iter();
         values.map(|(flag, words)| case(&format!("{} {flag}", position.path), words))
     });
-    cases.collect_small()
+    cases.collect()
 }
 
 /// Returns all subcommand paths as shell patterns: `' apply'|' ensure'|' ensure file'`.
 fn known(positions: &[Position], between: &str) -> String {
     let paths = positions.iter().map(|position| &position.path);
     let paths = paths.filter(|path| !path.is_empty());
-    let patterns: Vec<String> = paths.map(|path| format!("'{path}'")).collect_small();
+    let patterns: Vec<String> = paths.map(|path| format!("'{path}'")).collect();
     patterns.join(between)
 }
 
@@ -284,7 +274,7 @@ fn aliases(positions: &[Position], case: &str) -> String {
 /// offers `help` and `version`.
 fn commands(position: &Position) -> Vec<(&'static str, &'static str)> {
     let commands = syntax::commands(position.command);
-    let mut commands: Vec<_> = commands.map(|it| (it.name, it.description)).collect_small();
+    let mut commands: Vec<_> = commands.map(|it| (it.name, it.description)).collect();
     if position.path.is_empty() {
         commands.extend([("help", HELP.description), ("version", VERSION.description)]);
     }
@@ -297,7 +287,7 @@ fn valued(positions: &[Position], any_command: &str, between: &str) -> String {
     let spelled = |position: &Position, has_value: bool| -> Vec<String> {
         let flags = position.flags.iter().copied();
         let flags = flags.filter(|flag| syntax::value(flag).is_some() == has_value);
-        flags.flat_map(spellings).collect_small()
+        flags.flat_map(spellings).collect()
     };
     let (mut switches, mut patterns) = (Vec::new(), Vec::new());
     for position in positions {
@@ -319,10 +309,7 @@ fn valued(positions: &[Position], any_command: &str, between: &str) -> String {
 
 fn spellings(flag: &Flag) -> Vec<String> {
     let short = flag.short.map(|letter| format!("-{letter}"));
-    short
-        .into_iter()
-        .chain([flag.long.to_owned()])
-        .collect_small()
+    short.into_iter().chain([flag.long.to_owned()]).collect()
 }
 
 /// Wraps text in single quotes. Embedded quotes, the only special character there in all three

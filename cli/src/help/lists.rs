@@ -2,7 +2,6 @@
 //! files, environment variables, facts, and the agent's configuration.
 
 use ccm_core::agent::config::KEYS;
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::summary::EXIT_CODES;
 use ccm_platform::environment::VARIABLES;
 use ccm_platform::facts::FACTS;
@@ -18,25 +17,23 @@ pub(super) fn exit_codes() -> Vec<Row> {
     let mut codes = [EXIT_CODES, exit::CODES].concat();
     codes.sort_unstable_by_key(|(code, _)| *code);
     let row = |(code, about): (u8, _)| (code.to_string(), about);
-    codes.into_iter().map(row).collect_small()
+    codes.into_iter().map(row).collect()
 }
 
 pub(super) fn variables() -> Vec<Row> {
     let rows = VARIABLES.iter();
     rows.map(|variable| (variable.name.into(), variable.about))
-        .collect_small()
+        .collect()
 }
 
 pub(super) fn facts() -> Vec<Row> {
     let rows = FACTS.iter();
-    rows.map(|(path, about)| ((*path).into(), *about))
-        .collect_small()
+    rows.map(|(path, about)| ((*path).into(), *about)).collect()
 }
 
 pub(super) fn files() -> Vec<Row> {
     let rows = FILES.iter();
-    rows.map(|(path, about)| ((*path).into(), *about))
-        .collect_small()
+    rows.map(|(path, about)| ((*path).into(), *about)).collect()
 }
 
 /// The files that ccm reads by default or uses for its state, each with a description.
@@ -232,12 +229,8 @@ pub(super) fn pages() -> [(&'static str, &'static str, String); 6] {
 
 fn configuration() -> String {
     let manifest = schema::keys().into_iter();
-    let manifest: String = manifest
-        .map(|(key, about)| item(&key, &about))
-        .collect_small();
-    let agent: String = agent_keys()
-        .map(|(key, about)| item(key, &about))
-        .collect_small();
+    let manifest: String = manifest.map(|(key, about)| item(&key, &about)).collect();
+    let agent: String = agent_keys().map(|(key, about)| item(key, &about)).collect();
     format!(
         "An unknown key is an error, except those at the top that begin with `x-`.\n\n\
          ## A manifest\n\n{manifest}\n\
@@ -253,7 +246,7 @@ fn configuration() -> String {
 fn list(rows: &[Row]) -> String {
     let mut list = String::new();
     for same in rows.chunk_by(|one, next| one.1 == next.1) {
-        let names: Vec<&str> = same.iter().map(|(name, _)| &**name).collect_small();
+        let names: Vec<&str> = same.iter().map(|(name, _)| &**name).collect();
         list += &item(&names.join("`, `"), same[0].1);
     }
     list

@@ -1,7 +1,6 @@
 //! The resource types and their properties, from the tables in `core`: `ccm help TYPE`, and the
 //! pages in `docs/reference`.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::resource::tables::{COMMON, CONTROL, HEALTH_CHECK, REGISTRATION};
 use ccm_core::resource::{Property, Schema, TYPES, Type};
 use ccm_core::value::Value;
@@ -95,7 +94,7 @@ pub(super) fn pages() -> Vec<(String, String)> {
     let types = TYPES
         .iter()
         .map(|kind| (format!("{}.md", kind.name), page(kind)));
-    let mut pages: Vec<_> = types.collect_small();
+    let mut pages: Vec<_> = types.collect();
     pages.push(("common.md".into(), common()));
     for (name, title, text) in lists::pages() {
         pages.push((format!("{name}.md"), format!("# {title}\n\n{text}")));
@@ -160,7 +159,7 @@ fn table<'a>(rows: impl Iterator<Item = &'a Property>, kind: Option<&Type>) -> S
     });
     format!(
         "\n| property | value | meaning |\n|---|---|---|\n{}",
-        rows.collect_small::<String>()
+        rows.collect::<String>()
     )
 }
 
@@ -183,9 +182,5 @@ fn sentence(text: &str) -> String {
     let text = text.trim();
     let mut letters = text.chars();
     let first = letters.next().map(|first| first.to_ascii_uppercase());
-    first
-        .into_iter()
-        .chain(letters)
-        .chain(['.'])
-        .collect_small()
+    first.into_iter().chain(letters).chain(['.']).collect()
 }

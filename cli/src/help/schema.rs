@@ -9,7 +9,6 @@
 //! key that has a `default`, so an inherited key must have none. With a property, it inserts a
 //! value of the first `type`, and it offers `true` and `false` wherever a `type` allows them.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::api;
 use ccm_core::resource::tables::COMMON;
 use ccm_core::resource::{Property, Schema, TYPES, Type};
@@ -105,7 +104,7 @@ fn request() -> Map {
         ];
         Value::Map(rule.into_iter().collect())
     };
-    schema.insert("allOf", TYPES.iter().map(of_type).collect_small::<Vec<_>>());
+    schema.insert("allOf", TYPES.iter().map(of_type).collect::<Vec<_>>());
     schema.insert("definitions", definitions());
     schema
 }
@@ -154,7 +153,7 @@ fn type_names() -> String {
     let names: Vec<String> = TYPES
         .iter()
         .map(|kind| format!("{:?}", kind.name))
-        .collect_small();
+        .collect();
     format!(r#"{{"enum": [{}]}}"#, names.join(", "))
 }
 
@@ -181,10 +180,7 @@ fn of_type(kind: &Type) -> Value {
         let mut schema = object(&reference);
         // A type that the build leaves out has no providers, and an empty `enum` is invalid.
         if property.name == "provider" && !providers.is_empty() {
-            let names: Vec<&str> = providers
-                .iter()
-                .map(|provider| provider.name)
-                .collect_small();
+            let names: Vec<&str> = providers.iter().map(|provider| provider.name).collect();
             // Other names stay valid: a resource that is skipped may have any provider.
             schema = words_or(&names, r#"{"not": {"type": ["array", "object"]}}"#);
             schema.insert("description", property.about.trim());
@@ -224,7 +220,7 @@ fn styles(kind: &Type) -> Value {
         .own()
         .filter(|property| property.needed)
         .map(|property| format!("{:?}", property.name))
-        .collect_small();
+        .collect();
     let required = required.join(", ");
     let name = if required.is_empty() {
         r#""name""#
@@ -330,7 +326,7 @@ fn or_expression(kind: &str, expected: &str) -> Map {
 /// Builds a schema that accepts the `words`, and the schema `others`. With a third alternative, or
 /// with a `title` at the top, an editor's hover would start with a list of titles.
 fn words_or(words: &[&str], others: &str) -> Map {
-    let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect_small();
+    let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
     let words = words.join(", ");
     object(&format!(
         r#"{{"anyOf": [{{"enum": [{words}]}}, {others}]}}"#

@@ -2,7 +2,6 @@
 //! line that uses any of them becomes a [`super::Call`].
 
 use argh::{FlagInfoKind, Optionality, SubCommandInfo};
-use ccm_core::collect::CollectSmall;
 
 use crate::flag::{Command, Flag, option, switch};
 use crate::syntax;
@@ -103,7 +102,7 @@ fn add_flags(command: &mut Command, has_trials: bool) {
         .iter()
         .chain(own)
         .map(copy)
-        .collect_small::<Vec<_>>()
+        .collect::<Vec<_>>()
         .leak();
 }
 

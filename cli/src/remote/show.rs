@@ -1,6 +1,5 @@
 //! Prints the output of the targets. Any of this text may come from a hostile target.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::remote::{Terminal, printable, with_host};
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::json;
@@ -64,7 +63,7 @@ impl<'a> Display<'a> {
         };
         Self {
             console,
-            rows: machines.iter().map(row).collect_small(),
+            rows: machines.iter().map(row).collect(),
             statuses: Vec::new(),
             latest: None,
             names: longest.filter(|_| settings.has_table),

@@ -2,7 +2,6 @@
 //! text of its secrets.
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::remote::Request;
 use ccm_core::span::Source;
 use ccm_core::text::{address, path};
@@ -90,9 +89,9 @@ fn inputs_of(request: &Request, secrets: &[Source]) -> MachineInputs {
         })
     };
     MachineInputs {
-        facts: values("--fact=").map(String::from).collect_small(),
+        facts: values("--fact=").map(String::from).collect(),
         secrets: secrets.to_vec(),
-        hiera: values("--hiera=").filter_map(source).collect_small(),
+        hiera: values("--hiera=").filter_map(source).collect(),
     }
 }
 

@@ -7,7 +7,6 @@
 //! `guard` keeps the version beside it, in the format of all releases.
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::Stored;
 use ccm_core::host::{Clock, Files, Processes, Storage, Timestamp};
 use ccm_core::value::json::{self, JsonStyle};
@@ -88,7 +87,7 @@ impl Record {
             record.outcome = record.outcome_now(host);
             Ok(record)
         };
-        names(host)?.iter().map(current).collect_small()
+        names(host)?.iter().map(current).collect()
     }
 
     fn unknown(name: &str, version: u64) -> Self {

@@ -2,7 +2,6 @@
 
 use ccm_core::agent::config::report_bucket;
 use ccm_core::agent::fleet::{self, State, Status};
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::{Event, Health, Loaded, Summary};
 use ccm_core::host::Stop;
 use ccm_core::text::secret::hide_credentials;
@@ -110,7 +109,7 @@ pub(crate) fn note_failure(failures: &mut Vec<String>, event: &Event) {
         }
     }
     let line = hide_credentials(&fleet::without_colours(&text)).replace(char::is_control, " ");
-    failures.push(line.chars().take(MAX_REASON).collect_small());
+    failures.push(line.chars().take(MAX_REASON).collect());
 }
 
 /// Maximum number of failures in a status, and of characters in each. The log has the rest.

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, report_misspelt_keys};
 use ccm_core::span::Source;
@@ -294,7 +293,7 @@ pub(crate) fn overlay_sources(
     }))?;
     let mut loaded = Vec::new();
     for data in data {
-        loaded.extend_small(overlay_source(data, host, console)?);
+        loaded.extend(overlay_source(data, host, console)?);
     }
     Ok(loaded)
 }
@@ -339,7 +338,7 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
     let mut variables: Vec<(Text, Value)> = known
         .filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| (name.into(), value.into()))
-        .collect_small();
+        .collect();
     if !read_env {
         return Ok(Map::from_entries(variables));
     }

@@ -10,7 +10,6 @@ use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Session;
 use ccm_core::error::{Error, Lint, Severity};
 use ccm_core::host::Processes;
@@ -25,8 +24,8 @@ pub(super) fn track_environ(environ: Map, with_references: &NameSet) -> Map {
     if with_references.is_empty() {
         return environ;
     }
-    let names: Vec<&str> = with_references.iter().map(|name| &**name).collect_small();
-    let paths = names.iter().map(|name| (*name).into()).collect_small();
+    let names: Vec<&str> = with_references.iter().map(|name| &**name).collect();
+    let paths = names.iter().map(|name| (*name).into()).collect();
     let misleading = Misleading::new(paths, Box::new(|name| Some(reference(name))));
     Tracked::over(
         environ.shaped(Shape::Texts),
@@ -49,13 +48,13 @@ pub(super) fn track_facts(facts: Map, supplied: &Map, node: Option<&str>, host: 
                 (path != INFO || *key == "kernelVersion")
                     && below(supplied, path).is_none_or(|own| own.get(key).is_none())
             });
-            keys.collect_small()
+            keys.collect()
         };
         let paths = (OF_THE_BUILDER.iter())
             .flat_map(|path| keys_at(path).into_iter().map(|key| joined(path, key)));
         let severity = severity();
         let slip = move |path: &str| Some(of_builder(path).with_severity(severity));
-        let misleading = Arc::new(Misleading::new(paths.collect_small(), Box::new(slip)));
+        let misleading = Arc::new(Misleading::new(paths.collect(), Box::new(slip)));
         for path in OF_THE_BUILDER {
             tracked = Tracked::over(tracked, path, keys_at(path), Some(misleading.clone()));
         }
@@ -235,7 +234,7 @@ impl LazyMap for Tracked {
         let read = keys.filter(|key| key.is_read.load(Relaxed));
         read.map(|key| &*key.path)
             .chain(self.map.keys_read())
-            .collect_small()
+            .collect()
     }
 
     fn misleading(&self) -> Option<Arc<Misleading>> {

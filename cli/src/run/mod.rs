@@ -29,7 +29,6 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::check::Check;
 use ccm_core::engine::reboot::Reboot;
 use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
@@ -220,7 +219,7 @@ impl<'a> Setup<'a> {
         {
             let load = |directory: &str, name: &str| self.load_child(loader, directory, name);
             let errors = Check::before_run(loaded, run, &self.host, &load).into_iter();
-            self.refuse(errors.map(|error| error.doing("strict")).collect_small())?;
+            self.refuse(errors.map(|error| error.doing("strict")).collect())?;
         }
         if let Some(overlay) = &run.overlay {
             let warnings = overlay.warnings.iter().filter(|slip| !slip.is_fatal());

@@ -2,7 +2,6 @@
 //! it, so its words and their order are those of the reference. [`super::table`] has the report for
 //! people.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::{Event, Mode, Note, Observer, Outcome, Plan, Summary, Tally};
 use ccm_core::hiera::UsedLevel;
 use ccm_core::resource::{Planned, Ready};
@@ -210,7 +209,7 @@ impl Observer for Reporter<'_> {
                 if !checked.output.is_empty() {
                     let output = self.console.private.hide(&checked.output);
                     let start = output.chars().take(300);
-                    pairs.push(("output", start.collect_small()));
+                    pairs.push(("output", start.collect()));
                 }
                 self.console
                     .user(Level::Warn, "Health check failed", &pairs);
@@ -364,7 +363,7 @@ pub(crate) fn describe_plan(console: &Console, name: &str, plan: &Plan) {
 /// Logs which levels of a hierarchy have data for this machine.
 pub(crate) fn describe_levels(console: &Console, levels: &[UsedLevel]) {
     for level in levels {
-        let keys: Vec<&str> = level.keys.iter().map(|key| &**key).collect_small();
+        let keys: Vec<&str> = level.keys.iter().map(|key| &**key).collect();
         let pairs = [("level", level.name.clone()), ("keys", keys.join(", "))];
         console.diagnose(Level::Info, "data of a hierarchy level used", &pairs);
     }

@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
 use ccm_core::manifest::SecretFile;
@@ -60,7 +59,7 @@ pub(crate) fn load_all(manifest: &Loaded, host: &Linux, console: &Console) -> Re
     files
         .iter()
         .map(|file| load(file, manifest, host, console))
-        .collect_small()
+        .collect()
 }
 
 /// Loads one secret file, decrypting it if necessary.

@@ -9,7 +9,6 @@
 //! Lines are printed as the run progresses, so the width of the name column is computed in advance
 //! from the plan.
 
-use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
 use ccm_core::resource::Delta;
 use ccm_core::value::NameMap;
@@ -255,9 +254,7 @@ fn outcome(event: &Event) -> (&'static str, u8) {
 fn details(event: &Event) -> String {
     let differences = event.differences();
     let listed = differences.iter().take(LISTED);
-    let mut parts: Vec<String> = listed
-        .map(|delta| phrase(delta, event.noop))
-        .collect_small();
+    let mut parts: Vec<String> = listed.map(|delta| phrase(delta, event.noop)).collect();
     if differences.len() > LISTED {
         parts.push(format!("and {} more", differences.len() - LISTED));
     }
@@ -279,7 +276,7 @@ fn details(event: &Event) -> String {
         let (change, condition) = would.split_at(start.unwrap_or(would.len()));
         // Omit "Would have changed", which the first word of the line already says.
         if parts.is_empty() && change != "Would have changed" {
-            parts.extend_small(change.split(", ").map(present));
+            parts.extend(change.split(", ").map(present));
         }
         parts.extend(condition.strip_prefix(", ").map(Into::into));
     }

@@ -1,8 +1,6 @@
 //! Converts verb tenses for the report, which uses the past tense for a real run and the infinitive
 //! for a dry run.
 
-use ccm_core::collect::CollectSmall;
-
 /// Returns the past tense of an action verb such as `create`.
 pub(super) fn past(verb: &str) -> String {
     match IRREGULAR.iter().find(|(present, _)| *present == verb) {
@@ -21,7 +19,7 @@ pub(super) fn present(part: &str) -> String {
         return part.into();
     };
     let is_verb = |word: &str| word.ends_with("ed") || IRREGULAR.iter().any(|(_, it)| *it == word);
-    let mut words: Vec<String> = done.split(' ').map(Into::into).collect_small();
+    let mut words: Vec<String> = done.split(' ').map(Into::into).collect();
     if let Some(verb) = words.iter_mut().find(|word| is_verb(word)) {
         *verb = infinitive(verb);
     }

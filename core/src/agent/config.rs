@@ -10,7 +10,6 @@ use core::net::{IpAddr, Ipv4Addr};
 use core::time::Duration;
 
 use super::POLL;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::manifest::Unknown;
 use crate::span::Source;
@@ -490,10 +489,7 @@ fn word<T: Copy>(key: &str, words: &[(&str, T)], node: &Node) -> core::result::R
     let given = node.text().unwrap_or_default();
     let found = words.iter().find(|(word, _)| *word == given);
     found.map(|(_, value)| *value).ok_or_else(|| {
-        let names: Vec<String> = words
-            .iter()
-            .map(|(word, _)| (*word).to_string())
-            .collect_small();
+        let names: Vec<String> = words.iter().map(|(word, _)| (*word).to_string()).collect();
         format!("{key} must be one of: {}", names.join(", "))
     })
 }

@@ -9,7 +9,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::engine::Summary;
 use crate::text::secret::hide_credentials;
 use crate::text::sha256;
@@ -95,7 +94,7 @@ pub fn key(host_name: &str) -> String {
         _ => '_',
     };
     let letters = host_name.chars().take_while(|letter| *letter != '.');
-    letters.map(letter).collect_small()
+    letters.map(letter).collect()
 }
 
 /// Returns the name of the status bucket that belongs to the object bucket `manifests`.
@@ -221,7 +220,7 @@ impl Status {
         }
         map.insert("reason", clean(&self.reason));
         let errors = self.errors.iter().take(count).map(clean);
-        map.insert("errors", Value::list(errors.collect_small()));
+        map.insert("errors", Value::list(errors.collect()));
         map
     }
 
@@ -261,10 +260,7 @@ impl Status {
             failed: number("failed"),
             skipped: number("skipped"),
             reason: text("reason").unwrap_or_default(),
-            errors: errors
-                .filter_map(Value::as_text)
-                .map(printable)
-                .collect_small(),
+            errors: errors.filter_map(Value::as_text).map(printable).collect(),
             version: text("version"),
         })
     }

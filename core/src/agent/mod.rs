@@ -28,8 +28,6 @@ use alloc::vec::Vec;
 use core::iter::from_fn;
 use core::time::Duration;
 
-use crate::collect::CollectSmall;
-
 pub use backoff::Backoff;
 pub use config::Config;
 use source::Source;
@@ -236,7 +234,7 @@ impl Agent {
             restarts: Some(Backoff::new(REPAIRS)),
         };
         let mut agent = Self {
-            manifests: manifests.iter().map(manifest).collect_small(),
+            manifests: manifests.iter().map(manifest).collect(),
             data: data.map(|is_there| Source::new(is_there, now)),
             busy: None,
             fetching: Vec::new(),

@@ -10,7 +10,6 @@ use super::child::{file_kind, has_no_packages, is_mistyped, is_pipe, read_ahead}
 use super::control::is_managed;
 use super::session::Names;
 use super::{Event, Loaded, Note, Plan, Run, Stage, limit};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::FileKind;
 use crate::render::Env;
@@ -229,7 +228,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
             }
             Outlook::Never => false,
         };
-        resources.extend_small(is_listed.then(|| resource.clone()));
+        resources.extend(is_listed.then(|| resource.clone()));
         let is_apply = resource.kind.name == "apply";
         // The `control` of an `apply` is evaluated again when its manifest is read.
         let mut will_run = share.is_applied && (is_apply || outlook == Outlook::MayRun);
@@ -253,10 +252,7 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         idle,
         is_whole: share.is_whole,
         is_skipped: share.is_skipped,
-        applies: plan
-            .applies()
-            .map(|(at, it)| (at, it.clone()))
-            .collect_small(),
+        applies: plan.applies().map(|(at, it)| (at, it.clone())).collect(),
         size: plan.resources.len(),
         is_discarded: false.into(),
     };

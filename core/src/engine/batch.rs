@@ -13,7 +13,6 @@ use alloc::vec::Vec;
 
 use super::step::{self, Begun};
 use super::{Event, Note, Observer, Outcome, Plan, Run, Stage, pending, undo};
-use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::resource::system::drafts::{Effects, Preview, Report};
 use crate::resource::{Planned, Ready};
@@ -174,7 +173,7 @@ impl<'a> Batch<'a> {
                 title: title.clone(),
                 text: text.clone(),
             });
-            let mut messages: Vec<_> = warnings.collect_small();
+            let mut messages: Vec<_> = warnings.collect();
             messages.append(&mut member.messages);
             member.messages = messages;
         }

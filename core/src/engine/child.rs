@@ -14,7 +14,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Loaded, Mode, Plan, Run, Stage};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Kind, Result};
 use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
@@ -250,7 +249,7 @@ pub(super) fn open(
             .iter()
             .cloned()
             .chain([loaded.identity.as_str().into()])
-            .collect_small(),
+            .collect(),
         within: Some(Text::from(&*hide_credentials(name))),
         ..run.clone()
     };
@@ -329,11 +328,7 @@ pub(super) fn require_allowed(name: &str, wanted: &Apply, all: &[Planned]) -> Re
 }
 
 fn chain(known: &[Text], next: &str) -> String {
-    let names: Vec<&str> = known
-        .iter()
-        .map(|name| &**name)
-        .chain([next])
-        .collect_small();
+    let names: Vec<&str> = known.iter().map(|name| &**name).chain([next]).collect();
     names.join(" → ")
 }
 

@@ -10,7 +10,6 @@ use core::time::Duration;
 
 use super::event::{Checked, Health};
 use super::{Note, Observer, goss};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host};
 use crate::render::Env;
@@ -140,7 +139,7 @@ fn probe(
         .ok_or_else(|| Error::invalid("the command is empty"))?;
     let output = host.ask(&Command {
         program,
-        arguments: words.collect_small(),
+        arguments: words.collect(),
         environment: command::environment(host),
         directory: env.world().unpacked().map(Into::into),
         timeout,

@@ -12,7 +12,6 @@ use alloc::vec::Vec;
 
 use super::Session;
 use super::each;
-use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::hiera::{Failure, Reason, Resolved};
 use crate::render::{World, whole_expression};
@@ -56,7 +55,7 @@ pub(super) fn broken(
         let path = own.path_of(failure);
         let is_external = overlay.is_some_and(|overlay| has(&overlay.data, path));
         let is_given = callers.last().is_some_and(|it| has(&it.data, path));
-        let sentences: Vec<String> = failure.sentences().collect_small();
+        let sentences: Vec<String> = failure.sentences().collect();
         let text = sentences.join("\n");
         let error = match callers.split_last() {
             None if is_external => Error::invalid(text),
@@ -101,7 +100,7 @@ pub(super) fn enforce(
         [only] => Err(only.error.copy()),
         several => {
             let sentences = several.iter().map(|it| it.error.to_string());
-            Err(Kind::Hiera(HieraFault::Broken(sentences.collect_small())).into())
+            Err(Kind::Hiera(HieraFault::Broken(sentences.collect())).into())
         }
     }
 }
@@ -154,7 +153,7 @@ impl Caller {
         let written = site.span.of(site.source.text()).trim_matches(['"', '\'']);
         let name = whole_expression(written)?.trim().strip_prefix("Data.")?;
         let keys = name.split('.').map(Text::from);
-        Some(keys.chain(rest.iter().cloned()).collect_small())
+        Some(keys.chain(rest.iter().cloned()).collect())
     }
 
     fn of_entry(&self, error: Error) -> Error {

@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Event, Note, Session, Stage, wildcard};
-use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
@@ -214,7 +213,7 @@ fn unmet(word: &str, reference: &Reference, of: &Planned, all: &[Planned]) -> Er
         format!("which is not defined until line {line}")
     } else {
         let others = all.iter().filter(|other| !core::ptr::eq(*other, of));
-        let ids: Vec<String> = others.take(COMPARED).map(Planned::id).collect_small();
+        let ids: Vec<String> = others.take(COMPARED).map(Planned::id).collect();
         let near = hint(reference.as_str(), ids.iter().map(String::as_str));
         format!("which is not in this manifest{near}")
     };

@@ -4,7 +4,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{Event, Plan, Run, Stage};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::registration::Entry;
@@ -26,7 +25,7 @@ pub(super) fn entries(common: &Common, env: &Env<'_>) -> Result<Vec<Entry>> {
         Entry::read(&members.transpose()?.map_or(Value::Null, Value::Map))
     };
     let entries = common.register_when_stable.iter().map(read);
-    let entries: Result<_> = entries.collect_small();
+    let entries: Result<_> = entries.collect();
     entries.map_err(|error| error.doing(PROPERTY).about(PROPERTY))
 }
 
@@ -41,7 +40,7 @@ impl Plan {
             if !common.register_when_stable.is_empty()
                 && let Ok(entries) = entries(common, &env)
             {
-                let entries = entries.into_iter().map(as_written).collect_small();
+                let entries = entries.into_iter().map(as_written).collect();
                 Arc::make_mut(common).register_when_stable = entries;
             }
         }

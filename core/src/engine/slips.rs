@@ -10,7 +10,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{Note, Plan, Stage, control};
-use crate::collect::CollectSmall;
 use crate::error::{Allowed, Error, Result, Severity};
 use crate::host::Host;
 use crate::manifest::slips;
@@ -34,7 +33,7 @@ impl Stage<'_> {
             return Ok(());
         }
         let slips = judge(slips, resource, &plan.world, &*self.host).into_iter();
-        let slips: Vec<Error> = slips.map(|slip| slip.error).collect_small();
+        let slips: Vec<Error> = slips.map(|slip| slip.error).collect();
         self.report_warnings(&slips, resource.allowed, plan.is_strict())
     }
 
@@ -75,9 +74,7 @@ pub(super) fn attach(slips: impl IntoIterator<Item = Slip>, resource: &mut Plann
     if slips.peek().is_some() {
         let common = Arc::make_mut(&mut resource.common);
         let earlier = common.slips.iter().flat_map(|earlier| earlier.iter());
-        common.slips = Some(Arc::new(
-            earlier.map(Slip::copy).chain(slips).collect_small(),
-        ));
+        common.slips = Some(Arc::new(earlier.map(Slip::copy).chain(slips).collect()));
     }
 }
 
@@ -131,7 +128,7 @@ pub(super) fn is_managed(resource: &Planned, env: &Env<'_>, host: &dyn Host) -> 
             .filter(|slip| runs && slip.lacks_value())
     };
     if resource.kind.name == "apply" {
-        let own = own().map(Slip::copy).collect_small();
+        let own = own().map(Slip::copy).collect();
         let own = judge(own, &resource.common, world, host);
         world.slips.of_role.replace(own);
         return control;

@@ -5,7 +5,6 @@ use core::time::Duration;
 
 use super::undo::record::Names;
 use super::{Event, Plan, Run, Session, Stage, pending, slips, wildcard};
-use crate::collect::CollectSmall;
 use crate::host::Host;
 use crate::resource::{Common, Planned, Ready, Reference, Undo};
 use crate::roster::aliases_of;
@@ -64,7 +63,7 @@ pub(super) fn prepare(rest: &[Planned], plan: &Plan, run: &Run, stage: &mut Stag
     let ready: Vec<Ready> = group
         .iter()
         .filter_map(|resource| slips::resolve_unless_failing(resource, plan, &*stage.host))
-        .collect_small();
+        .collect();
     let (cache, began) = (stage.session.cache.clone(), stage.host.monotonic());
     let (mut saved, mut later) = (Ok(()), ready.iter());
     let session = &mut *stage.session;

@@ -8,7 +8,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Error;
-use crate::collect::CollectSmall;
 
 /// What a slip makes fail. Each severity includes the earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -172,7 +171,7 @@ impl Allowed {
 
     pub(crate) fn names(self) -> Vec<&'static str> {
         let is_in = |name: &&str| Self::named(name).is_some_and(|one| self.0 & one.0 != 0);
-        Lint::names().filter(is_in).collect_small()
+        Lint::names().filter(is_in).collect()
     }
 
     /// Whether `slip` has a name of this set.

@@ -47,7 +47,6 @@
 //! are kept, because manifests may depend on them: `and` and `or` do not check the type of their
 //! right side, and the first of two equal keys in a map literal wins.
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::names::Scope;
@@ -131,9 +130,7 @@ impl Program {
     pub fn evaluate_value(&self, scope: &Scope<'_>) -> Result<Value> {
         match self.evaluate(scope)? {
             // Ranges are lazy during evaluation, and are only expanded into a list here.
-            Val::Range(first, last) => {
-                Ok(Value::list((first..=last).map(Value::from).collect_small()))
-            }
+            Val::Range(first, last) => Ok(Value::list((first..=last).map(Value::from).collect())),
             outcome => show::plain(&outcome, scope.fuel),
         }
     }

@@ -6,7 +6,6 @@
 use alloc::string::{String, ToString};
 use core::fmt::Write;
 
-use crate::collect::CollectSmall;
 use crate::text::float::{self, Form};
 use crate::value::{List, Value};
 
@@ -65,7 +64,7 @@ fn same_node(a: (&Ast, &str), b: (&Ast, &str), left: Id, right: Id) -> bool {
                 ast.list(pairs)
                     .iter()
                     .map(operator)
-                    .collect_small::<alloc::vec::Vec<_>>()
+                    .collect::<alloc::vec::Vec<_>>()
             };
             operators(a.0, *x) == operators(b.0, *y)
         }

@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 
 use super::ast::Binary;
 use super::lexer::{self, Operator, Tok, Token};
-use crate::collect::CollectSmall;
 use crate::text::cursor::Cursor;
 use crate::text::scan::is_word;
 
@@ -188,7 +187,7 @@ fn operand_length(tokens: &mut dyn Iterator<Item = &Token>, opening: &[u8]) -> u
 /// The read of a written path, up to its first part that is not a plain name. `next` is the token
 /// after the path.
 fn written(path: &str, next: Option<&Token>, variable: &str) -> Option<Read> {
-    let mut names: Vec<&str> = path.split(['.', '|']).collect_small();
+    let mut names: Vec<&str> = path.split(['.', '|']).collect();
     if next.is_some_and(|next| next.is(Operator::Binary(Binary::Add))) {
         names.pop();
     }
@@ -202,7 +201,7 @@ fn written(path: &str, next: Option<&Token>, variable: &str) -> Option<Read> {
     let mut names = names.into_iter().take_while(is_plain);
     match names.next() {
         Some(root) => is_variable(root).then(|| Read {
-            path: names.map(String::from).collect_small(),
+            path: names.map(String::from).collect(),
             certainty: Certainty::Certain,
         }),
         None => Some(Read::of_all(Certainty::Possible)),

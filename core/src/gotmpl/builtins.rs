@@ -6,7 +6,6 @@ use core::cmp::Ordering;
 
 use super::printf;
 use super::val::{Bytes, Dict, List, Val};
-use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::Fuel;
 use crate::text::escape;
@@ -396,7 +395,7 @@ fn plain(value: &Value) -> bool {
 /// becomes `growth` bytes, and the result is copied once.
 fn to_escape<'a>(arguments: &[Val<'a>], growth: usize, fuel: &Fuel) -> Result<Bytes<'a>> {
     let [Val::Text(text)] = arguments else {
-        let shown: Vec<_> = arguments.iter().map(or_placeholder).collect_small();
+        let shown: Vec<_> = arguments.iter().map(or_placeholder).collect();
         return to_escape(&[Val::bytes(printf::sprint(&shown, fuel)?)], growth, fuel);
     };
     let room = text.as_slice().len().saturating_mul(2 * growth);

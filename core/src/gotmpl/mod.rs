@@ -31,7 +31,6 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault, Kind, Result};
 use crate::names::{Fuel, Functions, Signature};
 use crate::span::Source;
@@ -50,7 +49,7 @@ mod val;
 
 /// Go's `Sprintf`, for the other languages.
 pub(crate) fn sprintf(format: &str, values: &[Value], fuel: &Fuel) -> Result<Value> {
-    let values: Vec<val::Val<'_>> = values.iter().map(val::Val::from).collect_small();
+    let values: Vec<val::Val<'_>> = values.iter().map(val::Val::from).collect();
     let (bytes, _) = printf::sprintf(format.as_bytes(), &values, fuel)?;
     Ok(Value::text(String::from_utf8_lossy(&bytes)))
 }

@@ -16,7 +16,6 @@ use super::ast::{
 };
 use super::builtins::Builtin;
 use super::scope::Scopes;
-use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind};
 use crate::span::Span;
 use crate::text::nearest;
@@ -55,7 +54,7 @@ impl Template {
         found
             .into_iter()
             .map(|(span, fault)| Error::new(Kind::Gotmpl(fault)).at(self.source.at(span)))
-            .collect_small()
+            .collect()
     }
 }
 
@@ -153,7 +152,7 @@ impl Universe {
                     .types
                     .iter()
                     .map(|member| self.set_of(member))
-                    .collect_small();
+                    .collect();
                 if let Some(Composite::Record { members, .. }) = self.composites.get_mut(at) {
                     *members = inside;
                 }
@@ -456,7 +455,7 @@ impl<'t> Checker<'t> {
                 .definitions
                 .iter()
                 .map(|known| (*known.name).to_owned())
-                .collect_small();
+                .collect();
             self.fault(
                 Fault::NoTemplate {
                     name: (*call.name).to_owned(),

@@ -5,7 +5,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::part::Part;
-use crate::collect::CollectSmall;
 use crate::error::{Error, HieraFault, Kind, Result};
 use crate::render::World;
 use crate::span::Location;
@@ -176,7 +175,7 @@ fn order(section: Part<'_>) -> Result<Vec<Level<'_>>> {
             }),
             None => Err(fault(HieraFault::OrderNotTexts, item)),
         })
-        .collect_small()
+        .collect()
 }
 
 fn mode(section: Part<'_>) -> Result<Merge> {

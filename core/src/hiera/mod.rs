@@ -46,7 +46,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, HieraFault, Kind, Result, Severity};
 use crate::host::Host;
 use crate::render::{Env, Flaws, Slip};
@@ -439,7 +438,7 @@ impl Resolved {
 
     /// Adds the rules of another source.
     pub(crate) fn add_rules(&mut self, over: &Self) {
-        self.rules.extend_small(over.rules.iter().cloned());
+        self.rules.extend(over.rules.iter().cloned());
         self.rules.sort_by(|a, b| a.key.cmp(&b.key));
     }
 
@@ -457,7 +456,7 @@ impl Resolved {
     /// Removes the keys that are unset: null, or required and empty.
     pub(crate) fn remove_unset(&mut self) {
         let required = self.rules.iter().filter(|rule| rule.required);
-        let mut required: Vec<&[Text]> = required.map(|rule| &*rule.path).collect_small();
+        let mut required: Vec<&[Text]> = required.map(|rule| &*rule.path).collect();
         required.sort_unstable();
         self.data = rules::without_unset(&self.data, &[], &required);
     }
@@ -475,7 +474,7 @@ impl Resolved {
         let levels = self.levels.iter().filter(has_key).take(3);
         levels
             .map(|level| format!("; the override {} has that key", level.name))
-            .collect_small()
+            .collect()
     }
 
     /// Checks that the data satisfies all rules.
@@ -494,7 +493,7 @@ impl Resolved {
                 let levels = self.levels_of(failure);
                 failure.sentences().map(move |sentence| sentence + &levels)
             })
-            .collect_small();
+            .collect();
         if failures.len() > SHOWN {
             sentences.push(format!("and {} more keys", failures.len() - SHOWN));
         }

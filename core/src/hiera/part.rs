@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Result};
 use crate::render::is_function;
@@ -91,12 +90,12 @@ impl<'a> Part<'a> {
                 .items()?
                 .iter()
                 .map(|node| Self::Yaml(document, node))
-                .collect_small(),
+                .collect(),
             Self::Json(source, value) => value
                 .as_list()?
                 .iter()
                 .map(|value| Self::Json(source, value))
-                .collect_small(),
+                .collect(),
         })
     }
 
@@ -106,12 +105,12 @@ impl<'a> Part<'a> {
                 .entries()?
                 .iter()
                 .map(|entry| (&entry.key, Self::Yaml(document, &entry.value)))
-                .collect_small(),
+                .collect(),
             Self::Json(source, value) => value
                 .as_map()?
                 .iter()
                 .map(|(key, value)| (key, Self::Json(source, value)))
-                .collect_small(),
+                .collect(),
         })
     }
 
@@ -301,7 +300,7 @@ impl<'a> Trail<'a> {
 
     /// The path in the data.
     pub(crate) fn path(&self) -> Vec<String> {
-        let mut path: Vec<String> = self.steps().map(String::from).collect_small();
+        let mut path: Vec<String> = self.steps().map(String::from).collect();
         path.reverse();
         path
     }

@@ -6,7 +6,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Kind, Result};
 use crate::expr;
 use crate::host::Host;
@@ -142,7 +141,7 @@ impl Privacy {
 
     /// Gives the new secrets to the host. One call for all of them sorts its list only once.
     pub(crate) fn publish(&self, host: &dyn Host) {
-        let lines: Vec<Value> = self.built.iter().cloned().map(Value::Text).collect_small();
+        let lines: Vec<Value> = self.built.iter().cloned().map(Value::Text).collect();
         host.add_private(&Value::list(lines));
     }
 }

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 use core::cell::LazyCell;
 
 use super::{DATA, Resolved, checks};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Lint, Result, Severity};
 use crate::expr::is_compared_with_scalar;
 use crate::names::Fuel;
@@ -89,19 +88,16 @@ pub(super) fn failures(rules: &[Rule], data: &Map) -> Vec<Failure> {
         match failures.last_mut().filter(|last| last.key == rule.key) {
             Some(last) => {
                 let known = |reason: &Reason| last.reasons.iter().any(|(known, _)| known == reason);
-                let new: Vec<_> = broken
-                    .into_iter()
-                    .filter(|reason| !known(reason))
-                    .collect_small();
+                let new: Vec<_> = broken.into_iter().filter(|reason| !known(reason)).collect();
                 last.reasons
-                    .extend_small(new.into_iter().map(|reason| (reason, rule.site.clone())));
+                    .extend(new.into_iter().map(|reason| (reason, rule.site.clone())));
             }
             None if broken.is_empty() => {}
             None => {
                 let reasons = broken
                     .into_iter()
                     .map(|reason| (reason, rule.site.clone()))
-                    .collect_small();
+                    .collect();
                 failures.push(Failure {
                     key: rule.key.clone(),
                     reasons,
@@ -150,7 +146,7 @@ impl Resolved {
     /// Makes a slip about a rule fail the resources that read its key. Returns the slip as one that
     /// fails `ccm check`.
     fn refuse_key(&mut self, path: &[Text], mark: Mark, slip: Error) -> Error {
-        let path = path.iter().map(|key| String::from(&**key)).collect_small();
+        let path = path.iter().map(|key| String::from(&**key)).collect();
         let fatal = slip.copy().with_severity(Severity::FailsRun);
         self.flaws.add(path, mark, Slip::new(fatal));
         slip.with_severity(Severity::FailsCheck)

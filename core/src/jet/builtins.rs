@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use super::ast::{Arguments, Expr, ExprKind};
 use super::render::Runtime;
 use super::value::Val;
-use crate::collect::CollectSmall;
 use crate::error::{Error, JetFault, Kind, Result};
 use crate::names::Signature;
 use crate::span::Span;
@@ -410,7 +409,7 @@ pub(super) const FAULT: u64 = 400;
 /// The error for a template that does not exist. A long name is truncated.
 #[cold]
 pub(super) fn no_template(name: &Val) -> Error {
-    let shown: String = name.joined().chars().take(80).collect_small();
+    let shown: String = name.joined().chars().take(80).collect();
     fault(JetFault::NoTemplate(format!("{shown:?}")))
 }
 
@@ -604,11 +603,11 @@ fn map(given: &[Val]) -> Result<Val> {
     let entries = entries
         .iter()
         .filter_map(|(key, value)| Some((key.clone(), value.clone()?)));
-    bounded(Map::from_entries(entries.collect_small()).into())
+    bounded(Map::from_entries(entries.collect()).into())
 }
 
 fn slice(given: &[Val]) -> Result<Val> {
-    let items: Option<Vec<Value>> = given.iter().map(Val::data).collect_small();
+    let items: Option<Vec<Value>> = given.iter().map(Val::data).collect();
     bounded(
         items
             .ok_or_else(|| fault(JetFault::InvalidValue("an argument of slice")))?
@@ -649,9 +648,9 @@ fn split(given: &[Val]) -> Result<Val> {
     let parts: Vec<Value> = if separator.is_empty() {
         from.char_indices()
             .map(|(at, letter)| from.get(at..at + letter.len_utf8()).unwrap_or("").into())
-            .collect_small()
+            .collect()
     } else {
-        from.split(&*separator).map(Value::from).collect_small()
+        from.split(&*separator).map(Value::from).collect()
     };
     Ok(Val::Texts(parts.into()))
 }

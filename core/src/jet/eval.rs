@@ -9,7 +9,6 @@ use super::ast::{Expr, ExprKind, Id, Name, Operator};
 use super::builtins::{self, Function};
 use super::render::Runtime;
 use super::value::Val;
-use crate::collect::CollectSmall;
 use crate::error::{JetFault, Result};
 use crate::names::{Notice, Usage};
 use crate::span::Span;
@@ -114,7 +113,7 @@ impl<'t> Runtime<'t> {
         if let Some(function) = builtins::find(name, self.scope.functions.signatures()) {
             return Ok(Val::Function(function));
         }
-        let mut known: Vec<&str> = self.variables.names().collect_small();
+        let mut known: Vec<&str> = self.variables.names().collect();
         known.extend(builtins::names());
         known.extend(
             self.scope

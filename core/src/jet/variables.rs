@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::ast::{Id, Name};
 use super::value::Val;
-use crate::collect::CollectSmall;
 use crate::names::Scope;
 use crate::value::{Int, List, NameMap, Value};
 
@@ -88,7 +87,7 @@ impl<'t> Variables<'t> {
             }
         }
         Self {
-            bindings: bindings.collect_small(),
+            bindings: bindings.collect(),
             frames: vec![0],
             visible,
             scope,

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use super::built::{Built, sandbox};
 use super::{Call, Inputs, slips};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::render::{Env, Flaw, Flaws, Mark, Shared, Slip, Slips, Target, World, is_plain};
 use crate::span::{Source, Span};
@@ -104,7 +103,7 @@ pub(crate) fn passed_flaws(
     let facts = env.world().facts().as_map();
     let has_any = !slips.is_empty() || facts.is_some_and(|it| !it.changed_numbers().is_empty());
     data.each_scalar_at(&mut Vec::new(), &mut |node, path| {
-        let path = || -> Vec<String> { path.iter().map(|key| String::from(*key)).collect_small() };
+        let path = || -> Vec<String> { path.iter().map(|key| String::from(*key)).collect() };
         if let Some(number) = changed_number(node, source) {
             let slip = number.slip("");
             return passed.add(path(), Mark::Number(number), slip);

@@ -13,7 +13,6 @@ use super::reads::{Reads, is_of_name};
 use super::suspects::find;
 use super::unused_keys::{examined, has_other_use, named_layers, visit_leaves};
 use super::{Call, Document, Inputs, SharedFiles, slips};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::hiera::Resolved;
 use crate::render::{Slips, Suspect};
@@ -49,11 +48,11 @@ impl Search<'_> {
         let inherited = self.call.and_then(|call| call.caller.slips.kept.get());
         let inherited = inherited.into_iter().flatten();
         let inherited = inherited.filter(|kept| !self.is_passed(&kept.path));
-        let inherited: Vec<Rc<Suspect>> = inherited.cloned().collect_small();
+        let inherited: Vec<Rc<Suspect>> = inherited.cloned().collect();
         self.add_defaults(&inherited, resolved);
         if self.document.may_have_roles() {
             let all = self.unread(resolved).into_iter().chain(inherited);
-            self.slips.kept.get_or_init(|| all.collect_small());
+            self.slips.kept.get_or_init(|| all.collect());
         }
     }
 
@@ -183,7 +182,7 @@ impl Search<'_> {
         let (own, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|key| key.applies);
         let all = own.into_iter().chain(given).chain(others);
         all.filter(|key| self.shared.get(&key.entry.key).is_none())
-            .collect_small()
+            .collect()
     }
 
     fn slip(&self, path: &[String], site: Option<Location>) -> Error {

@@ -7,7 +7,6 @@
 use alloc::vec::Vec;
 
 use super::slips::judge;
-use crate::collect::CollectSmall;
 use crate::error::Severity;
 use crate::host::Files;
 use crate::jet::Delimiters;
@@ -55,7 +54,7 @@ fn offsets(slip: &Slip, template: &Source, printed: &str, env: &Env<'_>) -> Opti
     let again = again.result.ok()?;
     let own = again.match_indices(MARK).enumerate();
     let offsets = own.map(|(earlier, (at, _))| (at - earlier * MARK.len()) as u32);
-    (again.replace(MARK, "") == printed).then(|| offsets.collect_small())
+    (again.replace(MARK, "") == printed).then(|| offsets.collect())
 }
 
 /// A character for private use.

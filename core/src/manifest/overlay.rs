@@ -12,7 +12,6 @@ use once_cell::race::OnceBox;
 
 use super::shared::picked;
 use super::{Call, GivenLists, Inputs};
-use crate::collect::CollectSmall;
 use crate::hiera::Resolved;
 use crate::render::{Shared, has_expression};
 use crate::value::json::{self, JsonStyle};
@@ -184,12 +183,12 @@ fn not_passed_on(external: &[Value], given: &[Value]) -> Value {
     let key =
         |item: &Value| Text::from(json::to_string(item, JsonStyle::COMPACT).unwrap_or_default());
     let [all, given]: [BTreeSet<Text>; 2] =
-        [external, given].map(|it| it.iter().map(key).collect_small());
+        [external, given].map(|it| it.iter().map(key).collect());
     let is_in =
         |part: &BTreeSet<Text>, whole: &BTreeSet<Text>| part.iter().all(|it| whole.contains(it));
     let is_passed_on = is_in(&all, &given) || is_in(&given, &all);
     let is_new = |item: &&Value| !is_passed_on || !given.contains(&key(item));
-    Value::list(external.iter().filter(is_new).cloned().collect_small())
+    Value::list(external.iter().filter(is_new).cloned().collect())
 }
 
 /// A lazily merged map: a key is looked up in `own` first, and then in `external`.

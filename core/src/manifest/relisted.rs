@@ -15,7 +15,6 @@ use super::overlay::{Sources, with_external};
 use super::reads::Reads;
 use super::shared::{SharedFile, Step};
 use super::suspects::{differ_at, differences, entries, find, insert};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::Files;
 use crate::render::{Layer, Shared, Suspect};
@@ -46,9 +45,7 @@ pub(super) fn build_again(
         // The file sees what later layers have set, unless they extend its own values.
         let resolve_below = |end: usize| {
             let visible = (0..end).filter(|&other| other < at || !is_listed(other));
-            let layers = visible
-                .map(|other| shared.layers[other].clone())
-                .collect_small();
+            let layers = visible.map(|other| shared.layers[other].clone()).collect();
             resolve(
                 step.file,
                 &shared.layers[at],

@@ -15,7 +15,6 @@ use super::overlay::{Sources, with_external};
 use super::reads::Reads;
 use super::unused_keys::visit_leaves;
 use super::{Inputs, SecretFile, relisted, suspects};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Lint, Result, Severity};
 use crate::hiera::{self, Options, Origins, Part, Resolved};
 use crate::host::Files;
@@ -92,7 +91,7 @@ impl SharedFile {
             hiera: hiera::Document::of_parsed(&yaml)?,
             path: String::new(),
             is_of_target,
-            keys: Map::from_entries(keys.collect_small()),
+            keys: Map::from_entries(keys.collect()),
             confined_reads: confined_reads.unwrap_or_default(),
             layer: None,
             finals: Map::new(),
@@ -148,7 +147,7 @@ impl SharedFiles {
                 !is_of_target
             });
         }
-        let paths: Vec<String> = files.iter().flat_map(path_of).collect_small();
+        let paths: Vec<String> = files.iter().flat_map(path_of).collect();
         let read = |file: &SecretFile| inputs.host.read(&path_of(file)?, LARGEST);
         let mut loaded = Self::load_listed(files, &read)?;
         for (file, path) in loaded.0.iter_mut().zip(paths) {
@@ -343,7 +342,7 @@ impl SharedFiles {
             Value::Map(data.clone()).check_extent()?;
             merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
             step.stale = stale_reads(&step, &merged, host);
-            warnings.extend_small(step.stale.iter().map(|(_, slip)| slip.copy()));
+            warnings.extend(step.stale.iter().map(|(_, slip)| slip.copy()));
             steps.push(step);
         }
         // The manifest's own values win over those of its files.
@@ -376,7 +375,7 @@ fn paths_of_secrets(slips: &Slips) -> Vec<String> {
         (None, Some((source, directory))) => {
             let files = SecretFile::all_of(source).unwrap_or_default();
             let path_of = |file: &SecretFile| path::resolve(directory, &file.written);
-            files.iter().map(path_of).collect_small()
+            files.iter().map(path_of).collect()
         }
         (None, None) => Vec::new(),
     }
@@ -423,7 +422,7 @@ pub(crate) fn written(manifest: &Source) -> Option<Value> {
 /// The entries of `map` whose keys are in `keys`.
 pub(super) fn picked(map: &Map, keys: &Map) -> Map {
     let entry = |(key, _): (&Text, _)| Some((key.clone(), map.get(key)?.clone()));
-    Map::from_entries(keys.iter().filter_map(entry).collect_small())
+    Map::from_entries(keys.iter().filter_map(entry).collect())
 }
 
 fn parse(name: &str, bytes: Vec<u8>) -> Result<yaml::Document> {

@@ -13,7 +13,6 @@ use super::reads::{Reads, first_argument};
 use super::shared::{self, SharedFile, Step, picked};
 use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::hiera::Part;
 use crate::render::{Env, Flaws, Layer, Mark, Shared, Slip, Suspect};
@@ -127,9 +126,7 @@ impl<'a> Search<'a> {
             // Such keys have the same order as their paths.
             all.insert(suspect.path.join("\0").into(), suspect);
         }
-        all.iter()
-            .map(|(_, suspect)| Rc::clone(suspect))
-            .collect_small()
+        all.iter().map(|(_, suspect)| Rc::clone(suspect)).collect()
     }
 
     /// Adds the values that would differ if their file could see the final data, and the
@@ -436,7 +433,7 @@ impl<'a> Search<'a> {
                     // Shared data would have come before this file, and secrets after all files.
                     let later = self.steps.iter().skip(at).map(|step| &step.data);
                     let later = later.chain([self.own]).filter(|_| key == shared::KEY);
-                    let later: Vec<&Map> = later.chain([&external]).collect_small();
+                    let later: Vec<&Map> = later.chain([&external]).collect();
                     for (name, _) in data.iter() {
                         for path in differences(&data, &self.shared.data, name) {
                             let meant = find(&data, &path).cloned();
@@ -582,7 +579,7 @@ fn without(map: &Map, other: &Map, test: fn(&Value) -> bool) -> Map {
         (_, Some(_)) if test(value) => None,
         _ => Some((key.clone(), value.clone())),
     };
-    Map::from_entries(map.iter().filter_map(entry).collect_small())
+    Map::from_entries(map.iter().filter_map(entry).collect())
 }
 
 /// Why a built value is a suspect, and what to do. Each follows the name of the key that changes.

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::Document;
 use super::reads::Reads;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::host::Files;
 use crate::span::Location;
@@ -54,7 +53,7 @@ impl Given<'_> {
             warnings: Vec::new(),
         };
         comparison.reads.add_values(&child.yaml);
-        comparison.map(self.data, self.written, &declared.collect_small::<Vec<_>>());
+        comparison.map(self.data, self.written, &declared.collect::<Vec<_>>());
         comparison.warnings
     }
 }
@@ -75,12 +74,12 @@ impl Comparison<'_> {
             return;
         }
         let read = self.reads.keys_in(&self.path).into_iter();
-        let read: BTreeSet<Text> = read.map(Text::from).collect_small();
+        let read: BTreeSet<Text> = read.map(Text::from).collect();
         let entries = declared.iter().filter_map(|map| map.entries()).flatten();
         let known: BTreeSet<Text> = entries
             .map(|entry| entry.key.clone())
             .chain(read.iter().cloned())
-            .collect_small();
+            .collect();
         let written = written.filter(|it| !it.is_result());
         for (key, value) in given.iter().take(MOST_KEYS) {
             let entry = written.and_then(|map| map.entry(key));
@@ -106,10 +105,7 @@ impl Comparison<'_> {
                     );
                 }
             } else if let Some(inner) = value.as_map().filter(|_| read.contains(&**key)) {
-                let declared: Vec<_> = declared
-                    .iter()
-                    .filter_map(|map| map.get(key))
-                    .collect_small();
+                let declared: Vec<_> = declared.iter().filter_map(|map| map.get(key)).collect();
                 self.map(inner, entry.map(|it| &it.value), &declared);
             }
             self.path.pop();

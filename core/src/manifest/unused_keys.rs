@@ -14,7 +14,6 @@ use super::reads::Reads;
 use super::shared::SharedFile;
 use super::suspects;
 use super::{Document, Inputs, Resources, SecretFile, SharedFiles, Unknown};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::hiera::{Resolved, UsedLevel};
 use crate::host::{FileKind, Files};
@@ -142,7 +141,7 @@ pub fn report_misspelt_keys(
     known.add_source(manifest, directory, files, &mut children);
     known.add_roles(children, files);
     let parse = |source| yaml::read(source, &Limits::default()).ok();
-    let documents: Vec<_> = sources.iter().filter_map(parse).collect_small();
+    let documents: Vec<_> = sources.iter().filter_map(parse).collect();
     let is_meant = |_: &Entry, _: &[String], _: &str| false;
     let mut all = documents.iter();
     if all.all(|file| known.misspelt(file, IN_MANIFEST, &is_meant).is_empty()) {

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::time::duration;
 use crate::value::json::{self, JsonStyle};
@@ -140,7 +139,7 @@ impl Entry {
             ("ttl", self.ttl.map_or(Value::Null, Ttl::to_value)),
         ];
         let members = members.into_iter().map(|(key, value)| (key.into(), value));
-        let members: Vec<_> = members.collect_small();
+        let members: Vec<_> = members.collect();
         let shape: &'static [Member] = match self.ttl {
             Some(Ttl::Zero) => &WITH_NULL,
             _ => &MEMBERS,
@@ -277,7 +276,7 @@ fn annotations(map: &Map) -> Result<Vec<(Text, Text)>> {
                 ))),
                 scalar => Ok((key.clone(), show::text(scalar))),
             })
-            .collect_small(),
+            .collect(),
         Some(other) => Err(Error::invalid(format!(
             "annotations must be a map, not {}",
             other.kind()

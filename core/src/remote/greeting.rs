@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::message::Input;
 use super::processor::ELF_HEADER;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 
 /// The command line for ssh. Every login shell passes it on unchanged, since it has no backslash,
@@ -29,7 +28,7 @@ pub fn sudo_script() -> String {
 
 fn one_line(script: &str) -> String {
     let lines = script.lines().map(str::trim);
-    let commands: Vec<&str> = lines.filter(|line| !line.starts_with('#')).collect_small();
+    let commands: Vec<&str> = lines.filter(|line| !line.starts_with('#')).collect();
     commands.join(" ") + "\n"
 }
 

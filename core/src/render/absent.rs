@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use super::origin::collect;
 use super::slips::Slip;
 use super::{Env, Missing};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::names::{ITEM, Usage};
 use crate::span::{Location, Source, Span};
@@ -486,7 +485,7 @@ fn is_of_path(letter: char) -> bool {
 fn has_peer_with(name: &str, entry: &Value, top: &Value) -> Option<bool> {
     let mut level = Vec::from([top]);
     while !level.contains(&entry) {
-        level = level.into_iter().flat_map(members).collect_small();
+        level = level.into_iter().flat_map(members).collect();
         level.first()?;
     }
     Some(
@@ -498,8 +497,8 @@ fn has_peer_with(name: &str, entry: &Value, top: &Value) -> Option<bool> {
 
 fn members(value: &Value) -> Vec<&Value> {
     match value.as_map() {
-        Some(map) => map.iter().map(|(_, member)| member).collect_small(),
-        None => value.as_list().unwrap_or_default().iter().collect_small(),
+        Some(map) => map.iter().map(|(_, member)| member).collect(),
+        None => value.as_list().unwrap_or_default().iter().collect(),
     }
 }
 

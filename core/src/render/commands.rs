@@ -11,7 +11,6 @@ use core::cell::{Cell, RefCell};
 use super::Env;
 use super::functions::between;
 use super::shared::{as_integer, as_text};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::names::Fuel;
@@ -210,7 +209,7 @@ fn words(command: &Value) -> Option<Vec<String>> {
         Value::Text(_) => (&["/bin/sh", "-c"], core::slice::from_ref(command)),
         _ => (&[], command.as_list()?),
     };
-    let mut words: Vec<String> = shell.iter().copied().map(String::from).collect_small();
+    let mut words: Vec<String> = shell.iter().copied().map(String::from).collect();
     for word in given.iter().map(|word| as_text(&as_integer(word))) {
         words.push(word.as_text().filter(|word| !word.contains('\0'))?.into());
     }
@@ -224,14 +223,14 @@ fn relative_program<'a>(command: &'a Value, host: &dyn Host) -> Option<&'a str> 
         Value::Text(line) => {
             let first = commands(line).first()?.text.trim_start_matches("! ");
             let first = first.split(['<', '>']).next()?;
-            first.split_whitespace().take(2).collect_small()
+            first.split_whitespace().take(2).collect()
         }
         _ => command
             .as_list()?
             .iter()
             .map_while(Value::as_text)
             .take(2)
-            .collect_small(),
+            .collect(),
     };
     let path = match words[..] {
         // bash also searches the PATH for a script.

@@ -4,7 +4,6 @@ use alloc::vec::Vec;
 
 use super::Env;
 use super::whole::as_text;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::span::Location;
 use crate::value::Text;
@@ -59,7 +58,7 @@ impl Field<Text> {
             Self::Ready(text) => Ok(alloc::vec![text.clone()]),
             Self::Deferred(template) => env
                 .spliced(&template.text)
-                .and_then(|items| items.iter().map(as_text).collect_small())
+                .and_then(|items| items.iter().map(as_text).collect())
                 .map_err(|fault| template.blame(fault)),
         }
     }

@@ -7,7 +7,6 @@ use core::cell::RefCell;
 
 use super::functions::{Offered, text};
 use super::{Env, copied_code, quoted_code, sprig, text_of};
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Lint, Result};
 use crate::gotmpl;
 use crate::jet::{self, Delimiters};
@@ -60,7 +59,7 @@ impl<'a> FileTemplates<'a> {
             Signature::any("write", 2, 2),
         ]);
         if language == Language::Go {
-            signatures.extend_small(sprig::signatures());
+            signatures.extend(sprig::signatures());
         }
         Self {
             env,

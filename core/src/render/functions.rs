@@ -12,7 +12,6 @@ use super::{
     Env, Missing, Pass, Printed, conflict_marker, ipaddr, jinja, printf, reboot, registrations,
     shared,
 };
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::host::Network;
 use crate::jet::{self, Delimiters};
@@ -523,7 +522,7 @@ impl<'e> Env<'e> {
             // jet finds the other functions only in a call, with `find_shared`.
             .filter(|(_, function)| function.is_reserved || language == Languages::Go)
             .filter_map(|(signature, function)| function.is_in(language).then_some(*signature))
-            .collect_small();
+            .collect();
         Offered {
             env: *self,
             language,

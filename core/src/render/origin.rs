@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell};
 
 use super::{Env, Slip, Slips, expressions, variable_of};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Severity};
 use crate::names::{ITEM, KEY};
 use crate::span::{Location, Source};
@@ -136,9 +135,7 @@ impl Env<'_> {
                 }
             }
             let external = slips.origins.external.iter();
-            found.of_machine = external
-                .map(|(key, _)| String::from(&**key))
-                .collect_small();
+            found.of_machine = external.map(|(key, _)| String::from(&**key)).collect();
             if let (Some(given), Some(caller)) = (&slips.origins.given, &slips.caller) {
                 let (mut passed, outer) = (Templates::new(), self.origins_of(caller));
                 collect(given, "", &mut passed, &mut found.own);

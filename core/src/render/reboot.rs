@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Command, Host};
 
@@ -90,7 +89,7 @@ fn has_new_core_package(uptime: &RangeInclusive<i64>, host: &dyn Host) -> Result
                  linux-firmware systemd dbus dbus-broker dbus-daemon microcode_ctl";
     let output = host.ask(&Command {
         program: "rpm".into(),
-        arguments: words.split(' ').map(Into::into).collect_small(),
+        arguments: words.split(' ').map(Into::into).collect(),
         environment: Vec::from(["LC_ALL=C".into(), "HOME=/root".into()]),
         ..Command::default()
     })?;

@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 
 use super::Env;
 use super::functions::{between, text as argument};
-use crate::collect::CollectSmall;
 use crate::error::{Error, RenderFault, Result};
 use crate::names::Fuel;
 use crate::value::json::{self, JsonStyle};
@@ -85,7 +84,7 @@ fn targets(entries: &[Value]) -> Result<String> {
                 .collect(),
         )
     });
-    json::to_string(&Value::list(groups.collect_small()), JsonStyle::GO_INDENTED)
+    json::to_string(&Value::list(groups.collect()), JsonStyle::GO_INDENTED)
 }
 
 /// Returns `address:port` if `entry` has a port and should be scraped. Without the scrape
@@ -117,7 +116,7 @@ fn labels(entry: &Map) -> Map {
             is_label(key) && value.as_text().is_some_and(|text| !text.is_empty())
         })
         .map(|(key, value)| (key.clone(), value.clone()));
-    let mut labels: Vec<(Text, Value)> = annotations.collect_small();
+    let mut labels: Vec<(Text, Value)> = annotations.collect();
     // The last label of a name wins, so add these last: an annotation must not replace them.
     labels.extend(
         ["cluster", "protocol", "service"].map(|key| (key.into(), text(entry, key).into())),

@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{Env, printf};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::expr::{self, builtins};
 use crate::names::Fuel;
@@ -22,14 +21,14 @@ impl Env<'_> {
     #[inline(never)]
     pub(super) fn call_shared(&self, name: &str, given: &[Value], fuel: &Fuel) -> Result<Value> {
         crate::need!("jet");
-        let mut arguments: Vec<Value> = given.iter().map(as_integer).collect_small();
+        let mut arguments: Vec<Value> = given.iter().map(as_integer).collect();
         match (name, &mut *arguments) {
             ("printf", _) => return printf::call(given, fuel),
             ("in", [item, all]) => return expr::contains(item, all, fuel).map(Value::from),
             // jet has no `map` with which a template could convert a list of ports.
             ("join", [Value::List(items), ..]) => {
                 fuel.step(items.len() as u64)?;
-                *items = items.iter().map(as_text).collect_small::<Vec<_>>().into();
+                *items = items.iter().map(as_text).collect::<Vec<_>>().into();
             }
             _ => {}
         }

@@ -16,7 +16,6 @@ use super::numbers::Readable;
 use super::origin::Origins;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, Suspect, Watch, jet_comments, quoted_code};
-use crate::collect::ExtendSmall;
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::names::{Notice, Usage};
 use crate::span::{Location, Source};
@@ -331,7 +330,7 @@ impl Slips {
         if list.len() > count && list[count..].iter().any(|slip| slip.is_stand_in) && is_unwritten()
         {
             let later = list.split_off(count);
-            list.extend_small(later.into_iter().filter(|slip| !slip.is_stand_in));
+            list.extend(later.into_iter().filter(|slip| !slip.is_stand_in));
         }
     }
 

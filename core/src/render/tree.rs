@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{Env, Pass, Printed, literal};
-use crate::collect::CollectSmall;
 use crate::error::{Error, RenderFault, Result};
 use crate::names::Fuel;
 use crate::value::{Map, Text, Value};
@@ -22,7 +21,7 @@ pub(crate) fn literals(value: &Value) -> Value {
             Cow::Borrowed(_) => value.clone(),
             Cow::Owned(text) => text.into(),
         },
-        Value::List(items) => Value::list(items.iter().map(literals).collect_small()),
+        Value::List(items) => Value::list(items.iter().map(literals).collect()),
         Value::Map(map) => Value::Map(
             map.iter()
                 .map(|(key, value)| (key.clone(), literals(value)))
@@ -37,7 +36,7 @@ pub(crate) fn literals(value: &Value) -> Value {
 pub(crate) fn templates_in(node: &Node) -> Value {
     match (node.items(), node.entries()) {
         _ if node.is_result() => literals(&node.to_value()),
-        (Some(items), _) => Value::list(items.iter().map(templates_in).collect_small()),
+        (Some(items), _) => Value::list(items.iter().map(templates_in).collect()),
         (_, Some(entries)) => {
             let entry = |entry: &Entry| (entry.key.clone(), templates_in(&entry.value));
             Value::Map(entries.iter().map(entry).collect())

@@ -11,7 +11,6 @@ use core::ops::Range;
 
 use super::scan::expressions;
 use super::{Env, Known};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::names::KEY;
 use crate::span::{Source, Span};
@@ -197,7 +196,7 @@ fn code_ranges(text: &str, delimiters: (&str, &str)) -> Option<Vec<Range<usize>>
                 .ok()?
                 .into_iter()
                 .map(|found| found.outer)
-                .collect_small(),
+                .collect(),
         );
     }
     let (mut ranges, mut at) = (Vec::new(), 0);

@@ -13,7 +13,6 @@ use core::sync::atomic::AtomicBool;
 use core::sync::atomic::Ordering::Relaxed;
 
 use super::{Flaws, Mark, Slip, Slips};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Lint};
 use crate::value::{Extent, ITEM, LazyMap, Map, NameMap, Shape, Value};
 
@@ -68,10 +67,10 @@ impl Slips {
         self.add_numbers(&data, &flaws);
         let is_watched =
             |at: &usize| !matches!(flaws.list[*at].mark, Mark::Number(_) | Mark::Blank);
-        let watched: Vec<usize> = (0..flaws.list.len()).filter(is_watched).collect_small();
+        let watched: Vec<usize> = (0..flaws.list.len()).filter(is_watched).collect();
         let accesses = Arc::new(Accesses {
             has_any: AtomicBool::new(false),
-            each: (flaws.list.iter().map(|_| Default::default())).collect_small(),
+            each: (flaws.list.iter().map(|_| Default::default())).collect(),
         });
         let watch = self.watch.get_or_init(|| Watch { flaws, accesses });
         watch.in_map(&data, &watched, 0).unwrap_or(data)
@@ -133,7 +132,7 @@ impl Watch {
             Value::Map(map) => self.in_map(map, &below, depth).map(Value::Map),
             list => {
                 let (mut items, mut has_any) = (Vec::new(), false);
-                items.extend_small(list.as_list()?.iter().map(|item| {
+                items.extend(list.as_list()?.iter().map(|item| {
                     let watched = self.in_value(Some(item), &below, depth + 1, read);
                     has_any |= watched.is_some();
                     watched.unwrap_or_else(|| item.clone())

@@ -32,7 +32,6 @@ use super::system::text_file;
 use super::types::service::later;
 use super::types::{cron, hostname, package, service, uci};
 use super::{Planned, Ready};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::value::{NameMap, Text};
@@ -232,12 +231,7 @@ impl RunCache {
     /// The sorted resource names that were registered for the type `kind`.
     pub(super) fn names(&self, kind: &str) -> Vec<Text> {
         let names = self.names.borrow();
-        names
-            .get(kind)
-            .into_iter()
-            .flatten()
-            .cloned()
-            .collect_small()
+        names.get(kind).into_iter().flatten().cloned().collect()
     }
 }
 

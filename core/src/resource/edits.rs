@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::types::line::Line;
 use super::undo::Stored;
 use super::{Common, Deltas, Ready, Reference, TYPES, Type, contents};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Lint;
 use crate::parts::WRITES_FILES;
 use crate::text::path;
@@ -46,13 +45,13 @@ fn keys_of(
         // A `file` also removes links.
         let is_whole = |kind: &&Type| kind.interaction.passes_for_file && !kind.interaction.is_part;
         let kinds = TYPES.iter().filter(is_whole);
-        return kinds.map(|kind| key(kind.name, name)).collect_small();
+        return kinds.map(|kind| key(kind.name, name)).collect();
     }
     match file.filter(|file| !file.is_empty() && *file != name) {
         _ if !kind.interaction.passes_for_file => Vec::new(),
         _ if kind.name == "scaffold" => changed
             .map(|file| key(contents::KIND, &path::resolve(name, file)))
-            .collect_small(),
+            .collect(),
         Some(file) => [key(kind.name, file), key(contents::KIND, file)].into(),
         None => [key(contents::KIND, name)].into(),
     }
@@ -83,8 +82,7 @@ pub(crate) fn subscriptions(common: &Common, reboots: bool) -> Cow<'_, [Referenc
     let has_edits = |kind: &Type| kind.interaction.is_file || kind.interaction.passes_for_file;
     for to in &common.subscribe {
         if to.name().starts_with('/') && Type::from_name(to.kind()).is_some_and(has_edits) {
-            all.to_mut()
-                .extend_small(Reference::parse(name(to.as_str())));
+            all.to_mut().extend(Reference::parse(name(to.as_str())));
         }
     }
     all

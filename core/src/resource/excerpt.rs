@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use super::TYPES;
 use super::property::Mode;
 use super::system::uci;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::render::whole_expression;
 use crate::span::Location;
 use crate::text::functions::{Argument, Function};
@@ -231,11 +230,7 @@ fn is_world_readable(line: &str, above: &str, below: &str) -> bool {
         .rev()
         .take_while(|other| !is_item(line) && is_beside(other));
     let after = below.lines().take_while(is_beside);
-    let mut own: Vec<&str> = [line]
-        .into_iter()
-        .chain(before)
-        .chain(after)
-        .collect_small();
+    let mut own: Vec<&str> = [line].into_iter().chain(before).chain(after).collect();
     if let Some(is_public) = own.iter().find_map(|line| has_public_mode(line)) {
         return is_public;
     }
@@ -244,7 +239,7 @@ fn is_world_readable(line: &str, above: &str, below: &str) -> bool {
     let is_next_resource = |other: &&str| is_item(other) && !other.contains("- mode");
     let next = below.lines().find(|other| !is_beside(other));
     own.extend(next.filter(|next| !is_next_resource(next)));
-    own.extend_small(defaults(above).chain(defaults(below)));
+    own.extend(defaults(above).chain(defaults(below)));
     let is_whole = above.len() + below.len() < NEAR - size_of::<char>();
     is_whole && !own.into_iter().any(is_doubtful)
 }

@@ -11,7 +11,6 @@ use sha2::{Digest, Sha256};
 
 use super::undo::Stored;
 use super::{Fields, Planned, Purpose, Ready, Type};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::text::secret::Secrets;
 use crate::text::sha256;
 use crate::value::Value;
@@ -38,7 +37,7 @@ impl Identity {
         let fields = resource.own.shown(Purpose::Render);
         let is_whole_file = kind.is_file && get(&fields, "into").is_none();
         let mut values = Vec::from([(*common.name).into(), (*common.ensure).into()]);
-        values.extend_small(flatten(fields));
+        values.extend(flatten(fields));
         // A copy of a large content as JSON would double the memory of the run.
         for value in &mut values {
             if let Some(text) = value.as_text().filter(|text| text.len() > 4096) {
@@ -110,7 +109,7 @@ impl Planned {
         let entry = entry.flat_map(|it| [it.key().clone(), it.item().clone()]);
         let values: Vec<_> = flatten(self.own.shown(Purpose::Render))
             .chain(entry)
-            .collect_small();
+            .collect();
         format!("{:x}", hash(&values))
     }
 
@@ -120,7 +119,7 @@ impl Planned {
         let item = self.common.entry.iter().map(|it| it.item().clone());
         let values: Vec<_> = flatten(self.own.shown(Purpose::Render))
             .chain(item)
-            .collect_small();
+            .collect();
         digest_without(values, hidden)
     }
 
@@ -134,7 +133,7 @@ impl Planned {
         });
         let values: Vec<_> = entry
             .chain(self.common.alias.clone().map(Value::Text))
-            .collect_small();
+            .collect();
         if values.is_empty() {
             String::new()
         } else {

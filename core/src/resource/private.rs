@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::property::common::Probe;
 use super::{Common, Details, Fields, HealthCheck, Planned, Ready, Reference, Type};
-use crate::collect::CollectSmall;
 use crate::text::secret::{REDACTED, Secrets};
 use crate::value::{Map, Text, Value};
 
@@ -95,7 +94,7 @@ pub(super) fn hide_fields(fields: &mut Fields, of: &Common) {
     // Never hide these fields: programs compare them with fixed words, which may also occur in
     // private data.
     const WORDS: [&str; 4] = ["ensure", "mode", "provider", "type"];
-    let names: Vec<&str> = of.typed_texts().chain([&*of.name]).collect_small();
+    let names: Vec<&str> = of.typed_texts().chain([&*of.name]).collect();
     for (key, value) in fields.iter_mut().filter(|(key, _)| !WORDS.contains(key)) {
         *value = of.private.hide_in(value, &names);
         if !of.private.is_empty() && matches!(*key, "data" | "values" | "options" | "headers") {
@@ -117,11 +116,9 @@ fn hide_keys(value: &Value, of: &Common) -> Value {
         };
     match value {
         Value::Map(map) => Value::Map(Map::from_entries(
-            map.iter().enumerate().map(entry).collect_small(),
+            map.iter().enumerate().map(entry).collect(),
         )),
-        Value::List(items) => {
-            Value::list(items.iter().map(|item| hide_keys(item, of)).collect_small())
-        }
+        Value::List(items) => Value::list(items.iter().map(|item| hide_keys(item, of)).collect()),
         scalar => scalar.clone(),
     }
 }

@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::system::{acting, command, text_file};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::{folder, words};
@@ -38,7 +37,7 @@ impl Stored {
                 .unwrap_or_default()
                 .iter()
                 .map(describe)
-                .collect_small(),
+                .collect(),
         )
     }
 }
@@ -77,7 +76,7 @@ pub(crate) fn activations(line: &str) -> Vec<String> {
         let end = if first == statement { "" } else { MAY_FAIL };
         let calls = calls(first).into_iter();
         let known = calls.filter(|call| is_activation(call) && !is_word(&call[1], "wifi"));
-        all.extend_small(known.map(|call| call.join("\n") + end));
+        all.extend(known.map(|call| call.join("\n") + end));
     }
     all
 }
@@ -90,7 +89,7 @@ pub(crate) fn repeat(activation: &str, restored: &[&str], host: &mut dyn Host) -
     if let Some(activation) = activation.strip_suffix(MAY_FAIL) {
         return repeat(activation, restored, host).or(Ok(()));
     }
-    let arguments: Vec<&str> = activation.split('\n').collect_small();
+    let arguments: Vec<&str> = activation.split('\n').collect();
     let is_its_file = |path: &&str| {
         let text = text_file::read(path, host).unwrap_or_default();
         let text = String::from_utf8_lossy(&text);
@@ -123,12 +122,12 @@ fn calls(line: &str) -> Vec<Vec<String>> {
         let rest = words.skip_while(|word| !word.ends_with("nmcli")).skip(1);
         let is_object = |word: &str| is_word(word, "connection") || is_word(word, "device");
         let rest = rest.skip_while(|word| !is_object(word));
-        Some(rest.take_while(|word| !word.contains('>')).collect_small())
+        Some(rest.take_while(|word| !word.contains('>')).collect())
     };
     acting::commands(line)
         .iter()
         .filter_map(arguments)
-        .collect_small()
+        .collect()
 }
 
 fn is_activation(arguments: &[String]) -> bool {

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::system::layout;
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::hints;
 use crate::host::Host;
@@ -72,7 +71,7 @@ pub(crate) fn choose<P: Provider>(
     let index = match (all, asked) {
         ([only], None) if only.info().needs.is_empty() => 0,
         _ => one_of(
-            &all.iter().map(Provider::info).collect_small::<Vec<_>>(),
+            &all.iter().map(Provider::info).collect::<Vec<_>>(),
             asked,
             host,
         )?,
@@ -164,7 +163,7 @@ fn one_of(infos: &[ProviderInfo], asked: Option<&str>, host: &dyn Host) -> Resul
     if info.home.is_empty() {
         return Ok(first);
     }
-    let others: Vec<_> = usable.collect_small();
+    let others: Vec<_> = usable.collect();
     if others.is_empty() || is_home(info, host)? {
         return Ok(first);
     }
@@ -197,5 +196,5 @@ fn unknown<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Error {
 }
 
 fn listed<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    names.collect_small::<Vec<_>>().join(", ")
+    names.collect::<Vec<_>>().join(", ")
 }

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::system::accounts;
 use super::{Ask, RunCache, StepOptions, exec, mount, planned, service, swap};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::value::{Map, Value};
@@ -180,7 +179,7 @@ impl<'a> Stored<'a> {
     #[must_use]
     pub fn texts(self, key: &str) -> Vec<String> {
         let texts = self.list(key).iter().filter_map(Value::as_text);
-        texts.map(String::from).collect_small()
+        texts.map(String::from).collect()
     }
 }
 
@@ -194,12 +193,7 @@ pub(super) fn number(value: &Value) -> Option<u64> {
 /// Converts strings to a list value for the journal.
 #[must_use]
 pub fn texts(texts: &[String]) -> Value {
-    Value::list(
-        texts
-            .iter()
-            .map(|text| Value::from(&**text))
-            .collect_small(),
-    )
+    Value::list(texts.iter().map(|text| Value::from(&**text)).collect())
 }
 
 /// Loads or unloads the kernel module `name`, without changing its boot configuration.

@@ -12,7 +12,6 @@ use alloc::vec::Vec;
 
 use super::module::Module;
 use super::record::{Machine, Record};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::value::{NameMap, Text, Value};
 use crate::yaml::{Entry, Node};
 
@@ -29,10 +28,8 @@ impl Aliases {
                     .modules
                     .iter()
                     .filter_map(|(name, _)| modules.get(name));
-                all.0.insert(
-                    list_of(machine).into(),
-                    rewrite(&used.collect_small::<Vec<_>>()),
-                );
+                all.0
+                    .insert(list_of(machine).into(), rewrite(&used.collect::<Vec<_>>()));
             }
         }
         all
@@ -132,7 +129,7 @@ fn contested(all: &[Declared<'_>]) -> NameMap<bool> {
     for resource in all {
         for key in REFERRING {
             let references = resource.references(key).iter().filter_map(Node::text);
-            used.extend_small(references.filter(|alias| {
+            used.extend(references.filter(|alias| {
                 owners
                     .get(alias)
                     .is_some_and(|owner| **owner == *resource.module)
@@ -201,7 +198,7 @@ fn rewrite(modules: &[&Module]) -> NameMap<Vec<Node>> {
             .resources
             .iter()
             .map(|node| node.with_values(&replace));
-        rewritten.insert(module.name.clone(), resources.collect_small());
+        rewritten.insert(module.name.clone(), resources.collect());
     }
     rewritten
 }

@@ -17,7 +17,6 @@ use super::module::{Fact, Module};
 use super::record::{Machine, Record};
 use super::view::{SHAPE, View};
 use super::wireguard::{self, Network};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::names::{Fuel, NoFunctions};
 use crate::text::nearest::hint;
@@ -181,7 +180,7 @@ impl Mesh {
             let own = rewritten
                 .and_then(|modules| modules.get(name))
                 .unwrap_or(&module.resources);
-            resources.extend_small(own.iter().map(Resource::Carried));
+            resources.extend(own.iter().map(Resource::Carried));
         }
         resources.extend(machine.manifest.iter().map(Resource::Carried));
         Ok(Composition {
@@ -406,7 +405,7 @@ impl Composition<'_> {
             .resources
             .iter()
             .map(|resource| Rebased(resource, base));
-        let resources: Vec<_> = resources.collect_small();
+        let resources: Vec<_> = resources.collect();
         yaml::write(&Entry("ccm", Entry("resources", &*resources))).map(|text| head + &text)
     }
 }

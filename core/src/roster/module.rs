@@ -12,7 +12,6 @@ use super::origin::Origin;
 use super::record::is_module_name;
 use super::strict::Strict;
 use super::view::SHAPE;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Error;
 use crate::gotmpl::{Options, Template};
 use crate::span::{Location, Source};
@@ -94,7 +93,7 @@ impl Module {
             match &*entry.key {
                 "facts" => {
                     for entry in reader.entries(&entry.value, "facts") {
-                        module.facts.extend_small(read_fact(&mut reader, entry));
+                        module.facts.extend(read_fact(&mut reader, entry));
                     }
                 }
                 "resources" => module.resources = resources(&mut reader, &entry.value),
@@ -108,7 +107,7 @@ impl Module {
             .faults
             .into_iter()
             .map(|fault| fault.doing(format!("module {name}")))
-            .collect_small())
+            .collect())
     }
 }
 
@@ -121,7 +120,7 @@ fn read_fact(reader: &mut Strict<'_>, entry: &Entry) -> Option<Fact> {
     let faults = reader.faults.split_off(before);
     reader
         .faults
-        .extend_small(faults.into_iter().map(|fault| fault.doing(what.clone())));
+        .extend(faults.into_iter().map(|fault| fault.doing(what.clone())));
     fact
 }
 
@@ -241,7 +240,7 @@ fn read_template(reader: &mut Strict<'_>, node: &Node) -> Option<(Template, Orig
     };
     reader
         .faults
-        .extend_small(faults.into_iter().map(|fault| origin.place(fault)));
+        .extend(faults.into_iter().map(|fault| origin.place(fault)));
     None
 }
 

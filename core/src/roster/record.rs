@@ -11,7 +11,6 @@ use super::login::Login;
 use super::own_manifest;
 use super::strict::Strict;
 use super::view::{Listed, View};
-use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::span::{Location, Span};
 use crate::text::nearest::hint;
@@ -138,8 +137,8 @@ impl Record {
             .filter_map(|route| listed(&route.name, self.machine(&route.machine)?));
         View::new(
             &self.suffix,
-            &machines.collect_small::<Vec<_>>(),
-            &routes.collect_small::<Vec<_>>(),
+            &machines.collect::<Vec<_>>(),
+            &routes.collect::<Vec<_>>(),
         )
     }
 }

@@ -5,7 +5,6 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::login::Login;
-use crate::collect::CollectSmall;
 use crate::gotmpl::shape::{Record, Type};
 use crate::value::{Map, Shape, StructType, Text, Value};
 
@@ -68,12 +67,12 @@ impl View {
     /// Creates a view of `machines`, which are sorted by name, and their additional names.
     pub(super) fn new(suffix: &str, machines: &[Listed<'_>], routes: &[Listed<'_>]) -> Self {
         let entry = |listed| entry(listed, suffix);
-        let machines: Vec<Value> = machines.iter().map(entry).collect_small();
+        let machines: Vec<Value> = machines.iter().map(entry).collect();
         let names: Vec<Value> = machines
             .iter()
             .cloned()
             .chain(routes.iter().map(entry))
-            .collect_small();
+            .collect();
         Self {
             suffix: suffix.into(),
             names: names.into(),

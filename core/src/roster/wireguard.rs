@@ -8,7 +8,6 @@ use core::fmt::Write;
 use core::net::IpAddr;
 
 use super::record::{Address, Machine, Record, Wireguard};
-use crate::collect::CollectSmall;
 use crate::span::Source;
 use crate::yaml::{self, Limits, Node};
 
@@ -59,7 +58,7 @@ impl<'r> Network<'r> {
                 wireguard: machine.wireguard.as_ref()?,
             })
         };
-        let members: Vec<Member<'r>> = record.machines.iter().filter_map(member).collect_small();
+        let members: Vec<Member<'r>> = record.machines.iter().filter_map(member).collect();
         let relay = members
             .iter()
             .position(|member| member.wireguard.hub && member.wireguard.endpoint.is_some());
@@ -88,7 +87,7 @@ impl<'r> Network<'r> {
             .iter()
             .filter(|m| m.wireguard.endpoint.is_none())
             .map(|m| &*m.machine.name)
-            .collect_small();
+            .collect();
         let pairs = closed
             .iter()
             .enumerate()
@@ -98,7 +97,7 @@ impl<'r> Network<'r> {
             .map(|(a, b)| {
                 format!("{a} and {b} cannot reach each other: neither has an endpoint, and no hub with an endpoint connects them")
             })
-            .collect_small();
+            .collect();
         let all = closed.len() * closed.len().saturating_sub(1) / 2;
         if all > LISTED {
             warnings.push(format!(
@@ -200,7 +199,7 @@ impl<'r> Network<'r> {
             has(IpAddr::is_ipv4).then_some("sysctl -q -w net.ipv4.ip_forward=1"),
             has(IpAddr::is_ipv6).then_some("sysctl -q -w net.ipv6.conf.all.forwarding=1"),
         ];
-        commands.into_iter().flatten().collect_small()
+        commands.into_iter().flatten().collect()
     }
 
     /// The sorted addresses of the machines that the member at index `own` reaches through the hub.
@@ -210,8 +209,7 @@ impl<'r> Network<'r> {
             .iter()
             .enumerate()
             .filter(|(at, _)| *at != own && !self.are_peers(own, *at));
-        let mut addresses: Vec<&'r Address> =
-            others.map(|(_, member)| member.address).collect_small();
+        let mut addresses: Vec<&'r Address> = others.map(|(_, member)| member.address).collect();
         addresses.sort_by_key(|address| address.ip);
         addresses
     }

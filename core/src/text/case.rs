@@ -2,15 +2,13 @@
 
 use alloc::string::String;
 
-use crate::collect::CollectSmall;
-
 /// The text in upper case.
 #[must_use]
 pub(crate) fn upper(text: &str) -> String {
     if text.is_ascii() {
         return text.to_ascii_uppercase();
     }
-    text.chars().map(upper_char).collect_small()
+    text.chars().map(upper_char).collect()
 }
 
 /// The text in lower case. A sigma at the end of a word is not special.
@@ -21,7 +19,7 @@ pub(crate) fn lower(text: &str) -> String {
     }
     // Only `İ` becomes two characters, of which Go keeps the first.
     let lower_char = |c: char| c.to_lowercase().next().unwrap_or(c);
-    text.chars().map(lower_char).collect_small()
+    text.chars().map(lower_char).collect()
 }
 
 fn upper_char(c: char) -> char {

@@ -12,7 +12,6 @@ use core::ops::Range;
 use similar::algorithms::{DiffHook, myers};
 
 use super::bytes;
-use crate::collect::ExtendSmall;
 
 /// The number of unchanged lines shown before and after a change.
 const CONTEXT: usize = 3;
@@ -53,7 +52,7 @@ pub(crate) fn unified_part(
 ) -> Option<String> {
     let [old, new] = [old, new].map(|text| {
         let mut lines = Vec::with_capacity(bytes::count(text.as_bytes(), b'\n') + 1);
-        lines.extend_small(text.split_inclusive('\n'));
+        lines.extend(text.split_inclusive('\n'));
         lines
     });
     let changes = changes(&old, &new);

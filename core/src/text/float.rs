@@ -8,7 +8,6 @@ use alloc::string::{String, ToString};
 use core::ops::Range;
 
 use super::literal::{Problem, underscores_separate};
-use crate::collect::CollectSmall;
 
 /// Go's format verbs for floats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,10 +129,7 @@ impl Decimal {
         let (mantissa, exponent) = text.split_once('e').unwrap_or((text, ""));
         Self {
             sign: if text.starts_with('-') { "-" } else { "" },
-            digits: mantissa
-                .chars()
-                .filter(char::is_ascii_digit)
-                .collect_small(),
+            digits: mantissa.chars().filter(char::is_ascii_digit).collect(),
             exponent: exponent.parse().unwrap_or(0),
         }
     }

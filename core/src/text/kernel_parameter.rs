@@ -4,8 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
-
 /// The path of a parameter below `/proc/sys`.
 ///
 /// The first separator decides the separator for the whole name. So the device `eth0.7` is
@@ -14,10 +12,7 @@ pub(crate) fn path(name: &str) -> String {
     if name.matches(['.', '/']).next() == Some("/") {
         return name.into();
     }
-    let parts: Vec<String> = name
-        .split('.')
-        .map(|part| part.replace('/', "."))
-        .collect_small();
+    let parts: Vec<String> = name.split('.').map(|part| part.replace('/', ".")).collect();
     match &parts[..] {
         [net, family, table, device @ .., last]
             if net == "net" && matches!(&**table, "conf" | "neigh") && device.len() > 1 =>
@@ -30,10 +25,7 @@ pub(crate) fn path(name: &str) -> String {
 
 /// Normalizes the whitespace in a value to single spaces. The kernel separates fields with tabs.
 pub(crate) fn spaced(value: &str) -> String {
-    value
-        .split_ascii_whitespace()
-        .collect_small::<Vec<_>>()
-        .join(" ")
+    value.split_ascii_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Whether the kernel may display the value `written` as `shown`. It prints numbers in decimal,
@@ -52,7 +44,7 @@ fn numbers(value: &str) -> Option<Vec<i64>> {
         Some(digits) => i64::from_str_radix(digits, 16).ok(),
         None => i64::from_str_radix(word, if word.starts_with('0') { 8 } else { 10 }).ok(),
     };
-    value.split_ascii_whitespace().map(number).collect_small()
+    value.split_ascii_whitespace().map(number).collect()
 }
 
 /// Reads a list such as `1,4-6`, and joins the ranges that touch.
@@ -61,7 +53,7 @@ fn ranges(value: &str) -> Option<Vec<(u32, u32)>> {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
         Some((first.trim().parse().ok()?, last.trim().parse().ok()?))
     };
-    let mut all: Vec<(u32, u32)> = value.split(',').map(range).collect_small::<Option<_>>()?;
+    let mut all: Vec<(u32, u32)> = value.split(',').map(range).collect::<Option<_>>()?;
     all.sort_unstable();
     all.dedup_by(|next, kept| {
         let touches = next.0 <= kept.1.saturating_add(1);

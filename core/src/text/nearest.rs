@@ -2,8 +2,6 @@
 
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
-
 /// The maximum length of a name to compare. Typos rarely matter in longer names, and the time grows
 /// with the product of both lengths.
 const LONGEST: usize = 64;
@@ -133,7 +131,7 @@ fn folded(name: &str) -> Option<Vec<char>> {
         .chars()
         .take(LONGEST + 1)
         .map(|letter| letter.to_ascii_lowercase())
-        .collect_small();
+        .collect();
     (letters.len() <= LONGEST).then_some(letters)
 }
 
@@ -141,7 +139,7 @@ fn folded(name: &str) -> Option<Vec<char>> {
 /// alignment distance).
 fn distance(a: &[char], b: &[char]) -> usize {
     let mut older: Vec<usize> = Vec::new();
-    let mut old: Vec<usize> = (0..=b.len()).collect_small();
+    let mut old: Vec<usize> = (0..=b.len()).collect();
     for (i, from) in a.iter().enumerate() {
         let mut row = Vec::with_capacity(b.len() + 1);
         row.push(i + 1);

@@ -3,8 +3,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
-
 /// Lines of `NAME=value`. The value can have single or double quotes.
 #[derive(Debug)]
 pub struct OsRelease(Vec<(String, String)>);
@@ -20,7 +18,7 @@ impl OsRelease {
             Some((name.into(), value.into()))
         };
         let lines = text.lines().filter(|line| !line.starts_with('#'));
-        Self(lines.filter_map(entry).collect_small())
+        Self(lines.filter_map(entry).collect())
     }
 
     /// The last value of the variable `name`; empty if the file does not set it.

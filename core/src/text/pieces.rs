@@ -12,7 +12,6 @@ use core::ops::Range;
 
 use super::diff::{Excerpt, MARGIN};
 use super::{bytes, lines};
-use crate::collect::CollectSmall;
 
 /// The pieces of a text.
 #[derive(Clone, Default)]
@@ -263,10 +262,7 @@ impl Order {
 
     /// The positions of the ids that were not removed, in ascending order and each once.
     pub(crate) fn positions(&self, ids: &[usize]) -> Vec<usize> {
-        let mut positions: Vec<usize> = ids
-            .iter()
-            .filter_map(|id| self.position(*id))
-            .collect_small();
+        let mut positions: Vec<usize> = ids.iter().filter_map(|id| self.position(*id)).collect();
         positions.sort_unstable();
         positions.dedup();
         positions

@@ -4,8 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
-
 /// Makes output readable. Keeps only the last version of a line that was overwritten with carriage
 /// returns, as by a progress bar, and collapses repeated lines into one with a count.
 #[must_use]
@@ -24,7 +22,7 @@ pub fn condensed(output: &str) -> String {
         _ if line.is_empty() => String::new(),
         _ => format!("{line} ({count} times)"),
     });
-    lines.collect_small::<Vec<String>>().join("\n")
+    lines.collect::<Vec<String>>().join("\n")
 }
 
 /// Cuts the middle out of each long line. Redact the text first, since a cut secret is not found.

@@ -15,7 +15,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{lines, path};
-use crate::collect::CollectSmall;
 
 /// The program that reads an OpenSSH configuration file: sshd or ssh.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -56,7 +55,7 @@ impl Setting {
         if keyword == "subsystem" {
             keyword.extend([" ", words.next()?]);
         }
-        let values = words.map(String::from).collect_small();
+        let values = words.map(String::from).collect();
         Some(Self { keyword, values })
     }
 

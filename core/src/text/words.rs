@@ -5,7 +5,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 
 /// Splits a command line into words.
@@ -18,7 +17,7 @@ use crate::error::{Error, Result};
 /// When a quote is not closed, or the line ends with a backslash.
 pub fn split(line: &str) -> Result<Vec<String>> {
     let mut rest = line.chars();
-    core::iter::from_fn(|| next_word(&mut rest, &[]).transpose()).collect_small()
+    core::iter::from_fn(|| next_word(&mut rest, &[]).transpose()).collect()
 }
 
 /// Reads one word. Outside of quotes, it ends at a blank or at one of `operators`.

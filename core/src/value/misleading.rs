@@ -10,7 +10,6 @@ use core::fmt;
 use core::sync::atomic::AtomicBool;
 use core::sync::atomic::Ordering::Relaxed;
 
-use crate::collect::CollectSmall;
 use crate::error::Error;
 
 /// The misleading values of one map, and which of them were read.
@@ -29,7 +28,7 @@ impl Misleading {
     pub fn new(paths: Vec<String>, slip: Box<Explain>) -> Self {
         let paths = paths.into_iter().map(|path| (path, AtomicBool::default()));
         Self {
-            paths: paths.collect_small(),
+            paths: paths.collect(),
             has_reads: AtomicBool::default(),
             slip,
         }

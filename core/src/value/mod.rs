@@ -20,7 +20,6 @@ pub use path_map::{PathMap, PathSet};
 pub use record::{Member, Shown};
 pub(crate) use secret_reads::SecretReads;
 
-use crate::collect::CollectSmall;
 use lazy::Content;
 
 pub mod compare;
@@ -541,7 +540,7 @@ impl Map {
 
 impl FromIterator<(Text, Value)> for Map {
     fn from_iter<I: IntoIterator<Item = (Text, Value)>>(entries: I) -> Self {
-        Self::from_entries(entries.into_iter().collect_small())
+        Self::from_entries(entries.into_iter().collect())
     }
 }
 

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use base64ct::{Base64, Encoding};
 
 use super::{Text, Value, json, show};
-use crate::collect::CollectSmall;
 use crate::text::escape;
 use crate::text::escaping::Escaping;
 use crate::text::secret::{REDACTED, SHORTEST, Secrets};
@@ -32,12 +31,9 @@ impl Secrets {
         let entry = |(key, value): (&Text, &Value)| (key.clone(), self.hide_member(value, names));
         match value {
             Value::Text(text) => Value::text(self.hide_except(text, names)),
-            Value::List(items) => Value::list(
-                items
-                    .iter()
-                    .map(|it| self.hide_member(it, names))
-                    .collect_small(),
-            ),
+            Value::List(items) => {
+                Value::list(items.iter().map(|it| self.hide_member(it, names)).collect())
+            }
             Value::Map(map) => Value::Map(map.iter().map(entry).collect()),
             Value::Null | Value::Bool(_) | Value::Int(_) | Value::Float(_) => value.clone(),
         }

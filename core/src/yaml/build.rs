@@ -14,7 +14,6 @@ use parser::Event;
 use super::read::too_many;
 use super::slips::Slips;
 use super::{Comment, Content, Document, Entry, Limits, Node, Placement, Style, Tag, scalar};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Kind, Result, YamlFault};
 use crate::span::{Source, Span};
 use crate::value::{NameSet, Text};
@@ -137,9 +136,7 @@ impl<'a> Builder<'a> {
             },
         };
         let anchors = self.anchors.iter().flatten();
-        let anchors: Vec<u32> = anchors
-            .map(|anchored| anchored.node.span.start)
-            .collect_small();
+        let anchors: Vec<u32> = anchors.map(|anchored| anchored.node.span.start).collect();
         Document {
             source: self.source.clone(),
             root: self.root.unwrap_or_else(empty),
@@ -403,7 +400,7 @@ impl<'a> Builder<'a> {
                     .map(|earlier| (earlier, later))
             })
         } else {
-            let mut sorted: Vec<&Entry> = own.iter().collect_small();
+            let mut sorted: Vec<&Entry> = own.iter().collect();
             sorted.sort_by(|a, b| a.key.cmp(&b.key));
             sorted.windows(2).find_map(|pair| match pair {
                 [earlier, later] if earlier.key == later.key => Some((*earlier, *later)),

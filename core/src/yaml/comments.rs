@@ -7,7 +7,6 @@
 use alloc::vec::Vec;
 
 use super::{Document, Entry, Node};
-use crate::collect::CollectSmall;
 use crate::span::Span;
 use crate::value::Text;
 
@@ -187,7 +186,7 @@ impl Binder<'_> {
             } else {
                 key.clone()
             };
-            let path = self.path.iter().cloned().chain([key]).collect_small();
+            let path = self.path.iter().cloned().chain([key]).collect();
             self.found.push(Annotation { path, comment });
         }
     }

@@ -34,7 +34,6 @@ mod write;
 
 use alloc::sync::Arc;
 
-use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::span::{Location, Source, Span};
 use crate::text::bytes::is_same_key;
@@ -354,7 +353,7 @@ impl Node {
         match &self.content {
             Content::Scalar { text, style, tag } => scalar::value(text, *style, *tag),
             Content::Result(result) => result.value.clone(),
-            Content::List(items) => Value::list(items.iter().map(Self::to_value).collect_small()),
+            Content::List(items) => Value::list(items.iter().map(Self::to_value).collect()),
             Content::Map(entries) => Value::Map(
                 entries
                     .iter()

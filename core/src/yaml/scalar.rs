@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use base64ct::{Base64, Encoding};
 
 use super::{Style, Tag};
-use crate::collect::CollectSmall;
 use crate::error::{Kind, Result, YamlFault};
 use crate::value::{Int, Text, Value, json, show};
 
@@ -87,7 +86,7 @@ fn number(text: &str) -> Option<Value> {
     };
     let joined: String;
     let digits = if digits.contains('_') {
-        joined = digits.chars().filter(|&c| c != '_').collect_small();
+        joined = digits.chars().filter(|&c| c != '_').collect();
         &joined
     } else {
         digits
@@ -160,10 +159,7 @@ fn tagged(text: &str, tag: Tag) -> Option<Value> {
 /// Normalizes `!!binary` data to base64 without line breaks, since values cannot hold raw bytes. As
 /// in the reference, invalid base64 becomes empty.
 fn binary(text: &str) -> Value {
-    let packed: String = text
-        .chars()
-        .filter(|c| !c.is_ascii_whitespace())
-        .collect_small();
+    let packed: String = text.chars().filter(|c| !c.is_ascii_whitespace()).collect();
     let bytes: Vec<u8> = Base64::decode_vec(&packed).unwrap_or_default();
     Value::from(Base64::encode_string(&bytes))
 }

@@ -5,7 +5,6 @@
 
 use std::io::Write;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::manifest::Handover;
 use ccm_core::text::address::{PARTLY_SENT, SENT};
 use ccm_core::text::path;
@@ -100,10 +99,7 @@ impl Contents {
     }
 
     pub(super) fn paths(&self) -> Vec<String> {
-        self.files
-            .iter()
-            .map(|file| file.path.clone())
-            .collect_small()
+        self.files.iter().map(|file| file.path.clone()).collect()
     }
 
     /// Whether a bundle of one machine has these contents.

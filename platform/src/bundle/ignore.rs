@@ -6,7 +6,6 @@
 //! folders only, and `!` includes files again that an earlier pattern left out. The file of
 //! a deeper folder wins.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
 use fast_glob::{glob_match, validate};
@@ -56,7 +55,7 @@ impl Ignored {
                     Error::invalid(format!("{FILE}:{}: {line}: {error}", number + 1))
                 })
             });
-        rules.collect_small::<Result<_>>().map(Self)
+        rules.collect::<Result<_>>().map(Self)
     }
 
     /// Whether the last pattern that matches leaves the path out; `None` if none matches.

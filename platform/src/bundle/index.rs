@@ -11,7 +11,6 @@
 //!
 //! Only bundles for one machine have the line `machine`.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
 
@@ -99,7 +98,7 @@ impl Index {
             name,
             version,
             machine: machine.and_then(|line| Some(line.strip_prefix("machine ")?.to_owned())),
-            files: lines.map(entry).collect_small::<Option<_>>()?,
+            files: lines.map(entry).collect::<Option<_>>()?,
         })
     }
 

@@ -17,7 +17,6 @@ mod single;
 
 use std::io::{Read, Write};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::Kind;
 use ccm_core::host::{Files, Processes};
 use ccm_core::{Error, Result};
@@ -99,7 +98,7 @@ impl Trust {
         let files = self.key_files(machine).unwrap_or_default().into_iter();
         files
             .filter_map(|(_, key)| Some(key.err()?.doing("a key file is skipped")))
-            .collect_small()
+            .collect()
     }
 
     /// The path of each key file, with its key or the reason why it has none.
@@ -258,7 +257,7 @@ impl Stream<'_> {
         let signature = Signature::parse(&self.small(SIGNATURE, KEY)?)
             .map_err(|error| error.doing(SIGNATURE))?;
         let Some(key) = keys.iter().find(|key| key.id == signature.id) else {
-            let known: Vec<String> = keys.iter().map(|key| key.id.to_string()).collect_small();
+            let known: Vec<String> = keys.iter().map(|key| key.id.to_string()).collect();
             let known = if known.is_empty() {
                 "no key is trusted: pass a public key with --key, or put it into \
                  /etc/choria/ccm/keys/ as NAME.pub"

@@ -11,7 +11,6 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::address::PARTLY_SENT;
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
@@ -90,7 +89,7 @@ impl Modes {
             }
         }
         lines.sort_unstable();
-        Ok(lines.into_iter().collect_small())
+        Ok(lines.into_iter().collect())
     }
 }
 

@@ -5,7 +5,6 @@ use std::fs::{self, File};
 use std::path::Path;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 
@@ -88,7 +87,7 @@ impl Cache {
         let _ = crate::files::remove_directory(&unfinished, true, false);
         let copy = Self::open(&unfinished)?;
         let entries = fs::read_dir(&self.0).into_iter().flatten().flatten();
-        let names: Vec<OsString> = entries.map(|entry| entry.file_name()).collect_small();
+        let names: Vec<OsString> = entries.map(|entry| entry.file_name()).collect();
         state::place::copy_trees(&self.0, &names, &copy.0)
             .and_then(|()| fs::rename(&copy.0, directory))
             .map_err(|error| io_fault("create", directory, &error))

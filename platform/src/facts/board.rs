@@ -1,6 +1,5 @@
 //! `host.board`: the hardware's name, from the device tree or else from DMI.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::{Map, Value};
 
 use super::Roots;
@@ -33,7 +32,7 @@ pub(super) fn facts(roots: &Roots) -> Option<Value> {
             board.insert(key, value);
         }
     }
-    let compatible: Vec<Value> = strings(&tree("compatible").unwrap_or_default()).collect_small();
+    let compatible: Vec<Value> = strings(&tree("compatible").unwrap_or_default()).collect();
     if !compatible.is_empty() {
         board.insert("compatible", Value::list(compatible));
     }

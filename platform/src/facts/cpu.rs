@@ -1,6 +1,5 @@
 //! The `cpu` family: one entry for each logical processor, from `/proc/cpuinfo` and `/sys`.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::{Member, Value};
 
 use super::{Roots, int, map, record};
@@ -29,7 +28,7 @@ pub(super) fn facts(roots: &Roots, wanted: bool) -> Value {
     let info: Vec<Value> = parse(text)
         .into_iter()
         .map(|processor| processor.finish(roots))
-        .collect_small();
+        .collect();
     Value::Map(map(vec![("info", info.into())]))
 }
 
@@ -71,7 +70,7 @@ impl Processor<'_> {
             self.flags
                 .iter()
                 .map(|flag| Value::from(*flag))
-                .collect_small::<Vec<_>>()
+                .collect::<Vec<_>>()
                 .into()
         };
         record(
@@ -100,7 +99,7 @@ fn parse(text: &str) -> Vec<Processor<'_>> {
     let pairs = text.lines().filter_map(|line| line.split_once(':'));
     let entries: Vec<Entry<'_>> = pairs
         .map(|(key, value)| (key.trim(), value.trim()))
-        .collect_small();
+        .collect();
     let is_heading = |(key, _): &Entry<'_>| NUMBER.contains(key);
     // An old ARM kernel numbers no processor if it has only one.
     let only = || entries.iter().position(|(key, _)| *key == "Processor");
@@ -116,7 +115,7 @@ fn parse(text: &str) -> Vec<Processor<'_>> {
             common_name = section.get(&["Processor"]).or(common_name);
             processor
         })
-        .collect_small()
+        .collect()
 }
 
 /// The key and the value of a line.
@@ -195,7 +194,7 @@ impl<'a> Section<'_, 'a> {
             return risc_v_flags(self.get(&["isa", "hart isa"]).unwrap_or_default());
         };
         let words = words.split([' ', ',']);
-        words.filter(|word| !word.is_empty()).collect_small()
+        words.filter(|word| !word.is_empty()).collect()
     }
 }
 
@@ -210,7 +209,7 @@ fn risc_v_flags(isa: &str) -> Vec<&str> {
         .map(|(at, letter)| &letters[at..at + letter.len_utf8()]);
     letters
         .chain(words.split('_').filter(|word| !word.is_empty()))
-        .collect_small()
+        .collect()
 }
 
 /// Looks up the name for a hexadecimal ID in `table`.

@@ -9,7 +9,6 @@
 
 use std::os::fd::OwnedFd;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::span::Source;
 use ccm_core::value::{ChangedNumber, Map, json};
 use ccm_core::{Error, Result, Value, yaml};
@@ -37,7 +36,7 @@ pub fn directories() -> Vec<String> {
     std::iter::once("/etc".to_owned())
         .chain(user.filter(|_| !root::is_entered()))
         .map(|base| format!("{base}/choria/ccm"))
-        .collect_small()
+        .collect()
 }
 
 /// What [`read`] has found.

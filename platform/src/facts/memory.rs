@@ -1,6 +1,5 @@
 //! The `memory` family: `/proc/meminfo`, swap and its devices.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::{Map, Member, Value};
 use nix::sys::sysinfo::sysinfo;
 
@@ -132,7 +131,7 @@ fn memory(roots: &Roots) -> Value {
             },
         )
     };
-    record(VIRTUAL_FIELDS, VIRTUAL.iter().map(member).collect_small())
+    record(VIRTUAL_FIELDS, VIRTUAL.iter().map(member).collect())
 }
 
 /// The memory that files in RAM could take, in bytes.
@@ -256,7 +255,7 @@ fn devices(roots: &Roots) -> Value {
             ],
         ))
     };
-    let devices: Vec<Value> = text.lines().skip(1).filter_map(device).collect_small();
+    let devices: Vec<Value> = text.lines().skip(1).filter_map(device).collect();
     if devices.is_empty() {
         Value::Null
     } else {
@@ -277,7 +276,7 @@ impl Lines {
             let unit = if words.next() == Some("kB") { 1024 } else { 1 };
             Some((name.trim().to_owned(), number.saturating_mul(unit)))
         };
-        Self(text.lines().filter_map(line).collect_small())
+        Self(text.lines().filter_map(line).collect())
     }
 
     fn find(&self, name: &str) -> Option<u64> {

@@ -10,7 +10,6 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::{Int, Map, Member, Shape, Value};
 use nix::libc::{O_NOCTTY, O_NONBLOCK};
 
@@ -121,7 +120,7 @@ pub fn gather(options: &Options<'_>) -> Map {
         let wanted = !options.without.contains(&family);
         (family.key().into(), family.gather(&roots, wanted, until))
     };
-    let mut facts = Map::from_entries(Family::ALL.into_iter().map(family).collect_small());
+    let mut facts = Map::from_entries(Family::ALL.into_iter().map(family).collect());
     if root::is_offline() {
         facts.insert("offline", true);
     }
@@ -282,7 +281,7 @@ fn map(members: Vec<(&'static str, Value)>) -> Map {
         members
             .into_iter()
             .map(|(key, value)| (key.into(), value))
-            .collect_small(),
+            .collect(),
     )
 }
 

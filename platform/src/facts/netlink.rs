@@ -5,7 +5,6 @@
 
 use std::net::IpAddr;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::netlink::{self, attribute, attributes, number};
 
 use crate::os::netlink::exchange;
@@ -24,10 +23,7 @@ pub(super) struct Interface {
 
 /// All interfaces in the order of the kernel; empty if the kernel does not answer.
 pub(super) fn interfaces() -> Vec<Interface> {
-    let mut found: Vec<Interface> = dump(GET_LINK)
-        .iter()
-        .filter_map(|it| link(it))
-        .collect_small();
+    let mut found: Vec<Interface> = dump(GET_LINK).iter().filter_map(|it| link(it)).collect();
     for (index, address) in dump(GET_ADDRESS).iter().filter_map(|it| address(it)) {
         if let Some(interface) = found.iter_mut().find(|interface| interface.index == index) {
             interface.addresses.push(address);

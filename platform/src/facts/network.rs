@@ -3,7 +3,6 @@
 use std::fmt::Write;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::{Member, Value};
 
 use super::netlink::{Interface, interfaces};
@@ -50,7 +49,7 @@ pub(super) fn facts(wanted: bool) -> Value {
         ("default_ipv6", shown(default6)),
         (
             "interfaces",
-            found.iter().map(interface).collect_small::<Vec<_>>().into(),
+            found.iter().map(interface).collect::<Vec<_>>().into(),
         ),
     ]))
 }
@@ -62,7 +61,7 @@ pub(crate) fn addresses_of(name: &str) -> Vec<String> {
     let addresses = of.flat_map(|interface| &interface.addresses);
     addresses
         .map(|(address, prefix)| format!("{address}/{prefix}"))
-        .collect_small()
+        .collect()
 }
 
 /// The source address of packets to a distant host. Connecting a datagram socket sends nothing. The
@@ -112,7 +111,7 @@ fn addresses(
     every
         .filter(|(_, address)| is_global(*address))
         .map(entry)
-        .collect_small()
+        .collect()
 }
 
 fn is_global(address: IpAddr) -> bool {
@@ -134,7 +133,7 @@ fn interface(interface: &Interface) -> Value {
         .iter()
         .filter(|(bit, _)| interface.flags & bit != 0)
         .map(|(_, name)| (*name).into())
-        .collect_small();
+        .collect();
     record(
         INTERFACE,
         vec![
@@ -144,7 +143,7 @@ fn interface(interface: &Interface) -> Value {
                     .addresses
                     .iter()
                     .map(prefixed)
-                    .collect_small::<Vec<_>>()
+                    .collect::<Vec<_>>()
                     .into(),
             ),
             (

@@ -2,7 +2,6 @@
 
 use std::time::Instant;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::mount_table::{Entry, Info};
 use ccm_core::value::{Member, Value};
 
@@ -24,11 +23,7 @@ pub(super) fn facts(roots: &Roots, wanted: bool, until: Instant) -> Value {
     Value::Map(map(vec![
         (
             "partitions",
-            mounts
-                .iter()
-                .map(partition)
-                .collect_small::<Vec<_>>()
-                .into(),
+            mounts.iter().map(partition).collect::<Vec<_>>().into(),
         ),
         ("usage", usage.into()),
     ]))
@@ -58,7 +53,7 @@ fn partition(mount: &Mount) -> Value {
                     .options
                     .iter()
                     .map(|option| Value::from(option.as_str()))
-                    .collect_small::<Vec<_>>()
+                    .collect::<Vec<_>>()
                     .into(),
             ),
         ],
@@ -70,7 +65,7 @@ fn mounts(roots: &Roots) -> Vec<Mount> {
     let mut found: Vec<Mount> = table(roots)
         .into_iter()
         .filter(|mount| storage.holds(mount))
-        .collect_small();
+        .collect();
     let mut first: Vec<(String, String)> = Vec::new();
     for mount in &mut found {
         mount.device = real_device(roots, mount);
@@ -95,7 +90,7 @@ fn table(roots: &Roots) -> Vec<Mount> {
             .or_else(|| roots.proc("self/mountinfo")),
     };
     match mountinfo {
-        Some(text) => text.lines().filter_map(mountinfo_line).collect_small(),
+        Some(text) => text.lines().filter_map(mountinfo_line).collect(),
         None => {
             let mounts = ["1/mounts", "self/mounts", "mounts"]
                 .iter()
@@ -104,7 +99,7 @@ fn table(roots: &Roots) -> Vec<Mount> {
                 .unwrap_or_default()
                 .lines()
                 .filter_map(mounts_line)
-                .collect_small()
+                .collect()
         }
     }
 }
@@ -125,7 +120,7 @@ fn mountinfo_line(line: &str) -> Option<Mount> {
         device: info.entry.device,
         point: info.entry.point,
         kind: info.entry.fstype,
-        options: info.entry.options.split(',').map(option).collect_small(),
+        options: info.entry.options.split(',').map(option).collect(),
         number: info.number.to_owned(),
     })
 }
@@ -137,7 +132,7 @@ fn mounts_line(line: &str) -> Option<Mount> {
         device: entry.device,
         point: entry.point,
         kind: entry.fstype,
-        options: entry.options.split(',').map(str::to_owned).collect_small(),
+        options: entry.options.split(',').map(str::to_owned).collect(),
         number: String::new(),
     })
 }
@@ -169,7 +164,7 @@ impl Storage {
             text.lines()
                 .filter(|line| line.starts_with('\t'))
                 .map(|line| line.trim().to_owned())
-                .collect_small()
+                .collect()
         };
         Self {
             on_devices: roots.proc("filesystems").map(kinds),

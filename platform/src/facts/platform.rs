@@ -1,6 +1,5 @@
 //! Recognises the distribution by its release files. The first file found wins.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::os_release::OsRelease;
 
 use super::Roots;
@@ -144,7 +143,7 @@ fn suse(text: &str) -> (String, String) {
     let version = [value("VERSION"), value("PATCHLEVEL")]
         .into_iter()
         .flatten()
-        .collect_small::<Vec<_>>()
+        .collect::<Vec<_>>()
         .join(".");
     (name.to_owned(), version)
 }

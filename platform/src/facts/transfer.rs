@@ -4,7 +4,6 @@
 //! records and floats are encoded as tagged maps.
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Member, Shape, Value};
 
@@ -29,7 +28,7 @@ pub fn decode(text: &str) -> Result<Value> {
 fn tagged(value: &Value) -> Value {
     match value {
         Value::Float(float) => super::map(vec![(TAG, float.to_string().into())]).into(),
-        Value::List(items) => Value::list(items.iter().map(tagged).collect_small()),
+        Value::List(items) => Value::list(items.iter().map(tagged).collect()),
         Value::Map(map) => {
             let mut plain = with_each(map, tagged);
             if let Some(index) = RECORDS
@@ -47,7 +46,7 @@ fn tagged(value: &Value) -> Value {
 fn untagged(value: &Value) -> Value {
     let mut map = match value {
         Value::Map(map) => with_each(map, untagged),
-        Value::List(items) => return Value::list(items.iter().map(untagged).collect_small()),
+        Value::List(items) => return Value::list(items.iter().map(untagged).collect()),
         scalar => return scalar.clone(),
     };
     match map.remove(TAG) {

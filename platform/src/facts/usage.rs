@@ -4,7 +4,6 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::mount_table::is_remote;
 use ccm_core::value::{Member, Value};
 
@@ -41,7 +40,7 @@ pub(super) fn of(mounts: &[Mount], root: &str, until: Instant) -> Vec<Value> {
     let asked: Vec<&Mount> = mounts
         .iter()
         .filter(|mount| !is_remote(&mount.kind))
-        .collect_small();
+        .collect();
     let paths: Arc<[String]> = asked
         .iter()
         .map(|mount| format!("{root}{}", mount.point))
@@ -60,11 +59,7 @@ pub(super) fn of(mounts: &[Mount], root: &str, until: Instant) -> Vec<Value> {
     let given = answers.lock();
     let shown =
         |(mount, answer): (&&Mount, &Option<Option<FileSystem>>)| Some(usage(mount, &(*answer)??));
-    asked
-        .iter()
-        .zip(given.iter())
-        .filter_map(shown)
-        .collect_small()
+    asked.iter().zip(given.iter()).filter_map(shown).collect()
 }
 
 /// Starts a thread that calls `statfs` on each mount, beginning at index `from`. False if no thread

@@ -3,7 +3,6 @@
 use std::fs::File;
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::Cause;
 use ccm_core::host::{Attributes, FileKind};
 use ccm_core::{Error, Result};
@@ -88,7 +87,7 @@ impl Rights {
             return differs
                 .then_some(Step::Mode(goal.mode))
                 .into_iter()
-                .collect_small();
+                .collect();
         }
         let mut steps = Vec::new();
         let common = self.mode & goal.mode & 0o777;

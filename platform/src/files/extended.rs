@@ -3,7 +3,6 @@
 
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd};
 
-use ccm_core::collect::ExtendSmall;
 use ccm_core::{Error, Result};
 use rustix::fs::{self, XattrFlags};
 use rustix::io::Errno;
@@ -50,7 +49,7 @@ impl Holder<'_> {
                 Self::Open(file) => fs::fgetxattr(file, name, &mut value[..]),
                 Self::Named(path) => fs::lgetxattr(path, name, &mut value[..]),
             };
-            all.extend_small(
+            all.extend(
                 size.ok()
                     .map(|size| (name.to_vec(), value[..size].to_vec())),
             );

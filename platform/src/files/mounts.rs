@@ -14,7 +14,6 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::Cause;
 use ccm_core::text::mount_table::{Entry, is_remote};
 use ccm_core::text::walk::Walk;
@@ -116,10 +115,7 @@ fn remote() -> Vec<String> {
     let table = std::fs::read_to_string("/proc/self/mounts").unwrap_or_default();
     let may_hang = |mount: &Entry| is_remote(&mount.fstype) || mount.fstype.starts_with("fuse");
     let mounts = table.lines().filter_map(Entry::parse);
-    mounts
-        .filter(may_hang)
-        .map(|mount| mount.point)
-        .collect_small()
+    mounts.filter(may_hang).map(|mount| mount.point).collect()
 }
 
 /// Returns the first of `mounts` that is crossed while resolving `path`. Symlinks are followed, but

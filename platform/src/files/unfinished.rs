@@ -3,7 +3,6 @@
 //! Before the first step, a record of the change is stored in the state directory; after the last
 //! one it is removed. A run that finds a record cleans up before it does anything else.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::{Cause, Kind};
 use ccm_core::{Error, Result};
 
@@ -153,7 +152,7 @@ fn parse(bytes: &[u8]) -> Option<(String, Vec<Version>)> {
     let end = bytes.iter().position(|byte| *byte == b'\n')?;
     let (line, mut rest) = (bytes.get(..end)?, bytes.get(end + 1..)?);
     let numbers = str::from_utf8(line).ok()?.split(' ').map(str::parse);
-    let numbers: Vec<u32> = numbers.collect_small::<std::result::Result<_, _>>().ok()?;
+    let numbers: Vec<u32> = numbers.collect::<std::result::Result<_, _>>().ok()?;
     let mut take = |length: u32| {
         let (taken, left) = rest.split_at_checked(length as usize)?;
         rest = left;
@@ -171,10 +170,7 @@ fn parse(bytes: &[u8]) -> Option<(String, Vec<Version>)> {
             content: take(length)?,
         })
     };
-    let versions = numbers
-        .chunks(4)
-        .map(version)
-        .collect_small::<Option<_>>()?;
+    let versions = numbers.chunks(4).map(version).collect::<Option<_>>()?;
     rest.is_empty().then_some((path, versions))
 }
 

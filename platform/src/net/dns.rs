@@ -4,7 +4,6 @@ use std::io::{Error as IoError, Read, Result as IoResult, Write};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream, ToSocketAddrs, UdpSocket};
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::DnsQuestion;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -66,7 +65,7 @@ fn reverse_name(address: IpAddr) -> String {
         IpAddr::V6(address) => {
             let digits = hex(&address.octets());
             let labels = digits.chars().rev().flat_map(|digit| [digit, '.']);
-            labels.collect_small::<String>() + "ip6.arpa"
+            labels.collect::<String>() + "ip6.arpa"
         }
     }
 }
@@ -113,7 +112,7 @@ fn ask(
     }
     let records = reply.answers.iter().map(|answer| &answer.rdata);
     let wanted = records.filter(|record| record.type_code() == kind);
-    Ok(wanted.flat_map(texts).collect_small())
+    Ok(wanted.flat_map(texts).collect())
 }
 
 fn by_udp(server: SocketAddr, message: &[u8], timeout: Duration) -> IoResult<Vec<u8>> {
@@ -163,7 +162,7 @@ fn texts(record: &RData<'_>) -> Vec<String> {
                 Some(value) => format!("{}={}", lossy(key), lossy(value)),
                 None => lossy(key).into_owned(),
             });
-            return texts.collect_small();
+            return texts.collect();
         }
         _ => return Vec::new(),
     };

@@ -7,7 +7,6 @@ use std::net::{IpAddr, SocketAddr, TcpStream, ToSocketAddrs, UdpSocket};
 use std::os::fd::{AsFd, AsRawFd};
 use std::time::{Duration, Instant};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::Cause;
 use ccm_core::host::Probes;
 #[cfg(feature = "http")]
@@ -50,8 +49,7 @@ impl Probes for Linux {
         let wanted = name.to_owned();
         self.in_time("resolve", name, timeout, move || {
             let found = (wanted.as_str(), 0).to_socket_addrs()?;
-            let mut addresses: Vec<String> =
-                found.map(|found| found.ip().to_string()).collect_small();
+            let mut addresses: Vec<String> = found.map(|found| found.ip().to_string()).collect();
             addresses.sort_unstable();
             addresses.dedup();
             Ok(addresses)

@@ -3,7 +3,6 @@
 use std::os::fd::OwnedFd;
 
 use ccm_core::Result;
-use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::error::Cause;
 use ccm_core::host::FileKind;
 use nix::errno::Errno;
@@ -62,7 +61,7 @@ const ANYTHING: OFlag = OFlag::O_PATH
 /// Resolves a path one component at a time, and records the first untrusted symlink.
 pub(super) fn walk(path: &str) -> Result<End> {
     let fail = |errno| fault("open", path, errno);
-    let mut left: Vec<String> = names(path).collect_small();
+    let mut left: Vec<String> = names(path).collect();
     let mut directory = start(path).map_err(fail)?;
     let mut foreign_link = None;
     let mut links = 0;
@@ -83,7 +82,7 @@ pub(super) fn walk(path: &str) -> Result<End> {
                 if target.starts_with('/') {
                     directory = start(&target).map_err(fail)?;
                 }
-                left.extend_small(names(&target));
+                left.extend(names(&target));
             }
             FileKind::Regular | FileKind::Special(_) if left.is_empty() => {
                 return Ok(End {

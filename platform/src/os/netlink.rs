@@ -3,7 +3,6 @@
 use std::os::fd::AsRawFd;
 
 use ccm_core::Result;
-use ccm_core::collect::ExtendSmall;
 use ccm_core::host::{NetlinkFilter, NetlinkRequest};
 use ccm_core::text::netlink::{messages, number};
 use nix::errno::Errno;
@@ -79,7 +78,7 @@ fn exchange_once(
         for message in messages(&buffer[..count]) {
             is_consistent &= message.flags & INTERRUPTED == 0;
             if !matches!(message.kind, DONE | ERROR) {
-                answers.extend_small(keep(message.body));
+                answers.extend(keep(message.body));
                 continue;
             }
             // `DONE` and `ERROR` messages begin with zero for success, or with a negated errno.

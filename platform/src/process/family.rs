@@ -10,7 +10,6 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 
-use ccm_core::collect::CollectSmall;
 use nix::errno::Errno;
 use nix::sys::prctl::set_child_subreaper;
 use nix::sys::signal::{Signal, kill, killpg};
@@ -136,7 +135,7 @@ impl Family {
 /// All processes below this one that have not ended.
 pub(crate) fn descendants() -> Vec<Pid> {
     let found = living_below(Process::all().unwrap_or_default(), &|_| false);
-    found.iter().map(|process| process.id).collect_small()
+    found.iter().map(|process| process.id).collect()
 }
 
 /// Lists the process group `first` and the groups of all its members' descendants.
@@ -160,7 +159,7 @@ pub(crate) fn groups_from(first: Pid) -> Vec<Pid> {
 #[cfg(feature = "ssh")]
 pub(crate) fn tree_of(child: Pid) -> Vec<Pid> {
     let found = living_below(Process::all().unwrap_or_default(), &|it| it.id != child);
-    found.iter().map(|process| process.id).collect_small()
+    found.iter().map(|process| process.id).collect()
 }
 
 /// Lists the live descendants of this process, skipping the subtrees of children that match
@@ -173,7 +172,7 @@ fn living_below(mut all: Vec<Process>, is_foreign: &dyn Fn(&Process) -> bool) ->
         from_first.take_while(move |process| process.parent == parent)
     };
     let own = children(getpid()).filter(|child| !is_foreign(child));
-    let mut found: Vec<Process> = own.copied().collect_small();
+    let mut found: Vec<Process> = own.copied().collect();
     let mut next = 0;
     while let Some(&process) = found.get(next) {
         found.extend(children(process.id));
@@ -201,7 +200,7 @@ impl Process {
         let processes = all_processes().ok()?;
         let all: Vec<Self> = processes
             .filter_map(|process| Self::of(process.ok()?.pid))
-            .collect_small();
+            .collect();
         Some(all).filter(|all| !all.is_empty())
     }
 

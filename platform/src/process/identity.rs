@@ -5,7 +5,6 @@
 //! loses that ID on exec. Linux credentials are per thread, so other threads are unaffected.
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::passwd::{self, GID, ID};
 use nix::errno::Errno;
 use nix::unistd::getegid;
@@ -43,7 +42,7 @@ impl Identity {
         Ok(Self {
             uid,
             gid,
-            groups: groups.chain([Gid::from_raw(gid)]).collect_small(),
+            groups: groups.chain([Gid::from_raw(gid)]).collect(),
         })
     }
 

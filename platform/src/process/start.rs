@@ -9,7 +9,6 @@ use std::ffi::CString;
 use std::io::{PipeReader, PipeWriter};
 use std::os::fd::AsRawFd;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::Cause;
 use ccm_core::host::Command;
 use ccm_core::{Error, Result};
@@ -43,10 +42,10 @@ pub(super) fn start(program: &str, command: &Command) -> Result<Started> {
     let words = std::iter::once(&command.program).chain(&command.arguments);
     let words = words
         .map(|word| text(command, word.as_bytes()))
-        .collect_small::<Result<Vec<_>>>()?;
+        .collect::<Result<Vec<_>>>()?;
     let entries = environment(command).into_iter();
     let entries = entries.map(|(name, value)| text(command, format!("{name}={value}").as_bytes()));
-    let entries = entries.collect_small::<Result<Vec<_>>>()?;
+    let entries = entries.collect::<Result<Vec<_>>>()?;
     let directory = command.directory.as_deref().unwrap_or("/");
     let spawn = || {
         let mut actions = PosixSpawnFileActions::init()?;
@@ -227,7 +226,7 @@ fn environment(command: &Command) -> Vec<(&str, &str)> {
         .iter()
         .rev()
         .filter_map(|entry| entry.split_once('='))
-        .collect_small();
+        .collect();
     entries.sort_by_key(|(name, _)| *name);
     entries.dedup_by_key(|(name, _)| *name);
     entries

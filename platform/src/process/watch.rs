@@ -6,7 +6,6 @@ use std::process::ExitStatus;
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Command, Output, Stop};
 use ccm_core::text::secret::{Filter, Secrets};
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
@@ -274,7 +273,7 @@ impl<'a> Watch<'a> {
             .into_iter()
             .flatten()
             .map(|descriptor| PollFd::new(descriptor, PollFlags::POLLIN))
-            .collect_small();
+            .collect();
         let writable = self.stdin.descriptor();
         watched.extend(writable.map(|descriptor| PollFd::new(descriptor, PollFlags::POLLOUT)));
         self.signals

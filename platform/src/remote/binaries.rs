@@ -5,7 +5,6 @@ use std::fs::File;
 use std::io::{Read, Write};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::remote::{PIECE, is_static, target_of};
 use ccm_core::text::hex;
 use flate2::Compression;
@@ -55,7 +54,7 @@ impl Binaries {
             Some(PACKAGED.into()),
         ];
         Self {
-            folders: folders.into_iter().flatten().collect_small(),
+            folders: folders.into_iter().flatten().collect(),
             own: own.filter(|_| read.is_ok()),
             is_static: is_static(&start),
             found: Mutex::default(),
@@ -92,7 +91,7 @@ impl Binaries {
         };
         let own = self.own().filter(|_| self.own == Some(target));
         let editions = [own.or_else(|| file("ccm")), file("ccm-mini")];
-        editions.into_iter().flatten().collect_small()
+        editions.into_iter().flatten().collect()
     }
 
     fn at(&self, path: &str) -> Option<Arc<Binary>> {

@@ -7,7 +7,6 @@ use std::os::unix::ffi::OsStrExt;
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::remote::Input;
 use nix::spawn::{PosixSpawnAttr, PosixSpawnFileActions, PosixSpawnFlags, posix_spawnp};
 use nix::sys::signal::{SigSet, Signal, kill};
@@ -234,13 +233,13 @@ impl Drop for Link {
 /// stopped.
 fn spawn(command: &SshCommand, streams: [RawFd; 3]) -> std::io::Result<Pid> {
     let words = command.words.iter().map(|word| CString::new(&**word));
-    let words = words.collect_small::<Result<Vec<_>, _>>()?;
+    let words = words.collect::<Result<Vec<_>, _>>()?;
     let own = super::proxy::variables(&command.jump_options);
     let entries = std::env::vars_os()
         .filter(|(name, _)| own.iter().all(|it| name != it.0))
         .chain(own.iter().map(|(name, value)| (name.into(), value.into())))
         .map(|(name, value)| CString::new([name.as_bytes(), b"=", value.as_bytes()].concat()));
-    let entries = entries.collect_small::<Result<Vec<_>, _>>()?;
+    let entries = entries.collect::<Result<Vec<_>, _>>()?;
     let mut actions = PosixSpawnFileActions::init()?;
     for (number, stream) in (0..).zip(streams) {
         actions.add_dup2(stream, number)?;

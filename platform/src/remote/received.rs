@@ -8,7 +8,6 @@ use std::io::{Read, Seek};
 use std::os::fd::AsFd;
 use std::sync::OnceLock;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::remote::{Given, Origin, Request};
 use ccm_core::text::address::SENT;
 use ccm_core::text::path;
@@ -63,7 +62,7 @@ pub(crate) fn left_out_of(directory: &str) -> Vec<String> {
     let paths = origin.left_out.iter().skip(first);
     paths
         .map_while(|path| Some(path.strip_prefix(&top)?.to_owned()))
-        .collect_small()
+        .collect()
 }
 
 /// Looks up the file `name` among those that the sender included in the request.

@@ -7,7 +7,6 @@
 use std::cell::{RefCell, RefMut};
 use std::io::{ErrorKind, Read};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Download, Files};
 use ccm_core::text::address::is_remote;
 use ccm_core::text::hex;
@@ -108,10 +107,7 @@ fn stored() -> Vec<Copy> {
             is_fresh: false,
         })
     };
-    text.unwrap_or_default()
-        .lines()
-        .filter_map(copy)
-        .collect_small()
+    text.unwrap_or_default().lines().filter_map(copy).collect()
 }
 
 impl Linux {
@@ -148,7 +144,7 @@ impl Linux {
         let kept = copies.iter().filter(|copy| !copy.version.is_empty());
         let lines: Vec<String> = kept
             .map(|copy| format!("{} {} {}\n", copy.address, copy.digest, copy.version))
-            .collect_small();
+            .collect();
         if lines.is_empty() {
             return Ok(());
         }

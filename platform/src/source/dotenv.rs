@@ -4,7 +4,6 @@
 //! Nothing is expanded. A line that is not `NAME=value` is skipped, as in the reference, with a
 //! warning.
 
-use ccm_core::collect::ExtendSmall;
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 
@@ -33,9 +32,7 @@ pub fn read_here() -> Result<(Dotenv, NameSet)> {
     let mut ignored = Vec::new();
     let text = text_here(&mut ignored)?.unwrap_or_default();
     let mut found = parse(".env", &text);
-    found
-        .warnings
-        .extend_small(ignored.iter().map(Error::to_string));
+    found.warnings.extend(ignored.iter().map(Error::to_string));
     Ok((found, with_references(&text)))
 }
 

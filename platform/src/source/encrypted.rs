@@ -2,7 +2,6 @@
 
 use std::cell::RefCell;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::manifest::SecretFile;
 use ccm_core::span::Source;
 use ccm_core::text::address::is_remote;
@@ -225,10 +224,7 @@ fn trimmed(bytes: &[u8]) -> &[u8] {
 /// for bug reports.
 fn one_line(said: &str) -> String {
     let said = said.split("age: report unexpected").next().unwrap_or(said);
-    let words: Vec<&str> = said
-        .split_whitespace()
-        .filter(|it| *it != "|")
-        .collect_small();
+    let words: Vec<&str> = said.split_whitespace().filter(|it| *it != "|").collect();
     if words.is_empty() {
         return "it failed without a message".into();
     }

@@ -5,8 +5,6 @@
 
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
-
 /// The latest refusals, oldest first.
 pub(super) struct Refusals(Vec<Refusal>);
 
@@ -36,7 +34,7 @@ impl Refusals {
                 version: fields.next()?.into(),
             })
         };
-        Self(text.lines().filter_map(refusal).collect_small())
+        Self(text.lines().filter_map(refusal).collect())
     }
 
     pub(super) fn text(&self) -> String {
@@ -54,7 +52,7 @@ impl Refusals {
             )
         };
         let latest = &self.0[self.0.len().saturating_sub(KEPT)..];
-        latest.iter().map(line).collect_small()
+        latest.iter().map(line).collect()
     }
 
     /// The refusal that still holds if the server has the same version.

@@ -13,7 +13,6 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Attributes, Content, Files, Storage};
 use nix::unistd::{AccessFlags, access, geteuid, syncfs};
 use rustix::fs::{FlockOperation, flock};
@@ -177,7 +176,7 @@ fn left_in_ram() -> Vec<OsString> {
     let names = entries.map(|entry| entry.file_name());
     names
         .filter(|name| !VOLATILE.iter().any(|volatile| name == volatile))
-        .collect_small()
+        .collect()
 }
 
 fn copy_state() -> io::Result<()> {
@@ -203,7 +202,7 @@ fn copy_names(names: &[OsString]) -> io::Result<()> {
 
 /// Recursively copies the entries `names` from the directory `source` into `target`.
 pub(crate) fn copy_trees(source: &Path, names: &[OsString], target: &Path) -> io::Result<()> {
-    let mut left: Vec<PathBuf> = names.iter().map(PathBuf::from).collect_small();
+    let mut left: Vec<PathBuf> = names.iter().map(PathBuf::from).collect();
     while let Some(name) = left.pop() {
         let (from, to) = (source.join(&name), target.join(&name));
         let found = fs::symlink_metadata(&from)?;

@@ -12,7 +12,6 @@ use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use nix::poll::{PollFd, PollFlags};
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
@@ -159,7 +158,7 @@ impl Supervisor {
             .chain(self.listeners.iter().map(AsFd::as_fd))
             .chain(outputs)
             .map(readable)
-            .collect_small();
+            .collect();
         Signals::default()
             .wait(&descriptors, until, 0)
             .map(drop)

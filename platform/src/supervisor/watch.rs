@@ -10,7 +10,6 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::walk::Walk;
 use nix::sys::inotify::{
     AddWatchFlags as Flags, InitFlags, Inotify, InotifyEvent, WatchDescriptor,
@@ -93,11 +92,7 @@ impl Watch {
     fn renew(&mut self) {
         self.routes.clear();
         for _ in 0..MAX_STEPS {
-            let routes: Vec<Route> = self
-                .files
-                .iter()
-                .map(|file| Route::to(file))
-                .collect_small();
+            let routes: Vec<Route> = self.files.iter().map(|file| Route::to(file)).collect();
             if routes == self.routes {
                 return;
             }
@@ -119,7 +114,7 @@ impl Watch {
         let add = |(path, events): (&Path, Flags)| {
             Some((path.to_owned(), self.inotify.add_watch(path, events).ok()?))
         };
-        let new = wanted.into_iter().filter_map(add).collect_small();
+        let new = wanted.into_iter().filter_map(add).collect();
         for (_, old) in std::mem::replace(&mut self.watched, new) {
             if !self.watched.iter().any(|(_, used)| *used == old) {
                 // Ignore errors: the kernel has already removed the watch if its file is gone.

@@ -7,7 +7,6 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, ChildStdout, Stdio};
 use std::time::{Duration, Instant};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::sys::signal::{Signal, killpg};
@@ -167,9 +166,9 @@ impl Worker {
             line.ends_with(b"\n") && (self.by_line || line.starts_with(&[Notice::MARK]))
         };
         let end: usize = lines.take_while(is_due).map(<[u8]>::len).sum();
-        let lines: Vec<u8> = self.output.drain(..end).collect_small();
+        let lines: Vec<u8> = self.output.drain(..end).collect();
         let lines = String::from_utf8_lossy(&lines).into_owned();
-        let lines: Vec<String> = lines.lines().map(str::to_owned).collect_small();
+        let lines: Vec<String> = lines.lines().map(str::to_owned).collect();
         lines.into_iter()
     }
 }

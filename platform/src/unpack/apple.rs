@@ -7,7 +7,6 @@ use std::fs::{self, File};
 use std::io::Read;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Files;
 use ccm_core::text::path;
 use ccm_core::value::NameMap;
@@ -22,7 +21,7 @@ impl Unpacked {
     pub(crate) fn drop_apple_metadata(&self, machine: &Linux, manifest: &str) -> Result<()> {
         let members = || self.modes.iter().map(|(name, _)| &**name);
         let is_metadata = |name: &&str| has_name(name) && has_magic(&self.path_of(name));
-        let metadata: Vec<&str> = members().filter(is_metadata).collect_small();
+        let metadata: Vec<&str> = members().filter(is_metadata).collect();
         if metadata.is_empty() {
             return Ok(());
         }

@@ -1,7 +1,6 @@
 //! Chooses the manifest of a tarball. A repository has many, and the wrong one would give a machine
 //! the configuration of another.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Files;
 use ccm_core::manifest::applied_by;
 use ccm_core::text::path;
@@ -62,7 +61,7 @@ impl Unpacked {
                 && !name.split('/').any(is_stray)
         };
         let members = self.modes.iter().map(|(name, _)| &**name);
-        let rivals: Vec<&str> = members.filter(is_rival).collect_small();
+        let rivals: Vec<&str> = members.filter(is_rival).collect();
         rivals.first()?;
         let top = self.path_of("");
         if applied_by(&rivals, &top, machine)

@@ -3,7 +3,6 @@
 use std::fs::File;
 use std::io::{ErrorKind, Read, Write};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Processes, Timestamp};
 use ccm_core::{Error, Result};
 
@@ -207,7 +206,7 @@ pub(crate) fn member_name(bytes: &[u8]) -> Result<String> {
     let parts: Vec<&str> = name
         .split('/')
         .filter(|part| !matches!(*part, "" | "."))
-        .collect_small();
+        .collect();
     if parts.iter().any(|part| part.len() > 255) || name.len() > 4000 {
         return Err(Error::invalid(
             "a member has a name that is too long for a file system",

@@ -3,7 +3,6 @@
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Unpack;
 use ccm_core::text::path;
 use ccm_core::{Error, Result};
@@ -70,7 +69,7 @@ impl Tree for Placed<'_> {
         }
         let name = String::from_utf8_lossy(name);
         let parts = name.split('/').filter(|part| !part.is_empty());
-        let rest: Vec<&str> = parts.skip(self.how.strip as usize).collect_small();
+        let rest: Vec<&str> = parts.skip(self.how.strip as usize).collect();
         self.tree.member_name(rest.join("/").as_bytes())
     }
 

@@ -5,7 +5,6 @@
 
 use std::path::{Path, PathBuf};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
 use nix::unistd::{AccessFlags, access, geteuid};
@@ -90,7 +89,7 @@ pub(super) fn find(bytes: u64, fit: Fit) -> Option<(PrivateFolder, Room)> {
 
 pub(super) fn no_room(bytes: u64) -> Error {
     let names = candidates().map(|directory| directory.to_string_lossy().into_owned());
-    let names: Vec<String> = names.collect_small();
+    let names: Vec<String> = names.collect();
     let text = format!(
         "none has room for the manifest's files (at least {} KiB)",
         bytes.div_ceil(1024)

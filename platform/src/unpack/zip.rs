@@ -3,7 +3,6 @@
 use std::fs::File;
 use std::io::{self, Read};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
 use rawzip::extra_fields::ExtraFieldId;
 use rawzip::time::UtcDateTime;
@@ -176,7 +175,7 @@ fn windows_name(name: &[u8]) -> Vec<u8> {
     };
     let name = match str::from_utf8(name) {
         Ok(name) => name.to_owned(),
-        Err(_) => name.iter().filter_map(letter).collect_small(),
+        Err(_) => name.iter().filter_map(letter).collect(),
     };
     name.replace('\\', "/").into_bytes()
 }

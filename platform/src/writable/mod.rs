@@ -15,7 +15,6 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::mount_table::Info;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
@@ -256,16 +255,13 @@ fn line_above(mounts: &NameMap<String>, real: &Path) -> Option<String> {
 /// The lines of the shared list.
 fn listed() -> Vec<String> {
     let text = list_path().and_then(|it| fs::read_to_string(it).ok());
-    text.unwrap_or_default()
-        .lines()
-        .map(String::from)
-        .collect_small()
+    text.unwrap_or_default().lines().map(String::from).collect()
 }
 
 /// Replaces the lines of the shared list. Errors are ignored: at worst, a mount is made read-only a
 /// second time.
 fn rewrite(mut list: &File, lines: &[String]) {
-    let text: String = lines.iter().flat_map(|line| [line, "\n"]).collect_small();
+    let text: String = lines.iter().flat_map(|line| [line, "\n"]).collect();
     let _ = list
         .set_len(0)
         .and_then(|()| list.write_all(text.as_bytes()));

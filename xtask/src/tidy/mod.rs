@@ -31,7 +31,7 @@ struct Order {
 }
 
 const CORE: &[&[&str]] = &[
-    &["span", "collect"],
+    &["span"],
     &["error"],
     &["text", "parts"],
     &["value", "hints"],

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_core::agent::{Action, Agent, Backoff, Config, Event, Origin, Reason, Target, Timing};
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::Timestamp;
 use ccm_core::text::address;
 use ccm_core::text::secret::hide_credentials;
@@ -158,7 +157,7 @@ impl<'a> Service<'a> {
             Some("obj") => (Origin::Announced, cache.newest(source).is_some()),
             _ => (Origin::Polled, cache.newest(source).is_some()),
         });
-        let origins: Vec<(Origin, bool)> = origins.collect_small();
+        let origins: Vec<(Origin, bool)> = origins.collect();
         let is_object = |(_, (origin, _)): &(usize, &(Origin, bool))| *origin == Origin::Announced;
         let objects = origins.iter().enumerate().filter(is_object);
         let url = config.external_data_url.as_deref();
@@ -183,11 +182,11 @@ impl<'a> Service<'a> {
             )
             .with_poll_interval(config.poll_interval),
             watcher: Watcher {
-                objects: objects.map(|(number, _)| number).collect_small(),
+                objects: objects.map(|(number, _)| number).collect(),
                 due: Some(began),
                 failures: Backoff::new(WATCH),
             },
-            manifests: sources.into_iter().map(manifest).collect_small(),
+            manifests: sources.into_iter().map(manifest).collect(),
             settings,
             config,
             console,
@@ -285,7 +284,7 @@ impl<'a> Service<'a> {
             .manifests
             .iter()
             .map(|manifest| local(&manifest.source));
-        let files: Vec<String> = files.collect_small();
+        let files: Vec<String> = files.collect();
         if let Err(error) = self.supervisor.watch(files) {
             let error = error.doing("changed manifests are only noticed at the next scheduled run");
             self.log(Level::Warn, &problem_line(&error), &[]);
@@ -304,7 +303,7 @@ impl<'a> Service<'a> {
             .objects
             .iter()
             .map(|number| &*self.manifests[*number].source);
-        let sources = sources.collect_small::<Vec<_>>().join("\n");
+        let sources = sources.collect::<Vec<_>>().join("\n");
         self.start(Work::Watch, Job::Watch, sources);
     }
 
@@ -429,7 +428,7 @@ impl<'a> Service<'a> {
             has_old_facts: self.has_old_facts,
             manifests: (self.manifests.iter())
                 .map(|manifest| manifest.source.clone())
-                .collect_small(),
+                .collect(),
             revision_waits: self.manifests.iter().any(|manifest| manifest.has_changed),
         };
         let started = order.encode().and_then(|input| {

@@ -4,7 +4,6 @@
 use std::time::Instant;
 
 use ccm_core::agent::{Event, Fetched, Reason, Target};
-use ccm_core::collect::ExtendSmall;
 use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
@@ -220,7 +219,7 @@ impl Service<'_> {
             }
             None => {
                 let counts = report.counts;
-                pairs.extend_small(counts.named().map(|(key, count)| (key, count.to_string())));
+                pairs.extend(counts.named().map(|(key, count)| (key, count.to_string())));
                 let mut last = counts.to_map();
                 last.insert("time", view::time(now()));
                 last.insert("reason", reason);

@@ -1,7 +1,6 @@
 //! Answers `ccm agent status`, `ccm agent run` and Prometheus.
 
 use ccm_core::agent::Event;
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::Timestamp;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
@@ -125,7 +124,7 @@ impl Service<'_> {
             let view = &manifest.view;
             view.to_value(&manifest.name, next, is_paused, manifest.is_awaited)
         });
-        map.insert("manifests", Value::list(manifests.collect_small()));
+        map.insert("manifests", Value::list(manifests.collect()));
         json::to_string(&map, JsonStyle::COMPACT).unwrap_or_default()
     }
 }

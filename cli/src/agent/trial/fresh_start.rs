@@ -11,7 +11,6 @@
 use std::path::Path;
 
 use ccm_core::agent::Config;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Command, Files, Processes};
 use ccm_core::resource::hostname;
 use ccm_core::text::address::is_remote;
@@ -184,8 +183,8 @@ impl<'a> FreshStart<'a> {
             } else {
                 word.to_string()
             },
-            arguments: arguments.iter().map(ToString::to_string).collect_small(),
-            environment: std::env::vars_os().filter_map(variable).collect_small(),
+            arguments: arguments.iter().map(ToString::to_string).collect(),
+            environment: std::env::vars_os().filter_map(variable).collect(),
             directory: ccm_platform::environment::working_directory().ok(),
             ..Command::default()
         })?;

@@ -12,7 +12,6 @@ mod program;
 
 use ccm_core::agent::Config;
 use ccm_core::agent::fleet::revision;
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::address::is_remote;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::{Cache, Kept};
@@ -142,7 +141,7 @@ impl<'a> Revisions<'a> {
         let servers = [Some(self.source).filter(|it| is_remote(it)), self.url];
         let answers = |server: &&str| decide::answers(server, open.time, worker);
         let servers = servers.into_iter().flatten().filter(answers);
-        open.servers = servers.map(str::to_owned).collect_small();
+        open.servers = servers.map(str::to_owned).collect();
         report.awaits_server = open.servers.is_empty();
         if report.awaits_server {
             return Some(report);

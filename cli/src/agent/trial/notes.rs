@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
@@ -137,7 +136,7 @@ fn flag(map: &Map, key: &str) -> bool {
 }
 
 fn lines(map: &Map, key: &str) -> Vec<String> {
-    text(map, key).lines().map(str::to_owned).collect_small()
+    text(map, key).lines().map(str::to_owned).collect()
 }
 
 fn number(map: &Map, key: &str) -> u64 {

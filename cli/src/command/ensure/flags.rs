@@ -4,7 +4,6 @@
 use std::sync::LazyLock;
 
 use argh::{FlagInfoKind, Optionality, SubCommandInfo};
-use ccm_core::collect::CollectSmall;
 use ccm_core::parts;
 use ccm_core::resource::tables::{COMMON, CONTROL, HEALTH_CHECK};
 use ccm_core::resource::{Property, Schema, TYPES, Type};
@@ -18,7 +17,7 @@ use crate::flag::{Argument, Command, Flag, option, switch, whole_number};
 pub(crate) fn common_flags() -> &'static [Flag] {
     static FLAGS: LazyLock<Vec<Flag>> = LazyLock::new(|| {
         let rows = COMMON.iter().chain(CONTROL).chain(HEALTH_CHECK);
-        rows.flat_map(flags_of).collect_small()
+        rows.flat_map(flags_of).collect()
     });
     &FLAGS
 }
@@ -35,7 +34,7 @@ pub(crate) fn types() -> Vec<SubCommandInfo> {
         name: command.name,
         command,
     };
-    commands.map(info).collect_small()
+    commands.map(info).collect()
 }
 
 fn api() -> Command {
@@ -91,7 +90,7 @@ pub(crate) fn values(kind: &'static Type) -> Vec<(&'static str, Vec<&'static str
             "provider" => (kind.providers)()
                 .iter()
                 .map(|provider| provider.name)
-                .collect_small(),
+                .collect(),
             _ => words(property.schema),
         };
         let flags = flags_of(property).into_iter();
@@ -101,9 +100,7 @@ pub(crate) fn values(kind: &'static Type) -> Vec<(&'static str, Vec<&'static str
         .properties()
         .filter(|property| property.name != "ensure");
     let values = properties.flat_map(values);
-    values
-        .filter(|(_, words)| !words.is_empty())
-        .collect_small()
+    values.filter(|(_, words)| !words.is_empty()).collect()
 }
 
 fn words(schema: Schema) -> Vec<&'static str> {
@@ -174,7 +171,7 @@ fn more(kind: &str) -> Vec<Flag> {
             "--reload",
             "after a change, reload the services that read the file",
         )])
-        .collect_small(),
+        .collect(),
         "package" => vec![Flag {
             optionality: Optionality::Repeating,
             ..option("--answer", None, "QUESTION=VALUE", "an answer for debconf")
@@ -309,7 +306,7 @@ impl GivenFlags<'_> {
             }
             Schema::List(item) => {
                 let items = self.values(name).map(|text| read(*item, text));
-                let items = items.collect_small::<Result<Vec<Value>>>()?;
+                let items = items.collect::<Result<Vec<Value>>>()?;
                 Ok((!items.is_empty()).then(|| Value::list(items)))
             }
             schema => self.value(name).map(|text| read(schema, text)).transpose(),

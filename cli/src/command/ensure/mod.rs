@@ -8,7 +8,6 @@ mod api;
 mod flags;
 mod reload;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::resource::Type;
 use ccm_core::span::Source;
@@ -121,7 +120,7 @@ impl Ensure {
 
     fn all_options(&self) -> Options {
         let named = inputs::data_sources(self.hiera.clone());
-        let mut hiera: Vec<_> = named.into_iter().map(Data::Optional).collect_small();
+        let mut hiera: Vec<_> = named.into_iter().map(Data::Optional).collect();
         if hiera.is_empty() {
             hiera.push(Data::Here(".hiera"));
         }
@@ -275,7 +274,7 @@ fn is_own_source(properties: &Map, files: &impl Files) -> bool {
 fn as_typed(node: &Node, is_json: bool) -> Result<Value> {
     if let Some(items) = node.items() {
         let items = items.iter().map(|item| as_typed(item, is_json));
-        return items.collect_small::<Result<_>>().map(Value::list);
+        return items.collect::<Result<_>>().map(Value::list);
     }
     if let Some(entries) = node.entries() {
         let mut members = Vec::new();
@@ -369,7 +368,7 @@ fn uci_options(flags: &GivenFlags<'_>) -> Result<Map> {
                 .ok_or_else(|| Error::invalid(format!("--{flag} must have the form NAME=VALUE")))?;
             let value = match (flag, options.get(name)) {
                 ("list", Some(Value::List(items))) => {
-                    Value::list(items.iter().cloned().chain([value.into()]).collect_small())
+                    Value::list(items.iter().cloned().chain([value.into()]).collect())
                 }
                 ("list", _) => Value::list(vec![value.into()]),
                 (_, None) => value.into(),
@@ -416,10 +415,7 @@ fn manifest(resources: Vec<(&str, Value)>) -> Result<String> {
     let map = |key: &str, value: Value| Value::Map([(key.into(), value)].into_iter().collect());
     let resources = resources.into_iter().map(|(kind, it)| map(kind, it));
     json::to_string(
-        &map(
-            "ccm",
-            map("resources", Value::list(resources.collect_small())),
-        ),
+        &map("ccm", map("resources", Value::list(resources.collect()))),
         JsonStyle::COMPACT,
     )
 }

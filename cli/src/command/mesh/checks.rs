@@ -1,7 +1,6 @@
 //! Checks the manifest of each mesh machine like `ccm check`, as far as is possible without that
 //! machine's facts and external data.
 
-use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
 use ccm_core::manifest::{Document, Unknown};
@@ -128,7 +127,7 @@ impl<'a> Checker<'a> {
             names
                 .iter()
                 .map(|name| load_overlay(host, name))
-                .collect_small::<Result<_>>()
+                .collect::<Result<_>>()
         };
         Ok(Self {
             manifests,
@@ -153,7 +152,7 @@ impl<'a> Checker<'a> {
                     check.add_mistake(error);
                     Vec::new()
                 });
-            warnings.extend_small(check.warnings().map(Error::copy));
+            warnings.extend(check.warnings().map(Error::copy));
             warn_once(&warnings, &mut shown, console);
             for finding in check.findings().filter(|finding| finding.is_mistake) {
                 mistakes.add(&finding.error, node, console);
@@ -193,7 +192,7 @@ impl<'a> Checker<'a> {
             .filter(|finding| !finding.error.is_locked());
         let mut warnings: Vec<Error> = missing
             .map(|finding| finding.error.copy().doing("not checked"))
-            .collect_small();
+            .collect();
         let given = MachineInputs {
             secrets,
             hiera: self.hiera.clone().unwrap_or_default(),

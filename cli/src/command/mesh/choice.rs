@@ -1,6 +1,5 @@
 //! `--only` and `--batch`: which machines get their manifest, and how many at a time.
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::roster::Record;
 use ccm_core::text::nearest::hint;
 use ccm_core::value::NameSet;
@@ -19,7 +18,7 @@ pub(super) fn selected<'m>(only: &[String], record: &'m Record) -> Result<Vec<&'
         named.insert(name.into());
     }
     let is_selected = |name: &&str| named.is_empty() || named.contains(name);
-    Ok(record.names().filter(is_selected).collect_small())
+    Ok(record.names().filter(is_selected).collect())
 }
 
 /// The size of a batch.

@@ -1,7 +1,6 @@
 //! `ccm mesh compose`: writes the manifests of machines, or their signed bundles.
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Attributes, Content, Files};
 use ccm_core::manifest::add_named_files;
 use ccm_core::resource::real_path;
@@ -61,7 +60,7 @@ impl Compose {
         let manifests = Manifests::of(&mesh, &files.record);
         let nodes: Vec<&str> = match &self.node {
             Some(node) => vec![node],
-            None => mesh.record().names().collect_small(),
+            None => mesh.record().names().collect(),
         };
         match (&self.key, &self.output) {
             (Some(key), _) => return self.write_bundles(key, &nodes, &manifests, console),

@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::Files;
 use ccm_core::roster::module::BUILT_IN;
 use ccm_core::roster::{Mesh, Module, Record};
@@ -85,7 +84,7 @@ impl MeshFiles {
         let known = self.names(host)?;
         let mesh = Record::read(&document).and_then(|record| {
             let modules = self.used(&record, &known, host, console)?;
-            let names: Vec<&str> = known.iter().map(String::as_str).collect_small();
+            let names: Vec<&str> = known.iter().map(String::as_str).collect();
             Mesh::new(record, modules, &names)
         });
         match mesh {
@@ -117,7 +116,7 @@ impl MeshFiles {
         let mut used: Vec<&str> = machines
             .flat_map(|machine| machine.modules.iter().map(|(name, _)| &**name))
             .filter(|name| known.iter().any(|known| known == name))
-            .collect_small();
+            .collect();
         used.sort_unstable();
         used.dedup();
         let (mut modules, mut faults) = (Vec::new(), Vec::new());
@@ -149,7 +148,7 @@ impl MeshFiles {
         let mut names: Vec<String> = BUILT_IN
             .iter()
             .map(|(name, _)| (*name).to_owned())
-            .collect_small();
+            .collect();
         if let Some(folder) = &self.modules {
             for name in host.list(folder)? {
                 if self.file(&name, host)?.is_some() {

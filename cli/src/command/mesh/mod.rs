@@ -22,7 +22,6 @@ mod stages;
 mod status;
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::Loaded;
 use ccm_core::span::Source;
 use ccm_core::text::nearest::hint;
@@ -159,7 +158,7 @@ impl Check {
         let Some(mesh) = files.read(&host, console)? else {
             return Ok(exit::FAILURE);
         };
-        let nodes: Vec<&str> = mesh.record().names().collect_small();
+        let nodes: Vec<&str> = mesh.record().names().collect();
         let manifests = Manifests::of(&mesh, &files.record);
         let checker = Checker::new(&manifests, Some(&self.hiera), &host, console)?;
         // A site that cannot be collected is not a mistake, since `mesh apply` sends nothing.

@@ -13,7 +13,6 @@
 use std::cell::{Cell, RefCell};
 
 use ccm_core::agent::fleet::{self, Status, revision};
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::diff;
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
@@ -74,7 +73,7 @@ pub(super) fn machines(objects: &NameMap<Object>) -> Vec<(&str, &Object)> {
     let has = |node: &str, ending| objects.get(&[node, ending].concat()).is_some();
     let all = objects.iter().map(|(name, object)| (&**name, object));
     all.filter(|(node, _)| !node.contains('.') && (has(node, ".ccm") || has(node, ".yaml")))
-        .collect_small()
+        .collect()
 }
 
 impl<'a> Publisher<'a> {

@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 
 use ccm_core::agent::fleet;
 use ccm_core::agent::standing::{Standing, Verdict};
-use ccm_core::collect::CollectSmall;
 use ccm_core::{Error, Result};
 use ccm_platform::fleet::Reports;
 
@@ -204,10 +203,7 @@ impl Stages {
 
 /// Reads the latest reports and returns a verdict for each machine in `items`.
 fn verdicts(publisher: &Publisher<'_>, items: &[&Item<'_>]) -> Result<Vec<Verdict>> {
-    let keys: Vec<String> = items
-        .iter()
-        .map(|item| fleet::key(item.node))
-        .collect_small();
+    let keys: Vec<String> = items.iter().map(|item| fleet::key(item.node)).collect();
     let wanted = if keys.len() > FEW { &[] } else { &*keys };
     let reports = publisher.buckets.reports(wanted)?;
     let reports = reports.ok_or_else(|| no_reports(publisher.bucket))?;
@@ -215,7 +211,7 @@ fn verdicts(publisher: &Publisher<'_>, items: &[&Item<'_>]) -> Result<Vec<Verdic
         let report = reports.get(key).map(|it| (&*it.content, it.age));
         Verdict::of(&item.revision.borrow(), report, None)
     };
-    Ok(items.iter().zip(&keys).map(judge).collect_small())
+    Ok(items.iter().zip(&keys).map(judge).collect())
 }
 
 impl<'a> Tally<'a> {

@@ -5,7 +5,6 @@ use std::time::Duration;
 use argh::{ArgsInfo, FromArgs};
 use ccm_core::agent::fleet::{self, printable};
 use ccm_core::agent::standing::{Standing, Verdict};
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Clock, Processes};
 use ccm_core::text::time::duration;
 use ccm_core::value::json::{self, JsonStyle};
@@ -211,7 +210,7 @@ impl Status {
             all.insert("counts", counts);
             all.insert("machines", machines);
             let unknown = unknown.iter().map(|name| Value::from(&**name));
-            all.insert("unknown", Value::list(unknown.collect_small()));
+            all.insert("unknown", Value::list(unknown.collect()));
             let style = if self.watch {
                 JsonStyle::COMPACT
             } else {

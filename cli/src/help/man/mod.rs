@@ -2,7 +2,6 @@
 
 mod roff;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::resource::tables::{COMMON, CONTROL, HEALTH_CHECK, REGISTRATION, SUBSCRIBE};
 use ccm_core::resource::{Property, TYPES};
 
@@ -132,9 +131,7 @@ fn command(page: &mut Page, above: &str, command: &'static Command) {
     page.subsection(&name);
     if command.commands.is_empty() {
         let arguments = command.positionals.iter().map(syntax::shown);
-        let arguments: String = arguments
-            .map(|argument| format!(" {argument}"))
-            .collect_small();
+        let arguments: String = arguments.map(|argument| format!(" {argument}")).collect();
         page.text(&format!("`{name}` [flags]{arguments}\n\n"));
     }
     page.line(command.description);

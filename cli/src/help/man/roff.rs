@@ -1,6 +1,5 @@
 //! Writes manual pages with the macros of man(7).
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::Timestamp;
 use ccm_platform::environment::SOURCE_DATE_EPOCH;
 
@@ -180,7 +179,7 @@ pub(super) fn italic(text: &str) -> String {
 
 /// Converts Markdown code spans to bold. Unbalanced backquotes are left as they are.
 pub(super) fn styled(text: &str) -> String {
-    let pieces: Vec<&str> = text.split('`').collect_small();
+    let pieces: Vec<&str> = text.split('`').collect();
     if pieces.len().is_multiple_of(2) {
         return escaped(text);
     }
@@ -188,7 +187,7 @@ pub(super) fn styled(text: &str) -> String {
         0 => escaped(piece),
         _ => bold(piece),
     });
-    styled.collect_small()
+    styled.collect()
 }
 
 #[cfg(test)]

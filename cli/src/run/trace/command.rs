@@ -3,7 +3,6 @@
 use std::time::Instant;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Command, Output};
 use ccm_core::text::secret::Secrets;
 use ccm_core::text::shell;
@@ -54,13 +53,13 @@ fn show_output(console: &Console, command: &Command, printed: &Secrets, output: 
 /// left unquoted, since quoting could prevent a secret from being matched.
 fn command_line(command: &Command, private: &Secrets) -> String {
     let words = || std::iter::once(&command.program).chain(&command.arguments);
-    let plain: Vec<&str> = words().map(String::as_str).collect_small();
+    let plain: Vec<&str> = words().map(String::as_str).collect();
     let plain = plain.join(" ");
     let shown = hide(&plain, command, private);
     if shown != plain {
         return shown;
     }
-    let words: Vec<String> = words().map(|word| shell::word(word)).collect_small();
+    let words: Vec<String> = words().map(|word| shell::word(word)).collect();
     words.join(" ")
 }
 

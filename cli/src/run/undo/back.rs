@@ -5,7 +5,6 @@
 
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{self, Etc, Extent, Handles, Options, Reason, Undone};
 use ccm_core::host::{Files, Processes};
 use ccm_core::resource::hostname;
@@ -237,7 +236,7 @@ fn carry_out(
         .errors
         .iter()
         .map(|it| console.private.message(it))
-        .collect_small();
+        .collect();
     if record.contents.is_damaged() {
         failures.push(
             "a part of the journal is damaged, so the changes recorded there cannot be undone"

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Changes, Policy, Reason, Stored, texts};
 use ccm_core::text::secret::{Secrets, hide_credentials};
 use ccm_core::text::time::Timestamp;
@@ -277,14 +276,14 @@ impl Record {
     /// The warnings of the undo: changes that may remain, although no step has failed.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let entries = self.contents.without_paths();
-        entries.flat_map(|it| it.texts(WARNINGS)).collect_small()
+        entries.flat_map(|it| it.texts(WARNINGS)).collect()
     }
 
     /// Returns the messages about files that were edited after the run and then overwritten by the
     /// undo.
     pub(crate) fn displaced(&self) -> Vec<String> {
         let entries = self.contents.without_paths();
-        entries.flat_map(|it| it.texts("displaced")).collect_small()
+        entries.flat_map(|it| it.texts("displaced")).collect()
     }
 
     /// Whether an undo has run all of its steps, and no new undo has been requested since.

@@ -6,7 +6,6 @@
 use alloc::vec::Vec;
 
 use super::{Check, Load, Walk};
-use crate::collect::CollectSmall;
 use crate::engine::child::Child;
 use crate::engine::{Loaded, Run, Session, Stage};
 use crate::error::{Error, Result};
@@ -41,7 +40,7 @@ impl Check {
         let findings = self.findings.into_iter();
         let refused =
             findings.filter(|finding| finding.is_mistake && finding.error.breaks_strict());
-        refused.map(|finding| finding.error).collect_small()
+        refused.map(|finding| finding.error).collect()
     }
 }
 

@@ -9,7 +9,6 @@ use core::slice::from_ref;
 
 use super::semver;
 use super::system::Seen;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::pattern::Pattern;
 use crate::value::{Value, lookup};
@@ -153,7 +152,7 @@ fn text_of(value: &Value) -> Option<String> {
         }
         Value::List(items) => {
             let lines = items.iter().map(text_of);
-            Some(lines.collect_small::<Option<Vec<_>>>()?.join("\n"))
+            Some(lines.collect::<Option<Vec<_>>>()?.join("\n"))
         }
         Value::Null | Value::Map(_) => None,
     }

@@ -10,7 +10,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Health;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::render::Env;
@@ -37,7 +36,7 @@ pub(super) fn resolve(rules: &Value, env: &Env<'_>) -> Result<Value> {
         Value::Text(text) => env.strict_typed(text)?,
         Value::List(items) => {
             let items = items.iter().map(|item| resolve(item, env));
-            Value::list(items.collect_small::<Result<_>>()?)
+            Value::list(items.collect::<Result<_>>()?)
         }
         Value::Map(map) => {
             let entry = |(key, value): (&Text, &Value)| {
@@ -93,7 +92,7 @@ fn rules_of<'a>(kind: &Kind, wanted: &'a Map) -> Result<Vec<(&'static str, &'a V
         .filter_map(|rule| Some((*rule, wanted.get(rule)?)));
     let rules: Vec<_> = rules
         .filter(|(_, value)| !matches!(value, Value::Null))
-        .collect_small();
+        .collect();
     if rules.is_empty() {
         let text = format!("has no rule: add one of {}", kind.rules.join(", "));
         return Err(Error::invalid(text));
@@ -277,7 +276,7 @@ fn matching(pattern: &str, host: &dyn Host) -> Result<Vec<String>> {
         return Err(Error::invalid(format!("no file matches {pattern}")));
     }
     let files = names.iter().map(|name| path::join(&[&directory, name]));
-    Ok(files.collect_small())
+    Ok(files.collect())
 }
 
 impl Seen {

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use core::net::{Ipv4Addr, Ipv6Addr};
 
 use super::system::{Answers, Seen, kernel_table, lines, require, setting, subject, timeout};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Kind, Result};
 use crate::host::{DnsQuestion, Host, HttpRequest};
 use crate::value::{Map, Value};
@@ -74,7 +73,7 @@ pub(super) fn dns(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {
         None => answered(host.resolve(name, timeout))?.unwrap_or_default(),
     };
     let is_resolvable = !addresses.is_empty();
-    let addresses = addresses.into_iter().map(Value::from).collect_small();
+    let addresses = addresses.into_iter().map(Value::from).collect();
     Ok(Answers::of(Vec::from([
         ("resolvable", is_resolvable.into()),
         ("resolveable", is_resolvable.into()),
@@ -97,7 +96,7 @@ pub(super) fn http(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> 
             .unwrap_or_default()
             .iter()
             .filter_map(header)
-            .collect_small(),
+            .collect(),
         login,
         body: text("request-body").unwrap_or_default(),
         follow: !matches!(given.get("no-follow-redirects"), Some(Value::Bool(true))),
@@ -139,7 +138,7 @@ pub(super) fn interface(name: &str, given: &Map, host: &dyn Host) -> Result<Answ
         Some(_) => host.addresses(name)?,
         None => Vec::new(),
     };
-    let addresses = addresses.into_iter().map(Value::from).collect_small();
+    let addresses = addresses.into_iter().map(Value::from).collect();
     Ok(Answers::of(Vec::from([
         ("exists", true.into()),
         ("addrs", Seen::Value(Value::list(addresses))),
@@ -166,7 +165,7 @@ pub(super) fn port(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> 
         let is_it = u16::from_str_radix(socket, 16) == Ok(number) && fields.nth(1) == Some(state);
         is_it.then(|| ip(address))?
     });
-    let addresses: Vec<Value> = listening.map(Value::from).collect_small();
+    let addresses: Vec<Value> = listening.map(Value::from).collect();
     Ok(Answers::of(Vec::from([
         ("listening", (!addresses.is_empty()).into()),
         ("ip", Seen::Value(Value::list(addresses))),

@@ -11,7 +11,6 @@ use md5::Md5;
 use sha2::{Digest, Sha512};
 
 use super::network;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Special, Stat};
 use crate::resource::system::command;
@@ -53,7 +52,7 @@ impl Answers {
         Self(
             rules
                 .map(|rule| (*rule, Seen::Failure(reason.into())))
-                .collect_small(),
+                .collect(),
         )
     }
 }
@@ -264,11 +263,11 @@ pub(super) fn require(directory: &str, host: &dyn Host) -> Result<()> {
 pub(super) fn lines(path: &str, host: &dyn Host) -> Vec<String> {
     let bytes = host.read(path, LARGEST).unwrap_or_default();
     let text = String::from_utf8_lossy(&bytes);
-    text.lines().map(str::to_string).collect_small()
+    text.lines().map(str::to_string).collect()
 }
 
 fn texts<'a>(parts: impl Iterator<Item = &'a str>) -> Seen {
-    Seen::Value(Value::list(parts.map(Value::from).collect_small()))
+    Seen::Value(Value::list(parts.map(Value::from).collect()))
 }
 
 fn mount(name: &str, given: &Map, host: &dyn Host) -> Result<Answers> {

@@ -4,7 +4,6 @@
 use alloc::collections::BTreeSet;
 
 use super::route::ANYWHERE;
-use crate::collect::CollectSmall;
 use crate::value::{Map, NameMap, Text, Value};
 
 /// The pending changes of a manifest and its children, keyed by resource name.
@@ -115,7 +114,7 @@ impl Due {
         ] {
             if let Some(names) = names {
                 let names = names.iter().cloned().map(Value::Text);
-                map.insert(key, Value::list(names.collect_small()));
+                map.insert(key, Value::list(names.collect()));
             }
         }
         map.into()
@@ -124,12 +123,7 @@ impl Due {
     pub(super) fn read(value: &Value) -> Option<Self> {
         let names = |key| -> Option<BTreeSet<Text>> {
             let names = value.as_map()?.get(key)?.as_list()?.iter();
-            Some(
-                names
-                    .filter_map(Value::as_text)
-                    .map(Text::from)
-                    .collect_small(),
-            )
+            Some(names.filter_map(Value::as_text).map(Text::from).collect())
         };
         let (done, only) = (names(ALL_BUT), names(ONLY));
         (done.is_some() || only.is_some()).then(|| Self {

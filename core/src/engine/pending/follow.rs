@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use super::subscribers::Followed;
 use super::{Pending, Resolved, address, has_wildcard, name};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::wildcard;
 use crate::resource::Planned;
 use crate::value::Text;
@@ -17,13 +16,13 @@ impl Pending {
             return;
         };
         let is_real = self.open.last().is_some_and(|it| it.is_real);
-        let mut names: Vec<Text> = to.named.iter().map(name).collect_small();
+        let mut names: Vec<Text> = to.named.iter().map(name).collect();
         if let Some(scope) = self.open.get_mut(to.depth)
             && wildcard::is_in(to.written.as_str())
         {
             scope
                 .patterns
-                .extend_small(is_real.then(|| (at, to.written.clone(), to.count)));
+                .extend(is_real.then(|| (at, to.written.clone(), to.count)));
             for left in self
                 .index
                 .matching(&scope.application, to.written.as_str(), false)
@@ -74,7 +73,7 @@ impl Pending {
             .others
             .iter()
             .flat_map(|(_, changes)| wildcard::matching_keys(changes, pattern));
-        let mut found: BTreeSet<Text> = others.cloned().collect_small();
+        let mut found: BTreeSet<Text> = others.cloned().collect();
         if let Some(open) = self.open.get(depth) {
             found.extend(self.index.matching(&open.application, pattern, true));
         }

@@ -46,7 +46,6 @@ use self::store::Store;
 use self::subscribers::{Followed, Subscriber};
 use self::twins::Twin;
 use super::{Event, Note, Observer, Plan, Run, wildcard};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Files, Host};
 use crate::resource::{Common, Identity, Planned, Ready, Reference, Type, contents, edits};
@@ -283,7 +282,7 @@ impl Pending {
                 .resources
                 .iter()
                 .flat_map(|it| names(it.kind, &it.common))
-                .collect_small();
+                .collect();
             self.index.enter(
                 &open.application.route,
                 &open.children,
@@ -301,7 +300,7 @@ impl Pending {
             .resources
             .iter()
             .filter(|it| !it.common.subscribe.is_empty())
-            .collect_small();
+            .collect();
         let suffixes = subscribers::suffixes(&all);
         let redacted = Redacted::of(&all, &suffixes, private);
         for ((resource, suffix), redacted) in all.iter().zip(suffixes).zip(redacted) {
@@ -580,7 +579,7 @@ fn names(kind: &Type, common: &Common) -> Vec<Text> {
         .chain(aliases_of(common.alias.as_deref()))
         .map(|name| [kind.name, "#", &hide_user_info(name)].concat().into())
         .chain(contents::name(kind, common))
-        .collect_small()
+        .collect()
 }
 
 fn has_wildcard(common: &Common) -> bool {

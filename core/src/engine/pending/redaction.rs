@@ -14,7 +14,6 @@ use alloc::vec::Vec;
 use super::due::{Changes, Due, retain};
 use super::route::Application;
 use super::{Pending, names};
-use crate::collect::CollectSmall;
 use crate::engine::Plan;
 use crate::host::Host;
 use crate::resource::{Planned, short_digest};
@@ -179,7 +178,7 @@ impl Pending {
         {
             let callers = self.open.iter().map(|open| &*open.application.route);
             self.index
-                .add_late(&name, due, &callers.collect_small::<Vec<_>>());
+                .add_late(&name, due, &callers.collect::<Vec<_>>());
         }
         self.stored_names.insert(name, chosen.clone());
     }

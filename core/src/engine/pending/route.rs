@@ -18,7 +18,6 @@ use alloc::vec::Vec;
 
 use super::Pending;
 use super::due::{Changes, Due};
-use crate::collect::CollectSmall;
 use crate::engine::{Plan, wildcard};
 use crate::resource::{Planned, short_digest};
 use crate::text::secret::{Secrets, hide_credentials};
@@ -173,8 +172,8 @@ impl Index {
         changes: &mut Changes,
     ) {
         let known = children.iter().flat_map(|(_, it)| [&it.route, &it.role]);
-        let known: BTreeSet<Text> = known.cloned().collect_small();
-        let routes: Vec<Text> = self.stored.starting_with(own).cloned().collect_small();
+        let known: BTreeSet<Text> = known.cloned().collect();
+        let routes: Vec<Text> = self.stored.starting_with(own).cloned().collect();
         for route in routes {
             let line = route[own.len()..]
                 .split_inclusive('\n')
@@ -226,7 +225,7 @@ impl Index {
         lists
             .flat_map(|it| wildcard::matching(it, pattern))
             .cloned()
-            .collect_small()
+            .collect()
     }
 
     fn lists(&self, scope: &Application, or_anywhere: bool) -> impl Iterator<Item = &NameSet> {

@@ -17,7 +17,6 @@ use alloc::vec::Vec;
 use super::due::{Changes, Due, retain, scoped, split};
 use super::route::{ANYWHERE, is_exact};
 use super::{EVERYTHING, Pending, names};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::Plan;
 use crate::error::Result;
 use crate::host::Files;
@@ -54,7 +53,7 @@ impl Pending {
         let later =
             later.filter(|it| self.is_followed(it) && self.change(&scoped(&route, it)).is_none());
         let later = later.take(self.store.count(&self.manifest));
-        changing.extend_small(later.map(|name| (name, route.clone())));
+        changing.extend(later.map(|name| (name, route.clone())));
         if self.writes == MOST_WRITES {
             changing.push((EVERYTHING.into(), ANYWHERE.into()));
         }
@@ -137,7 +136,7 @@ impl Pending {
         self.save_others(files)?;
         let names = self.left.keys().chain(self.keys_by_name.keys());
         let names = names.chain(self.late.keys());
-        let records = self.records(&names.cloned().collect_small(), may_exist);
+        let records = self.records(&names.cloned().collect(), may_exist);
         self.store.write(&self.manifest, &records, files)
     }
 

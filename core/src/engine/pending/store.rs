@@ -10,7 +10,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::due::{Changes, Due};
-use crate::collect::CollectSmall;
 use crate::engine::reboot;
 use crate::error::{Cause, Error, Kind, Result};
 use crate::host::Files;
@@ -145,7 +144,7 @@ impl Store {
         let differs = |(name, due): &(&Text, &Due)| {
             self.record(manifest, name) != due.is_open().then_some(due)
         };
-        let new: Vec<_> = changes.iter().filter(differs).collect_small();
+        let new: Vec<_> = changes.iter().filter(differs).collect();
         if new.is_empty() {
             return Ok(None);
         }
@@ -242,7 +241,7 @@ fn member(name: &str, due: &Due) -> Result<String> {
 /// The text of a state file; `None` if all its records are closed.
 fn to_text(manifest: &str, members: &Members) -> Option<String> {
     let open = members.iter().map(|(_, text)| &**text);
-    let open: Vec<&str> = open.filter(|text| !text.is_empty()).collect_small();
+    let open: Vec<&str> = open.filter(|text| !text.is_empty()).collect();
     (!open.is_empty()).then(|| file_text(manifest, &open.join(",")))
 }
 

@@ -14,7 +14,6 @@ use super::Change;
 use super::due::{Due, scoped};
 use super::redaction::Redacted;
 use super::route::Application;
-use crate::collect::CollectSmall;
 use crate::resource::{Planned, edits};
 use crate::text::secret::Secrets;
 use crate::value::{NameMap, NameSet, Text};
@@ -180,7 +179,7 @@ pub(super) fn suffixes(all: &[&Planned]) -> Vec<String> {
         alike.add(&identity);
         suffix(resource, alike.index_of(&identity).unwrap_or_default())
     };
-    all.iter().map(suffix_of).collect_small()
+    all.iter().map(suffix_of).collect()
 }
 
 fn suffix(resource: &Planned, number: usize) -> String {

@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Pending, names};
-use crate::collect::CollectSmall;
 use crate::engine::Plan;
 use crate::error::Result;
 use crate::host::Files;
@@ -33,7 +32,7 @@ impl Pending {
             let routes = self.open.iter().map(|open| open.application.route.clone());
             let callers = self.open.iter().skip(1).map(|open| open.names.clone());
             let twin = routes.zip(callers.chain([names(kind, common)]));
-            self.twins.or_default(&key).push(twin.collect_small());
+            self.twins.or_default(&key).push(twin.collect());
         }
     }
 

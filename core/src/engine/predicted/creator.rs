@@ -3,7 +3,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::resource::Type;
 use crate::resource::effects::{Guess, creates_any_path};
 use crate::resource::system::managed::with_parents;
@@ -78,7 +77,7 @@ pub(super) fn choose<'a>(
     let all = || listed.iter().chain(guessed).copied();
     let first = all().next()?;
     let opaque = guessed.iter().copied().filter(|change| change.is_opaque());
-    let opaque: Vec<&Change> = opaque.collect_small();
+    let opaque: Vec<&Change> = opaque.collect();
     let similar = |name: fn(&str) -> &str| {
         let mut opaque = opaque.iter().copied();
         opaque.find(|change| has_word(missing, name(&change.name)))

@@ -15,7 +15,6 @@ use alloc::vec::Vec;
 
 use super::Event;
 use super::event::Properties;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lack, LackKind};
 use crate::host::{FileKind, Host};
 use crate::resource::effects::Effects;
@@ -188,7 +187,7 @@ impl PredictedState {
             .iter()
             .flat_map(|(_, latest)| latest.iter().rev());
         let guessing = guessing.filter_map(|at| self.expected.get(*at));
-        let guessed: Vec<&Change> = guessing.filter(may_create).collect_small();
+        let guessed: Vec<&Change> = guessing.filter(may_create).collect();
         match creator::choose(&listed, &guessed, missing) {
             Some(Creator::One(change)) => Some(once(change)),
             Some(Creator::Possibly(Change { title, .. })) => Some(format!("if {title} {BRINGS}")),
@@ -226,7 +225,7 @@ impl PredictedState {
             .iter()
             .filter_map(change)
             .chain(trees)
-            .collect_small()
+            .collect()
     }
 
     /// Describes the earlier change that would remove a resource. A file can also be removed with
@@ -249,7 +248,7 @@ impl PredictedState {
         let creator = missing.and_then(|missing| {
             let failed = self.failed.iter().rev();
             let failed = failed.filter(|change| change.may_create(missing, false));
-            creator::choose(&[], &failed.collect_small::<Vec<_>>(), missing)
+            creator::choose(&[], &failed.collect::<Vec<_>>(), missing)
         });
         match creator {
             Some(Creator::One(Change { title, .. }) | Creator::Possibly(Change { title, .. })) => {

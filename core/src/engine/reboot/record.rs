@@ -7,7 +7,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Files;
 use crate::resource::undo::Stored;
@@ -97,7 +96,7 @@ impl Record {
         let entries = entries.filter(|(_, entry)| **entry != Entry::default());
         let entries: Vec<_> = entries
             .map(|(position, entry)| entry.to_value(position))
-            .collect_small();
+            .collect();
         if entries.is_empty() {
             return Ok(String::new());
         }

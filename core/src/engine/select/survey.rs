@@ -10,7 +10,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Selection, pattern};
-use crate::collect::CollectSmall;
 use crate::engine::announce::{self, Outlook};
 use crate::engine::child::{is_pipe, read_ahead};
 use crate::engine::{Plan, Run, Stage, commands, limit};
@@ -63,10 +62,7 @@ impl Stage<'_> {
     /// When a reference matches nothing.
     pub fn select(&mut self, references: &[String], plan: &Plan, run: &Run) -> Result<()> {
         need!("select");
-        let references: Vec<Text> = references
-            .iter()
-            .map(|text| (&**text).into())
-            .collect_small();
+        let references: Vec<Text> = references.iter().map(|text| (&**text).into()).collect();
         let mut selection = Selection {
             references: references.clone(),
             ..Selection::default()

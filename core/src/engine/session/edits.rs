@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Session;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::announce::{self, Outlook, outlook};
 use crate::engine::event::{Properties, Record};
 use crate::engine::id::EventId;
@@ -143,7 +142,7 @@ impl Session {
         self.exceptions.begun = manifests.begun.len();
         for name in aliases_of(common.alias.as_deref()).chain([&*common.name]) {
             let (name, all) = ([resource.kind.name, "#", name].concat(), &manifests.running);
-            own.extend_small(all.iter().map(|manifest| placed(&manifest.place, &name)));
+            own.extend(all.iter().map(|manifest| placed(&manifest.place, &name)));
         }
         drop(manifests);
         self.followed_names(resource.kind, &keys, own)
@@ -153,7 +152,7 @@ impl Session {
     fn followed_names(&mut self, kind: &Type, keys: &[String], mut own: Vec<String>) -> Vec<Text> {
         // `line#PATH` also means a line with a label.
         let is_own = |key: &&String| key.split('#').next() == Some(kind.name);
-        own.extend_small(keys.iter().filter(is_own).cloned());
+        own.extend(keys.iter().filter(is_own).cloned());
         let mut names = Vec::new();
         for key in keys.iter().filter(|key| !self.exceptions.has(key, &own)) {
             let name = Text::from(edits::name(key));
@@ -213,7 +212,7 @@ impl Session {
         if record.outcome.changed {
             let own = aliases_of(record.alias.as_deref()).chain([&*record.name]);
             let keys = edits::keys_in_event(kind, &record.name, event);
-            let names = self.followed_names(kind, &keys, own.map(qualified).collect_small());
+            let names = self.followed_names(kind, &keys, own.map(qualified).collect());
             self.remember_edits(record, &names, is_dry, Identity::default());
         }
     }
@@ -247,7 +246,7 @@ impl Session {
         let keys = self.edits.matching(to.as_str());
         let edits = keys.iter().filter_map(|key| self.edits.by_key.get(key));
         let newest_first = edits.flat_map(|edits| edits.iter().rev());
-        newest_first.take(COMPARED).collect_small()
+        newest_first.take(COMPARED).collect()
     }
 }
 
@@ -318,7 +317,7 @@ pub(in crate::engine) fn warn_of_missed_edits(
     }
     let private = stage.private();
     let title = &subscriber.without(&private).title();
-    let names: Vec<&str> = missed.iter().map(|name| &**name).collect_small();
+    let names: Vec<&str> = missed.iter().map(|name| &**name).collect();
     let text = &format!(
         "{title} is not refreshed for an edit that has its own subscriber, changes a file with \
          `replace: false`, or would cause a reboot: add {} to `subscribe`, and refresh it once \

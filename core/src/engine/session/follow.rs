@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Session, scope};
-use crate::collect::ExtendSmall;
 use crate::engine::event::{Outcome, Record};
 use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
@@ -109,7 +108,7 @@ impl Session {
             let is_edit = edits::is_name(pattern);
             let names = names.filter(|name| edits::is_name(name) == is_edit);
             let found = names.filter_map(|name| Reference::parse(name.clone()));
-            named.extend_small(found.filter(|found| is_edit || history.get(found).is_some()));
+            named.extend(found.filter(|found| is_edit || history.get(found).is_some()));
         }
         named.into()
     }

@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::Session;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Observer, wildcard};
 use crate::error::{Lint, Result};
@@ -193,7 +192,7 @@ impl Session {
     pub(in crate::engine) fn end_late_changes(&mut self, are_undone: bool) {
         self.pending.clear_late();
         let late = &self.late;
-        let mut is_left: Vec<bool> = late.subscribers.iter().map(|_| false).collect_small();
+        let mut is_left: Vec<bool> = late.subscribers.iter().map(|_| false).collect();
         for change in late
             .changes
             .iter()
@@ -211,7 +210,7 @@ impl Session {
     /// Warns once for each subscriber that has missed a change.
     pub(in crate::engine) fn warn_of_late_changes(&self, observer: &mut dyn Observer) {
         let subscribers = self.late.subscribers.iter();
-        let mut missed: Vec<Vec<&Planned>> = subscribers.map(|_| Vec::new()).collect_small();
+        let mut missed: Vec<Vec<&Planned>> = subscribers.map(|_| Vec::new()).collect();
         for change in &self.late.changes {
             for at in &change.missed_by {
                 missed[*at].push(&change.resource);
@@ -233,7 +232,7 @@ impl Session {
                 continue;
             }
             let first = resources.iter().copied().take(LISTED);
-            let mut list = first.map(title_of).collect_small::<Vec<_>>().join(", ");
+            let mut list = first.map(title_of).collect::<Vec<_>>().join(", ");
             if resources.len() > LISTED {
                 list += &format!(" and {} more", resources.len() - LISTED);
             }
@@ -291,9 +290,9 @@ fn names<'a>(kind: &'a Type, common: &'a Common) -> impl Iterator<Item = String>
 
 /// As [`names`], with the further names of a change.
 fn all_names(kind: &Type, common: &Common, edits: &[Text]) -> Vec<String> {
-    let mut all: Vec<String> = names(kind, common).collect_small();
+    let mut all: Vec<String> = names(kind, common).collect();
     let contents = contents::name(kind, common);
-    all.extend_small(
+    all.extend(
         contents
             .iter()
             .chain(edits)

@@ -10,7 +10,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Session;
-use crate::collect::ExtendSmall;
 use crate::engine::event::Record;
 use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
@@ -222,7 +221,7 @@ impl Session {
             .chain(aliases_of(common.alias.as_deref()))
         {
             let name = [kind, "#", name].concat();
-            all.extend_small((0..=self.depth()).map(|depth| self.journal_name(&name, depth)));
+            all.extend((0..=self.depth()).map(|depth| self.journal_name(&name, depth)));
         }
         all
     }

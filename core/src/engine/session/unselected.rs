@@ -6,7 +6,6 @@
 use alloc::borrow::Cow;
 
 use super::{Names, Session};
-use crate::collect::ExtendSmall;
 use crate::engine::{Event, wildcard};
 use crate::resource::{Common, Identity, Planned, Reference, Type, contents, edits};
 use crate::roster::aliases_of;
@@ -78,7 +77,7 @@ impl Session {
             let names = wildcard::matching(&self.history_of(written).unselected, written.as_str());
             named
                 .to_mut()
-                .extend_small(names.filter_map(|name| Reference::parse(name.clone())));
+                .extend(names.filter_map(|name| Reference::parse(name.clone())));
         }
     }
 

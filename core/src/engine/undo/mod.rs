@@ -34,7 +34,6 @@ use core::borrow::Borrow;
 
 use self::network::Snapshot;
 use super::wildcard;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
 use crate::resource::access;
@@ -239,7 +238,7 @@ impl Changes {
     fn without_effect_from(&self, first: usize) -> Vec<usize> {
         let is_empty =
             |at: &usize| self.all[*at].steps.is_empty() && self.all[*at].paths.is_empty();
-        (first..self.all.len()).filter(is_empty).collect_small()
+        (first..self.all.len()).filter(is_empty).collect()
     }
 
     /// Restores the files and the links that enable services, and runs no step that needs a
@@ -322,8 +321,7 @@ impl Change {
             None => {}
         }
         self.add_mark(entry);
-        self.steps
-            .extend_small(entry.get("repeat").and_then(read_step));
+        self.steps.extend(entry.get("repeat").and_then(read_step));
         if let Some(Value::Text(path)) = entry.get("path") {
             self.paths.push((path.clone(), Some(at)));
         }

@@ -8,7 +8,6 @@ use super::Policy;
 use super::network::Snapshot;
 use super::new_files::NewFiles;
 use super::untried::Uses;
-use crate::collect::CollectSmall;
 use crate::engine::{Plan, Run, Session, Stage, control, session};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -336,5 +335,5 @@ fn follows(
     edits::subscriptions(common, reboots)
         .iter()
         .map(|to| spell(to.as_str()))
-        .collect_small()
+        .collect()
 }

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use super::network::Snapshot;
 use super::{Change, Changes, Etc, Preserve};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
 use crate::resource::review::{fw4, netifd};
@@ -59,7 +58,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
         changes,
         options,
         passes,
-        left: (0..changes.all.len()).collect_small(),
+        left: (0..changes.all.len()).collect(),
         checks: Some(Vec::new()),
         warnings,
     };
@@ -96,7 +95,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
             }
             failed.append(&mut restored.errors);
         }
-        Some(network) => forwards.warnings.extend_small(left_alone(network, host)),
+        Some(network) => forwards.warnings.extend(left_alone(network, host)),
         None => {}
     }
     errors.append(&mut failed);
@@ -117,7 +116,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let needs_reboot = !errors.is_empty();
     let gap = network.filter(|_| changes.acts()).and_then(Snapshot::gap);
     errors.extend(gap.map(Error::invalid));
-    errors.extend_small(changes.all.iter().filter_map(Change::unsaved));
+    errors.extend(changes.all.iter().filter_map(Change::unsaved));
     changes.name_exceptions(&mut errors, &mut forwards.warnings);
     errors.extend(irreversible(&changes.all));
     Undone {
@@ -175,7 +174,7 @@ fn complete_firewall(mut fw4: fw4::Loaded, changes: &Changes, host: &mut dyn Hos
 
 /// Connects NetworkManager with the restored profiles that the run has activated.
 fn activate_profiles(changes: &Changes, host: &mut dyn Host) -> Vec<Error> {
-    let restored: Vec<&str> = paths(changes).collect_small();
+    let restored: Vec<&str> = paths(changes).collect();
     let mut errors = Vec::new();
     for change in &changes.all {
         for activation in &change.activations {

@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Changes, boot};
-use crate::collect::CollectSmall;
 use crate::engine::{Session, wildcard};
 use crate::host::Host;
 use crate::resource::access::{self, Effect, Programs};
@@ -47,7 +46,7 @@ struct Use {
 impl Uses {
     pub(super) fn look_at(&mut self, writes: &Writes) {
         let files = writes.files().filter(|it| access::of_file(it) != 0);
-        self.files = files.map(String::from).collect_small();
+        self.files = files.map(String::from).collect();
         self.has_fstab = writes.files().any(|path| path == FSTAB);
     }
 
@@ -179,7 +178,7 @@ impl Uses {
                 };
                 format!("{path}{place} changes, but nothing reloads the program that reads it{how}")
             })
-            .collect_small();
+            .collect();
         for Use {
             resource, effect, ..
         } in &self.all
@@ -209,7 +208,7 @@ impl Session {
         let all = self.recorder.uses.unread(journal, host);
         all.iter()
             .map(|it| self.private.hide(it).into_owned())
-            .collect_small()
+            .collect()
     }
 
     /// Returns a warning for each change that may not have taken effect during the trial. Right
@@ -234,6 +233,6 @@ impl Changes {
         if changes.clone().any(|it| it.acts) {
             return None;
         }
-        access::idle_warning(&changes.map(|it| &*it.resource).collect_small::<Vec<_>>())
+        access::idle_warning(&changes.map(|it| &*it.resource).collect::<Vec<_>>())
     }
 }

@@ -3,7 +3,6 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Lint, Result};
 use crate::names::{Fuel, Notice};
@@ -236,7 +235,7 @@ fn reverse(call: &mut Call<'_>) -> Result<Val> {
     let items = call.items(0)?;
     call.charge(items.len())?;
     call.list(items.len())?;
-    Ok(Val::list(items.iter().rev().collect_small()))
+    Ok(Val::list(items.iter().rev().collect()))
 }
 
 /// Implements `uniq`, which removes duplicates from a list. To avoid quadratic time, only items
@@ -394,7 +393,7 @@ fn sort(call: &mut Call<'_>) -> Result<Val> {
     call.list(items.len())?;
     let mark = fuel.mark();
     fuel.allocate(items.len().saturating_mul(size_of::<(Val, u32)>()))?;
-    let mut keyed: Vec<(Val, u32)> = items.iter().zip(0..).collect_small();
+    let mut keyed: Vec<(Val, u32)> = items.iter().zip(0..).collect();
     sort_keyed(&mut keyed, descending, fuel)?;
     call.charge(keyed.len())?;
     let sorted = keyed.into_iter().map(|(item, _)| item).collect();

@@ -3,7 +3,6 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::names::Fuel;
@@ -75,16 +74,16 @@ fn each(call: &Call<'_>, bytes: usize, made: fn(Val, Val) -> Val) -> Result<Val>
         Val::Plain(Value::Map(map)) => map
             .iter()
             .map(|(key, value)| made(text(key), value.clone().into()))
-            .collect_small(),
+            .collect(),
         Val::Map(entries) => entries
             .iter()
             .map(|(key, value)| made(text(key), value.clone()))
-            .collect_small(),
+            .collect(),
         Val::Groups(groups) => groups
             .entries
             .iter()
             .map(|(key, value)| made(key.clone(), value.clone()))
-            .collect_small(),
+            .collect(),
         _ => Vec::new(),
     }))
 }

@@ -15,7 +15,6 @@
 
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::names::Scope;
@@ -55,7 +54,7 @@ impl Builtin {
         if !fits {
             return Err(ExprFault::ArgumentCount(self.name.into(), count).into());
         }
-        let arguments: Vec<Val> = values.iter().cloned().map(Val::Plain).collect_small();
+        let arguments: Vec<Val> = values.iter().cloned().map(Val::Plain).collect();
         let mut call = Call {
             name: self.name,
             arguments: &arguments,

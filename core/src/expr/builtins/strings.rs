@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use base64ct::{Base64, Encoding};
 
 use super::{Builtin, Call, Check, Overload, Type};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::expr::show;
@@ -360,7 +359,7 @@ fn decoded(text: &str) -> Option<Vec<u8>> {
     let digits: Vec<u8> = text
         .bytes()
         .filter(|byte| !matches!(byte, b'\r' | b'\n'))
-        .collect_small();
+        .collect();
     if !digits.len().is_multiple_of(4) {
         return None;
     }

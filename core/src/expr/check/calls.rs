@@ -2,7 +2,6 @@
 
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
@@ -66,7 +65,7 @@ impl Checker<'_> {
                 let outcome = if many.is_empty() {
                     rule(&types)
                 } else {
-                    let all: Vec<Type> = types.iter().copied().chain(many).collect_small();
+                    let all: Vec<Type> = types.iter().copied().chain(many).collect();
                     rule(&all)
                 };
                 outcome.or_else(|fault| self.fault(id, fault))

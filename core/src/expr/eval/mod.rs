@@ -12,7 +12,6 @@
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
-use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Result};
 use crate::names::{Level, Notice, Scope, Signature};
@@ -477,7 +476,7 @@ impl<'a> Evaluator<'a> {
         if self.ended {
             return Ok(Val::NIL);
         }
-        let all = core::iter::once(value).chain(arguments).collect_small();
+        let all = core::iter::once(value).chain(arguments).collect();
         self.function(id, &Signature::any(name, 1, 1), all)
     }
 
@@ -514,7 +513,7 @@ impl<'a> Evaluator<'a> {
         let plain = arguments
             .iter()
             .map(|argument| show::plain(argument, self.scope.fuel))
-            .collect_small::<Result<Vec<_>>>();
+            .collect::<Result<Vec<_>>>();
         let plain = plain.map_err(|error| self.site(id, error))?;
         let outcome = self
             .scope
@@ -537,7 +536,7 @@ impl<'a> Evaluator<'a> {
         }
         let all: Vec<Val> = core::iter::once(receiver.clone())
             .chain(arguments)
-            .collect_small();
+            .collect();
         self.invoke(id, method.name, method.call, &all)
     }
 

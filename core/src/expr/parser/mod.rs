@@ -34,7 +34,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::expr::ExprFault;
 use crate::span::Span;
 use crate::text::cursor::Cursor;
@@ -156,13 +155,7 @@ impl Parser<'_> {
     fn spelled(&self) -> String {
         match &self.current.tok {
             Tok::End => "the end".into(),
-            _ => self
-                .current
-                .span
-                .of(self.text)
-                .chars()
-                .take(40)
-                .collect_small(),
+            _ => self.current.span.of(self.text).chars().take(40).collect(),
         }
     }
 

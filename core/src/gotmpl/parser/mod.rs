@@ -11,7 +11,6 @@ use super::Options;
 use super::ast::{Call, Choice, Definition, Loop, Node, Pipeline, Set, Variable};
 use super::lexer::{self, Keyword, Lexeme, Lexer, Token};
 use super::scope::Scopes;
-use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::Signature;
 use crate::span::{Source, Span};
@@ -176,7 +175,7 @@ impl<'t> Parser<'t> {
                 .provided
                 .iter()
                 .map(|function| function.name.into())
-                .collect_small(),
+                .collect(),
         }
     }
 
@@ -554,9 +553,7 @@ impl<'t> Parser<'t> {
             Token::Keyword(_) => format!("<{text}>"),
             _ => format!(
                 "{:?}",
-                text.chars()
-                    .take(20)
-                    .collect_small::<alloc::string::String>()
+                text.chars().take(20).collect::<alloc::string::String>()
             ),
         };
         Fault::UnexpectedToken { found, context }

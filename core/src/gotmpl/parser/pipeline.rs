@@ -18,7 +18,6 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::{Fault, PARENTHESES, Parsed, Parser, refuse, too_deep};
-use crate::collect::CollectSmall;
 use crate::gotmpl::ast::{
     Command, Field, Function, Node, Operand, OperandKind, Pipeline, Variable,
 };
@@ -132,7 +131,7 @@ impl<'t> Parser<'t> {
         let text = lexeme.span.of(self.text);
         let body = text.get(1..text.len().saturating_sub(1)).unwrap_or("");
         if lexeme.token == Token::Raw {
-            return Ok(body.bytes().filter(|&byte| byte != b'\r').collect_small());
+            return Ok(body.bytes().filter(|&byte| byte != b'\r').collect());
         }
         constant::text(body).or_else(|fault| refuse(fault, lexeme.span))
     }

@@ -12,7 +12,6 @@ use super::ast::{Call, Choice, Field, Loop, Node, Set, Variable};
 use super::printf;
 use super::scope::Scopes;
 use super::val::{Dict, List, Val};
-use crate::collect::CollectSmall;
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::{Fuel, Functions, Notice};
 use crate::span::{Source, Span};
@@ -404,9 +403,7 @@ impl<'a> Renderer<'a> {
         let definitions = self.set.definitions.iter();
         let fault = Fault::NoTemplate {
             name: (*call.name).into(),
-            known: definitions
-                .map(|known| (*known.name).into())
-                .collect_small(),
+            known: definitions.map(|known| (*known.name).into()).collect(),
         };
         self.fail(fault, call.span)
     }

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::graph::{Access, Graph, MANIFEST, Node};
 use super::{Built, Context, Unit, sandbox};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result, Severity};
 use crate::expr::{Certainty, Read};
 use crate::hiera::{Part, Privacy, Trail, Written, add_evaluated, read, reads_in, use_of_data};
@@ -24,7 +23,7 @@ use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 /// Replaces all placeholders. The first of the `units` is the manifest.
 pub(super) fn all(units: &mut [&mut Unit<'_>], context: Context<'_>) -> Result<()> {
     let mut builder = Builder {
-        earlier: units.iter().map(|unit| Earlier::of(unit)).collect_small(),
+        earlier: units.iter().map(|unit| Earlier::of(unit)).collect(),
         units,
         context,
         graph: Graph::default(),

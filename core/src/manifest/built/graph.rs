@@ -6,7 +6,6 @@
 use alloc::vec::Vec;
 
 use super::{Unit, order};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::hiera::Written;
 use crate::manifest::reads::Reads;
 use crate::value::{NameMap, Text};
@@ -150,7 +149,7 @@ impl<'a> Graph<'a> {
             let mut own = Vec::new();
             own.extend(node.reads_all.then_some(self.nodes.len() + node.unit));
             for key in node.reads.keys() {
-                own.extend_small(self.sources(node, key, units));
+                own.extend(self.sources(node, key, units));
             }
             // A shared value waits for the manifest's value, which may replace it.
             let first = self.nodes_of(&node.key).first();
@@ -159,7 +158,7 @@ impl<'a> Graph<'a> {
         }
         for unit in 0..units.len() {
             let is_earlier = |node: &usize| self.is_earlier(*node, unit, units);
-            edges.push((0..self.nodes.len()).filter(is_earlier).collect_small());
+            edges.push((0..self.nodes.len()).filter(is_earlier).collect());
         }
         edges
     }
@@ -172,11 +171,7 @@ impl<'a> Graph<'a> {
             Access::Earlier => self.is_earlier(*other, reader.unit, units),
             Access::Cut => false,
         };
-        self.nodes_of(key)
-            .iter()
-            .copied()
-            .filter(is_read)
-            .collect_small()
+        self.nodes_of(key).iter().copied().filter(is_read).collect()
     }
 
     /// Whether a node contributes to the earlier values of a unit.

@@ -28,7 +28,6 @@ use super::reads::Reads;
 use super::shared::{SharedFile, picked};
 use super::suspects::differ_at;
 use super::{Inputs, slips};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::hiera::{self, Draft, Options, Privacy, Resolved, Trail, Written};
 use crate::names::Fuel;
@@ -93,7 +92,7 @@ impl Built {
         Self {
             path: trail.path(),
             template: template.into(),
-            seen: Map::from_entries(entries.collect_small()),
+            seen: Map::from_entries(entries.collect()),
         }
     }
 }
@@ -197,7 +196,7 @@ impl<'a> Unit<'a> {
             .finals
             .iter()
             .map(|(key, value)| (key.clone(), value.clone()));
-        Map::from_entries(entries.collect_small())
+        Map::from_entries(entries.collect())
     }
 
     /// Turns the slips of a shared file into its warnings.

@@ -14,7 +14,6 @@ use alloc::vec::Vec;
 use super::reads::{LARGEST, Search, Use, add_words, next_code};
 use super::unsent::{Needed, Unsent};
 use super::{Document, Handover, Item, Items, Resources, SecretFile, Unknown, allowed_by, shared};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
 use crate::span::{Location, Source};
@@ -462,7 +461,7 @@ impl<'a, 'b> Walk<'a, 'b> {
         let lines = text
             .lines()
             .map(|it| if is_statement(it) { "" } else { it });
-        let mut lines: Vec<&str> = lines.collect_small();
+        let mut lines: Vec<&str> = lines.collect();
         for _ in 0..MOST_BRANCHES {
             let source = Source::new(file, lines.join("\n"));
             let read = yaml::read(&source, &Limits::default());

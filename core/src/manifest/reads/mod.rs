@@ -13,7 +13,6 @@ mod expression;
 
 use super::paths::{COMPUTED, folder_of, literal_start};
 use super::{Document, Item, Resources};
-use crate::collect::CollectSmall;
 use crate::host::{FileKind, Files};
 use crate::render::variable_of;
 use crate::render::without_texts;
@@ -106,7 +105,7 @@ impl Reads {
             self.add_all();
             return arguments;
         };
-        let mut names: Vec<&str> = path.split(['.', '|']).collect_small();
+        let mut names: Vec<&str> = path.split(['.', '|']).collect();
         if rest.trim_start().starts_with('+') {
             names.pop();
         }
@@ -114,7 +113,7 @@ impl Reads {
             |name: &&str| !name.is_empty() && name.chars().all(|it| is_of_name(it) || it == '-');
         let mut names = names.into_iter().take_while(is_plain);
         if matches!(names.next(), Some("data" | "Data") | None) {
-            self.0.insert(names.map(String::from).collect_small());
+            self.0.insert(names.map(String::from).collect());
         }
         rest
     }
@@ -488,7 +487,7 @@ pub(super) fn add_words(code: &str, words: &mut NameSet) {
             let mut names: Vec<&str> = path
                 .split(['.', '?'])
                 .filter(|name| !name.is_empty())
-                .collect_small();
+                .collect();
             if let [first, member, ..] = names[..]
                 && let Some(root) = variable_of(first)
             {

@@ -3,7 +3,6 @@
 use alloc::vec::Vec;
 
 use super::{Arguments, shown};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::value::json::{self, JsonStyle};
 use crate::value::{Map, Text, Value};
@@ -88,17 +87,17 @@ pub(super) fn until(given: &Arguments<'_>) -> Result<Value> {
         .fuel
         .list(usize::try_from(count).unwrap_or(usize::MAX))?;
     given.fuel.step(count.unsigned_abs())?;
-    Ok(Value::list((0..count).map(Value::from).collect_small()))
+    Ok(Value::list((0..count).map(Value::from).collect()))
 }
 
 pub(super) fn append(given: &Arguments<'_>) -> Result<Value> {
     let items = given.list(0)?.iter().chain([given.at(1)]);
-    given.make_list(items.cloned().collect_small())
+    given.make_list(items.cloned().collect())
 }
 
 pub(super) fn prepend(given: &Arguments<'_>) -> Result<Value> {
     let items = [given.at(1)].into_iter().chain(given.list(0)?);
-    given.make_list(items.cloned().collect_small())
+    given.make_list(items.cloned().collect())
 }
 
 pub(super) fn concat(given: &Arguments<'_>) -> Result<Value> {
@@ -114,17 +113,12 @@ pub(super) fn part(given: &Arguments<'_>, part: fn(&[Value]) -> Option<&[Value]>
 }
 
 pub(super) fn reverse(given: &Arguments<'_>) -> Result<Value> {
-    given.make_list(given.list(0)?.iter().rev().cloned().collect_small())
+    given.make_list(given.list(0)?.iter().rev().cloned().collect())
 }
 
 pub(super) fn compact(given: &Arguments<'_>) -> Result<Value> {
     let items = given.list(0)?.iter();
-    given.make_list(
-        items
-            .filter(|item| !is_empty(item))
-            .cloned()
-            .collect_small(),
-    )
+    given.make_list(items.filter(|item| !is_empty(item)).cloned().collect())
 }
 
 pub(super) fn has(given: &Arguments<'_>) -> Result<Value> {
@@ -141,7 +135,7 @@ pub(super) fn without(given: &Arguments<'_>) -> Result<Value> {
         items
             .filter(|item| !unwanted.contains(item))
             .cloned()
-            .collect_small(),
+            .collect(),
     )
 }
 
@@ -157,9 +151,9 @@ pub(super) fn unique(given: &Arguments<'_>) -> Result<Value> {
 }
 
 pub(super) fn sort_texts(given: &Arguments<'_>) -> Result<Value> {
-    let mut texts: Vec<_> = given.list(0)?.iter().map(shown).collect_small();
+    let mut texts: Vec<_> = given.list(0)?.iter().map(shown).collect();
     texts.sort_unstable();
-    given.make_list(texts.into_iter().map(Value::from).collect_small())
+    given.make_list(texts.into_iter().map(Value::from).collect())
 }
 
 fn map<'a>(given: &Arguments<'a>, index: usize) -> Result<&'a Map> {
@@ -204,13 +198,13 @@ pub(super) fn keys(given: &Arguments<'_>) -> Result<Value> {
 
 pub(super) fn values(given: &Arguments<'_>) -> Result<Value> {
     let values = map(given, 0)?.iter().map(|(_, value)| value.clone());
-    given.make_list(values.collect_small())
+    given.make_list(values.collect())
 }
 
 /// Implements `pick` (`wanted` is true) and `omit`: keeps or drops the entries whose keys are
 /// listed in the remaining arguments.
 pub(super) fn select(given: &Arguments<'_>, wanted: bool) -> Result<Value> {
-    let keys: Vec<_> = given.all.iter().skip(1).map(shown).collect_small();
+    let keys: Vec<_> = given.all.iter().skip(1).map(shown).collect();
     let entries = map(given, 0)?.iter();
     given
         .fuel
@@ -286,12 +280,12 @@ pub(super) fn chunk(given: &Arguments<'_>) -> Result<Value> {
     let size = given.count(0).max(1);
     let chunks = given.list(1)?.chunks(size);
     let chunks = chunks.map(|chunk| given.make_list(chunk.to_vec()));
-    given.make_list(chunks.collect_small::<Result<_>>()?)
+    given.make_list(chunks.collect::<Result<_>>()?)
 }
 
 pub(super) fn to_texts(given: &Arguments<'_>) -> Result<Value> {
     let texts = given.list(0)?.iter();
-    given.make_list(texts.map(|item| shown(item).into()).collect_small())
+    given.make_list(texts.map(|item| shown(item).into()).collect())
 }
 
 /// The name of the value's `reflect.Kind` in Go.

@@ -5,7 +5,6 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Arguments;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::value::Value;
 
@@ -68,14 +67,12 @@ fn steps(given: &Arguments<'_>, start: i64, end: i64, step: i64) -> Result<Vec<i
     let next = |last: &i64| last.checked_add(step);
     Ok(core::iter::successors(Some(start), next)
         .take(count)
-        .collect_small())
+        .collect())
 }
 
 pub(super) fn until_step(given: &Arguments<'_>) -> Result<Value> {
     let numbers = steps(given, given.number(0), given.number(1), given.number(2))?;
-    Ok(Value::list(
-        numbers.into_iter().map(Value::from).collect_small(),
-    ))
+    Ok(Value::list(numbers.into_iter().map(Value::from).collect()))
 }
 
 /// `seq END`, `seq START END` or `seq START STEP END`, like the shell command. Returns the numbers
@@ -92,6 +89,6 @@ pub(super) fn sequence(given: &Arguments<'_>) -> Result<Value> {
         .checked_add(direction)
         .ok_or_else(|| Error::invalid("seq: the end is too large"))?;
     let numbers = steps(given, start, beyond, step.unwrap_or(direction))?;
-    let texts: Vec<_> = numbers.iter().map(i64::to_string).collect_small();
+    let texts: Vec<_> = numbers.iter().map(i64::to_string).collect();
     given.make_text(texts.len() * 8, || texts.join(" "))
 }

@@ -8,7 +8,6 @@ use base64ct::{Base64, Encoding};
 use sha2::{Digest, Sha512};
 
 use super::{Arguments, shown};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::pattern::Pattern;
 use crate::text::{self, hex, path};
@@ -36,7 +35,7 @@ pub(super) fn trim_all(given: &Arguments<'_>) -> Result<Value> {
 }
 
 pub(super) fn without_space(given: &Arguments<'_>) -> Result<Value> {
-    given.map(|text| text.split_whitespace().collect_small())
+    given.map(|text| text.split_whitespace().collect())
 }
 
 /// `indent WIDTH TEXT`: indents each line by `WIDTH` spaces. `before` is prepended to the result;
@@ -51,7 +50,7 @@ pub(super) fn indent(given: &Arguments<'_>, before: &str) -> Result<Value> {
         let lines: Vec<String> = text
             .split('\n')
             .map(|line| [&*space, line].concat())
-            .collect_small();
+            .collect();
         [before, &lines.join("\n")].concat()
     })
 }
@@ -66,7 +65,7 @@ pub(super) fn quoted(given: &Arguments<'_>, quote: char) -> Result<Value> {
         '"' => format!("{:?}", shown(value)),
         _ => format!("{quote}{}{quote}", shown(value)),
     });
-    let quoted: Vec<String> = quoted.collect_small();
+    let quoted: Vec<String> = quoted.collect();
     given.make_text(quoted.iter().map(String::len).sum(), || quoted.join(" "))
 }
 
@@ -75,14 +74,14 @@ pub(super) fn cat(given: &Arguments<'_>) -> Result<Value> {
         .all
         .iter()
         .filter(|value| !matches!(value, Value::Null));
-    let texts: Vec<String> = texts.map(shown).collect_small();
+    let texts: Vec<String> = texts.map(shown).collect();
     given.make_text(texts.iter().map(String::len).sum(), || texts.join(" "))
 }
 
 pub(super) fn join(given: &Arguments<'_>) -> Result<Value> {
     let between = given.text(0);
     let texts: Vec<String> = match given.at(1) {
-        Value::List(items) => items.iter().map(shown).collect_small(),
+        Value::List(items) => items.iter().map(shown).collect(),
         other => Vec::from([shown(other)]),
     };
     let size = texts.iter().map(|text| text.len() + between.len()).sum();
@@ -93,7 +92,7 @@ pub(super) fn split(given: &Arguments<'_>) -> Result<Value> {
     let (between, text) = (given.text(0), given.text(1));
     let parts = text.split(&*between).count();
     given.fuel.text(text.len() + parts * 32)?;
-    given.make_list(text.split(&*between).map(Value::from).collect_small())
+    given.make_list(text.split(&*between).map(Value::from).collect())
 }
 
 pub(super) fn repeat(given: &Arguments<'_>) -> Result<Value> {
@@ -116,7 +115,7 @@ pub(super) fn substring(given: &Arguments<'_>) -> Result<Value> {
     let start = given.count(0);
     let end = usize::try_from(given.number(1)).unwrap_or(usize::MAX);
     let part = text.chars().take(end).skip(start);
-    given.make_text(text.len(), || part.collect_small())
+    given.make_text(text.len(), || part.collect())
 }
 
 /// `trunc COUNT TEXT`: keeps the first `COUNT` characters, or the last ones if `COUNT` is negative.
@@ -129,7 +128,7 @@ pub(super) fn truncate(given: &Arguments<'_>) -> Result<Value> {
         0
     };
     given.make_text(text.len(), || {
-        text.chars().skip(dropped).take(kept).collect_small()
+        text.chars().skip(dropped).take(kept).collect()
     })
 }
 

@@ -4,7 +4,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Arguments;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::text::case;
 use crate::value::{Map, Text, Value};
@@ -14,11 +13,9 @@ use crate::value::{Map, Text, Value};
 pub(super) fn abbreviate(given: &Arguments<'_>) -> Result<Value> {
     let (width, text) = (given.count(0), given.text(1));
     given.make_text(text.len(), || match width {
-        4.. if text.chars().count() > width => text
-            .chars()
-            .take(width - 3)
-            .chain("...".chars())
-            .collect_small(),
+        4.. if text.chars().count() > width => {
+            text.chars().take(width - 3).chain("...".chars()).collect()
+        }
         _ => text.clone(),
     })
 }
@@ -27,7 +24,7 @@ pub(super) fn initials(given: &Arguments<'_>) -> Result<Value> {
     given.map(|text| {
         text.split_whitespace()
             .filter_map(|word| word.chars().next())
-            .collect_small()
+            .collect()
     })
 }
 
@@ -41,7 +38,7 @@ pub(super) fn swap_case(given: &Arguments<'_>) -> Result<Value> {
                 case::upper(&own)
             }
         });
-        letters.collect_small()
+        letters.collect()
     })
 }
 
@@ -67,7 +64,7 @@ fn change_first_letters(given: &Arguments<'_>, change: fn(&str) -> String) -> Re
                 letter.to_string()
             }
         });
-        letters.collect_small()
+        letters.collect()
     })
 }
 
@@ -118,7 +115,7 @@ pub(super) fn wrap(given: &Arguments<'_>) -> Result<Value> {
 /// argument as the separator. Returns a dict with the keys `_0`, `_1` and so on.
 pub(super) fn split(given: &Arguments<'_>, text: &str, most: usize) -> Result<Value> {
     let between = given.text(0);
-    let parts: Vec<&str> = text.splitn(most, &*between).collect_small();
+    let parts: Vec<&str> = text.splitn(most, &*between).collect();
     given.fuel.text(text.len() + parts.len() * 32)?;
     given.fuel.map(parts.len())?;
     let entry = |(index, part): (usize, &&str)| {

@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::resource::system::managed::with_parents;
 use crate::text::{path, shell};
@@ -94,7 +93,7 @@ impl Names {
             ("service#", &self.services),
             ("user#", &self.users),
         ] {
-            words.extend_small(names.iter().map(|name| shell::word(&[kind, name].concat())));
+            words.extend(names.iter().map(|name| shell::word(&[kind, name].concat())));
         }
         words.join(" ")
     }

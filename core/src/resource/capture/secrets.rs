@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use core::net::Ipv4Addr;
 use core::ops::Range;
 
-use crate::collect::CollectSmall;
 use crate::text::scan::is_word;
 use crate::value::NameSet;
 
@@ -275,7 +274,7 @@ fn has_secret_argument(text: &str) -> bool {
     let words = text.split(|letter: char| letter.is_whitespace() || letter == ',');
     let words: Vec<&str> = words
         .filter(|word| !matches!(*word, "" | "-" | "\\"))
-        .collect_small();
+        .collect();
     words
         .windows(2)
         .any(|pair| is_secret_argument(pair[0], pair[1]))

@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use base64ct::{Base64, Encoding};
 
 use super::names::{Names, parents};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::path;
 use crate::value::{NameMap, NameSet, Text, Value, json};
@@ -92,7 +91,7 @@ impl Snapshot {
 
     fn add(&mut self, line: &str, latest_file: &mut String) -> Option<()> {
         let line = json::parse(line).ok()?;
-        let fields: Option<Vec<&str>> = line.as_list()?.iter().map(Value::as_text).collect_small();
+        let fields: Option<Vec<&str>> = line.as_list()?.iter().map(Value::as_text).collect();
         match fields?[..] {
             ["directory", path, ref rest @ ..] => {
                 self.directories

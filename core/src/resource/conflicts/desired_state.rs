@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::text::path;
 use crate::value::Text;
 
@@ -176,7 +175,7 @@ impl DesiredState {
 
     /// Records that `list` must contain exactly `items`.
     pub(crate) fn only<'a>(&mut self, list: &str, items: impl Iterator<Item = &'a str>) {
-        self.only_these(list, items.map(Into::into).collect_small());
+        self.only_these(list, items.map(Into::into).collect());
     }
 
     fn only_these(&mut self, list: &str, mut items: Vec<String>) {

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::Ready;
 use super::system::managed::with_parents;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Lint;
 use crate::host::Files;
 use crate::resource::system::privacy;
@@ -400,7 +399,7 @@ impl Conflicts {
         let of_directory = of_directory
             .take(MAX_PAIRED)
             .filter(|it| it.edit != later.edit);
-        rivals.extend_small(of_directory.map(|it| it.at(&path)));
+        rivals.extend(of_directory.map(|it| it.at(&path)));
         self.first_undone(&rivals, &later, &path, files)
     }
 
@@ -411,7 +410,7 @@ impl Conflicts {
             .starting_with(&start)
             .take(MAX_PAIRED)
             .cloned()
-            .collect_small();
+            .collect();
         self.directories.or_default(&later.path).push(later.clone());
         paths.iter().find_map(|path| {
             let rivals = self.files.get(path)?.rivals(&later.edit);
@@ -485,12 +484,12 @@ impl File {
         if editor.is_whole() {
             let File { whole, parts, .. } = core::mem::take(self);
             self.whole = Some(editor.clone());
-            return whole.into_iter().chain(parts).collect_small();
+            return whole.into_iter().chain(parts).collect();
         }
         let mut rivals = self.rivals(&editor.edit);
         if let Edit::Lines(key) = &editor.edit {
             let latest = self.keys.insert(key.as_str().into(), self.parts.len());
-            rivals.extend_small(latest.and_then(|at| self.parts.get(at)).cloned());
+            rivals.extend(latest.and_then(|at| self.parts.get(at)).cloned());
         }
         self.parts.push(editor.clone());
         rivals
@@ -508,7 +507,7 @@ impl File {
             .iter()
             .chain(parts.iter().filter(may_meet))
             .cloned()
-            .collect_small()
+            .collect()
     }
 }
 

@@ -9,7 +9,6 @@ use core::time::Duration;
 
 use super::read::{Block, Reading};
 use super::tables::{CONTROL, HEALTH_CHECK, REGISTRATION};
-use crate::collect::CollectSmall;
 use crate::error::{Allowed, Error, Result, Severity};
 use crate::manifest::allowed;
 use crate::registration::Entry;
@@ -178,7 +177,7 @@ impl Common {
                 .list("health_checks")?
                 .iter()
                 .map(|node| HealthCheck::read(node, block.reading()))
-                .collect_small::<Result<_>>()?,
+                .collect::<Result<_>>()?,
             require: block.references("require", entry.is_some())?,
             subscribe: if kind.triggered {
                 block.references("subscribe", true)?
@@ -220,7 +219,7 @@ fn read_registrations(block: &Block<'_>) -> Result<Vec<Value>> {
         .list("register_when_stable")?
         .iter()
         .map(read)
-        .collect_small()
+        .collect()
 }
 
 /// A reference to a resource, `type#name`, split at the first `#`.
@@ -458,7 +457,7 @@ fn literal_rules(rules: &Value) -> Value {
     let entry = |(key, value): (&Text, &Value)| (literal(key).into(), literal_rules(value));
     match rules {
         Value::Map(map) => Value::Map(map.iter().map(entry).collect()),
-        Value::List(items) => Value::list(items.iter().map(literal_rules).collect_small()),
+        Value::List(items) => Value::list(items.iter().map(literal_rules).collect()),
         scalar => literals(scalar),
     }
 }

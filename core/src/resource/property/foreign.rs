@@ -3,13 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::hints::{NAMES, PROPERTIES, VALUES, or_near_miss};
 
 /// A suggestion to append to an error about an unknown word. Empty if nothing matches.
 #[must_use]
 pub fn suggestion(word: &str, known: impl IntoIterator<Item = &'static str>) -> String {
-    let known: Vec<_> = known.into_iter().collect_small();
+    let known: Vec<_> = known.into_iter().collect();
     let mut tables = [&PROPERTIES, &VALUES, &NAMES].into_iter();
     let advice = tables.find_map(|table| table.counterpart(word, &known));
     or_near_miss(advice, word, &known)

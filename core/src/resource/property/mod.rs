@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 use core::fmt::Debug;
 
 use self::read::{Block, Input};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::hints::or_near_miss;
 use crate::render::Env;
@@ -76,7 +75,7 @@ impl Schema {
     #[must_use]
     pub fn choice(self, between: &str) -> String {
         let all: Vec<&str> = match self {
-            Self::Words(words, other) => words.iter().copied().chain(other).collect_small(),
+            Self::Words(words, other) => words.iter().copied().chain(other).collect(),
             Self::Form(form) => alloc::vec![form],
             _ => return String::new(),
         };
@@ -371,7 +370,7 @@ pub(super) fn redacted(value: &Value) -> Value {
             let hidden = |(key, value): (&Text, &Value)| (key.clone(), redacted(value));
             Value::Map(map.iter().map(hidden).collect())
         }
-        Value::List(items) => Value::list(items.iter().map(redacted).collect_small::<Vec<_>>()),
+        Value::List(items) => Value::list(items.iter().map(redacted).collect::<Vec<_>>()),
         _ => REDACTED.into(),
     }
 }
@@ -470,7 +469,7 @@ pub(crate) fn shown(table: &[Property], all: &mut [Option<Value>]) -> Fields {
     given
         .filter(|(row, value)| differs(row, value))
         .map(|(row, value)| (row.name, value))
-        .collect_small()
+        .collect()
 }
 
 /// Declares an enum whose values are fixed words.

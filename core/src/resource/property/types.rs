@@ -6,7 +6,6 @@ use core::ops::Deref;
 
 use super::read::{Input, resolving};
 use super::{PropertyType, Purpose, Schema, ready};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::render::{Env, Field, literal, literals};
 use crate::resource::Reference;
@@ -349,7 +348,7 @@ impl<K: PropertyType> PropertyType for Vec<K> {
     const DEFERRED: bool = K::DEFERRED;
     type Resolved = Vec<K::Resolved>;
     fn read(at: &Input<'_>) -> Result<Self> {
-        at.list(K::DEFERRED)?.iter().map(K::read).collect_small()
+        at.list(K::DEFERRED)?.iter().map(K::read).collect()
     }
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Self::Resolved> {
         let mut items = Vec::new();
@@ -359,17 +358,11 @@ impl<K: PropertyType> PropertyType for Vec<K> {
         Ok(items)
     }
     fn show(&self, purpose: Purpose) -> Option<Value> {
-        let items: Vec<Value> = self
-            .iter()
-            .filter_map(|item| item.show(purpose))
-            .collect_small();
+        let items: Vec<Value> = self.iter().filter_map(|item| item.show(purpose)).collect();
         (!items.is_empty()).then(|| Value::list(items))
     }
     fn redacted(&self) -> Option<Value> {
-        let items: Vec<Value> = self
-            .iter()
-            .filter_map(PropertyType::redacted)
-            .collect_small();
+        let items: Vec<Value> = self.iter().filter_map(PropertyType::redacted).collect();
         (!items.is_empty()).then(|| Value::list(items))
     }
     fn add_secrets(&self, secrets: &mut Secrets) {

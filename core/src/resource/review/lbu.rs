@@ -8,7 +8,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Content, FileKind, Host};
 use crate::resource::system::managed::with_parents;
@@ -32,7 +31,7 @@ impl Lists {
             let text = String::from_utf8_lossy(&text);
             text.lines()
                 .map(|line| line.trim().into())
-                .collect_small::<Vec<String>>()
+                .collect::<Vec<String>>()
         };
         let names = host.list(LISTS).unwrap_or_default();
         let others = names
@@ -43,8 +42,8 @@ impl Lists {
             .iter()
             .filter_map(|line| Some(format!("/{}", line.strip_prefix('+')?)));
         Self {
-            own: own.collect_small(),
-            others: others.flat_map(|name| lines(name)).collect_small(),
+            own: own.collect(),
+            others: others.flat_map(|name| lines(name)).collect(),
             has_changed: false,
         }
     }

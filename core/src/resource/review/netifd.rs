@@ -13,7 +13,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Caused, finding};
-use crate::collect::CollectSmall;
 use crate::error::{Lint, Result};
 use crate::host::Host;
 use crate::resource::access::{self, command_line};
@@ -181,7 +180,7 @@ impl Loaded {
             .new_protocols
             .iter()
             .map(|(file, number)| (&**file, number));
-        all.filter_map(examine).collect_small()
+        all.filter_map(examine).collect()
     }
 
     /// After a reload, runs `ifup` for each interface whose peers have changed.

@@ -13,7 +13,6 @@ use super::review::{Moment, finding};
 use super::types::file::File;
 use super::types::line::Line;
 use super::{DesiredState, Ready, RunCache};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
 use crate::text::ssh_config::{self, Reader};
@@ -77,7 +76,7 @@ impl Settings {
                 );
                 finding(Lint::UnreadDropIn, text, true)
             });
-        slips.chain(unread).collect_small()
+        slips.chain(unread).collect()
     }
 
     /// The settings that have earlier lines with another value. In a dry run, `is_pending` says
@@ -98,7 +97,7 @@ impl Settings {
         }
         let rivals = line.preferred_lines(&resource.common, self.follows_match, cache, host);
         let found = (!rivals.is_empty()).then_some(Overridden { own: None, rivals });
-        found.into_iter().collect_small()
+        found.into_iter().collect()
     }
 }
 
@@ -206,7 +205,7 @@ fn unread_drop_in(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option
 pub(super) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Vec<String>> {
     let settings = search::settings(MAIN, enters_blocks, host).into_iter();
     let found = settings.filter(|setting| setting.keyword == keyword);
-    found.map(|setting| setting.values).collect_small()
+    found.map(|setting| setting.values).collect()
 }
 
 /// The files of sshd that a resource writes.
@@ -233,11 +232,7 @@ fn files_of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec<String> 
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(".d/"))
     };
     let writes = resource.writes(cache, host);
-    writes
-        .files()
-        .filter(is_read)
-        .map(String::from)
-        .collect_small()
+    writes.files().filter(is_read).map(String::from).collect()
 }
 
 /// Adds the overridden settings of one file to `found`.
@@ -248,7 +243,7 @@ fn examine(
     host: &dyn Host,
     found: &mut Vec<Overridden>,
 ) {
-    let all: Vec<&[u8]> = lines::split(file).take(search::MOST_LINES).collect_small();
+    let all: Vec<&[u8]> = lines::split(file).take(search::MOST_LINES).collect();
     let mut end = 0;
     for block in all.chunk_by(|_, next| !ssh_config::is_match(next)) {
         end += block.len();

@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Severity};
 use crate::host::Host;
 use crate::resource::system::text_file;
@@ -62,7 +61,7 @@ pub(super) fn settings(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<
     search.enters_blocks = enters_blocks;
     search.file(main);
     let entries = search.entries.into_iter();
-    entries.map(|entry| entry.setting).collect_small()
+    entries.map(|entry| entry.setting).collect()
 }
 
 /// Whether the file `main` has settings, but no `Include` that leads to `path`.
@@ -86,7 +85,7 @@ pub(crate) fn rivals(wanted: &Setting, earlier: &[Entry]) -> Vec<Entry> {
         .filter(|entry| entry.setting.keyword == wanted.keyword)
         .take_while(|entry| wanted.first_wins() && !entry.setting.is_same(wanted))
         .cloned()
-        .collect_small()
+        .collect()
 }
 
 impl Entry {
@@ -173,7 +172,7 @@ impl<'a> Search<'a> {
         visible
             .filter(|file| glob::matches(&pattern, file))
             .cloned()
-            .collect_small()
+            .collect()
     }
 }
 

@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::text::{path, sha256};
@@ -51,7 +50,7 @@ pub(crate) fn require_no_file(directory: &str, host: &dyn Host) -> Result<()> {
         match host.stat(&next)?.map(|found| found.kind) {
             Some(FileKind::Directory) => {
                 let names = host.list(&next)?;
-                left.extend_small(names.iter().map(|name| path::join(&[&next, name])));
+                left.extend(names.iter().map(|name| path::join(&[&next, name])));
             }
             // A name that is not UTF-8 is listed, but not found.
             Some(FileKind::Regular) | None => {

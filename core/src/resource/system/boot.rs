@@ -11,7 +11,6 @@ use core::time::Duration;
 
 use super::optional::{leads_somewhere, optional, unless_refused};
 use super::{command, processes};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Command, Files, Host};
 use crate::text::path;
@@ -162,7 +161,7 @@ fn find_step(host: &dyn Host) -> Result<Option<Step>> {
     for entry in optional(processes::list(host))?.unwrap_or_default() {
         let Ok(process) = entry.parse() else { continue };
         let words = command_line(process, host)?;
-        let words: Vec<&str> = words.iter().map(String::as_str).collect_small();
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let (script, needs_rcs) = match words[..] {
             [.., file, "boot"] if file.starts_with("/etc/rc.d/S") => (Some(file), false),
             [file, "start"] if file.starts_with("/etc/init.d/S") => (Some(file), true),
@@ -202,7 +201,7 @@ fn command_line(process: u32, host: &dyn Host) -> Result<Vec<String>> {
     let line = processes::text(&process, "cmdline", host)?;
     let is_shell = |word: &&str| processes::SHELLS.contains(&path::name(word)) || *word == "-e";
     let words = line.split_terminator('\0').skip_while(is_shell);
-    Ok(words.map(String::from).collect_small())
+    Ok(words.map(String::from).collect())
 }
 
 /// The number of PID namespaces that a process is in.
@@ -236,7 +235,7 @@ fn ask_systemd(arguments: &str, host: &dyn Host) -> String {
     }
     let command = Command {
         program: "systemctl".into(),
-        arguments: arguments.split(' ').map(String::from).collect_small(),
+        arguments: arguments.split(' ').map(String::from).collect(),
         environment: command::environment(host),
         timeout: Some(PATIENCE),
         ..Command::default()

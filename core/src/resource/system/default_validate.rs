@@ -16,7 +16,6 @@ use super::diff::is_in_private_directory;
 use super::optional::caused_by;
 use super::text_file;
 use super::validate::{TIMEOUT, Validate, secrets_of};
-use crate::collect::CollectSmall;
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Command, Host};
 use crate::resource::{Planned, RunCache, sshd};
@@ -196,7 +195,7 @@ impl Checker {
         ));
         if let Some(secrets) = secrets {
             let parts = message.trim().split(new).map(|part| secrets.hide(part));
-            error = error.with_hint(&parts.collect_small::<Vec<_>>().join(path));
+            error = error.with_hint(&parts.collect::<Vec<_>>().join(path));
         }
         Err(error.with_hint("`validate: true %` for this file switches the check off"))
     }
@@ -239,7 +238,7 @@ pub(crate) fn rejected_line(host: &dyn Host) -> Option<String> {
 fn command(program: &str, arguments: &[&str], host: &dyn Host) -> Command {
     Command {
         program: program.into(),
-        arguments: arguments.iter().copied().map(String::from).collect_small(),
+        arguments: arguments.iter().copied().map(String::from).collect(),
         environment: environment(host),
         timeout: Some(TIMEOUT),
         ..Command::default()

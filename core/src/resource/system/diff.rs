@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use super::managed::with_parents;
 use super::real_path;
 use super::secret_files::{SecretFile, has_password_hashes, without_password_hashes};
-use crate::collect::CollectSmall;
 use crate::host::{FileKind, Host};
 use crate::text::diff::{self, Excerpt};
 use crate::text::secret::hide_credentials;
@@ -224,7 +223,7 @@ impl Difference {
 
     /// Several changes, one after the other.
     pub(crate) fn joined(all: Vec<Self>) -> Self {
-        Self(all.into_iter().flat_map(|it| it.0).collect_small())
+        Self(all.into_iter().flat_map(|it| it.0).collect())
     }
 
     /// Formats the diff. `placeholder` gets each file's path and whether it is private, and may
@@ -252,7 +251,7 @@ impl From<FileChange> for Difference {
 }
 
 fn list<P>(verb: &str, all: &[P], show: impl FnMut(&P) -> Difference) -> Difference {
-    let mut shown: Vec<_> = all.iter().take(LISTED).map(show).collect_small();
+    let mut shown: Vec<_> = all.iter().take(LISTED).map(show).collect();
     if all.len() > LISTED {
         shown.push(Difference::of_path(
             verb,

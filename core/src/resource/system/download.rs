@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::property::read::{Block, Input};
@@ -61,7 +60,7 @@ pub(crate) fn headers(given: &Map) -> Vec<(String, String)> {
     given
         .iter()
         .map(|(name, value)| (name.to_string(), value.to_string()))
-        .collect_small()
+        .collect()
 }
 
 /// A SHA-256 digest in lower-case hexadecimal.

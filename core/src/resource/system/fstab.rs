@@ -8,7 +8,6 @@ use super::boot::RC_LOCAL;
 use super::layout::Settings;
 use super::text_file::{Edits, TextFile};
 use super::uci;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{RunCache, Writes};
@@ -88,7 +87,7 @@ pub(crate) fn redacted(text: &str) -> String {
         }
         _ => part.into(),
     };
-    text.split_inclusive(SEPARATORS).map(hide).collect_small()
+    text.split_inclusive(SEPARATORS).map(hide).collect()
 }
 
 /// The UCI option and value by which OpenWrt's `block` identifies a device.

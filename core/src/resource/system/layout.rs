@@ -8,7 +8,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::optional::{find, leads_somewhere, list_optional, read_optional};
@@ -119,7 +118,7 @@ impl BootFiles {
                 by_name.insert(name.as_str().into(), format!("{folder}/{name}"));
             }
         }
-        Ok(by_name.iter().map(|(_, path)| path.clone()).collect_small())
+        Ok(by_name.iter().map(|(_, path)| path.clone()).collect())
     }
 }
 

@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
-use crate::collect::CollectSmall;
 use crate::error::{Cause, Error, Kind, Result};
 use crate::host::{FileKind, Files, Stat};
 
@@ -117,7 +116,7 @@ pub(crate) fn filter<T>(
             .map(|is_kept| is_kept.then_some(item))
             .transpose()
     };
-    items.into_iter().filter_map(keep).collect_small()
+    items.into_iter().filter_map(keep).collect()
 }
 
 pub(crate) fn caused_by(error: &Error, cause: Cause) -> bool {

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use super::accounts::check_name;
 use super::owner::Inherited;
-use crate::collect::ExtendSmall;
 use crate::error::{Error, LackKind, Lint, Result, Severity};
 use crate::host::{Attributes, FileKind, Files, Host};
 use crate::render::Env;
@@ -60,7 +59,7 @@ fn has_match(pattern: &str, files: &dyn Files) -> bool {
                 names = files.list(folder).unwrap_or_default();
                 names.retain(|entry| PathPattern { folder, name }.matches(entry));
             }
-            found.extend_small(names.iter().map(|name| path::join(&[folder, name])));
+            found.extend(names.iter().map(|name| path::join(&[folder, name])));
         }
     }
     found

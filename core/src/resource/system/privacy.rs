@@ -14,7 +14,6 @@ use alloc::vec::Vec;
 
 use super::diff::is_in_private_directory;
 use super::real_path;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::render::Env;
@@ -49,7 +48,7 @@ impl Privacy {
         let files = slips.templates.replace(outer);
         let privacy = Self {
             is_secret: slips.secret_reads.count() != count,
-            files: (!files.is_empty()).then(|| Arc::new(files.iter().cloned().collect_small())),
+            files: (!files.is_empty()).then(|| Arc::new(files.iter().cloned().collect())),
         };
         (result, privacy)
     }

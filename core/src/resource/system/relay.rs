@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 
 use super::diff::is_private_file;
 use super::related::Related;
-use crate::collect::CollectSmall;
 use crate::error::{Allowed, Lint};
 use crate::host::{FileKind, Host, Output};
 use crate::resource::{Common, RunCache};
@@ -73,7 +72,7 @@ pub(crate) fn redacted(
 /// Adds the name to the [`warnings`] of a resource, or drops them if that name is allowed.
 pub(crate) fn named(warnings: &[String], allowed: Allowed) -> Vec<String> {
     let named = |text: &String| allowed.warning(Lint::ProgramOutput, text);
-    warnings.iter().filter_map(named).collect_small()
+    warnings.iter().filter_map(named).collect()
 }
 
 /// A warning for each different line, up to a limit.
@@ -83,7 +82,7 @@ pub(crate) fn warnings(speaker: &str, lines: &mut dyn Iterator<Item = &str>) -> 
     let shown = lines.by_ref().take(MAX_LINES);
     let mut warnings: Vec<String> = shown
         .map(|line| format!("{speaker} says: {line}"))
-        .collect_small();
+        .collect();
     let more = lines.count();
     warnings.extend((more > 0).then(|| format!("{speaker} has printed {more} more lines")));
     warnings

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::entries::{self, Entries};
 use super::uci::Setting;
-use crate::collect::CollectSmall;
 use crate::resource::DesiredState;
 
 pub(crate) const TIME_ZONE: &str = "the time zone";
@@ -33,7 +32,7 @@ pub(crate) fn uci_option(name: &str, setting: &Setting, to: &mut DesiredState) {
     let words = statements
         .iter()
         .flat_map(|(word, value)| [word, value, "\n"]);
-    to.value(name, words.collect_small::<String>());
+    to.value(name, words.collect::<String>());
     // Also record the value as a list, since other resources may add or remove single items. A
     // plain option is split into words.
     match setting {

@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::entries::{self, Entries};
 use super::optional::leads_somewhere;
 use super::text_file::{Edits, TextFile};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::{RunCache, Writes};
@@ -44,7 +43,7 @@ pub(crate) fn keep(
     let listed = file.parsed(cache, host, &|text| Ok(Entries::parse(text, key_of)))?;
     // Write blanks as `?`: the shell splits the lines at blanks, and then expands patterns.
     let lines = paths.files().map(|it| it.replace(char::is_whitespace, "?"));
-    let missing: Vec<String> = lines.filter(|it| listed.get(it).is_empty()).collect_small();
+    let missing: Vec<String> = lines.filter(|it| listed.get(it).is_empty()).collect();
     if !missing.is_empty() {
         let add = |text: Vec<u8>, line: &String| entries::set(&text, key_of, line, Some(line));
         let edit = move |old: &[u8]| Ok(missing.iter().fold(old.into(), add));

@@ -16,7 +16,6 @@ use super::diff::{self, Difference, FileChange, Side};
 use super::document::{Document, Prepared, Revision};
 use super::paths::{make_parents, written_in_place};
 use super::real_path;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{self, Attributes, Check, Content, FileKind, Host, Written};
 use crate::resource::{Done, RunCache};
@@ -284,7 +283,7 @@ impl<'a> Edits<'a> {
             .0
             .iter()
             .filter_map(|(file, revision)| file.difference(&|old| revision.apply(old), host));
-        Difference::joined(each.collect_small())
+        Difference::joined(each.collect())
     }
 
     pub(crate) fn write(&self, cache: &RunCache, host: &mut dyn Host) -> Result<Done> {

@@ -13,7 +13,6 @@ use core::time::Duration;
 use super::command::{environment, said};
 use super::diff::LARGEST;
 use super::secret_files::SecretFile;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Cause, Error, Kind, LackKind, Result, Severity, System};
 use crate::host::{Command, Host, Processes};
 use crate::resource::property::read::Input;
@@ -133,11 +132,11 @@ impl Validate {
         let (variables, words) = own.unwrap_or((&[], &self.0.words));
         let mut words = words.iter().map(|word| with_path(word, new));
         let mut environment = environment(host);
-        environment.extend_small(variables.iter().map(|word| with_path(word, new)));
+        environment.extend(variables.iter().map(|word| with_path(word, new)));
         let program = words.next().unwrap_or_default();
         let command = Command {
             program: own.map_or(program, |_| new.into()),
-            arguments: words.collect_small(),
+            arguments: words.collect(),
             environment,
             timeout: Some(TIMEOUT),
             secrets: secrets.unwrap_or_default(),
@@ -223,7 +222,7 @@ fn redacted_lines(path: &str, format: SecretFile, host: &dyn Host) -> Option<Sec
     let shown: NameSet = shown.lines().map(Text::from).collect();
     let hidden = content.lines().filter(|line| !shown.contains(line));
     let mut secrets = Secrets::default();
-    secrets.add(&hidden.collect_small::<Vec<_>>().join("\n"));
+    secrets.add(&hidden.collect::<Vec<_>>().join("\n"));
     Some(secrets)
 }
 
@@ -237,6 +236,6 @@ fn with_path(word: &str, path: &str) -> String {
     let parts: Vec<String> = word
         .split("%%")
         .map(|part| part.replace('%', path))
-        .collect_small();
+        .collect();
     parts.join("%")
 }

@@ -7,7 +7,6 @@ use core::cell::LazyCell;
 
 use super::fstab::FSTAB;
 use super::real_path;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::review::finding;
@@ -94,7 +93,7 @@ pub(crate) fn require_mounted(resource: &Ready, cache: &RunCache, host: &dyn Hos
     let find = |table: &[u8]| {
         let entries = lines::split(table).filter_map(|line| Entry::parse(&lines::text(line)));
         Ok(Partitions(
-            entries.filter(Entry::is_system_partition).collect_small(),
+            entries.filter(Entry::is_system_partition).collect(),
         ))
     };
     // Refuse nothing if fstab cannot be read.

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{LINE, Mark, Noun, PATTERN, TEXT, Thing, Things, above, is_path, key};
-use crate::collect::CollectSmall;
 use crate::span::Location;
 use crate::text::pattern::Pattern;
 use crate::value::NameMap;
@@ -102,7 +101,7 @@ impl<'a> Comparison<'a> {
                 takes_all: *takes_all,
                 taken: None,
             });
-            patterns.insert(file.clone(), own.collect_small());
+            patterns.insert(file.clone(), own.collect());
         }
         Self {
             old,
@@ -219,7 +218,7 @@ fn message(things: &[&Thing]) -> Option<String> {
         (Noun::Path | Noun::Unknown, 1) => first.key.clone(),
         (Noun::Path | Noun::Unknown, _) => format!("{count} paths such as {}", first.key),
     };
-    let phrases: Vec<String> = groups.iter().map(phrase).collect_small();
+    let phrases: Vec<String> = groups.iter().map(phrase).collect();
     let subject = match phrases.split_last()? {
         (last, []) => last.clone(),
         (last, others) => format!("{} and {last}", others.join(", ")),

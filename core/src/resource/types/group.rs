@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::resource::effects::{Effects, Foreseen};
@@ -333,7 +332,7 @@ impl Group {
             }
             (Some(_), _) => {}
         }
-        let members: Vec<&str> = self.members.iter().map(|name| &**name).collect_small();
+        let members: Vec<&str> = self.members.iter().map(|name| &**name).collect();
         tables.join(name, &members);
         Ok(())
     }

@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::ExtendSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Owners, Stat};
 use crate::resource::effects::{Effects, Foreseen, Freedom};
@@ -399,7 +398,7 @@ fn is_mounted_from(target: &str, directory: &str, host: &dyn Host) -> Result<boo
             return Ok(true);
         }
         if !host.is_mount_point(&path)? {
-            waiting.extend_small(
+            waiting.extend(
                 host.list(&path)?
                     .iter()
                     .map(|name| path::join(&[&path, name])),

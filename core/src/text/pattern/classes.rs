@@ -4,7 +4,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::program::Class;
-use crate::collect::CollectSmall;
 use crate::text::unicode::{self, Fold};
 
 /// First and last character of a range.
@@ -22,7 +21,7 @@ impl Set {
     /// Creates a set of the given characters.
     pub(super) fn of(characters: &str) -> Self {
         Self {
-            ranges: characters.chars().map(|c| (c, c)).collect_small(),
+            ranges: characters.chars().map(|c| (c, c)).collect(),
             folded: Vec::new(),
         }
     }
@@ -36,7 +35,7 @@ impl Set {
             _ => None,
         });
         Self {
-            ranges: ranges.collect_small(),
+            ranges: ranges.collect(),
             folded: Vec::new(),
         }
     }
@@ -177,7 +176,7 @@ pub(super) fn unicode(name: &str) -> Option<Set> {
         .chars()
         .filter(|c| !matches!(c, '_' | '-' | ' '))
         .map(|c| c.to_ascii_lowercase())
-        .collect_small();
+        .collect();
     let of_category = |wanted: &dyn Fn(&str) -> bool| {
         Some(of_runs(unicode::categories().map(|(category, length)| {
             (wanted(category.short()), length)
@@ -247,7 +246,7 @@ fn other_ascii_cases(ranges: &[Range]) -> Vec<Range> {
 
 /// The characters that differ only in case from those in `ranges`, which must be sorted.
 fn other_cases(ranges: &[Range]) -> Vec<Range> {
-    let pairs: Vec<(u32, u32)> = unicode::folds().flat_map(Fold::pairs).collect_small();
+    let pairs: Vec<(u32, u32)> = unicode::folds().flat_map(Fold::pairs).collect();
     let most = pairs.iter().map(|(_, upper)| *upper).max().unwrap_or(0);
     let holds = |code: u32| {
         let at = ranges.partition_point(|(_, high)| u32::from(*high) < code);

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::program::{Program, Step, moved};
 use super::{Pattern, parse};
-use crate::collect::CollectSmall;
 
 /// A pattern that is compiled to find its first nine groups.
 pub(crate) struct Groups(Program);
@@ -52,7 +51,7 @@ impl Groups {
             slots
                 .chunks_exact(2)
                 .map(|ends| group(ends).unwrap_or(""))
-                .collect_small(),
+                .collect(),
         )
     }
 

@@ -9,7 +9,6 @@ use core::ops::Range;
 use super::classes::{self, Set};
 use super::program::{Class, Look, Program, Step};
 use super::{Pattern, PatternFault, PatternProblem as Problem};
-use crate::collect::CollectSmall;
 use crate::text::Cursor;
 use crate::text::unicode::{self, Fold};
 
@@ -209,7 +208,7 @@ impl Parser<'_> {
             self.cased = unicode::folds()
                 .flat_map(Fold::pairs)
                 .flat_map(<[u32; 2]>::from)
-                .collect_small();
+                .collect();
             self.cased.sort_unstable();
         }
         self.cased.binary_search(&u32::from(character)).is_ok()

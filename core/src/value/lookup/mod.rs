@@ -19,7 +19,6 @@
 //! The number of nodes and the depth of a lookup are limited.
 
 use super::{Map, Shape, Value, json};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use budget::Budget;
 use node::Node;
@@ -157,13 +156,11 @@ fn root<'v>(roots: &[(&str, &'v Value)], name: &str) -> Option<&'v Value> {
 fn plain(value: &Value) -> Value {
     match value {
         Value::Float(number) => json::number(*number),
-        Value::List(items) if may_change(value) => {
-            Value::list(items.iter().map(plain).collect_small())
-        }
+        Value::List(items) if may_change(value) => Value::list(items.iter().map(plain).collect()),
         Value::Map(map) if may_change(value) => Value::Map(Map::from_entries(
             map.document()
                 .map(|(key, member)| (key.clone(), plain(member)))
-                .collect_small(),
+                .collect(),
         )),
         Value::Map(map) if map.shape() == Shape::Texts => {
             Value::Map(map.clone().shaped(Shape::Plain))

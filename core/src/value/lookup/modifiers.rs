@@ -8,7 +8,6 @@ use super::budget::Budget;
 use super::node::{Kind, Member, Node};
 use super::pretty::{self, Style};
 use super::text::{self, Json};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::text::case;
 use crate::value::{NameSet, json};
@@ -125,7 +124,7 @@ fn members<'a>(node: &Node<'a>) -> Vec<Member<'a>> {
             .all_members()
             .into_iter()
             .map(|(key, json)| (Cow::Owned(key), Node::Json(json)))
-            .collect_small(),
+            .collect(),
         other => other.members(),
     }
 }
@@ -135,8 +134,8 @@ fn keys<'a>(node: &Node<'a>) -> Node<'a> {
         Kind::Map => members(node)
             .into_iter()
             .map(|(key, _)| Node::Text(key.as_ref().into()))
-            .collect_small(),
-        Kind::List => node.items().0.iter().map(|_| Node::Null).collect_small(),
+            .collect(),
+        Kind::List => node.items().0.iter().map(|_| Node::Null).collect(),
         _ => alloc::vec![Node::Null],
     })
 }
@@ -144,20 +143,15 @@ fn keys<'a>(node: &Node<'a>) -> Node<'a> {
 fn values(node: Node<'_>) -> Node<'_> {
     match node.kind() {
         Kind::List => node,
-        Kind::Map => Node::list(
-            members(&node)
-                .into_iter()
-                .map(|(_, node)| node)
-                .collect_small(),
-        ),
+        Kind::Map => Node::list(members(&node).into_iter().map(|(_, node)| node).collect()),
         _ => Node::list(alloc::vec![node]),
     }
 }
 
 fn reverse(node: Node<'_>) -> Node<'_> {
     match node.kind() {
-        Kind::List => Node::list(node.items().0.into_iter().rev().collect_small()),
-        Kind::Map => Node::map(members(&node).into_iter().rev().collect_small()),
+        Kind::List => Node::list(node.items().0.into_iter().rev().collect()),
+        Kind::Map => Node::map(members(&node).into_iter().rev().collect()),
         _ => node,
     }
 }
@@ -222,7 +216,7 @@ fn group<'a>(budget: &Budget, node: &Node<'a>) -> Result<Option<Node<'a>>> {
         }
     }
     Ok(Some(Node::list(
-        groups.into_iter().map(Node::map).collect_small(),
+        groups.into_iter().map(Node::map).collect(),
     )))
 }
 
@@ -234,10 +228,7 @@ fn dig<'a>(budget: &Budget, node: Node<'a>, path: &str) -> Result<Node<'a>> {
         found.extend(budget.get(Some(&node), path)?);
         budget.spend(node.len().saturating_add(1))?;
         let children: Vec<Node<'a>> = match node.kind() {
-            Kind::Map => members(&node)
-                .into_iter()
-                .map(|(_, node)| node)
-                .collect_small(),
+            Kind::Map => members(&node).into_iter().map(|(_, node)| node).collect(),
             Kind::List => node.items().0,
             _ => continue,
         };
@@ -310,7 +301,7 @@ fn style(argument: &str) -> Style {
         json.string()
             .chars()
             .filter(|c| matches!(c, ' ' | '\t' | '\n' | '\r'))
-            .collect_small()
+            .collect()
     };
     for (key, value) in options(argument) {
         match key.as_str() {

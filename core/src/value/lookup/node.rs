@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use super::budget::Budget;
 use super::text::Json;
 use super::{plain, root};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::value::json::{self, JsonStyle};
 use crate::value::{Int, Map, Text, Value};
@@ -112,13 +111,11 @@ impl<'a> Node<'a> {
     /// The items of a list, and whether the list is complete. JSON text can be cut off.
     pub(super) fn items(&self) -> (Vec<Self>, bool) {
         match self {
-            Self::Value(Value::List(items)) => {
-                (items.iter().map(Node::Value).collect_small(), true)
-            }
+            Self::Value(Value::List(items)) => (items.iter().map(Node::Value).collect(), true),
             Self::List(items) => (items.to_vec(), true),
             Self::Json(json) if json.kind() == Kind::List => {
                 let (items, whole) = json.items();
-                (items.into_iter().map(Node::Json).collect_small(), whole)
+                (items.into_iter().map(Node::Json).collect(), whole)
             }
             _ => (Vec::new(), true),
         }
@@ -127,9 +124,7 @@ impl<'a> Node<'a> {
     /// The documents in JSON text; any other node is a single document.
     pub(super) fn lines(&self) -> Self {
         match self {
-            Self::Json(json) => {
-                Self::list(json.lines().into_iter().map(Node::Json).collect_small())
-            }
+            Self::Json(json) => Self::list(json.lines().into_iter().map(Node::Json).collect()),
             other => Self::list(alloc::vec![other.clone()]),
         }
     }
@@ -138,19 +133,14 @@ impl<'a> Node<'a> {
     /// created.
     pub(super) fn members_named(&self, name: &str) -> Vec<Self> {
         match self {
-            Self::Value(Value::Map(map)) => {
-                map.shown(name).map(Node::Value).into_iter().collect_small()
-            }
-            Self::Roots(roots) => root(roots, name)
-                .map(Node::Value)
-                .into_iter()
-                .collect_small(),
+            Self::Value(Value::Map(map)) => map.shown(name).map(Node::Value).into_iter().collect(),
+            Self::Roots(roots) => root(roots, name).map(Node::Value).into_iter().collect(),
             other => other
                 .members()
                 .into_iter()
                 .filter(|(key, _)| *key == name)
                 .map(|(_, node)| node)
-                .collect_small(),
+                .collect(),
         }
     }
 
@@ -160,17 +150,17 @@ impl<'a> Node<'a> {
             Self::Roots(roots) => roots
                 .iter()
                 .map(|(key, value)| (Cow::Borrowed(*key), Node::Value(value)))
-                .collect_small(),
+                .collect(),
             Self::Value(Value::Map(map)) => map
                 .document()
                 .map(|(key, value)| (Cow::Borrowed(&**key), Node::Value(value)))
-                .collect_small(),
+                .collect(),
             Self::Map(members) => members.to_vec(),
             Self::Json(json) if json.kind() == Kind::Map => json
                 .members()
                 .into_iter()
                 .map(|(key, json)| (Cow::Owned(key), Node::Json(json)))
-                .collect_small(),
+                .collect(),
             _ => Vec::new(),
         }
     }
@@ -246,13 +236,13 @@ impl<'a> Node<'a> {
             Self::Null => Value::Null,
             Self::List(items) => {
                 let items = items.iter().map(|item| item.clone().into_member(budget));
-                Value::list(items.collect_small::<Result<_>>()?)
+                Value::list(items.collect::<Result<_>>()?)
             }
             Self::Roots(_) | Self::Map(_) => {
                 let members = self.members().into_iter();
                 let members =
                     members.map(|(key, node)| Ok((Text::from(&*key), node.into_member(budget)?)));
-                Value::Map(map_of_first(members.collect_small::<Result<_>>()?))
+                Value::Map(map_of_first(members.collect::<Result<_>>()?))
             }
             Self::Json(json) => from_json(&json, budget)?,
         })
@@ -283,7 +273,7 @@ fn from_json(json: &Json, budget: &Budget) -> Result<Value> {
                 tokens
                     .iter()
                     .map(|token| token_value(token, budget))
-                    .collect_small::<Result<_>>()?,
+                    .collect::<Result<_>>()?,
             )
         }
         Kind::Map => {

@@ -11,7 +11,6 @@ use super::budget::Budget;
 use super::nesting::Nesting;
 use super::node::{Kind, Node};
 use super::text;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::text::case;
 
@@ -182,10 +181,7 @@ fn trim(text: &str) -> &str {
 pub(super) fn matches(budget: &Budget, text: &str, pattern: &str) -> Result<bool> {
     // The first 64 bytes are free: the cost of visiting the item covers them.
     budget.spend_bytes(text.len().saturating_add(pattern.len()).saturating_sub(64))?;
-    let (text, pattern): (Chars, Chars) = (
-        text.chars().collect_small(),
-        pattern.chars().collect_small(),
-    );
+    let (text, pattern): (Chars, Chars) = (text.chars().collect(), pattern.chars().collect());
     let (mut at, mut pattern_at) = (0_usize, 0_usize);
     let mut star: Option<(usize, usize)> = None;
     for count in 1_usize.. {

@@ -5,7 +5,6 @@ use std::fs::File;
 use std::io::Read;
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::{Changes, Stored, is_for_login};
 use ccm_core::value::{NameMap, Value};
 
@@ -194,7 +193,7 @@ impl Contents {
             all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger" | owners::KIND));
         all.filter(|it| !super::etc::is_account_backup(it.1.path) && differs(*it))
             .map(|(_, it)| it.path)
-            .collect_small()
+            .collect()
     }
 
     /// The content saved in entry `at`, if it is a regular file of at most `limit` bytes.

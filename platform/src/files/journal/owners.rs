@@ -12,7 +12,6 @@ use std::fs::File;
 use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{FileKind, Owners};
 use ccm_core::value::{Map, NameMap};
 use nix::fcntl::OFlag;
@@ -152,5 +151,5 @@ fn digest(file: &OwnedFd) -> Option<Fingerprint> {
 
 /// A path as text. Each character stands for one byte.
 fn key(below: &[u8]) -> String {
-    below.iter().copied().map(char::from).collect_small()
+    below.iter().copied().map(char::from).collect()
 }

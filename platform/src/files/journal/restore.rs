@@ -7,7 +7,6 @@ use std::fs::{File, Permissions};
 use std::os::fd::AsFd;
 use std::os::unix::fs::{PermissionsExt, fchown};
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::LeftOut;
 use ccm_core::error::Cause;
 use ccm_core::host::{Attributes, FileKind, Files};
@@ -226,7 +225,7 @@ fn restore_extended(saved: Saved<'_>, target: &Target<'_>) -> Result<()> {
     let old: Vec<_> = old
         .iter()
         .map(|(name, value)| pair((&**name, value)))
-        .collect_small();
+        .collect();
     if matches!(saved.kind, "symlink" | "special") {
         Holder::at(target).replace(&old, target.path)?;
         // Symlinks and special files cannot be opened for a flush, so sync the file system. A

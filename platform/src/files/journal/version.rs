@@ -6,7 +6,6 @@
 use std::os::fd::AsFd;
 use std::os::unix::ffi::OsStringExt;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::engine::undo::Stored;
 use ccm_core::host::FileKind;
 use ccm_core::text::path;
@@ -163,13 +162,7 @@ fn digest(record: Record) -> Fingerprint {
 
 /// The extended attributes. Each character of a name or value stands for one byte.
 pub(super) fn extended(holder: &Holder<'_>, path: &str) -> Result<Value> {
-    let text = |bytes: &[u8]| {
-        bytes
-            .iter()
-            .copied()
-            .map(char::from)
-            .collect_small::<String>()
-    };
+    let text = |bytes: &[u8]| bytes.iter().copied().map(char::from).collect::<String>();
     let mut map = Map::new();
     for (name, value) in holder.read(path)? {
         map.insert(text(&name), text(&value));
@@ -179,7 +172,5 @@ pub(super) fn extended(holder: &Holder<'_>, path: &str) -> Result<Value> {
 
 /// Decodes a name or value that [`extended`] has encoded.
 pub(super) fn to_bytes(text: &str) -> Vec<u8> {
-    text.chars()
-        .filter_map(|it| it.try_into().ok())
-        .collect_small()
+    text.chars().filter_map(|it| it.try_into().ok()).collect()
 }

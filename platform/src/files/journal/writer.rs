@@ -6,7 +6,6 @@ use std::os::unix::fs::DirBuilderExt;
 use std::rc::Rc;
 use std::time::Duration;
 
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{Files, Journal, Operation, Owners, PathChange, is_own_state};
 use ccm_core::value::{Map, NameMap, PathMap, Value};
 use ccm_core::{Error, Result};
@@ -223,7 +222,7 @@ impl Linux {
 /// Whether a path is temporary, or holds state of ccm that an undo must not revert.
 pub(super) fn is_own(path: &str) -> bool {
     let own = [trusted::state(), state::usual_directory()];
-    let own: Vec<&str> = own.iter().flatten().map(String::as_str).collect_small();
+    let own: Vec<&str> = own.iter().flatten().map(String::as_str).collect();
     is_own_state(path, &own, &|| exists(path)) || path.split('/').any(temporary::is_temporary)
 }
 

@@ -4,7 +4,6 @@ use std::io::{Error as IoError, Result as IoResult};
 use std::time::{Duration, Instant};
 
 use base64ct::{Base64, Encoding};
-use ccm_core::collect::CollectSmall;
 use ccm_core::host::{HttpAnswer, HttpRequest};
 use ccm_core::{Error, Result};
 use ureq::http::{Method, Request, Response, StatusCode};
@@ -141,7 +140,7 @@ fn read(answer: Response<Body>) -> IoResult<HttpAnswer> {
         names::capitalize(&mut line);
         String::from_utf8_lossy(&line).into_owned()
     };
-    let mut headers: Vec<String> = headers.map(line).collect_small();
+    let mut headers: Vec<String> = headers.map(line).collect();
     headers.sort_unstable();
     let status = answer.status().as_u16();
     let mut body = Vec::new();

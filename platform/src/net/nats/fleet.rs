@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use ccm_core::Result;
 use ccm_core::agent::fleet;
-use ccm_core::collect::CollectSmall;
 use ccm_core::text::{Timestamp, hex};
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Map, NameMap, Value};
@@ -263,9 +262,7 @@ impl Buckets<'_> {
             let subjects = member(&member(&described, "state"), "subjects");
             let subjects = subjects.iter().map(|(subject, _)| subject.to_string());
             let mut count = 0;
-            for subject in
-                client.unused_chunks(bucket, &info, subjects.collect_small(), deadline)?
-            {
+            for subject in client.unused_chunks(bucket, &info, subjects.collect(), deadline)? {
                 let deadline = answer_deadline(client)?;
                 let last = client.last_message(&stream, &subject, deadline)?;
                 if let Some(time) = last.as_ref().and_then(stored)

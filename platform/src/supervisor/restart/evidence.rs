@@ -4,7 +4,6 @@ use std::os::unix::fs::MetadataExt;
 use std::process::Stdio;
 
 use ccm_core::agent::restart::{Identity, words};
-use ccm_core::collect::{CollectSmall, ExtendSmall};
 use ccm_core::text::path;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -79,7 +78,7 @@ impl Service {
         }
         for key in ["Names=", "PartOf=", "BindsTo=", "Requires="] {
             let names = value(&shown, key).split_whitespace();
-            self.identity.services.extend_small(names.map(Into::into));
+            self.identity.services.extend(names.map(Into::into));
         }
         let job = systemctl(&["list-jobs", "--no-legend", "--", unit]);
         let job = job.split_whitespace().nth(2);
@@ -131,7 +130,7 @@ fn value<'a>(text: &'a str, key: &str) -> &'a str {
 
 /// The arguments of all processes below this one, with a line for each process.
 pub(super) fn processes() -> String {
-    let lines: Vec<String> = descendants().into_iter().map(arguments).collect_small();
+    let lines: Vec<String> = descendants().into_iter().map(arguments).collect();
     lines.join("\n")
 }
 

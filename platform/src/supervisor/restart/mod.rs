@@ -21,7 +21,6 @@ use std::time::{Duration, Instant};
 use ccm_core::Result;
 use ccm_core::agent::fleet::revision;
 use ccm_core::agent::restart::{has_kill, has_verb};
-use ccm_core::collect::CollectSmall;
 use ccm_core::error::{Cause, Kind};
 use ccm_core::host::{Clock, Command, Output, Processes};
 use nix::sys::signal::{Signal, kill};
@@ -209,10 +208,7 @@ impl Watch {
     /// Records the start of a command. Returns whether it would deadlock by waiting for this run.
     fn begin(&mut self, command: &Command) -> bool {
         let words = [&command.program].into_iter().chain(&command.arguments);
-        let words: Vec<&str> = words
-            .chain(&command.environment)
-            .map(|it| &**it)
-            .collect_small();
+        let words: Vec<&str> = words.chain(&command.environment).map(|it| &**it).collect();
         let running = Running {
             line: words.join(" "),
             directory: command.directory.clone().unwrap_or_default(),

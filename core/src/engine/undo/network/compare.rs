@@ -16,7 +16,6 @@ use super::pair::{Pair, name};
 use super::routing::{List, reset_queue};
 use super::sequence;
 use super::subnet::{Subnet, Subnets};
-use crate::collect::CollectSmall;
 use crate::host::NetlinkRequest;
 use crate::text::{hex, netlink};
 use crate::value::{NameMap, NameSet};
@@ -184,7 +183,7 @@ impl<'a> Comparison<'a> {
                 };
                 sequence::Entry::new(group, name, (address, link))
             };
-            all.map(entry).collect_small()
+            all.map(entry).collect()
         });
         let [missing, new] = sequence::unmatched(old, now);
         for (address, link) in new {
@@ -291,7 +290,7 @@ impl<'a> Comparison<'a> {
             let body = route.on(&Some).filter(|_| !self.may_stay(route, link))?;
             Some(entry(route, link, body, route.for_removal()))
         });
-        let [missing, new] = sequence::unmatched(old.collect_small(), now.collect_small());
+        let [missing, new] = sequence::unmatched(old.collect(), now.collect());
         for (text, _, body) in new {
             self.add(Stage::NewRoutes, text + " is new", &[list.remove(&body)]);
         }

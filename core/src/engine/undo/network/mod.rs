@@ -30,7 +30,6 @@ use self::pair::Pair;
 use self::parameters::Parameters;
 use self::routing::{Dump, List, Routing};
 use self::subnet::Subnet;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::undo::{Stored, texts};
@@ -116,11 +115,7 @@ impl Snapshot {
         }
         self.dump.write(&mut map);
         self.parameters.write(&mut map);
-        let peers: Vec<_> = self
-            .peers
-            .iter()
-            .map(|it| it.as_str().into())
-            .collect_small();
+        let peers: Vec<_> = self.peers.iter().map(|it| it.as_str().into()).collect();
         map.insert("peers", texts(&peers));
         self.firewall.write(&mut map);
         let mut entry = Map::new();
@@ -139,7 +134,7 @@ impl Snapshot {
                 .texts("peers")
                 .iter()
                 .filter_map(|it| Subnet::parse(it))
-                .collect_small::<Vec<_>>(),
+                .collect::<Vec<_>>(),
             firewall: Firewall::read(stored),
             failure: stored.text("failure").map(String::from),
         })
@@ -182,7 +177,7 @@ impl Snapshot {
             && let Ok(now) = Firewall::take(host)
         {
             let lost = self.firewall.lost_extensions(&now);
-            texts.extend_small(lost.map(|id| {
+            texts.extend(lost.map(|id| {
                 format!(
                     "the firewall table {id} was restored, but iptables may no longer be able to \
                      read it"
@@ -192,7 +187,7 @@ impl Snapshot {
         let texts = shortened(texts).into_iter();
         let texts = texts.map(|text| format!("the network is not as before: {text}"));
         let causes = causes.into_iter().take(NAMED);
-        restored.errors = texts.map(Error::invalid).collect_small();
+        restored.errors = texts.map(Error::invalid).collect();
         restored.errors.extend(causes);
         restored
     }
@@ -246,11 +241,9 @@ impl Snapshot {
         match Firewall::take(host) {
             Ok(now) => {
                 let changed = self.firewall.changed(&now).into_iter();
-                texts.extend_small(
-                    changed.map(|(id, how)| format!("the firewall table {id} {how}")),
-                );
+                texts.extend(changed.map(|(id, how)| format!("the firewall table {id} {how}")));
                 let sets = self.firewall.changed_sets(&now).into_iter();
-                texts.extend_small(sets.map(|(name, _)| format!("the ipset {name} differs")));
+                texts.extend(sets.map(|(name, _)| format!("the ipset {name} differs")));
             }
             Err(error) => texts.push(error.to_string()),
         }
@@ -262,7 +255,7 @@ impl Snapshot {
                     _ => REPAIR_LIMIT,
                 });
                 patience = waits.max().unwrap_or_default();
-                texts.extend_small(all.into_iter().map(|it| it.text));
+                texts.extend(all.into_iter().map(|it| it.text));
             }
             Err(error) => texts.push(error.to_string()),
         }

@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::routing::Routing;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Host};
 use crate::resource::undo::{Stored, texts};
@@ -53,7 +52,7 @@ impl Parameters {
     pub(super) fn differences(&self, host: &dyn Host) -> Vec<String> {
         let changed = self.all().filter(|(path, old)| differs(path, old, host));
         let text = |(path, old)| format!("{DIRECTORY}/{path} no longer has the value {old}");
-        changed.map(text).collect_small()
+        changed.map(text).collect()
     }
 
     /// Restores the parameters that differ. A failure does not stop the others.

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::subnet::Subnet;
-use crate::collect::ExtendSmall;
 use crate::host::Host;
 
 /// Reads the peers from `/proc`. The result is empty on a server with very many connections.
@@ -13,7 +12,7 @@ pub(super) fn peers(host: &dyn Host) -> Vec<Subnet> {
     let mut found = Vec::new();
     for path in ["/proc/net/tcp", "/proc/net/tcp6"] {
         let table = host.read(path, LARGEST).unwrap_or_default();
-        found.extend_small(String::from_utf8_lossy(&table).lines().filter_map(peer));
+        found.extend(String::from_utf8_lossy(&table).lines().filter_map(peer));
     }
     found
 }

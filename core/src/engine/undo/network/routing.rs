@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use base64ct::{Base64, Encoding};
 
 use super::objects::{Address, Link, Route};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::{Host, NetlinkRequest};
 use crate::resource::system::processes;
@@ -100,10 +99,7 @@ impl Dump {
 
     pub(super) fn write(&self, to: &mut Map) {
         for (list, bodies) in List::ALL.into_iter().zip(&self.lists) {
-            let bodies: Vec<String> = bodies
-                .iter()
-                .map(|it| Base64::encode_string(it))
-                .collect_small();
+            let bodies: Vec<String> = bodies.iter().map(|it| Base64::encode_string(it)).collect();
             to.insert(list.names().0, texts(&bodies));
         }
         to.insert("clients", texts(&self.clients));
@@ -113,7 +109,7 @@ impl Dump {
         let bodies = |list: List| {
             let texts = stored.texts(list.names().0);
             let bodies = texts.iter().filter_map(|it| Base64::decode_vec(it).ok());
-            bodies.collect_small()
+            bodies.collect()
         };
         Self {
             lists: List::ALL.map(bodies),
@@ -133,7 +129,7 @@ fn clients(host: &dyn Host) -> Vec<String> {
             let words = line.split('\0').filter(|word| !word.contains([' ', '/']));
             let words = words.map(|word| word.trim_start_matches("-i"));
             let links = words.filter(|word| !word.is_empty() && word.len() < 16);
-            found.extend_small(links.map(|link| format!("{link} {process}")));
+            found.extend(links.map(|link| format!("{link} {process}")));
         }
     }
     found
@@ -157,12 +153,10 @@ impl Routing {
     pub(super) fn of(dump: &Dump) -> Self {
         let [links, addresses, routes, rules] = dump.lists.each_ref().map(|it| it.iter());
         let mut routing = Self {
-            links: links.filter_map(|it| Link::read(it)).collect_small(),
-            addresses: addresses.filter_map(|it| Address::read(it)).collect_small(),
-            routes: routes
-                .filter_map(|it| Route::read(it, false))
-                .collect_small(),
-            rules: rules.filter_map(|it| Route::read(it, true)).collect_small(),
+            links: links.filter_map(|it| Link::read(it)).collect(),
+            addresses: addresses.filter_map(|it| Address::read(it)).collect(),
+            routes: routes.filter_map(|it| Route::read(it, false)).collect(),
+            rules: rules.filter_map(|it| Route::read(it, true)).collect(),
             ..Self::default()
         };
         for (at, link) in routing.links.iter().enumerate() {

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use super::list::{List, Properties};
 use super::{Draft, SECRET};
-use crate::collect::CollectSmall;
 use crate::resource::capture::snapshot::{Account, Permissions, Snapshot};
 use crate::resource::system::accounts::check_name;
 use crate::value::{NameMap, Text};
@@ -77,7 +76,7 @@ pub(super) fn missing_owners(snapshot: &Snapshot) -> Vec<String> {
     let warning = |(name, path)| {
         format!("{path} belongs to {name}, who may not exist on another machine: add user#{name}")
     };
-    first_paths.iter().map(warning).collect_small()
+    first_paths.iter().map(warning).collect()
 }
 
 fn permissions(snapshot: &Snapshot) -> impl Iterator<Item = (&Text, &Permissions)> {

@@ -8,7 +8,6 @@ use core::ops::Range;
 
 use super::list::Properties;
 use super::{Draft, LEFT_OUT, SECRET, escape};
-use crate::collect::CollectSmall;
 use crate::render::text_of;
 use crate::resource::capture::secrets::{Guess, guess, values_in};
 use crate::resource::capture::snapshot::{File, Snapshot};
@@ -83,7 +82,7 @@ pub(super) fn distinctive_secrets(snapshot: &Snapshot) -> Secrets {
         .iter()
         .map(String::as_str)
         .filter(is_distinctive)
-        .collect_small();
+        .collect();
     let mut secrets = Secrets::default();
     secrets.add_all(&found);
     secrets
@@ -166,7 +165,7 @@ fn template(path: &str, text: &str, values: &[(&str, Range<usize>)], draft: &mut
         let number = total.map_or_else(String::new, |total| format!("_{count}_of_{total}"));
         draft.secrets.add(path, setting, &number, value)
     });
-    let settings: Vec<&str> = totals.keys().map(|name| &**name).collect_small();
+    let settings: Vec<&str> = totals.keys().map(|name| &**name).collect();
     draft.note(SECRET, path, &settings.join(", "));
     let copy = draft.copies.add(path, ".templ", template.as_bytes());
     Ok(format!("{{{{ template({}) }}}}", escape::string(&copy)))

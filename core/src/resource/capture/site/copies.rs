@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::SiteFile;
-use crate::collect::CollectSmall;
 use crate::resource::capture::snapshot::Snapshot;
 use crate::value::{NameMap, NameSet};
 
@@ -50,7 +49,7 @@ impl Copies {
         }
         let stem: String = (stem.char_indices())
             .map_while(|(at, letter)| (at < MAX_STEM).then_some(letter))
-            .collect_small();
+            .collect();
         let (mut new, mut number) = (format!("{stem}{ending}"), 1);
         while !self.taken.insert(format!("{folder}/{new}").into()) {
             number += 1;

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 
 use super::escape;
-use crate::collect::CollectSmall;
 use crate::yaml::inline;
 
 /// Consecutive resources of one type.
@@ -79,7 +78,7 @@ impl Properties {
         let items: Vec<_> = texts
             .into_iter()
             .map(|text| scalar(text.as_ref()))
-            .collect_small();
+            .collect();
         self.value(
             key,
             (!items.is_empty()).then(|| format!("[{}]", items.join(", "))),

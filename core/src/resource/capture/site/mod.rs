@@ -20,7 +20,6 @@ use alloc::vec::Vec;
 use super::exclusions::{Exclusion, IfNamed, SQLITE};
 use super::names::Names;
 use super::snapshot::Snapshot;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::resource::system::managed::with_parents;
 use crate::text::secret::Secrets;
@@ -83,7 +82,7 @@ impl Site {
         let manifest = format!("# ccm capture {}\n", shown(&words)) + &draft.manifest(&lists);
         let notes = draft.lines("", SECRET) + &draft.lines("", LEFT_OUT);
         let mut files = draft.secrets.into_files()?;
-        files.extend_small(draft.copies.into_files());
+        files.extend(draft.copies.into_files());
         files.push(SiteFile::public("manifest.yaml", manifest));
         Ok(Self {
             files,
@@ -112,13 +111,13 @@ fn resources(snapshot: &Snapshot, draft: &mut Draft) -> Vec<List> {
         packages.add(name, Properties::default().text("ensure", "present"));
     }
     let mut lists = Vec::from(of_package_managers);
-    lists.extend_small([
+    lists.extend([
         packages,
         accounts::groups(snapshot),
         accounts::users(snapshot, draft),
     ]);
-    lists.extend_small(other_paths);
-    lists.extend_small(services::lists(snapshot, &lists));
+    lists.extend(other_paths);
+    lists.extend(services::lists(snapshot, &lists));
     lists
 }
 
@@ -150,7 +149,7 @@ fn warnings(snapshot: &Snapshot) -> Vec<String> {
              and the real paths instead"
         ));
     }
-    warnings.iter().map(|text| shown(text)).collect_small()
+    warnings.iter().map(|text| shown(text)).collect()
 }
 
 /// What is collected while the resources are made.
@@ -189,7 +188,7 @@ impl Draft {
 
     fn manifest(&self, lists: &[List]) -> String {
         let (data, secrets) = self.secrets.declarations();
-        let resources: String = lists.iter().map(List::to_yaml).collect_small();
+        let resources: String = lists.iter().map(List::to_yaml).collect();
         let notes = self.lines("# ", LEFT_OUT);
         format!("{notes}{data}ccm:\n  fail_on_error: true\n{secrets}  resources:\n{resources}")
     }

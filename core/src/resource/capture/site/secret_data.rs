@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{SiteFile, escape};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::text::sha256;
 use crate::value::{NameMap, Value};
@@ -89,7 +88,7 @@ fn entry(key: &str, value: &str) -> Result<String> {
 /// Makes a name that can follow `Data.`, and that YAML reads as text.
 fn identifier(text: &str) -> String {
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
-    let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect_small();
+    let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
     if !matches!(words[..], [first, _, ..] if first.starts_with(char::is_alphabetic)) {
         words.insert(0, "file");
     }

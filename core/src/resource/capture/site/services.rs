@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::list::{List, Properties};
-use crate::collect::CollectSmall;
 use crate::resource::capture::answer::RELOADED;
 use crate::resource::capture::snapshot::Snapshot;
 use crate::resource::system::uci;
@@ -19,7 +18,7 @@ pub(super) fn lists(snapshot: &Snapshot, earlier: &[List]) -> [List; 2] {
         let settings = files
             .iter()
             .flat_map(|file| references(&uci::path(file), earlier));
-        let settings: Vec<String> = settings.collect_small();
+        let settings: Vec<String> = settings.collect();
         let is_named = snapshot.services.contains_key(name);
         if snapshot.reloaded.contains(name) && !settings.is_empty() && !is_named {
             let properties = Properties::default()
@@ -75,7 +74,5 @@ fn references(pattern: &str, lists: &[List]) -> Vec<String> {
         names.any(|name| wildcard::matches(pattern, name))
     };
     let kinds = ["file", "link"].into_iter().filter(matches);
-    kinds
-        .map(|kind| format!("{kind}#{pattern}"))
-        .collect_small()
+    kinds.map(|kind| format!("{kind}#{pattern}")).collect()
 }

@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::{Block, Reading};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::render::has_expression;
 use crate::render::templates_in;
@@ -89,17 +88,13 @@ impl Block<'_> {
                 let from = from.map_or(0, |from| from.wrapping_i64());
                 let key = |index| Value::from(from.saturating_add(index as i64));
                 let entries = items.iter().enumerate();
-                Each::Entries(
-                    entries
-                        .map(|(at, item)| (key(at), item.clone()))
-                        .collect_small(),
-                )
+                Each::Entries(entries.map(|(at, item)| (key(at), item.clone())).collect())
             }
             (Some(Value::Map(map)), None) if map.len() > most => Each::TooMany,
             (Some(Value::Map(map)), None) => {
                 let entries = map.iter();
                 let entries = entries.map(|(key, item)| (Value::Text(key.clone()), item.clone()));
-                Each::Entries(entries.collect_small())
+                Each::Entries(entries.collect())
             }
             (None, None) => Each::Omitted,
             (Some(Value::Map(_)) | None, Some(_)) => {

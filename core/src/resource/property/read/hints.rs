@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Block, Keys};
-use crate::collect::CollectSmall;
 use crate::error::Error;
 use crate::hints::{PROPERTIES, VALUES, is_sentence, main_property, or_near_miss, suffix};
 use crate::render::{TextKind, argument_warning, is_plain, script_argument};
@@ -69,7 +68,7 @@ impl Block<'_> {
         } else if HEALTH_CHECK.has(key) && (kind.name == "service" || key == "goss_rules") {
             "; it belongs inside an entry of `health_checks`".into()
         } else {
-            let own: Vec<_> = kind.own().map(|property| property.name).collect_small();
+            let own: Vec<_> = kind.own().map(|property| property.name).collect();
             format!(
                 "; the properties are {}: see `ccm help {kind}`",
                 own.join(", ")

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::{Block, resolving};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::render::{Env, Field};
 use crate::resource::Reference;
@@ -181,10 +180,7 @@ impl Input<'_> {
         } else {
             self.block.spliced(self.key, &self.node)?
         };
-        Ok(items
-            .into_iter()
-            .map(|node| self.part(node))
-            .collect_small())
+        Ok(items.into_iter().map(|node| self.part(node)).collect())
     }
 
     /// The value as YAML reads it, without evaluating it.
@@ -201,10 +197,7 @@ impl Input<'_> {
     /// single expression.
     pub(crate) fn layers(&self) -> Result<Vec<Input<'_>>> {
         let layers = self.block.layers(self.key)?;
-        Ok(layers
-            .into_iter()
-            .map(|node| self.part(node))
-            .collect_small())
+        Ok(layers.into_iter().map(|node| self.part(node)).collect())
     }
 
     fn part(&self, node: Node) -> Input<'_> {

@@ -16,7 +16,6 @@ use core::cell::RefCell;
 use core::time::Duration;
 
 use self::hints::{kind, meant_reference};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Allowed, Error, Lint, Result};
 use crate::manifest::allowed;
 use crate::render::{
@@ -106,7 +105,7 @@ impl<'a> Reading<'a> {
         let mut warnings = self.warnings.borrow_mut();
         if warnings.len() > earlier {
             let own = warnings.split_off(earlier);
-            warnings.extend_small(own.into_iter().map(explain));
+            warnings.extend(own.into_iter().map(explain));
         }
         result
     }
@@ -149,7 +148,7 @@ impl Keys for &'static [Property] {
         self.iter().any(|property| is_same_key(property.name, key))
     }
     fn names(&self) -> Vec<&'static str> {
-        self.iter().map(|property| property.name).collect_small()
+        self.iter().map(|property| property.name).collect()
     }
     fn schema(&self, key: &str) -> Option<Schema> {
         Some(self.iter().find(|property| property.name == key)?.schema)
@@ -346,7 +345,7 @@ impl<'a> Block<'a> {
         self.list(key)?
             .iter()
             .map(|node| self.reference(key, node, templated))
-            .collect_small()
+            .collect()
     }
 
     fn reference(&self, key: &str, node: &Node, templated: bool) -> Result<Reference> {

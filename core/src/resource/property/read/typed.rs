@@ -6,7 +6,6 @@
 use alloc::vec::Vec;
 
 use super::{Block, find, resolving};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::render::templates_in;
 use crate::render::{literals, whole_expression, with_line_break};
@@ -32,7 +31,7 @@ impl Block<'_> {
             .into_iter()
             .flatten()
             .map(|node| self.typed(key, node))
-            .collect_small()
+            .collect()
     }
 
     /// The items of a list. An item that evaluates to a list is spliced in.
@@ -49,7 +48,7 @@ impl Block<'_> {
             };
             let values = self.reading.env.spliced(text);
             let values = values.map_err(|error| self.failed(key, item, error))?;
-            items.extend_small(values.iter().map(|value| Node::result(value, item.span)));
+            items.extend(values.iter().map(|value| Node::result(value, item.span)));
         }
         Ok(items)
     }

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::real_path;
 use super::text_file::TextFile;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
 use crate::resource::undo::Step;
@@ -275,7 +274,7 @@ impl Tables {
         let lines = self.find(File::Group, MEMBERS, user).into_iter();
         lines
             .filter_map(|at| self.table(File::Group)?.entry(at))
-            .collect_small()
+            .collect()
     }
 
     /// Adds users to a group.
@@ -326,7 +325,7 @@ fn edited_list(old: &[u8], removed: &str, added: &[&str]) -> Vec<u8> {
     let kept = names.filter(|name| !name.is_empty() && *name != removed.as_bytes());
     let all: Vec<&[u8]> = kept
         .chain(added.iter().map(|name| name.as_bytes()))
-        .collect_small();
+        .collect();
     all.join(&b',')
 }
 

@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{FileKind, Host};
 use crate::resource::cache::{Memo, RunCache};
@@ -141,7 +140,7 @@ impl Orphans {
             let is_shared = |other: &Ids| shares_gid([uid, gid], *other);
             uid == gid || (has_left(uid) && !owners.iter().any(is_shared))
         };
-        let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect_small();
+        let mut avoided: Vec<Ids> = owners.iter().copied().filter(is_private).collect();
         // A gid is reserved only until the run has created its user.
         let awaited = returning.iter().filter(|user| is_orphan(user.ids[0], host));
         avoided.extend(awaited.filter_map(|user| user.reserved));
@@ -149,13 +148,13 @@ impl Orphans {
         let members = returning
             .iter()
             .filter(|user| user.group.as_deref() == Some(name));
-        let mut homes: Vec<Ids> = members.map(|user| user.ids).collect_small();
+        let mut homes: Vec<Ids> = members.map(|user| user.ids).collect();
         homes.sort_unstable_by_key(|[_, gid]| *gid);
         let is_free = |same: &&[Ids]| Some(same[0]) == of_name || !is_declared(same[0][1]);
         let by_gid: Vec<&[Ids]> = homes
             .chunk_by(|one, next| one[1] == next[1])
             .filter(is_free)
-            .collect_small();
+            .collect();
         // If the gids differ, that of a single home would open this home to the other members.
         let own = by_gid
             .iter()
@@ -247,7 +246,7 @@ fn returning(
         };
         returns.then_some(([ids[0], gid], user))
     });
-    let homes: Vec<(Ids, &DeclaredUser)> = homes.collect_small();
+    let homes: Vec<(Ids, &DeclaredUser)> = homes.collect();
     let mut users: Vec<Returning> = Vec::new();
     for &(ids @ [uid, gid], user) in &homes {
         let (name, group) = (&user.name, &user.group);

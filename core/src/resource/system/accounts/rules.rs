@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
 use super::{File, Leftovers, Tables};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::text_file;
@@ -21,9 +20,7 @@ impl Rules {
         let bytes = text_file::read(PATH, host)?;
         let text = String::from_utf8_lossy(&bytes);
         let lines = text.trim_start_matches('\u{feff}').split_inclusive('\n');
-        Ok(Self(
-            lines.filter(|line| !line.starts_with('#')).collect_small(),
-        ))
+        Ok(Self(lines.filter(|line| !line.starts_with('#')).collect()))
     }
 
     /// The last value of a setting, which may be decimal, octal or hexadecimal.
@@ -66,7 +63,7 @@ impl Rules {
         let all = tables
             .entries(File::Passwd)
             .chain(tables.entries(File::Group));
-        let mut used: Vec<u32> = all.filter_map(|entry| entry.number(ID)).collect_small();
+        let mut used: Vec<u32> = all.filter_map(|entry| entry.number(ID)).collect();
         used.sort_unstable();
         let is_free = |id: &u32| used.binary_search(id).is_err() && !leftovers.contains(*id);
         let found = if is_system {

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use once_cell::race::OnceBox;
 
-use crate::collect::CollectSmall;
 use crate::text::lines;
 use crate::text::passwd::{Entry, NAME};
 use crate::value::NameMap;
@@ -23,10 +22,8 @@ impl Table {
     pub(super) fn parse(file: &[u8]) -> Self {
         let lines = lines::split(file);
         Self {
-            lines: lines
-                .map(|line| line.trim_ascii_end().to_vec())
-                .collect_small(),
-            indices: (0..INDEXED_FIELDS).map(|_| OnceBox::new()).collect_small(),
+            lines: lines.map(|line| line.trim_ascii_end().to_vec()).collect(),
+            indices: (0..INDEXED_FIELDS).map(|_| OnceBox::new()).collect(),
         }
     }
 
@@ -63,7 +60,7 @@ impl Table {
         self.entries()
             .filter(|(_, entry)| entry.list(field).any(|other| other == item))
             .map(|(at, _)| at)
-            .collect_small()
+            .collect()
     }
 
     fn index(&self, field: usize) -> NameMap<Vec<usize>> {
@@ -88,7 +85,7 @@ impl Table {
     pub(super) fn edit(&mut self, at: usize, field: usize, change: &dyn Fn(&[u8]) -> Vec<u8>) {
         self.indices.clear();
         let Some(entry) = self.entry(at) else { return };
-        let mut fields: Vec<&[u8]> = entry.fields().collect_small();
+        let mut fields: Vec<&[u8]> = entry.fields().collect();
         fields.resize(fields.len().max(field + 1), b"");
         let new = change(fields[field]);
         fields[field] = &new;

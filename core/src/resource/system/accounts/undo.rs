@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{File, Table, Tables};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::RunCache;
@@ -55,7 +54,7 @@ impl Lines {
         let lines = numbers.flat_map(|line| table.find(ID, field(line, ID)));
         let sharing = lines.filter_map(|at| Some(table.entry(at)?.text(NAME).into()));
         Self {
-            sharing: sharing.collect_small(),
+            sharing: sharing.collect(),
             file,
             removed,
             places,
@@ -273,7 +272,7 @@ impl Lines {
                 true => now.into(),
             }
         });
-        fields.collect_small::<Vec<String>>().join(":")
+        fields.collect::<Vec<String>>().join(":")
     }
 }
 
@@ -283,10 +282,7 @@ fn merge_members(old: &str, new: &str, now: &str) -> String {
     let has = |list: &str, name: &str| list.split(',').any(|member| member == name);
     let kept = now.split(',').filter(|it| has(old, it) || !has(new, it));
     let removed = old.split(',').filter(|it| !has(new, it) && !has(now, it));
-    let members: Vec<&str> = kept
-        .chain(removed)
-        .filter(|it| !it.is_empty())
-        .collect_small();
+    let members: Vec<&str> = kept.chain(removed).filter(|it| !it.is_empty()).collect();
     members.join(",")
 }
 
@@ -295,13 +291,11 @@ fn field(line: &str, number: usize) -> &str {
 }
 
 fn to_text(line: &[u8]) -> String {
-    line.iter().copied().map(char::from).collect_small()
+    line.iter().copied().map(char::from).collect()
 }
 
 fn to_bytes(line: &str) -> Vec<u8> {
-    line.chars()
-        .filter_map(|it| it.try_into().ok())
-        .collect_small()
+    line.chars().filter_map(|it| it.try_into().ok()).collect()
 }
 
 #[cfg(test)]

@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 
 use super::command;
 use super::optional::{leads_somewhere, list_optional, read_optional, target_optional};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Disks, FileKind, Host, Output, Special};
 use crate::text::{lines, path};
@@ -117,7 +116,7 @@ pub(crate) fn ask(words: &[&str], host: &dyn Host) -> Option<Output> {
         arguments: arguments
             .iter()
             .map(|word| String::from(*word))
-            .collect_small::<Vec<_>>(),
+            .collect::<Vec<_>>(),
         environment: command::environment(host),
         ..Command::default()
     };

@@ -18,7 +18,6 @@ use self::config::{Config, Prefixes};
 use self::plan::{Live, Plan, SET_PORT};
 use super::command;
 use super::optional::{exists, read_optional};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Command, Content, Host};
 use crate::parts;
@@ -296,7 +295,7 @@ fn command_of(line: &str, host: &dyn Host) -> Command {
     environment.push("WG_ENDPOINT_RESOLUTION_RETRIES=0".into());
     Command {
         program: command::locate(&program, host).unwrap_or(program),
-        arguments: words.collect_small(),
+        arguments: words.collect(),
         environment,
         timeout: Some(Duration::from_secs(120)),
         keep: LARGEST,

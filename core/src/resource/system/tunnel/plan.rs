@@ -1,7 +1,6 @@
 //! Computes the commands that take the difference between two versions of the mesh's WireGuard
 //! file to the running interface. A setting that both versions share is left as it is.
 
-use crate::collect::CollectSmall;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -105,7 +104,7 @@ impl Plan {
             let list = allowed
                 .iter()
                 .map(|prefix| &**prefix)
-                .collect_small::<Vec<_>>()
+                .collect::<Vec<_>>()
                 .join(",");
             self.access.push(format!("{set} allowed-ips {list}"));
         }

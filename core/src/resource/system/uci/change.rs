@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::conditions::terms;
 use super::config::{Config, Section, Selector};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::resource::system::document::Revision;
 use crate::text::lines;
@@ -46,10 +45,7 @@ impl Setting {
         match self {
             Self::Option(value) if value.is_empty() => Vec::new(),
             Self::Option(value) => [("option", &**value)].into(),
-            Self::List(values) => values
-                .iter()
-                .map(|value| ("list", &**value))
-                .collect_small(),
+            Self::List(values) => values.iter().map(|value| ("list", &**value)).collect(),
         }
     }
 
@@ -143,10 +139,7 @@ impl Change<'_> {
         if !self.is_needed(config)? {
             return Ok(());
         }
-        let found: Vec<usize> = config
-            .find_all(self.section)
-            .map(|it| it.index)
-            .collect_small();
+        let found: Vec<usize> = config.find_all(self.section).map(|it| it.index).collect();
         match (&self.wanted, found.first()) {
             (Wanted::Absent, _) => remove_sections(config, &found),
             (Wanted::Present { options, .. }, Some(&index)) => set(config, index, options),
@@ -192,7 +185,7 @@ fn add(config: &mut Config, mut text: Vec<u8>, next: Option<&str>) -> Result<()>
     }
     config.texts.end_line_before(at, b"\n");
     let above = (at.saturating_sub(2)..at).flat_map(|at| config.texts.get(at));
-    let above: Vec<u8> = above.copied().collect_small();
+    let above: Vec<u8> = above.copied().collect();
     if !above.is_empty() && !above.ends_with(b"\n\n") {
         text.insert(0, b'\n');
     }

@@ -9,7 +9,6 @@ use core::fmt;
 
 use super::conditions::terms;
 use super::statement::{self, Statement};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
 use crate::text::pieces::{Order, Pieces};
@@ -176,8 +175,7 @@ impl Config {
         let all = all.filter_map(|at| self.statement(at));
         let all = all.map(|statement| (statement.keyword(), statement.word(2)));
         // `uci` skips an empty option, and drops it at the next commit.
-        all.filter(|setting| *setting != ("option", ""))
-            .collect_small()
+        all.filter(|setting| *setting != ("option", "")).collect()
     }
 
     /// The values that `uci` reads: `option` replaces those before it, and `list` adds one.
@@ -185,7 +183,7 @@ impl Config {
         let all = self.settings(section, option);
         let first = all.iter().rposition(|(keyword, _)| *keyword == "option");
         let counted = all.iter().skip(first.unwrap_or(0));
-        counted.map(|(_, value)| *value).collect_small()
+        counted.map(|(_, value)| *value).collect()
     }
 
     /// The value of an option. The last statement wins.
@@ -205,7 +203,7 @@ impl Config {
     /// The names of the options of a section.
     pub(crate) fn options(&self, section: &Section) -> Vec<&str> {
         let is_set = |name: &&str| !self.positions(section, name).is_empty();
-        self.option_names(section).filter(is_set).collect_small()
+        self.option_names(section).filter(is_set).collect()
     }
 
     /// The options that a section has, or had before a change.

@@ -9,7 +9,6 @@ use super::change::{Change, is_head};
 use super::config::{Config, Section, Selector, generated_index};
 use super::redact::{has_settings, shown};
 use super::{parse, statement};
-use crate::collect::CollectSmall;
 use crate::resource::system::document::Document;
 
 /// What a change would do.
@@ -33,7 +32,7 @@ impl Preview {
         if is_by_position || config.is_fragile || !change.is_needed(config).ok()? {
             return None;
         }
-        let found: Vec<&Section> = config.find_all(change.section).collect_small();
+        let found: Vec<&Section> = config.find_all(change.section).collect();
         let next = next
             .filter(|_| found.is_empty())
             .and_then(|name| config.find(Selector::Named(name)));
@@ -68,9 +67,7 @@ impl Preview {
 /// the last one.
 fn around<'a>(sections: impl Iterator<Item = &'a &'a Section>, config: &Config) -> Range<usize> {
     let length = config.texts.len();
-    let positions: Vec<usize> = sections
-        .flat_map(|it| config.statements_of(it))
-        .collect_small();
+    let positions: Vec<usize> = sections.flat_map(|it| config.statements_of(it)).collect();
     let first = positions.iter().min().map_or(length, |at| *at);
     let last = positions.iter().max().map_or(length, |at| *at + 1);
     let start = (0..first).rfind(|at| is_head(config, *at)).unwrap_or(0);

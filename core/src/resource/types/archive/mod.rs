@@ -9,7 +9,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Archive as Source, FileKind, Files, Host, Stat};
 use crate::render::Env;
@@ -319,7 +318,7 @@ impl Resource for Archive {
     }
 
     fn dry_run_message(&self, steps: &Vec<Step>) -> Cow<'static, str> {
-        let words: Vec<&str> = steps.iter().map(|step| step.would()).collect_small();
+        let words: Vec<&str> = steps.iter().map(|step| step.would()).collect();
         words.join(". ").into()
     }
 

@@ -13,7 +13,6 @@ use alloc::vec::Vec;
 use sha2::{Digest, Sha256};
 
 use super::Archive;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::RunCache;
@@ -227,7 +226,7 @@ fn add(wanted: &Archive, name: &str, main: Option<&str>, host: &mut dyn Host) ->
     let others = old
         .lines()
         .filter(|line| Record::parse(line).is_some_and(is_other));
-    let mut lines: Vec<&str> = others.chain([&*new]).collect_small();
+    let mut lines: Vec<&str> = others.chain([&*new]).collect();
     let latest = lines.split_off(lines.len().saturating_sub(KEPT)).join("\n");
     if latest == old {
         return Ok(());
@@ -280,10 +279,7 @@ fn address_hash(wanted: &Archive) -> String {
     let url = Some(wanted.url.as_str()).filter(|url| address::is_remote(url));
     let address = hide_user_info(url.unwrap_or_default());
     let (place, query) = address.split_once('?').unwrap_or((&address, ""));
-    let kept: Vec<&str> = query
-        .split('&')
-        .filter(|it| !is_signature(it))
-        .collect_small();
+    let kept: Vec<&str> = query.split('&').filter(|it| !is_signature(it)).collect();
     hash(&format!("{place}?{}", kept.join("&")))
 }
 

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::daemon::Dialect;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 
 /// Escapes a command for a cron dialect.
@@ -32,7 +31,7 @@ pub(super) fn translate(command: &str, dialect: Dialect) -> Result<String> {
     let parts = command
         .split(TWO_BACKSLASHES)
         .map(|part| part.replace("\\%", "%"));
-    let command = parts.collect_small::<Vec<_>>().join(TWO_BACKSLASHES);
+    let command = parts.collect::<Vec<_>>().join(TWO_BACKSLASHES);
     // Encode double backslashes, because Debian's cron collapses them and cronie does not.
     let is_changed = is_open || command.contains(TWO_BACKSLASHES);
     Ok(if is_changed {

@@ -14,7 +14,6 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::resource::interaction::{Interaction, Resolve};
@@ -139,7 +138,7 @@ impl Resource for Cron {
         let wrong = self.wrong_places(own, &daemon, cx, host)?;
         Ok(State {
             exists: exists || wrong.iter().any(Place::has_job),
-            wrong: wrong.into_iter().map(|place| place.path).collect_small(),
+            wrong: wrong.into_iter().map(|place| place.path).collect(),
             ensure: self.ensure,
             path,
             warning,
@@ -185,7 +184,7 @@ impl Resource for Cron {
         let own = self.own_place(&daemon, cx, host).ok()?;
         let wrong = self.wrong_places(own, &daemon, cx, host).ok()?;
         let each = wrong.iter().filter_map(|place| place.difference(host));
-        Some(Difference::joined(each.collect_small()))
+        Some(Difference::joined(each.collect()))
     }
 
     fn state_warning(seen: &State) -> Option<String> {
@@ -455,7 +454,7 @@ impl Cron {
         }
         wrong.push(Place::read(name, None, cx.cache, host)?);
         wrong.retain(|place| place.path != own.path && place.has_job());
-        wrong.extend_small((!is_right && !stays).then_some(own));
+        wrong.extend((!is_right && !stays).then_some(own));
         Ok(wrong)
     }
 

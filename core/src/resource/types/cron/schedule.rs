@@ -8,7 +8,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::daemon::Dialect;
-use crate::collect::CollectSmall;
 
 /// Translates a schedule for a cron dialect; `None` if it is not valid.
 pub(super) fn translate(schedule: &str, dialect: Dialect) -> Option<String> {
@@ -27,14 +26,14 @@ pub(super) fn translate(schedule: &str, dialect: Dialect) -> Option<String> {
     let typed: Vec<&str> = schedule
         .split([' ', '\t'])
         .filter(|text| !text.is_empty())
-        .collect_small();
+        .collect();
     if typed.len() != FIELDS.len() {
         return None;
     }
     let mut written = Vec::new();
     for (field, text) in FIELDS.iter().zip(&typed) {
         let items = text.split(',').map(|item| field.translate(item, dialect));
-        written.push(items.collect_small::<Option<Vec<_>>>()?.join(","));
+        written.push(items.collect::<Option<Vec<_>>>()?.join(","));
     }
     Some(if written == typed {
         schedule.into()
@@ -119,14 +118,14 @@ impl Field {
         let values = (start..=end).take(period).step_by(step);
         let values: Vec<usize> = values
             .map(|value| self.first + (value - self.first) % period)
-            .collect_small();
+            .collect();
         let runs = values
             .chunk_by(|value, next| value + 1 == *next)
             .map(|run| match run {
                 [first, .., last] => format!("{first}-{last}"),
                 _ => run[0].to_string(),
             });
-        runs.collect_small::<Vec<_>>().join(",")
+        runs.collect::<Vec<_>>().join(",")
     }
 }
 

@@ -11,7 +11,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::copies::{key_of_line, split_comment};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::Deltas;
 use crate::resource::system::document::{Bytes, Document};
@@ -112,7 +111,7 @@ impl Table {
     fn managed_lines(&self, job: &Job<'_>) -> Vec<usize> {
         match self.marked.get(job.name) {
             Some(ids) => self.lines.positions(ids),
-            None if job.has_own_file => self.unmarked(job).into_iter().collect_small(),
+            None if job.has_own_file => self.unmarked(job).into_iter().collect(),
             None => Vec::new(),
         }
     }
@@ -135,10 +134,7 @@ impl Table {
         let wanted = job.line.as_deref()?;
         let is_similar =
             |at: &usize| is_job(&text(at)) && after_schedule(&text(at)).eq(after_schedule(wanted));
-        match &*(0..self.lines.len())
-            .filter(is_similar)
-            .collect_small::<Vec<_>>()
-        {
+        match &*(0..self.lines.len()).filter(is_similar).collect::<Vec<_>>() {
             [only] => Some(*only),
             several => several.iter().copied().find(|at| text(at) == wanted),
         }
@@ -153,7 +149,7 @@ impl Table {
         let old = lines::text(self.lines.get(at));
         let old = split_mark(&old).map_or(&*old, |(before, _)| before);
         let [old, new] = [old, job.line.as_deref().unwrap_or_default()].map(|line| {
-            let words: Vec<&str> = line.split_ascii_whitespace().collect_small();
+            let words: Vec<&str> = line.split_ascii_whitespace().collect();
             let (schedule, rest) = words.split_at(words.len() - after_schedule(line).count());
             let (user, command) = rest.split_at(usize::from(job.has_own_file).min(rest.len()));
             [schedule, user, command].map(|words| words.join(" "))
@@ -200,7 +196,7 @@ impl Table {
             .iter()
             .flat_map(|at| self.lines.get(*at))
             .copied()
-            .collect_small();
+            .collect();
         let below_mark = format!("{MARK}{}\n{line}\n", job.name);
         let is_found =
             found == self.written(job, line, &numbers).as_bytes() || found == below_mark.as_bytes();
@@ -224,11 +220,7 @@ impl Table {
         let concerns_others = job.has_own_file || numbers.iter().any(is_below_other);
         let first = self.managed_lines(job).first().or(numbers.first()).copied();
         let comment_of = |at: &usize| split_comment(&lines::text(self.lines.get(*at))).1;
-        let comments: Vec<String> = self
-            .adopted_lines(job)
-            .iter()
-            .map(comment_of)
-            .collect_small();
+        let comments: Vec<String> = self.adopted_lines(job).iter().map(comment_of).collect();
         self.lines.remove(&numbers);
         self.lines.end_line_before(self.lines.len(), b"\n");
         let mut at = first.map_or(self.lines.len(), |first| {
@@ -316,7 +308,7 @@ fn after_schedule(line: &str) -> impl Iterator<Item = &str> {
 
 /// The command of a line in `/etc/cron.d`, with single spaces.
 pub(super) fn command_of(line: &str) -> String {
-    let words: Vec<&str> = after_schedule(line).skip(1).collect_small();
+    let words: Vec<&str> = after_schedule(line).skip(1).collect();
     words.join(" ")
 }
 

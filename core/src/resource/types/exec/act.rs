@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use super::read::Unchanged;
 use super::reboot::is_from_flags;
 use super::{Action, Exec, Shell, State, tries};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
@@ -112,7 +111,7 @@ pub(super) fn check_preconditions(
     let program = &*command.program;
     let within = |folder: &str| path::join(&[folder, program]);
     let paths: Vec<String> = match &command.search {
-        Some(search) if !program.contains('/') => search.split(':').map(within).collect_small(),
+        Some(search) if !program.contains('/') => search.split(':').map(within).collect(),
         _ if program.contains('/') && !path::is_absolute(program) => {
             [within(command.directory.as_deref().unwrap_or("/"))].into()
         }
@@ -187,11 +186,11 @@ pub(super) fn command(
     if let Some(path) = wanted.path.as_deref() {
         environment.push(format!("PATH={path}"));
     }
-    environment.extend_small(wanted.environment.iter().map(|entry| entry.0.to_string()));
+    environment.extend(wanted.environment.iter().map(|entry| entry.0.to_string()));
     let (main_line, in_folder) = (wanted.command.or(name), wanted.in_folder);
     Ok(Command {
         program,
-        arguments: words.collect_small(),
+        arguments: words.collect(),
         environment,
         search: wanted.path.as_deref().map(Into::into),
         directory: wanted.cwd.path(line, main_line, shell, in_folder, host)?,

@@ -8,7 +8,6 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Lint, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
@@ -249,7 +248,7 @@ impl Resource for Exec {
         warnings
             .chain(creates::warning(self, cx, host))
             .chain(of_guard.and_then(|text| cx.common.allowed.warning(Lint::ShellSyntax, &text)))
-            .collect_small()
+            .collect()
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
@@ -368,7 +367,7 @@ impl Resource for Exec {
             member("onlyif_satisfied", satisfied(seen.onlyif == Some(true))),
             member("unless_satisfied", satisfied(seen.unless == Some(true))),
         ];
-        Details::Beside(fields.into_iter().flatten().collect_small())
+        Details::Beside(fields.into_iter().flatten().collect())
     }
 
     fn excuse_slips(&self, read: &Self::Read, common: &Common, env: &Env<'_>) {

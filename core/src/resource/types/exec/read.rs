@@ -8,7 +8,6 @@ use core::ops::Deref;
 
 use super::shell::Shell;
 use super::{Exec, has_shell};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::{FileKind, Host, Output};
 use crate::render::{Env, Field};
@@ -330,7 +329,7 @@ impl Unchanged {
                 // `^$` means no output at all, not an empty line or one stream that is empty.
                 let filled = streams.map(|text| {
                     let lines = text.lines().filter(|line| !line.trim().is_empty());
-                    lines.collect_small::<Vec<_>>().join("\n")
+                    lines.collect::<Vec<_>>().join("\n")
                 });
                 let mut filled = filled.iter().filter(|text| !text.is_empty()).peekable();
                 filled.peek().is_none() || filled.any(|text| is_found(pattern, text))
@@ -394,7 +393,7 @@ impl<T: TextValue> PropertyType for Variable<T> {
     }
     fn resolve_items(&self, key: &'static str, env: &Env<'_>) -> Result<Vec<Variable<Text>>> {
         let entries = self.0.resolve_items(key, env)?;
-        entries.into_iter().map(Variable::checked).collect_small()
+        entries.into_iter().map(Variable::checked).collect()
     }
     fn show(&self, _: Purpose) -> Option<Value> {
         Some(self.0.as_ref().into())

@@ -8,7 +8,6 @@ use core::time::Duration;
 
 use super::act::{KEPT, bad_exit, command};
 use super::{Action, Exec, Shell, empty_directory};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Output};
 use crate::resource::profiles;
@@ -138,10 +137,7 @@ impl Stored {
         let command = &self.command;
         let words = [&command.program].into_iter().chain(&command.arguments);
         let words = words.chain(&command.directory).chain(&command.search);
-        let mut line = words
-            .map(String::as_str)
-            .collect_small::<Vec<_>>()
-            .join(" ");
+        let mut line = words.map(String::as_str).collect::<Vec<_>>().join(" ");
         self.private = private.found_in(&line).map(String::from).collect();
         // Also search with each level of shell quoting removed, since the command prints secrets
         // unquoted.

@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::resource::system::managed::with_parents;
 use crate::text::case::lower;
 use crate::text::{glob, path};
@@ -28,10 +27,7 @@ impl Keep {
 
     /// The patterns for paths in lower case.
     pub(super) fn lowered(patterns: &[Text], top: &str) -> Self {
-        let patterns: Vec<Text> = patterns
-            .iter()
-            .map(|text| lower(text).into())
-            .collect_small();
+        let patterns: Vec<Text> = patterns.iter().map(|text| lower(text).into()).collect();
         Self::new(&patterns, &lower(top))
     }
 

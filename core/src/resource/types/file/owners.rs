@@ -12,7 +12,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{File, State};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Owners, Sample, Survey};
 use crate::resource::diff::Difference;
@@ -158,5 +157,5 @@ pub(super) fn difference(survey: &Survey) -> Difference {
     let more = (*count > first.len()).then(|| format!("{} more", count - first.len()));
     let paths = first.iter().chain(&more);
     let line = |path: &String| Difference::of_path("change", &path.replace(char::is_control, "?"));
-    Difference::joined(paths.map(line).collect_small())
+    Difference::joined(paths.map(line).collect())
 }

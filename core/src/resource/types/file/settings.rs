@@ -14,7 +14,6 @@ use super::index::{Index, Splice};
 use super::shared::SharedFile;
 use super::values::{Setting, unreadable};
 use super::{Action, Bytes, Change, Ensure, File, Part, State, block, if_accepted, place, words};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::text_file;
@@ -59,7 +58,7 @@ pub(super) fn warnings(
     let (Some(values), Some(Part::Ini | Part::Words)) = (&wanted.values, wanted.into) else {
         return Ok(block::caution(wanted, common, cache, host)
             .into_iter()
-            .collect_small());
+            .collect());
     };
     let removes = |(_, it): &(Text, Setting)| matches!(it, Setting::Null);
     let may_remove = wanted.ensure == Ensure::Absent || values.0.members()?.iter().any(removes);

@@ -14,7 +14,6 @@ use alloc::vec::Vec;
 
 use super::keep::Keep;
 use super::{File, Source};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat};
 use crate::resource::conflicts::STICKY;
@@ -201,7 +200,7 @@ pub(super) fn copy(
             target.check_copy(&step.source_in(directory), host)?;
         }
     }
-    let directories: Steps = rest.extract_if(.., is_first).collect_small();
+    let directories: Steps = rest.extract_if(.., is_first).collect();
     host.change_all(&directories, &report)?;
     host.change_all(&rest, &report)?;
     // A new symlink in a home belongs to its user.

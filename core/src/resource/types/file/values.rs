@@ -7,7 +7,6 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::render::{Env, Field, Template, has_expression, literal};
 use crate::resource::property::read::{Input, resolving};
@@ -115,10 +114,10 @@ impl Setting {
     fn of(value: &Value) -> Self {
         match value {
             Value::Null => Self::Null,
-            Value::List(items) => Self::List(items.iter().map(Self::of).collect_small()),
+            Value::List(items) => Self::List(items.iter().map(Self::of).collect()),
             Value::Map(map) => {
                 let member = |(key, value): (&Text, &Value)| (key.clone(), Self::of(value));
-                Self::Map(map.iter().map(member).collect_small())
+                Self::Map(map.iter().map(member).collect())
             }
             // A million is written 1000000, not 1e+06.
             Value::Float(float) => Self::Scalar(value.clone(), show::text(&json::number(*float))),
@@ -206,9 +205,7 @@ impl Setting {
             Self::Scalar(Value::Text(text), _) => text.show(purpose).unwrap_or_default(),
             Self::Scalar(value, _) => value.clone(),
             Self::Template(template) => Value::Text(template.text.clone()),
-            Self::List(items) => {
-                Value::list(items.iter().map(|it| it.to_value(purpose)).collect_small())
-            }
+            Self::List(items) => Value::list(items.iter().map(|it| it.to_value(purpose)).collect()),
             Self::Map(members) => {
                 let member = |(key, value): &(Text, Self)| (key.clone(), value.to_value(purpose));
                 Value::Map(members.iter().map(member).collect())

@@ -10,7 +10,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Files, Host};
 use crate::resource::interaction::Interaction;
@@ -168,7 +167,7 @@ impl Resource for Hostname {
             (seen.needs_kernel && differs(&seen.kernel)).then_some(KERNEL),
             (self.persist && differs(&seen.stored)).then_some(STORED),
         ];
-        let files: Vec<_> = files.into_iter().flatten().collect_small();
+        let files: Vec<_> = files.into_iter().flatten().collect();
         (!files.is_empty()).then_some(files)
     }
 

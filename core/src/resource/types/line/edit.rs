@@ -6,7 +6,6 @@ use core::ops::Range;
 
 use super::search::Lines;
 use super::{Choice, backrefs};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::resource::system::document::Revision;
 use crate::text::lines;
@@ -63,10 +62,7 @@ impl Edit<'_> {
             let mut all = [equal, found].concat();
             all.sort_unstable();
             all.dedup();
-            return Ok(all
-                .into_iter()
-                .map(|at| (at, Patch::Remove))
-                .collect_small());
+            return Ok(all.into_iter().map(|at| (at, Patch::Remove)).collect());
         }
         let wanted = self.line.unwrap_or_default();
         let (found, equal) = self.in_scope(found, file.equal(wanted), file);
@@ -266,7 +262,7 @@ impl Edit<'_> {
                 .last()
                 .filter(|at| equal.last().is_none_or(|done| done < at)),
         };
-        chosen.into_iter().copied().collect_small()
+        chosen.into_iter().copied().collect()
     }
 
     /// The line number at which a new line is inserted.

@@ -7,7 +7,6 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::text::pattern::Pattern;
 
 /// A bit-sliced signature index over lines, addressed by line id.
@@ -55,7 +54,7 @@ impl Index {
 
     /// Clears the bits in `groups` for the groups of lines that cannot contain `text`.
     fn narrow(&self, groups: &mut [u64], text: &str) {
-        let wanted: Vec<usize> = hashes(text).collect_small();
+        let wanted: Vec<usize> = hashes(text).collect();
         for (groups, page) in groups.iter_mut().zip(&self.pages) {
             let narrow = |groups, hash: &usize| Some(groups & page[*hash]).filter(|it| *it != 0);
             *groups = wanted.iter().try_fold(*groups, narrow).unwrap_or(0);

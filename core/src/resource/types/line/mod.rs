@@ -9,7 +9,6 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result, Severity};
 use crate::host::{Check, Files, Host};
 use crate::render::Env;
@@ -283,7 +282,7 @@ impl Resource for Line {
             .chain((*seen == State::Right).then(exposed).flatten())
             .chain(condition)
             .chain(general)
-            .collect_small()
+            .collect()
     }
 
     fn deltas(

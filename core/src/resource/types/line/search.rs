@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 
 use super::index::{Index, Query};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
 use crate::text::pattern::Pattern;
@@ -76,7 +75,7 @@ impl Lines {
         let is_equal = |at: &usize| lines::content(self.get(*at)) == text.as_bytes();
         self.candidates(Query::Text(text))
             .filter(is_equal)
-            .collect_small()
+            .collect()
     }
 
     /// The numbers of the lines that consist of `text` and optional trailing whitespace.
@@ -85,7 +84,7 @@ impl Lines {
         let is_equal = |at: &usize| rest(*at).is_some_and(|rest| rest.trim_ascii().is_empty());
         self.candidates(Query::Text(text))
             .filter(is_equal)
-            .collect_small()
+            .collect()
     }
 
     /// The numbers of the lines that match.
@@ -95,7 +94,7 @@ impl Lines {
         {
             return found.clone();
         }
-        let found: Vec<usize> = self.matches(pattern).collect_small();
+        let found: Vec<usize> = self.matches(pattern).collect();
         self.matched.replace(Some((pattern.clone(), found.clone())));
         found
     }

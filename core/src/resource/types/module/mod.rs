@@ -6,7 +6,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Lint, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::resource::interaction::Interaction;
@@ -209,7 +208,7 @@ impl Interaction for Module {
         let packaged = lists.iter().filter(|path| !path.starts_with("/etc/"));
         let remedy = "override it with an empty file of that name in /etc/modules-load.d";
         let text = |path| format!("{path} loads the module at boot: {remedy}");
-        (packaged.map(|path| finding(Lint::LoadedAtBoot, text(path), true))).collect_small()
+        (packaged.map(|path| finding(Lint::LoadedAtBoot, text(path), true))).collect()
     }
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {

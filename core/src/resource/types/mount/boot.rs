@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::fstab::Fstab;
 use super::{Ensure, Mount, live, openwrt, options};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::system::document::Revision;
@@ -217,7 +216,7 @@ impl Mount {
             .map(|option| {
                 format!("`options` replaces the old options, so the entry loses {option}")
             })
-            .collect_small()
+            .collect()
     }
 
     /// Warns of the options that another file system does not inherit.
@@ -232,7 +231,7 @@ impl Mount {
         let old = self.predecessor(&table, &names(cx, host).ok()?, cx, host);
         let (old, wanted) = (old.ok()??, self.boot(cx, host).ok()?.wanted);
         let lost = old.options.split(',').filter(|option| !wanted.has(option));
-        let lost: Vec<&str> = lost.collect_small();
+        let lost: Vec<&str> = lost.collect();
         (!lost.is_empty()).then(|| {
             format!(
                 "the entry is for another file system now, so it loses {}: give `options` to \

@@ -4,7 +4,6 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
 use crate::resource::system::fstab::{has_extra_field, with_fields};
@@ -50,7 +49,7 @@ impl Fstab {
         let numbers = names
             .iter()
             .flat_map(|name| self.find(&self.by_point, name));
-        numbers.filter_map(|at| self.entry(at)).collect_small()
+        numbers.filter_map(|at| self.entry(at)).collect()
     }
 
     /// The entry whose fields a new entry for `device` inherits: that of the device, or else the
@@ -140,7 +139,7 @@ impl Fstab {
     /// The sorted numbers of the lines whose mount point is any of `names`.
     fn lines_of(&self, names: &[String]) -> Vec<usize> {
         let ids = names.iter().filter_map(|name| self.by_point.get(name));
-        let ids: Vec<usize> = ids.flatten().copied().collect_small();
+        let ids: Vec<usize> = ids.flatten().copied().collect();
         self.lines.positions(&ids)
     }
 

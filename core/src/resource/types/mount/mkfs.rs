@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Ensure, Mount};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, FileKind, Host};
 use crate::resource::property::read::Block;
@@ -102,8 +101,7 @@ impl Mount {
             "ntfs" => &["-F", "-Q"],
             _ => &[],
         };
-        let mut arguments: Vec<String> =
-            flags.iter().map(|flag| String::from(*flag)).collect_small();
+        let mut arguments: Vec<String> = flags.iter().map(|flag| String::from(*flag)).collect();
         arguments.push(real.clone());
         let command = Command {
             program: self.program(host)?,

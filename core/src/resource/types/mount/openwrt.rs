@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{fstab, live, options};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::RunCache;
@@ -96,7 +95,7 @@ fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {
         )
     };
     let mut options = Vec::from(["uuid", "label", "device"].map(identity));
-    options.extend_small(settings(entry));
+    options.extend(settings(entry));
     Wanted::Present {
         kind: Some("mount"),
         options,
@@ -107,7 +106,7 @@ fn section(entry: &Entry, (key, value): (&str, &str)) -> Wanted<'static> {
 fn settings(entry: &Entry) -> [(&'static str, Setting); 2] {
     // Drop userspace options such as `defaults`: `block` would pass them to the kernel, which
     // rejects them.
-    let flags: Vec<&str> = options::for_kernel(entry).collect_small();
+    let flags: Vec<&str> = options::for_kernel(entry).collect();
     let enabled = if entry.has("noauto") { "0" } else { "1" };
     [
         ("options", Setting::Option(flags.join(","))),
@@ -120,7 +119,7 @@ fn settings(entry: &Entry) -> [(&'static str, Setting); 2] {
 /// hide the first one's files.
 fn command(entry: &Entry, real: &str) -> String {
     let words = live::command_line(entry, &entry.options, &entry.point);
-    let words: Vec<String> = words.into_iter().map(shell::word).collect_small();
+    let words: Vec<String> = words.into_iter().map(shell::word).collect();
     format!(
         "mkdir -p {}; grep -qF {} /proc/mounts || {}{MARK}{}",
         shell::word(&entry.point),

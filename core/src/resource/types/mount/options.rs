@@ -3,7 +3,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::text::mount_table::Entry;
 
 pub(super) fn is_bind(entry: &Entry) -> bool {
@@ -52,9 +51,7 @@ pub(super) fn not_applied<'a>(
     let wrong = added
         .filter(|it| !is_in(live, it))
         .chain(removed.filter(|it| is_in(live, it)));
-    wrong
-        .filter(|option| !IMPLIED.contains(option))
-        .collect_small()
+    wrong.filter(|option| !IMPLIED.contains(option)).collect()
 }
 
 /// Whether two options are the same, as `size=1M` and `size=1024k` are.
@@ -96,7 +93,7 @@ pub(super) fn replacing(old: &str, new: &str) -> String {
     let all: Vec<&str> = [new]
         .into_iter()
         .chain(old.split(',').filter(stays))
-        .collect_small();
+        .collect();
     all.join(",")
 }
 
@@ -112,7 +109,7 @@ pub(super) fn universal(options: &str) -> String {
             .map_or(*option, |_| "comment");
         name.starts_with("x-") || NAMES.split(' ').any(|known| known == name)
     };
-    let kept: Vec<&str> = options.split(',').filter(is_universal).collect_small();
+    let kept: Vec<&str> = options.split(',').filter(is_universal).collect();
     if kept.is_empty() {
         return "defaults".into();
     }
@@ -127,13 +124,13 @@ pub(super) fn with_kernel_options(entry: &Entry, new: &str) -> String {
             .all(|other| other != *option)
     };
     let kept = entry.options.split(',').filter(stays);
-    kept.chain([new]).collect_small::<Vec<_>>().join(",")
+    kept.chain([new]).collect::<Vec<_>>().join(",")
 }
 
 /// Returns a copy of `entry` with the option `rw` in place of `ro` and `defaults`.
 pub(super) fn writable(entry: &Entry) -> Entry {
     let options = entry.options.split(',').filter(|it| !MODES.contains(it));
-    let options: Vec<&str> = options.chain(["rw"]).collect_small();
+    let options: Vec<&str> = options.chain(["rw"]).collect();
     Entry {
         options: options.join(","),
         ..entry.clone()

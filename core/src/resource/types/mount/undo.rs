@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::String;
 
 use super::{Live, live, options};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::RunCache;
@@ -51,7 +50,7 @@ pub(super) fn plan(
 /// default options, and a remount keeps any option that is not named.
 fn for_remount(mut now: Entry, is_bind: bool) -> Entry {
     let unset = live::FLAGS.iter().filter(|(on, _)| !now.has(on));
-    let unset: String = unset.flat_map(|(_, off)| [",", off]).collect_small();
+    let unset: String = unset.flat_map(|(_, off)| [",", off]).collect();
     now.options += &unset;
     if is_bind {
         now.options = format!("bind,{}", now.options);

@@ -4,8 +4,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
-
 /// A version of a package.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Found {
@@ -90,8 +88,8 @@ pub(super) fn found(version: &str, arch: &str, status: &str) -> Found {
 /// Splits each line into words and parses them with `read`, skipping lines that it rejects.
 fn each_line(text: &str, read: &dyn Fn(&[&str]) -> Option<Found>) -> Vec<Found> {
     text.lines()
-        .filter_map(|line| read(&line.split_whitespace().collect_small::<Vec<_>>()))
-        .collect_small()
+        .filter_map(|line| read(&line.split_whitespace().collect::<Vec<_>>()))
+        .collect()
 }
 
 /// Parses `zsh 5.9-4 amd64 installed hold`.
@@ -121,7 +119,7 @@ pub(super) fn rpm_query(_: &str, text: &str) -> Vec<Found> {
 /// Parses `zsh.x86_64` and `5.8-9.el9` on separate lines, because `\n` is the only escape that dnf5
 /// knows.
 pub(super) fn repoquery(name: &str, text: &str) -> Vec<Found> {
-    let words: Vec<&str> = text.split_whitespace().collect_small();
+    let words: Vec<&str> = text.split_whitespace().collect();
     let read = |pair: &[&str]| match pair {
         [id, version] => {
             // The name in the manifest can include the architecture.
@@ -138,7 +136,7 @@ pub(super) fn repoquery(name: &str, text: &str) -> Vec<Found> {
         }
         _ => None,
     };
-    words.windows(2).filter_map(read).collect_small()
+    words.windows(2).filter_map(read).collect()
 }
 
 /// Parses `zsh-5.9-r4 x86_64 {zsh} (MIT) [installed]`; `zsh-doc-5.9-r4` is another package.
@@ -207,14 +205,14 @@ fn sections<'a>(text: &'a str, heading: &str) -> Vec<&'a str> {
 /// Returns the word that follows `before` in each line that contains it.
 pub(super) fn words_after<'a>(text: &'a str, before: &str) -> Vec<&'a str> {
     let word = |line: &'a str| line.split_once(before)?.1.split_whitespace().next();
-    text.lines().filter_map(word).collect_small()
+    text.lines().filter_map(word).collect()
 }
 
 /// As [`words_after`], for names of packages, which may end a sentence.
 pub(super) fn names_after(text: &str, before: &str) -> Vec<String> {
     let words = words_after(text, before).into_iter();
     let names = words.map(|word| word.trim_end_matches('.').into());
-    names.collect_small()
+    names.collect()
 }
 
 pub(super) fn apt_removed(text: &str) -> Vec<&str> {
@@ -230,7 +228,7 @@ fn apt_names<'a>(text: &'a str, heading: &str) -> Vec<&'a str> {
     let lines = sections(text, heading);
     let words = lines.into_iter().flat_map(str::split_whitespace);
     let names = words.filter(|word| !word.starts_with('('));
-    names.map(|name| name.trim_end_matches('*')).collect_small()
+    names.map(|name| name.trim_end_matches('*')).collect()
 }
 
 /// Parses the packages that dnf removes: the first column of its "Removing" table, whose rows wrap
@@ -238,9 +236,9 @@ fn apt_names<'a>(text: &'a str, heading: &str) -> Vec<&'a str> {
 pub(super) fn dnf_removed(text: &str) -> Vec<&str> {
     let rows = sections(text, "Removing").into_iter();
     let names = rows.filter_map(|row| row.split(' ').next().filter(|name| !name.is_empty()));
-    let (mut names, mut new): (Vec<&str>, _) = (names.collect_small(), "");
+    let (mut names, mut new): (Vec<&str>, _) = (names.collect(), "");
     for line in text.lines() {
-        let words: Vec<&str> = line.split_whitespace().collect_small();
+        let words: Vec<&str> = line.split_whitespace().collect();
         match words[..] {
             [name, ..] if !line.starts_with("  ") => new = name,
             // dnf 4: `replacing  zsh.x86_64 5.8-9`

@@ -16,7 +16,6 @@ use super::cache::Scope;
 use super::change::Change;
 use super::source::Method;
 use super::{call, database, guard, source};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::resource::system::command::judge;
@@ -133,7 +132,7 @@ fn needed_links(
     scope: Scope<'_>,
     host: &dyn Host,
 ) -> Result<Vec<Link>> {
-    let names: Vec<&str> = changes.iter().map(|change| &*change.name).collect_small();
+    let names: Vec<&str> = changes.iter().map(|change| &*change.name).collect();
     let policy = answer(scope.manager.available.line, &names, host)?;
     let offered = guard::set_of(&mut policy.split_whitespace());
     let mut links = Vec::new();
@@ -201,9 +200,7 @@ pub(super) fn remove_leftovers(shared: &str, host: &mut dyn Host) -> Result<()> 
 fn packages_in(folder: &str, host: &dyn Host) -> Result<Vec<String>> {
     let names = list_optional(folder, host)?.unwrap_or_default();
     let packages = names.iter().filter(|name| name.ends_with("deb"));
-    Ok(packages
-        .map(|name| path::join(&[folder, name]))
-        .collect_small())
+    Ok(packages.map(|name| path::join(&[folder, name])).collect())
 }
 
 fn answer(line: &str, names: &[&str], host: &dyn Host) -> Result<String> {
@@ -222,7 +219,7 @@ fn run(line: &str, paths: &[&str], host: &mut dyn Host) -> Result<()> {
 fn run_into(line: &str, paths: &[String], folder: &str, host: &mut dyn Host) -> Result<()> {
     paths.chunks(PATHS_PER_COMMAND).try_for_each(|chunk| {
         let paths = chunk.iter().map(String::as_str).chain([folder]);
-        run(line, &paths.collect_small::<Vec<_>>(), host)
+        run(line, &paths.collect::<Vec<_>>(), host)
     })
 }
 

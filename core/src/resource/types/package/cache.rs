@@ -13,7 +13,6 @@ use super::database::Snapshot;
 use super::lists::Fetch;
 use super::steps::Step;
 use super::{ALL, Manager, Package, archives};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Error;
 use crate::host::{Host, Output};
 use crate::resource::system::manifests::Manifests;
@@ -121,7 +120,7 @@ impl PackageCache {
                 {
                     // Register the name, since rpm is queried for all names at once.
                     self.update(&resource.common.name, &mut |_| {});
-                    found.extend_small(Declared::of(&ready, manifest.will_run(resource)));
+                    found.extend(Declared::of(&ready, manifest.will_run(resource)));
                 }
             }
         }
@@ -163,7 +162,7 @@ impl PackageCache {
             .borrow()
             .iter()
             .map(|(name, _)| name.clone())
-            .collect_small()
+            .collect()
     }
 
     /// Whether a manifest wants a package with exactly this name.
@@ -269,8 +268,7 @@ impl Scope<'_> {
         let all = entries
             .iter()
             .filter_map(|(_, entry)| entry.declared.clone());
-        all.filter(|it| it.may_belong_to(self.manager))
-            .collect_small()
+        all.filter(|it| it.may_belong_to(self.manager)).collect()
     }
 
     /// As [`Scope::declared`], with the packages of child manifests that were read ahead.
@@ -278,7 +276,7 @@ impl Scope<'_> {
         let anywhere = self.cache.anywhere.borrow();
         let ours = anywhere.iter().filter(|it| it.may_belong_to(self.manager));
         let mut all = self.declared();
-        all.extend_small(ours.cloned());
+        all.extend(ours.cloned());
         all
     }
 

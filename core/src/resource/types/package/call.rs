@@ -8,7 +8,6 @@ use core::time::Duration;
 use super::cache::Scope;
 use super::debconf::Given;
 use super::manager::MANAGERS;
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::system::command;
@@ -54,7 +53,7 @@ pub(super) fn words(line: &str, names: &[&str], version: &str) -> Vec<String> {
     for word in line.split_whitespace() {
         let word = word.replace("<version>", version);
         if word.contains("<name>") {
-            words.extend_small(names.iter().map(|name| word.replace("<name>", name)));
+            words.extend(names.iter().map(|name| word.replace("<name>", name)));
         } else {
             words.push(word);
         }
@@ -124,7 +123,7 @@ fn patience(program: &str, seconds: u64) -> Vec<String> {
 
 pub(super) fn command(words: &[String], host: &dyn Host) -> Command {
     let mut environment = command::environment(host);
-    environment.extend_small(UNATTENDED.map(Into::into));
+    environment.extend(UNATTENDED.map(Into::into));
     environment.extend(host.proxy_variables());
     Command {
         program: words.first().cloned().unwrap_or_default(),

@@ -10,7 +10,6 @@ use super::hold::Record;
 use super::manager::Purge;
 use super::marks::Marks;
 use super::{Ensure, Package, State, call, source};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::value::Text;
 
@@ -129,7 +128,7 @@ fn targets<'a>(wanted: &'a Package, name: &'a str, seen: &'a State) -> Vec<&'a s
     if !wanted.ensure.removes() {
         return Vec::from([seen.real_name(name)]);
     }
-    let mut targets: Vec<&str> = seen.targets.iter().map(String::as_str).collect_small();
+    let mut targets: Vec<&str> = seen.targets.iter().map(String::as_str).collect();
     // Also remove the virtual name, since apk's `world` file lists the name that was used to
     // install the package.
     if seen.is_provided && seen.manager.marks == Some(Marks::World) {

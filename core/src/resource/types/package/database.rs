@@ -10,7 +10,6 @@ use super::answers::{Found, Status, found, rpm_query, words_after};
 use super::call::{ask, failed};
 use super::manager::{Manager, Query};
 use super::questions::Questions;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Host, Output};
 use crate::resource::system::optional::{list_optional, read_optional};
@@ -168,7 +167,7 @@ impl Snapshot {
         let index = self.index.borrow();
         let all = index.provided.get(name).into_iter().flatten();
         let chosen = all.filter(|(_, replaces)| !(skip_renamed && *replaces));
-        chosen.map(|(found, _)| found.clone()).collect_small()
+        chosen.map(|(found, _)| found.clone()).collect()
     }
 
     /// Whether a repository has a package with exactly this name.
@@ -217,7 +216,7 @@ impl Snapshot {
             .filter(|line| line.ends_with(" is not installed"));
         let missing: Vec<&str> = messages
             .flat_map(|line| words_after(line, "package "))
-            .collect_small();
+            .collect();
         for name in &missing {
             self.index
                 .borrow_mut()

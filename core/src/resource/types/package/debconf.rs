@@ -17,7 +17,6 @@ use super::preseed::Answers;
 use super::questions::{Question, Questions};
 use super::record::Record;
 use super::{call, names};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host, Output};
 use crate::resource::property::PropertyType;
@@ -391,7 +390,7 @@ fn has(question: &Question, answer: &str) -> bool {
         return question.value == answer;
     }
     let [stored, wanted] = [&*question.value, answer].map(|list| {
-        let mut choices: Vec<&str> = list.split(", ").collect_small();
+        let mut choices: Vec<&str> = list.split(", ").collect();
         choices.sort_unstable();
         choices
     });

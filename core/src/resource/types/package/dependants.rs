@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::cache::Scope;
 use super::change::Change;
 use super::{Manager, call, guard, names, source, steps};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 
@@ -56,7 +55,7 @@ pub(super) fn allow(
         return Ok(());
     };
     let absent = absent_packages(changes, scope, host)?;
-    let mut lost: Vec<&str> = removed.iter().map(String::as_str).collect_small();
+    let mut lost: Vec<&str> = removed.iter().map(String::as_str).collect();
     lost.retain(|name| !absent.iter().any(|other| other == name));
     if lost.is_empty() {
         return Ok(());

@@ -12,7 +12,6 @@ use super::answers::{names_after, words_after};
 use super::cache::Scope;
 use super::change::Change;
 use super::{call, database, guard, source};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Host, Output};
 use crate::resource::system::optional::{any, exists, list_optional};
@@ -141,7 +140,7 @@ impl Installation<'_> {
             let names = words_after(paragraph, "Package: ");
             names.first().is_none_or(|name| !replaced.contains(name))
         };
-        let rest: Vec<&str> = status.split("\n\n").filter(stays).collect_small();
+        let rest: Vec<&str> = status.split("\n\n").filter(stays).collect();
         let root = path::join(&[&self.folder, ROOT]);
         host.write_state(&format!("{root}{STATUS}"), rest.join("\n\n").as_bytes())?;
         let settings = format!("dest root {root}\n{}", without(&self.settings, "destroot/"));
@@ -207,7 +206,7 @@ fn without(settings: &str, hidden: &str) -> String {
         let letters = line.chars().filter(|it| !" \t\"".contains(*it));
         !letters.take(hidden.len()).eq(hidden.chars())
     };
-    let lines: Vec<&str> = settings.lines().filter(is_shown).collect_small();
+    let lines: Vec<&str> = settings.lines().filter(is_shown).collect();
     lines.join("\n") + "\n"
 }
 

@@ -15,7 +15,6 @@ use super::answers::Found;
 use super::cache::{Declared, Scope};
 use super::change::Change;
 use super::{call, dependants, names, source};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::value::NameSet;
@@ -28,7 +27,7 @@ pub(super) fn removed(output: &Output, targets: &[String], scope: Scope<'_>) -> 
     names
         .filter(|name| !targets.contains(name))
         .map(Into::into)
-        .collect_small()
+        .collect()
 }
 
 pub(super) fn set_of(names: &mut dyn Iterator<Item = &str>) -> NameSet {
@@ -48,7 +47,7 @@ pub(super) fn simulate(
     let Some(line) = scope.manager.simulate else {
         return Ok(Vec::new());
     };
-    let names: Vec<&str> = targets.iter().map(String::as_str).collect_small();
+    let names: Vec<&str> = targets.iter().map(String::as_str).collect();
     let output = scope.database(host).ask_once(line, &names, host)?;
     Ok(removed(&output, targets, scope))
 }

@@ -8,7 +8,6 @@ use super::cache::Scope;
 use super::steps::Step;
 use super::upgrade::Upgrades;
 use super::{Ensure, call, marks, names, source};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::render::running_kernel;
@@ -103,7 +102,7 @@ impl Limits {
         // Allow a removal if a package of the same name is being installed: dnf removes the oldest
         // kernel when it adds a new one.
         let arriving = steps.iter().filter(|it| it.verb.installs());
-        let arriving: BTreeSet<Text> = arriving.map(|step| Text::from(&*step.name)).collect_small();
+        let arriving: BTreeSet<Text> = arriving.map(|step| Text::from(&*step.name)).collect();
         steps.iter().filter_map(move |step| {
             let name = &*step.name;
             let (line, name, version) = match (step.verb, self.packages.get(name)) {

@@ -11,7 +11,6 @@ use super::answers::Found;
 use super::cache::Scope;
 use super::database::{self, Snapshot};
 use super::{call, names};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Host, Output};
 use crate::resource::system::optional::{any, cached, leads_somewhere};
@@ -96,7 +95,7 @@ pub(super) fn mark_wanted(scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     if unmarked.is_empty() {
         return Ok(());
     }
-    let names: Vec<&str> = unmarked.iter().map(|found| &*found.name).collect_small();
+    let names: Vec<&str> = unmarked.iter().map(|found| &*found.name).collect();
     marks.mark(&names, host)?;
     if let (Marks::Dnf, Some(path)) = (marks, record_path(host)) {
         // Ignore errors: without the record, the next run just marks the packages again.
@@ -195,10 +194,10 @@ fn record_path(host: &dyn Host) -> Option<String> {
 fn record(old: &NameMap<String>, marked: &[Found]) -> String {
     let mut all = old.clone();
     for same in marked.chunk_by(|a, b| a.name == b.name) {
-        let versions: Vec<&str> = same.iter().map(|found| &*found.version).collect_small();
+        let versions: Vec<&str> = same.iter().map(|found| &*found.version).collect();
         all.insert((*same[0].name).into(), versions.join(" "));
     }
     all.iter()
         .map(|(name, versions)| format!("{name} {versions}\n"))
-        .collect_small()
+        .collect()
 }

@@ -3,7 +3,6 @@
 use alloc::vec::Vec;
 
 use super::{State, version};
-use crate::collect::CollectSmall;
 use crate::resource::{Details, member};
 use crate::value::{Map, Text, Value};
 
@@ -23,7 +22,7 @@ pub(super) fn of(name: &Text, seen: &State) -> Details {
     let status = found
         .as_ref()
         .map_or("unknown", |found| found.status.word());
-    let pending: Vec<&str> = seen.steps.iter().map(|it| &*it.name).collect_small();
+    let pending: Vec<&str> = seen.steps.iter().map(|it| &*it.name).collect();
     let pending = pending.join(", ");
     let more = [
         ("pending", (!pending.is_empty()).then_some(&*pending)),

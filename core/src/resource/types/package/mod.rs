@@ -23,7 +23,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::interaction::{Interaction, Resolve};
@@ -359,11 +358,7 @@ impl Resource for Package {
             (Some(Verb::Hold), _) => " and not held".into(),
             (Some(Verb::Release), _) => " and held".into(),
             (Some(Verb::Reconfigure), _) => {
-                let questions: Vec<&str> = seen
-                    .mismatches
-                    .iter()
-                    .map(|it| &*it.question)
-                    .collect_small();
+                let questions: Vec<&str> = seen.mismatches.iter().map(|it| &*it.question).collect();
                 let text = format!(
                     "the package has not kept the answer to {}: check the answer, or manage the \
                      file that the package reads it from",

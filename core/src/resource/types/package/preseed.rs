@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use super::questions::Questions;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::property::read::Input;
 use crate::resource::property::{PropertyType, Purpose, Schema, ready};
@@ -91,7 +90,7 @@ impl PropertyType for Answers {
             .iter()
             .filter(is_secret)
             .map(|it| &*it.text)
-            .collect_small();
+            .collect();
         secrets.add_all(&texts);
     }
 

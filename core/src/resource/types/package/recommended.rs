@@ -8,7 +8,6 @@ use core::cmp::Ordering;
 
 use super::change::Change;
 use super::{call, version};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::optional::any;
@@ -24,7 +23,7 @@ struct Provided<'a> {
 /// Whether `query` lists a recommendation that neither the files nor installed packages satisfy.
 pub(super) fn is_any_missing(query: &str, changes: &[Change], host: &dyn Host) -> Result<bool> {
     let files = changes.iter().flat_map(|change| &change.arguments);
-    let files: Vec<&str> = files.map(String::as_str).collect_small();
+    let files: Vec<&str> = files.map(String::as_str).collect();
     let recommended = answer(query, &files, host)?;
     if recommended.is_empty() {
         return Ok(false);
@@ -77,7 +76,7 @@ impl Provided<'_> {
 /// Whether a provided capability satisfies a wanted one. A missing version matches any other.
 fn fits(offer: &str, wanted: &str) -> bool {
     let (name, offered) = offer.split_once(" = ").unwrap_or((offer, ""));
-    match *wanted.split(' ').collect_small::<Vec<_>>() {
+    match *wanted.split(' ').collect::<Vec<_>>() {
         [only] => only == name,
         [first, operator, limit] if first == name && operator.starts_with(['<', '=', '>']) => {
             // In a dependency, a missing epoch means 0.

@@ -14,7 +14,6 @@ use super::action::Verb;
 use super::cache::{Declared, Scope};
 use super::change::Change;
 use super::{State, call, guard, lists};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Host};
 use crate::resource::system::layout::Layout;
@@ -50,7 +49,7 @@ pub(super) fn download(
     if !Layout::of(host)?.downloads_first {
         return Ok(());
     }
-    let names: Vec<&str> = removals.iter().map(|it| &*it.name).collect_small();
+    let names: Vec<&str> = removals.iter().map(|it| &*it.name).collect();
     let without = call::words(cache.without, &names, "");
     let families = guard::set_of(&mut names.iter().map(|it| family(it)));
     let loses_names = families.contains("dnsmasq");
@@ -133,7 +132,7 @@ fn download_one(
         .iter()
         .chain(without)
         .map(String::as_str)
-        .collect_small();
+        .collect();
     for line in cache.download {
         let mut words = call::words(line, &arguments, "");
         words.extend(cache_options(scope, host));

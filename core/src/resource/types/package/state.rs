@@ -11,7 +11,6 @@ use super::debconf::{Debconf, Mismatch};
 use super::lists::MaxAge;
 use super::steps::Step;
 use super::{Ensure, Manager, Package, action, hold, lists, marks, names, source, version};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::optional::any;
@@ -132,10 +131,7 @@ impl State {
         let is_provided = meaning.needs_lists && !versions.iter().all(Found::is_removed);
         let mut targets = Vec::from([name.into()]);
         if is_provided {
-            targets = versions
-                .iter()
-                .map(|found| found.name.clone())
-                .collect_small();
+            targets = versions.iter().map(|found| found.name.clone()).collect();
         }
         let available = source::version(wanted, name, manager, host)?;
         let found = best(

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::action::Verb;
-use crate::collect::CollectSmall;
 use crate::resource::{Deltas, Difference};
 use crate::value::Text;
 
@@ -69,7 +68,7 @@ pub(super) fn of_dnf(text: &str) -> Vec<Step> {
             verb = verb_of(line).filter(|_| line.ends_with(':'));
             continue;
         };
-        let words: Vec<&str> = rest.split_whitespace().collect_small();
+        let words: Vec<&str> = rest.split_whitespace().collect();
         match (verb, &words[..]) {
             (None, _) => {}
             (Some(_), ["replacing", id, more @ ..]) if rest.starts_with(' ') => {
@@ -113,13 +112,13 @@ pub(super) fn of_apk(text: &str) -> Vec<Step> {
             None => with_version(verb, name, versions),
         })
     };
-    text.lines().filter_map(read).collect_small()
+    text.lines().filter_map(read).collect()
 }
 
 /// The names of the packages that the steps install.
 pub(super) fn arriving(steps: &[Step]) -> Vec<String> {
     let installs = steps.iter().filter(|step| step.verb.installs());
-    installs.map(|step| step.name.clone()).collect_small()
+    installs.map(|step| step.name.clone()).collect()
 }
 
 fn verb_of(text: &str) -> Option<Verb> {
@@ -159,7 +158,7 @@ pub(super) fn summary(steps: &[Step]) -> String {
     let mut parts = Vec::new();
     for (verb, word) in SHOWN {
         let same = steps.iter().filter(|it| it.verb == verb);
-        let names: Vec<&str> = same.map(|it| &*it.name).collect_small();
+        let names: Vec<&str> = same.map(|it| &*it.name).collect();
         if !names.is_empty() {
             parts.push(format!("{word} {}", some_of(&names)));
         }
@@ -189,16 +188,11 @@ pub(super) fn add_deltas(steps: &[Step], deltas: &mut Deltas) {
 /// Builds a diff with one line per step.
 pub(super) fn difference(steps: &[Step]) -> Difference {
     let line = |step: &Step| {
-        let versions: Vec<&str> = step
-            .from
-            .iter()
-            .chain(&step.to)
-            .map(|it| &**it)
-            .collect_small();
+        let versions: Vec<&str> = step.from.iter().chain(&step.to).map(|it| &**it).collect();
         let text = format!("{} {}", step.name, versions.join(" -> "));
         Difference::of_path(step.verb.name(), &text)
     };
-    Difference::joined(in_order(steps).map(line).collect_small())
+    Difference::joined(in_order(steps).map(line).collect())
 }
 
 #[cfg(test)]

@@ -18,7 +18,6 @@ use super::{
     Package, State, answers, call, debconf, dependants, feeds, guard, hold, lists, marks,
     replacement, world,
 };
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Host, Output};
 use crate::resource::Resource;
@@ -81,7 +80,7 @@ pub(super) fn run(changes: &[Change], scope: Scope<'_>, host: &mut dyn Host) -> 
     let mut output = output?;
     transaction.answers.hide(&mut output, scope, host);
     if output.code != 0 {
-        let names: Vec<&str> = changes.iter().map(|it| &*it.name).collect_small();
+        let names: Vec<&str> = changes.iter().map(|it| &*it.name).collect();
         let error = call::failed(
             first.verb.name(),
             &names.join(", "),
@@ -115,7 +114,7 @@ impl Transaction<'_> {
         self.changes
             .iter()
             .flat_map(|it| it.arguments.clone())
-            .collect_small()
+            .collect()
     }
 
     /// Tries until the manager succeeds or no remedy is left.
@@ -208,9 +207,7 @@ impl Transaction<'_> {
             let name = it.common.name.split([':', '@']).next().unwrap_or_default();
             words.contains(name)
         });
-        let changes: Vec<Change> = named
-            .filter_map(|it| self.early_change(it, host))
-            .collect_small();
+        let changes: Vec<Change> = named.filter_map(|it| self.early_change(it, host)).collect();
         for change in &changes {
             self.scope.cache.set_early(&change.name, change.verb);
         }

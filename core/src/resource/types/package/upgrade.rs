@@ -22,7 +22,6 @@ use super::lists::MaxAge;
 use super::marks::Marks;
 use super::steps::{self, Step};
 use super::{Ensure, Manager, Package, answers, archives, call, debconf, lists, marks, unreached};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::Common;
@@ -249,11 +248,7 @@ impl<'a> Upgrade<'a> {
     fn add_old_versions(self, steps: &mut [Step], host: &dyn Host) -> Result<()> {
         let manager = self.scope.manager;
         let is_open = |it: &&Step| it.verb == Verb::Upgrade && it.from.is_none();
-        let names: Vec<&str> = steps
-            .iter()
-            .filter(is_open)
-            .map(|it| &*it.name)
-            .collect_small();
+        let names: Vec<&str> = steps.iter().filter(is_open).map(|it| &*it.name).collect();
         let mut old = NameMap::default();
         if !names.is_empty() && manager.splits_version {
             let database = self.scope.database(host);

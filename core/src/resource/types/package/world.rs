@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 use super::cache::Scope;
 use super::change::Change;
 use super::{call, database, guard, marks};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Content, Host, Output};
 use crate::resource::system::{command, text_file};
@@ -80,7 +79,7 @@ pub(super) fn put_back(entries: &[String], scope: Scope<'_>, host: &mut dyn Host
 /// Removes the checksums with which apk has pinned files that must stay open to upgrades.
 pub(super) fn release(changes: &[Change], host: &mut dyn Host) -> Result<()> {
     let open = changes.iter().filter(|it| it.releases_pin);
-    let names: Vec<&str> = open.map(|it| &*it.name).collect_small();
+    let names: Vec<&str> = open.map(|it| &*it.name).collect();
     if names.is_empty() {
         return Ok(());
     }

@@ -11,7 +11,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Files, Host};
 use crate::render::Env;
@@ -166,7 +165,7 @@ impl Resource for Scaffold {
         let stable = seen.0.stable.iter().map(String::as_str);
         (self.secret_files(&cx.common.name, stable))
             .filter_map(|(path, privacy)| privacy.warning(&path, cx.cache, host))
-            .collect_small()
+            .collect()
     }
 
     fn check_preconditions(
@@ -238,7 +237,7 @@ impl Resource for Scaffold {
         let removed: Vec<String> = removed
             .iter()
             .map(|name| path::join(&[target, name]))
-            .collect_small();
+            .collect();
         let show = |name: &String| {
             let path = path::join(&[target, name]);
             let old = Side::without_digest(&path, host);
@@ -303,7 +302,7 @@ impl Resource for Scaffold {
         let target = &*cx.common.name;
         let paths = |names: &[String]| {
             let paths = names.iter().map(|name| path::join(&[target, name]).into());
-            Value::list(paths.collect_small())
+            Value::list(paths.collect())
         };
         let exists = host.stat_target(target).is_ok_and(|found| found.is_some());
         let fields = [
@@ -362,7 +361,7 @@ impl Interaction for Scaffold {
 
     fn writes(&self, cx: &Context<'_, Self>, host: &dyn Host, to: &mut Writes) -> Result<()> {
         let target = &*cx.common.name;
-        let mut names: BTreeSet<Text> = self.source.files().keys().cloned().collect_small();
+        let mut names: BTreeSet<Text> = self.source.files().keys().cloned().collect();
         to.add(target, Extent::Directory);
         if self.ensure == Ensure::Absent {
             names.extend(Record::read(target, host)?.names().map(Text::from));

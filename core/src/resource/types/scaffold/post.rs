@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 use core::time::Duration;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Command, Host};
 use crate::resource::property::read::Input;
@@ -42,7 +41,7 @@ impl PropertyType for Post {
                 (pattern.into(), command.into())
             }
             Err(_) => {
-                let entries: Vec<_> = at.entries()?.collect_small();
+                let entries: Vec<_> = at.entries()?.collect();
                 let [(pattern, command)] = entries.as_slice() else {
                     return Err(at.fault("post: each item must be one pattern with its command"));
                 };
@@ -136,7 +135,7 @@ impl Post {
         }
         let mut words = words.into_iter();
         let program = words.next().unwrap_or_default();
-        let arguments: Vec<String> = words.map(|word| word.replace("{}", path)).collect_small();
+        let arguments: Vec<String> = words.map(|word| word.replace("{}", path)).collect();
         let output = host.run(&Command {
             program,
             arguments,

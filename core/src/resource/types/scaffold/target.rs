@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::record::Record;
 use super::{Ensure, Scaffold, not_a_directory, post};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::resource::system::managed::{Managed, Others};
@@ -50,7 +49,7 @@ pub(super) fn find(
             .names()
             .map(Text::from)
             .chain(scaffold.source.files().keys().cloned())
-            .collect_small();
+            .collect();
         for name in &names {
             if is_reachable(target, name, host)?
                 && host.stat(&path::join(&[target, name]))?.is_some()
@@ -119,9 +118,7 @@ fn missing_directories(
         }
         rest = path::parent(&rest);
     }
-    found
-        .missing_directories
-        .extend_small(above.into_iter().rev());
+    found.missing_directories.extend(above.into_iter().rev());
     for name in directories {
         let path = path::join(&[target, name]);
         match host.stat(&path)?.map(|found| found.kind) {

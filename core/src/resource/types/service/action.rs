@@ -11,7 +11,6 @@ use super::later::{self, Started, Step};
 use super::state::{State, observe};
 use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::review::fw4;
@@ -89,7 +88,7 @@ impl Action {
         let mask = self
             .mask
             .map(|mask| if mask { "masked" } else { "unmasked" });
-        let parts: Vec<&str> = run.into_iter().chain(enable).chain(mask).collect_small();
+        let parts: Vec<&str> = run.into_iter().chain(enable).chain(mask).collect();
         format!("Would have {}", parts.join(", would have "))
     }
 }

@@ -11,7 +11,6 @@ use super::init::{Boots, Init, Report, SCRIPTS};
 use super::inits::{procd, systemd};
 use super::later::Later;
 use super::unit::{ASK_TIMEOUT, MAX_SCRIPT};
-use crate::collect::CollectSmall;
 use crate::host::{Command, Host, Output};
 use crate::resource::cache::{Memo, RunCache};
 use crate::resource::system::command;
@@ -115,12 +114,12 @@ fn read(overview: &Overview, names: &[Text], init: &Init, host: &dyn Host) -> Na
 /// run to completion.
 fn ask(line: &str, names: &[Text], host: &dyn Host) -> Output {
     let mut words = line.split(' ').flat_map(|word| match word {
-        "<names>" => names.iter().map(ToString::to_string).collect_small(),
+        "<names>" => names.iter().map(ToString::to_string).collect(),
         word => Vec::from([word.to_string()]),
     });
     let command = Command {
         program: words.next().unwrap_or_default(),
-        arguments: words.collect_small(),
+        arguments: words.collect(),
         environment: command::environment(host),
         timeout: Some(ASK_TIMEOUT),
         ..Command::default()
@@ -129,7 +128,7 @@ fn ask(line: &str, names: &[Text], host: &dyn Host) -> Output {
 }
 
 fn paragraphs(text: &str, names: &[Text]) -> NameMap<Reported> {
-    let paragraphs: Vec<&str> = text.trim().split("\n\n").collect_small();
+    let paragraphs: Vec<&str> = text.trim().split("\n\n").collect();
     if paragraphs.len() != names.len() {
         return NameMap::default();
     }

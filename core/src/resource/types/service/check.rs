@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::init::Answer;
 use super::unit::{Unit, refused};
 use super::{Ensure, Service, State};
-use crate::collect::CollectSmall;
 use crate::error::{Allowed, Result};
 use crate::host::{Host, Output};
 use crate::resource::Context;
@@ -53,7 +52,7 @@ pub(super) fn run(
     }
     let said = String::from_utf8_lossy(&output.stderr);
     let said = said.split_inclusive('\n').filter(|line| !is_harmless(line));
-    output.stderr = said.collect_small::<String>().into();
+    output.stderr = said.collect::<String>().into();
     let error = refused(&command, &output, "");
     // Only warn in a dry run: the check saw the old files, which an earlier resource might have
     // fixed.

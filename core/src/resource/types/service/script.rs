@@ -6,7 +6,6 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::text::path;
 use crate::value::NameMap;
@@ -82,11 +81,11 @@ impl Script {
                 .split(separates)
                 .filter(|word| !word.is_empty())
                 .map(|word| expand(word, &variables))
-                .collect_small();
+                .collect();
             let is_pid_file = |word: &&String| word.starts_with('/') && word.ends_with("pid");
-            pid_files.extend_small(words.iter().filter(is_pid_file).cloned());
+            pid_files.extend(words.iter().filter(is_pid_file).cloned());
             all_words.extend(words.iter().flat_map(|word| [word, " "]));
-            statuses.extend_small(status(&words));
+            statuses.extend(status(&words));
             // A job may end a helper in this way, so the name is not among the `programs`.
             for call in words.windows(3) {
                 let name = path::name(&call[2]);

@@ -13,7 +13,6 @@ use super::init::{Answer, Init, SCRIPTS};
 use super::inits::{INITS, runit, systemd};
 use super::unit::Unit;
 use super::{OnChange, Service, State, all, boot, later, links, state};
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{any, leads_somewhere};
@@ -373,7 +372,7 @@ impl Services {
         let follow_up = later::of(cache).take();
         let follow_up = follow_up.filter(|it| changed.is_ok() || it.ends_run());
         self.follow_ups
-            .extend_small(follow_up.map(|it| (name.into(), it)));
+            .extend(follow_up.map(|it| (name.into(), it)));
         changed
     }
 

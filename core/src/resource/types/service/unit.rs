@@ -10,7 +10,6 @@ use super::init::{Answer, Boots, Init, Question, Report, SCRIPTS};
 use super::inits::runit;
 use super::log;
 use super::script::Script;
-use crate::collect::CollectSmall;
 use crate::error::{Allowed, Error, LackKind, Result};
 use crate::host::{Command, Host, Output, Timestamp};
 use crate::resource::system::command;
@@ -274,7 +273,7 @@ impl Unit {
         let mut words = line.split(' ').map(ToString::to_string);
         Command {
             program: words.next().unwrap_or_default(),
-            arguments: words.collect_small(),
+            arguments: words.collect(),
             environment: command::environment(host),
             timeout: Some(ACT_TIMEOUT),
             ..Command::default()

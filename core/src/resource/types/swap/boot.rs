@@ -12,7 +12,6 @@ use alloc::vec::Vec;
 use super::header::Header;
 use super::space::Space;
 use super::{ALL, live};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::RunCache;
@@ -99,11 +98,11 @@ pub(super) fn plan<'a>(
     let config = is_uci.then(|| UciFile::read("fstab", cache, host));
     let config = config.transpose()?.map(|file| file.config);
     let sections = config.iter().flat_map(|config| swap_sections(config));
-    let in_sections: Vec<String> = sections.map(|(_, device)| device).collect_small();
+    let in_sections: Vec<String> = sections.map(|(_, device)| device).collect();
     let mut names = Vec::from([wanted.name.into()]);
     names.extend(space.path().map(String::from));
     if wanted.name == ALL {
-        names.extend_small(table.by_device.iter().map(|(name, _)| name.to_string()));
+        names.extend(table.by_device.iter().map(|(name, _)| name.to_string()));
     }
     for other in table.aliases.iter().chain(&in_sections) {
         if wanted.name == ALL || is_alias(other, space, header, host)? {
@@ -120,9 +119,9 @@ pub(super) fn plan<'a>(
         )));
     }
     let old = names.iter().filter_map(|name| table.by_device.get(name));
-    let old: Vec<&Entry> = old.flatten().collect_small();
+    let old: Vec<&Entry> = old.flatten().collect();
     let mut boot = Boot {
-        old: old.iter().map(|entry| entry.device.clone()).collect_small(),
+        old: old.iter().map(|entry| entry.device.clone()).collect(),
         priority: wanted.priority.or_else(|| priority_of(old.first()?)),
         discard: old.first().and_then(|entry| {
             let mut options = entry.options.split(',');
@@ -184,7 +183,7 @@ fn options(old: &Entry, priority: Option<i32>) -> String {
         .options
         .split(',')
         .filter(|it| *it != "noauto" && !is_replaced(it));
-    let mut all: Vec<String> = kept.map(String::from).collect_small();
+    let mut all: Vec<String> = kept.map(String::from).collect();
     all.extend(priority.map(|it| format!("pri={it}")));
     if all.is_empty() {
         return "defaults".into();
@@ -249,7 +248,7 @@ fn plan_openwrt<'a>(
         boot.priority = wanted.priority.or(old).or(boot.priority);
         let mut options = Vec::from([("enabled", Setting::Option("1".into()))]);
         let priority = boot.priority.map(|it| Setting::Option(it.to_string()));
-        options.extend_small(priority.map(|it| ("priority", it)));
+        options.extend(priority.map(|it| ("priority", it)));
         let change = Change {
             section: match found {
                 Some(at) => Selector::Numbered("swap", at as i32),
@@ -265,13 +264,13 @@ fn plan_openwrt<'a>(
         let names = names.to_vec();
         let choose = move |config: &Config| {
             let ours = swap_sections(config).filter(|(_, device)| is_among(device, &names));
-            Ok(ours.map(|(section, _)| section.index).collect_small())
+            Ok(ours.map(|(section, _)| section.index).collect())
         };
         file.plan_removal(Box::new(choose), &mut boot.edits)?;
     }
     let command = (wanted.is_listed && option.is_none()).then(|| {
         let words = live::arguments(name, boot.priority);
-        let words: Vec<String> = words.iter().map(|word| shell::word(word)).collect_small();
+        let words: Vec<String> = words.iter().map(|word| shell::word(word)).collect();
         format!("swapon {}{MARK}{name}", words.join(" "))
     });
     let edit = move |old: &[u8]| Ok(with_command(old, name, command.as_deref()));

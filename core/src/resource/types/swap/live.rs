@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{leads_somewhere, read_optional};
@@ -37,7 +36,7 @@ fn rows(host: &dyn Host) -> Result<Vec<Row>> {
         let active = Active { path, priority };
         Some(Row { active, size, used })
     };
-    Ok(text(SWAPS, host)?.lines().filter_map(row).collect_small())
+    Ok(text(SWAPS, host)?.lines().filter_map(row).collect())
 }
 
 fn text(path: &str, host: &dyn Host) -> Result<String> {
@@ -49,7 +48,7 @@ fn text(path: &str, host: &dyn Host) -> Result<String> {
 pub(super) fn active(path: Option<&str>, host: &dyn Host) -> Result<Vec<Active>> {
     let all = rows(host)?.into_iter().map(|row| row.active);
     let is_it = |it: &Active| path.is_none_or(|path| host.is_same_inode(path, &it.path));
-    Ok(all.filter(is_it).collect_small())
+    Ok(all.filter(is_it).collect())
 }
 
 /// Fails if the kernel does not support swap or `swapon` is missing.
@@ -100,10 +99,7 @@ pub(super) fn require_room(leaving: &[Active], host: &dyn Host) -> Result<()> {
 /// The arguments of swapon.
 pub(super) fn arguments(path: &str, priority: Option<i32>) -> Vec<String> {
     let flag = priority.map(|it| ["-p".into(), it.to_string()]);
-    flag.into_iter()
-        .flatten()
-        .chain([path.into()])
-        .collect_small()
+    flag.into_iter().flatten().chain([path.into()]).collect()
 }
 
 pub(super) fn switch_on(
@@ -114,7 +110,7 @@ pub(super) fn switch_on(
 ) -> Result<()> {
     let (program, arguments) = (program("swapon", host)?, arguments(path, priority));
     let words = [&program].into_iter().chain(&arguments);
-    let words: Vec<_> = words.map(String::as_str).collect_small();
+    let words: Vec<_> = words.map(String::as_str).collect();
     if let Some(policy) = discard {
         let flag = format!("-d{}", policy.trim_start_matches('='));
         // If this fails, retry without `-d`, which some BusyBox builds lack.

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use super::header::Header;
 use super::live::{self, Active};
 use super::space::{self, SwapFile};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, Host};
 use crate::resource::system::disk::PAGE_SIZES;
@@ -40,13 +39,13 @@ impl Before {
             }
             Value::from(map)
         });
-        map.insert("active", Value::list(active.collect_small()));
+        map.insert("active", Value::list(active.collect()));
         map.insert("replaced", self.is_replaced);
         if let Some((header, rights)) = self.file {
             map.insert("page", header.page);
             map.insert("size", header.size);
             let identity = header.identity.iter().map(|it| u64::from(*it).into());
-            map.insert("identity", Value::list(identity.collect_small()));
+            map.insert("identity", Value::list(identity.collect()));
             for (key, id) in [
                 ("uid", rights.uid),
                 ("gid", rights.gid),
@@ -67,7 +66,7 @@ impl Before {
         };
         let file = || {
             let identity = step.list("identity").iter().filter_map(number);
-            let identity: Vec<u8> = identity.map(|it| it as u8).collect_small();
+            let identity: Vec<u8> = identity.map(|it| it as u8).collect();
             let page = step
                 .number("page")
                 .filter(|it| PAGE_SIZES.contains(&(*it as usize)))?;
@@ -77,11 +76,7 @@ impl Before {
         };
         Some(Self {
             path: step.text("path").map(String::from),
-            active: step
-                .list("active")
-                .iter()
-                .filter_map(active)
-                .collect_small(),
+            active: step.list("active").iter().filter_map(active).collect(),
             is_replaced: step.flag("replaced")?,
             file: file(),
         })

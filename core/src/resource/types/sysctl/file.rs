@@ -3,7 +3,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
 use crate::text::pieces::Pieces;
@@ -42,7 +41,7 @@ impl Parameters {
     /// The lines that set the parameter `key`.
     pub(super) fn get(&self, key: &str) -> Vec<String> {
         let text = |at| lines::text(self.lines.get(at)).into_owned();
-        self.positions(key).into_iter().map(text).collect_small()
+        self.positions(key).into_iter().map(text).collect()
     }
 
     /// Replaces all of a parameter's lines with `text`, at the position of the first. If `text` is

@@ -8,7 +8,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
 use crate::resource::interaction::Interaction;
@@ -155,7 +154,7 @@ impl Resource for Timezone {
         let link = wrong.localtime.then(|| Difference::of_path("set", &link));
         let files = edits(cx, host).ok()?.difference(host);
         Some(Difference::joined(
-            link.into_iter().chain([files]).collect_small(),
+            link.into_iter().chain([files]).collect(),
         ))
     }
 

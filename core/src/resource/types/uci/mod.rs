@@ -8,7 +8,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result, Severity};
 use crate::host::{Files, Host};
 use crate::render::Env;
@@ -541,11 +540,8 @@ impl Uci {
     fn merged(&self, current: &[(&str, &str)]) -> Setting {
         // Split a plain option into words, since OpenWrt also accepts that as a list.
         let (old, is_option): (Vec<&str>, _) = match current {
-            [("option", words)] => (words.split_ascii_whitespace().collect_small(), true),
-            _ => (
-                current.iter().map(|(_, value)| *value).collect_small(),
-                false,
-            ),
+            [("option", words)] => (words.split_ascii_whitespace().collect(), true),
+            _ => (current.iter().map(|(_, value)| *value).collect(), false),
         };
         let given = self.values.iter().map(|value| &**value);
         let mut done = NameSet::default();
@@ -553,16 +549,11 @@ impl Uci {
             done = given.clone().map(Text::from).collect();
         }
         let is_first = |value: &&str| done.insert((*value).into());
-        let new: Vec<&str> = old
-            .iter()
-            .copied()
-            .chain(given)
-            .filter(is_first)
-            .collect_small();
+        let new: Vec<&str> = old.iter().copied().chain(given).filter(is_first).collect();
         if is_option && (old.len() > 1 || new == old) && !new.iter().any(|it| it.contains(' ')) {
             return Setting::Option(new.join(" "));
         }
-        Setting::List(new.into_iter().map(Into::into).collect_small())
+        Setting::List(new.into_iter().map(Into::into).collect())
     }
 
     fn setting(&self, current: &[(&str, &str)]) -> Setting {
@@ -571,7 +562,7 @@ impl Uci {
             (Ensure::Absent, _) => Setting::NONE,
             (Ensure::Present, Some(value)) => Setting::Option(value.0.to_string()),
             (Ensure::Present, None) => {
-                Setting::List(self.values.iter().map(ToString::to_string).collect_small())
+                Setting::List(self.values.iter().map(ToString::to_string).collect())
             }
         }
     }

@@ -7,7 +7,6 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::path::{is_line, is_name};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::render::{Env, Field, literal};
 use crate::resource::property::read::{Input, resolving};
@@ -34,7 +33,7 @@ impl Options {
     /// The name and the wanted value of each option.
     pub(super) fn settings(&self) -> Vec<(&str, Setting)> {
         let settings = self.0.iter().map(|entry| (&*entry.name, entry.setting()));
-        settings.collect_small()
+        settings.collect()
     }
 }
 
@@ -53,7 +52,7 @@ impl Entry {
             Value::Null => (Vec::new(), false),
             Value::List(_) => {
                 let items = at.list(true)?;
-                (items.iter().map(field).collect_small::<Result<_>>()?, true)
+                (items.iter().map(field).collect::<Result<_>>()?, true)
             }
             _ => ([field(at)?].into(), false),
         };
@@ -96,7 +95,7 @@ impl Entry {
     fn setting(&self) -> Setting {
         let mut values = self.values.iter().map(|value| value.as_ref().to_string());
         if self.is_list {
-            Setting::List(values.collect_small())
+            Setting::List(values.collect())
         } else {
             Setting::Option(values.next().unwrap_or_default())
         }
@@ -108,7 +107,7 @@ impl Entry {
             value => value.as_ref().into(),
         });
         if self.is_list {
-            Value::list(values.collect_small())
+            Value::list(values.collect())
         } else {
             values.next().unwrap_or(Value::Null)
         }

@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::naming::Naming;
 use super::path::is_name;
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::property::read::Block;
@@ -60,7 +59,7 @@ impl<'a> Purge<'a> {
         let naming = Naming::of(self.file, config, &cache.run.sections);
         let all = config.sections.iter();
         let unnamed = all.filter(|it| it.kind == self.kind && !naming.is_named(it));
-        let unnamed: Vec<usize> = unnamed.map(|it| it.index).collect_small();
+        let unnamed: Vec<usize> = unnamed.map(|it| it.index).collect();
         let Some(&first) = unnamed.first().filter(|_| !cache.run.managed.is_held.get()) else {
             return Ok(Vec::new());
         };

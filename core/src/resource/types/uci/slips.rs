@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 
 use super::naming::Naming;
 use super::{Ensure, Path, Purge, Uci, file_of};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::host::Host;
 use crate::resource::Context;
 use crate::resource::system::uci::{self, Config, Section, Selector, UciFile, Wanted};
@@ -60,7 +59,7 @@ pub(super) fn warning(
     let path = path?;
     let peers: Vec<_> = sections
         .filter(|section| kind.is_none_or(|kind| section.kind == kind))
-        .collect_small();
+        .collect();
     if found.is_none()
         && let Some(near) = peers
             .iter()
@@ -83,7 +82,7 @@ pub(super) fn warning(
     }
     let mut known = Vec::new();
     for section in found.iter().chain(&peers).take(MOST_PEERS) {
-        known.extend_small(config.option_names(section).take(MOST_OPTIONS));
+        known.extend(config.option_names(section).take(MOST_OPTIONS));
     }
     options
         .iter()

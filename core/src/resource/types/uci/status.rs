@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::path::{Path, is_name};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::uci::{Config, Section, UciFile, shown};
@@ -77,7 +76,7 @@ fn sections(config: &Config) -> Value {
             ("options".into(), options(config, section)),
         ]))
     };
-    Value::list(config.sections.iter().map(describe).collect_small())
+    Value::list(config.sections.iter().map(describe).collect())
 }
 
 fn options(config: &Config, section: &Section) -> Value {
@@ -93,6 +92,6 @@ fn options(config: &Config, section: &Section) -> Value {
 
 fn value(config: &Config, section: &Section, option: &str) -> Option<Value> {
     let values = config.values(section, option);
-    let values: Vec<&str> = values.iter().map(|it| shown(option, it)).collect_small();
+    let values: Vec<&str> = values.iter().map(|it| shown(option, it)).collect();
     (!values.is_empty()).then(|| values.join(" ").into())
 }

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use super::State;
 use super::password::{password_of, unlocked};
-use crate::collect::CollectSmall;
 use crate::resource::Deltas;
 use crate::resource::system::accounts::{File, Tables};
 use crate::text::passwd::{COMMENT, GID, HOME, ID, NAME, SHELL};
@@ -45,7 +44,7 @@ pub(super) fn list(name: &str, seen: &State, deltas: &mut Deltas) {
 
 fn groups(name: &str, tables: &Tables) -> String {
     let groups = tables.groups_of(name);
-    let names: Vec<&str> = groups.iter().map(|group| group.text(NAME)).collect_small();
+    let names: Vec<&str> = groups.iter().map(|group| group.text(NAME)).collect();
     names.join(",")
 }
 

@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 
 use super::User;
 use super::home::{home_of, owner_of};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::RunCache;
@@ -63,11 +62,7 @@ impl<'a> Login<'a> {
             .filter(|_| self.owner.uid == Some(0));
         let is_at_home = special.is_none() || leads_somewhere(OPENSSH, host)?;
         let at_home = is_at_home.then(|| self.keys_at_home());
-        Ok(special
-            .map(Into::into)
-            .into_iter()
-            .chain(at_home)
-            .collect_small())
+        Ok(special.map(Into::into).into_iter().chain(at_home).collect())
     }
 
     /// As [`Login::key_paths`], with the files that sshd reads but ccm does not fill.

@@ -7,7 +7,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::render::Env;
@@ -367,8 +366,8 @@ impl Resource for User {
     ) -> Option<Difference> {
         let state = self.observe(cx, host).ok()?;
         let mut all = Vec::from([state.wanted.difference(&state.found, host)]);
-        all.extend_small(state.key_files.iter().map(|file| file.difference(host)));
-        all.extend_small(
+        all.extend(state.key_files.iter().map(|file| file.difference(host)));
+        all.extend(
             state
                 .leftover
                 .map(|home| Difference::of_path("remove", &home)),
@@ -419,7 +418,7 @@ impl Resource for User {
         let groups = seen.found.groups_of(name).into_iter();
         let groups = groups
             .map(|group| group.text(NAME))
-            .collect_small::<Vec<_>>()
+            .collect::<Vec<_>>()
             .join(",");
         let fields = [
             member("name", Some(name)),

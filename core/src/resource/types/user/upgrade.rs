@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use super::User;
 use super::login::{KEYS, Login};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host};
 use crate::resource::RunCache;
@@ -25,7 +24,7 @@ impl User {
         let mut edits = Edits::default();
         if !self.authorized_keys.is_empty() {
             let paths = login.key_paths(cache, host)?;
-            let paths: Vec<&str> = paths.iter().map(String::as_str).collect_small();
+            let paths: Vec<&str> = paths.iter().map(String::as_str).collect();
             sysupgrade::keep(&paths, cache, host, &mut edits)?;
         }
         Ok(edits)

@@ -13,7 +13,6 @@ use std::io::{self, Seek, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::time::Duration;
 
-use ccm_core::collect::ExtendSmall;
 use ccm_core::engine::undo::{Etc, LeftOut, account_entry, key_paths};
 use ccm_core::engine::undo::{Handles, Options};
 use ccm_core::host::{Files, Journal, Output};
@@ -271,10 +270,10 @@ fn records(changed: Changed, has_failed: bool) -> Records {
         }
         let old = copy::content(&difference.old, "file");
         let keeps_content = old.is_some() && old == copy::content(&difference.new, "file");
-        records.extend_small(Etc::written(&path, keeps_content).as_ref().map(plain));
+        records.extend(Etc::written(&path, keeps_content).as_ref().map(plain));
     }
-    records.extend_small(accounts.iter().map(|(_, entry)| plain(entry)));
-    records.extend_small(left_out.iter().map(plain));
+    records.extend(accounts.iter().map(|(_, entry)| plain(entry)));
+    records.extend(left_out.iter().map(plain));
     records.push(plain(&mark.to_entry()));
     records
 }

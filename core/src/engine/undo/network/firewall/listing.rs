@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::ExtendSmall;
 use crate::value::NameMap;
 
 /// Splits `nft` output into tables, keyed by `FAMILY NAME`.
@@ -88,7 +87,7 @@ pub(super) fn settings(table: &str) -> Vec<&str> {
         };
         is_in_elements = !line.ends_with('}');
         let elements = elements.trim_end_matches('}').split(',').map(str::trim);
-        parts.extend_small(
+        parts.extend(
             elements.filter(|it| !is_dynamic && !it.is_empty() && !it.contains(" timeout ")),
         );
     }

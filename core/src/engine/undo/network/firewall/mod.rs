@@ -20,7 +20,6 @@ use alloc::vec::Vec;
 
 use self::kernel::{FAMILIES, remove};
 use self::programs::{Listing, list_iptables, list_nft};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::system::command;
@@ -103,24 +102,24 @@ impl Firewall {
         let is_for_nft = |id: &str| nft.is_some() && !extended.contains(id);
         let ids = || all.iter().map(|id| &**id);
         let by_nft = || list_nft(nft.as_deref().unwrap_or_default(), host);
-        firewall.add(ids().filter(|id| is_for_nft(id)).collect_small(), &by_nft);
+        firewall.add(ids().filter(|id| is_for_nft(id)).collect(), &by_nft);
         for family in &FAMILIES {
             let prefix = format!("{} ", family.name);
             let own = ids().filter(|id| id.starts_with(&prefix) && !is_for_nft(id));
-            firewall.add(own.collect_small(), &|| list_iptables(family, false, host));
+            firewall.add(own.collect(), &|| list_iptables(family, false, host));
             // Ignore read errors: only root can read the list, but only root can change these
             // tables.
             let names = family.legacy.and_then(|it| host.read(it, 1 << 10).ok());
             let names = String::from_utf8_lossy(&names.unwrap_or_default()).into_owned();
             let ids = names.lines().map(|name| format!("{LEGACY}{prefix}{name}"));
-            let ids: Vec<String> = ids.collect_small();
-            let ids = ids.iter().map(String::as_str).collect_small();
+            let ids: Vec<String> = ids.collect();
+            let ids = ids.iter().map(String::as_str).collect();
             firewall.add(ids, &|| list_iptables(family, true, host));
         }
         let is_unsaved = |id: &&str| matches!(firewall.tables.get(id), Some(Table::Unsaved(_)));
         let mixed = ids().filter(|id| nft.is_some() && !is_for_nft(id));
-        let mixed: Vec<&str> = mixed.filter(is_unsaved).collect_small();
-        firewall.translated = mixed.iter().map(ToString::to_string).collect_small();
+        let mixed: Vec<&str> = mixed.filter(is_unsaved).collect();
+        firewall.translated = mixed.iter().map(ToString::to_string).collect();
         firewall.add(mixed, &by_nft);
         firewall.sets = match programs::list_sets(host) {
             Ok((loader, text)) => Some(Table::Saved { loader, text }),
@@ -207,7 +206,7 @@ impl Firewall {
             _ => None,
         };
         let all = self.tables.iter().map(|(id, table)| (&**id, table));
-        for (id, table) in all.filter_map(check).collect_small::<Vec<_>>() {
+        for (id, table) in all.filter_map(check).collect::<Vec<_>>() {
             self.tables.insert(id, table);
         }
     }
@@ -239,7 +238,7 @@ impl Firewall {
             to.insert(SETS, stored(SETS, sets));
         }
         let tables = self.tables.iter().map(|(id, table)| stored(id, table));
-        to.insert("firewall", Value::list(tables.collect_small()));
+        to.insert("firewall", Value::list(tables.collect()));
         to.insert("translated", texts(&self.translated));
     }
 
@@ -328,7 +327,7 @@ impl Firewall {
                 errors.extend(loaded.filter_map(Result::err));
             }
         }
-        errors.extend_small(new.into_iter().filter_map(|id| remove(id, host).err()));
+        errors.extend(new.into_iter().filter_map(|id| remove(id, host).err()));
         self.restore_sets(now, true, &mut errors, host);
         errors
     }

@@ -6,7 +6,6 @@ use core::time::Duration;
 
 use super::kernel::Family;
 use super::{LEGACY, listing};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{Command, Host};
 use crate::resource::system::command;
@@ -90,7 +89,7 @@ fn ask(path: &str, arguments: &[&str], input: &str, host: &dyn Host) -> Result<S
 fn program(path: &str, arguments: &[&str], input: &str, host: &dyn Host) -> Command {
     Command {
         program: path.into(),
-        arguments: arguments.iter().map(ToString::to_string).collect_small(),
+        arguments: arguments.iter().map(ToString::to_string).collect(),
         environment: command::environment(host),
         input: input.into(),
         timeout: Some(Duration::from_secs(60)),

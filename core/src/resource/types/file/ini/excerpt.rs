@@ -17,7 +17,6 @@ use super::style::Style;
 use super::wanted::{self, Key, Section, adds_up, subject};
 use super::warnings::{is_php_ini, is_php_special, require_lines, spaced_key};
 use super::{Editor, key_ends, toml_names};
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::resource::types::file::index::{Index, Places, Splice};
 use crate::resource::types::file::settings::{Edit, line_end};
@@ -228,7 +227,7 @@ impl<'a> Picker<'a> {
             }
         }
         let offsets = picker.with_context();
-        let items = offsets.iter().map(|at| picker.item(*at)).collect_small();
+        let items = offsets.iter().map(|at| picker.item(*at)).collect();
         (offsets, items)
     }
 
@@ -242,7 +241,7 @@ impl<'a> Picker<'a> {
     }
 
     fn pick(&mut self, places: Places<'_>, range: &Range<usize>) {
-        self.picked.extend_small(places.within(range).iter());
+        self.picked.extend(places.within(range).iter());
     }
 
     fn pick_section(&mut self, name: &str, section: &Section<'_>) {

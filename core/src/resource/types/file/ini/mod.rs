@@ -18,7 +18,6 @@ use self::read::{Item, Kind, Parts, exported, header, separator, separators, unc
 use self::style::{Style, push_value};
 use self::wanted::{Key, Section, end_of_name, subject};
 use super::settings::{Edit, line_end};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::text::lines;
 use crate::text::region;
@@ -229,7 +228,7 @@ impl<'a> Editor<'a> {
                 (Kind::Header, _) => inside = inside.map(|_| at + 1),
                 (Kind::Comment, Some(false)) => {
                     let places = &mut self.inserted[inside.take().unwrap_or(at + 1)..=at + 1];
-                    let lines = places.iter_mut().flat_map(core::mem::take).collect_small();
+                    let lines = places.iter_mut().flat_map(core::mem::take).collect();
                     self.inserted[at + 1] = lines;
                 }
                 (Kind::Comment | Kind::Blank | Kind::Entry, _) => {}

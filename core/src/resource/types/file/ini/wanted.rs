@@ -8,7 +8,6 @@ use super::dialect::{Dialect, Program};
 use super::empty::is_empty_map;
 use super::quoting::Syntax;
 use super::read::comment;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::types::file::settings::Edit;
 use crate::resource::types::file::values::{Setting, fault};
@@ -102,7 +101,7 @@ impl<'a> Key<'a> {
         };
         let (values, is_whole) = match setting {
             Setting::Null => (Vec::new(), true),
-            Setting::List(items) => (items.iter().map(value).collect_small(), true),
+            Setting::List(items) => (items.iter().map(value).collect(), true),
             single => (vec![value(single)], false),
         };
         let mut key = Self {

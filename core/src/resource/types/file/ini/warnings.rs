@@ -10,7 +10,6 @@ use super::dialect::{Dialect, Program};
 use super::quoting::toml;
 use super::read::{Kind, Parts, doubtful_length, exported, header, separator, uncommented};
 use super::wanted::{Key, Section, sections, subject};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::resource::types::file::settings::Edit;
 use crate::resource::types::file::values::{fault, unreadable};
@@ -340,7 +339,7 @@ pub(in crate::resource::types::file) fn claims(edit: Edit<'_>) -> Vec<(String, S
                 .values
                 .iter()
                 .flat_map(|it| [it.unwrap_or("true"), "\n"]);
-            claims.push((name, lines.collect_small()));
+            claims.push((name, lines.collect()));
         }
     }
     claims

@@ -18,7 +18,6 @@ use core::ops::Range;
 use super::index::{Index, Splice, spliced};
 use super::settings::{Edit, line_end};
 use super::values::{Setting, fault, unreadable};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::resource::Purpose;
 use crate::value::{NameMap, Text, Value, json, show};
@@ -312,7 +311,7 @@ impl<'a> Editor<'a> {
                 wanted: name.as_text().and_then(|name| indices.get(name)).copied(),
             }
         };
-        signs.windows(2).map(member).collect_small()
+        signs.windows(2).map(member).collect()
     }
 
     /// The layout of the last member of an object, which new ones imitate.
@@ -365,7 +364,7 @@ fn signs(file: &[u8], open: usize, close: usize) -> Vec<usize> {
     let next = |sign: &usize| {
         (*sign < close).then(|| skip_space(file, value_end(file, key_at(file, sign + 1).1)))
     };
-    core::iter::successors(Some(open), next).collect_small()
+    core::iter::successors(Some(open), next).collect()
 }
 
 /// Returns the range of the first key at or after `from`, and the offset of its value.

@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::holder::Holder;
 use super::line::{self, Line, Parameter, Piece};
 use super::{put, quoting};
-use crate::collect::CollectSmall;
 use crate::resource::types::file::index::{Index, Splice, Tag};
 use crate::resource::types::file::settings::Edit;
 
@@ -73,7 +72,7 @@ pub(in crate::resource::types::file) fn splices(
     let quote = quote.map_or(&[][..], |at| &file[at..=at]);
     let name = edit.variable.map(|name| [name, "="].concat());
     let head = [name.unwrap_or_default().as_bytes(), quote].concat();
-    let texts: Vec<_> = parts.iter().map(|part| &file[part.clone()]).collect_small();
+    let texts: Vec<_> = parts.iter().map(|part| &file[part.clone()]).collect();
     let old = [&head, &texts.join(OMITTED)[..], quote].concat();
     let new = put(&old, edit).ok()?;
     if new != old && (put(&new, edit).ok()? != new || !is_indexable(&new, edit)) {
@@ -97,7 +96,7 @@ pub(in crate::resource::types::file) fn warnings(index: &Index, edit: Edit<'_>) 
 
 fn is_indexable(excerpt: &[u8], edit: Edit<'_>) -> bool {
     let word = |byte: &u8| if *byte == OMITTED[0] { b'x' } else { *byte };
-    index(&excerpt.iter().map(word).collect_small::<Vec<_>>(), edit).is_some()
+    index(&excerpt.iter().map(word).collect::<Vec<_>>(), edit).is_some()
 }
 
 /// Tags each word in `text`. `quote` is the shell quote that encloses the text, if any.

@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 
 use super::holder::Holder;
 use super::{Edit, VARIABLES, line, parameters, put};
-use crate::collect::ExtendSmall;
 use crate::error::{Error, Lint};
 use crate::host::Files;
 use crate::resource::review::finding;
@@ -34,7 +33,7 @@ pub(in crate::resource::types::file) fn examine(
         .iter()
         .filter(|name| name.ends_with(".cfg") && !name.starts_with('.'));
     let mut paths = Vec::from([main.into(), edit.path.into()]);
-    paths.extend_small(names.map(|name| format!("{main}.d/{name}")));
+    paths.extend(names.map(|name| format!("{main}.d/{name}")));
     paths.sort_unstable();
     paths.dedup();
     let (mut script, mut overriding) = (Vec::new(), None);

@@ -16,7 +16,6 @@ use core::ops::Range;
 use super::line::{self, Line, Piece};
 use super::quoting;
 use super::script::{self, Change};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::resource::types::file::settings::{Edit, line_end};
 use crate::resource::types::file::values::unreadable;
@@ -273,7 +272,7 @@ fn ranges(file: &[u8]) -> Vec<Range<usize>> {
         at += line.len();
         start..start + lines::content(line).len()
     };
-    lines::split(file).map(range).collect_small()
+    lines::split(file).map(range).collect()
 }
 
 /// Whether any expansion in `pieces` uses the variable `name`.

@@ -5,8 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use crate::collect::CollectSmall;
-
 /// A line of a file, or the value of an assignment.
 pub(super) struct Line<'a> {
     /// The line's byte range in the file.
@@ -159,7 +157,7 @@ pub(super) fn key(name: &[u8]) -> String {
 }
 
 pub(super) fn literal(text: &[u8]) -> Vec<Piece<'static>> {
-    text.iter().copied().map(Piece::Byte).collect_small()
+    text.iter().copied().map(Piece::Byte).collect()
 }
 
 /// Joins pieces into text. Each expansion becomes a NUL, which cannot occur in files or values.
@@ -170,5 +168,5 @@ pub(super) fn text(pieces: &[Piece<'_>]) -> Vec<u8> {
         Piece::Expansion(_) => Some(0),
         Piece::Continuation => None,
     };
-    pieces.iter().filter_map(byte).collect_small()
+    pieces.iter().filter_map(byte).collect()
 }

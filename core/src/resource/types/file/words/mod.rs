@@ -12,7 +12,6 @@ use alloc::vec::Vec;
 
 use super::settings::Edit;
 use super::values::{Setting, fault};
-use crate::collect::CollectSmall;
 use crate::error::{Error, LackKind, Result};
 use crate::text::nearest::nearest;
 use crate::text::path;
@@ -60,7 +59,7 @@ pub(super) fn put(file: &[u8], edit: Edit<'_>) -> Result<Vec<u8>> {
             continue;
         }
         let word = |(at, value): (usize, &Option<&str>)| spell(name, *value, found.get(at));
-        let words: Vec<_> = values.iter().enumerate().map(word).collect_small();
+        let words: Vec<_> = values.iter().enumerate().map(word).collect();
         if found.is_empty() {
             added.extend(words);
         } else {
@@ -96,7 +95,7 @@ fn values<'s>(setting: &'s Setting, edit: Edit<'_>) -> Vec<Option<&'s str>> {
         Setting::Null | Setting::List(_) | Setting::Map(_) | Setting::Template(_) => None,
     };
     let wanted = items(setting).iter().filter(|_| !edit.removes);
-    wanted.map(value).collect_small()
+    wanted.map(value).collect()
 }
 
 fn items(setting: &Setting) -> &[Setting] {
@@ -294,7 +293,7 @@ pub(super) fn claims(edit: Edit<'_>) -> Vec<(String, String)> {
             None => (name, words),
         }
     };
-    edit.members.iter().map(claim).collect_small()
+    edit.members.iter().map(claim).collect()
 }
 
 /// Common variables that hold kernel parameters. GRUB passes the first two to Linux.

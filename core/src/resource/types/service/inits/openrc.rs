@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Rules, runlevels};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::ProviderInfo;
@@ -120,7 +119,7 @@ impl Rules for OpenRc {
         let mut levels = linked_levels(&unit.name, host)?;
         levels.extend(runlevels::wanted(&unit.name, host)?);
         let link = |level: &String| format!("{RUNLEVELS}/{level}/{}", unit.name);
-        Ok(levels.iter().map(link).collect_small())
+        Ok(levels.iter().map(link).collect())
     }
 
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {

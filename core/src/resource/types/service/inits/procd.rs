@@ -12,7 +12,6 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::Rules;
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::review::fw4;
@@ -116,10 +115,7 @@ impl Rules for Procd {
             );
             names.extend(links(unit, letter, host)?);
         }
-        Ok(names
-            .iter()
-            .map(|name| format!("{LINKS}/{name}"))
-            .collect_small())
+        Ok(names.iter().map(|name| format!("{LINKS}/{name}")).collect())
     }
 
     fn set_links(&self, unit: &Unit, enable: bool, host: &mut dyn Host) -> Result<()> {
@@ -238,7 +234,7 @@ pub(in crate::resource::types::service) fn state(service: Option<&Value>) -> Rep
     let instances = instances.into_iter().flat_map(Map::iter);
     let instances: Vec<&Map> = instances
         .filter_map(|(_, instance)| instance.as_map())
-        .collect_small();
+        .collect();
     let any = |test: fn(&Map) -> bool| instances.iter().copied().any(test);
     if instances.is_empty() {
         ACTIVE

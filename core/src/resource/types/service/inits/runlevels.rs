@@ -7,7 +7,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::layout::Layout;
@@ -19,7 +18,7 @@ use crate::resource::types::service::unit::text_of;
 pub(super) fn wanted(name: &str, host: &dyn Host) -> Result<Vec<String>> {
     let stored = record(name, host).map(|path| text_of(&path, host));
     let stored = stored.transpose()?.unwrap_or_default();
-    let levels: Vec<String> = stored.split_whitespace().map(Into::into).collect_small();
+    let levels: Vec<String> = stored.split_whitespace().map(Into::into).collect();
     if levels.is_empty() {
         return Ok([usual(name, host)?.into()].into());
     }

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Rules;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host, Output};
 use crate::resource::system::layout::Layout;
@@ -158,16 +157,16 @@ impl Rules for SysV {
         let mut paths: Vec<String> = [true, false]
             .into_iter()
             .filter_map(|enable| renamed(unit, enable))
-            .collect_small();
+            .collect();
         for folder in RUNLEVELS.iter().chain(&OTHER_RUNLEVELS) {
             let names = list_optional(folder, host)?.unwrap_or_default();
             let own = names
                 .iter()
                 .filter(|name| order(name, &unit.name).is_some());
-            paths.extend_small(own.map(|name| format!("{folder}/{name}")));
+            paths.extend(own.map(|name| format!("{folder}/{name}")));
         }
         if lacks_tool(host)? {
-            paths.extend_small(
+            paths.extend(
                 numbered_links(unit, true, host)?
                     .into_iter()
                     .map(|(_, new)| new),
@@ -262,7 +261,7 @@ fn numbered_links(
     }
     if enable && links.is_empty() {
         let link = |folder, letter| (None, format!("{folder}/{letter}20{}", unit.name));
-        links.extend_small(RUNLEVELS[1..].iter().map(|folder| link(*folder, 'S')));
+        links.extend(RUNLEVELS[1..].iter().map(|folder| link(*folder, 'S')));
         for folder in OTHER_RUNLEVELS {
             let names = list_optional(folder, host)?.unwrap_or_default();
             let has_link = names.iter().any(|name| order(name, &unit.name).is_some());

@@ -4,7 +4,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Writes;
@@ -54,9 +53,7 @@ impl UnitFile {
 
     fn add(&mut self, text: &str) {
         let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-        let lines: Vec<&str> = lines
-            .filter(|line| !line.starts_with(['#', ';']))
-            .collect_small();
+        let lines: Vec<&str> = lines.filter(|line| !line.starts_with(['#', ';'])).collect();
         let text = lines.join("\n").replace("\\\n", " ");
         let mut section = "";
         for line in text.lines() {
@@ -76,7 +73,7 @@ impl UnitFile {
         let lines = lines.take_while(|(_, value)| !value.is_empty());
         lines
             .flat_map(|(_, value)| value.split_whitespace())
-            .collect_small()
+            .collect()
     }
 
     /// The name under which the unit is enabled: a template gets its `DefaultInstance`.
@@ -106,7 +103,7 @@ impl UnitFile {
                 .iter()
                 .fold(word, |word, (sign, value)| word.replace(sign, value))
         };
-        self.words(key).into_iter().map(expand).collect_small()
+        self.words(key).into_iter().map(expand).collect()
     }
 
     /// Whether the unit is inactive again after a successful start.
@@ -123,7 +120,7 @@ impl UnitFile {
             let kind = key.strip_prefix("[Unit]Condition")?;
             Some(format!("Condition{kind}={value}"))
         };
-        self.settings.iter().filter_map(line).collect_small()
+        self.settings.iter().filter_map(line).collect()
     }
 }
 
@@ -191,7 +188,7 @@ fn candidates(name: &str) -> Vec<String> {
     let names = [name.to_string()].into_iter().chain(template(name));
     names
         .flat_map(|name| UNITS.map(|folder| format!("{folder}/{name}")))
-        .collect_small()
+        .collect()
 }
 
 pub(super) fn find(name: &str, host: &dyn Host) -> Result<Option<String>> {

@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 
 use super::LOAD;
 use super::file::{self, LOCAL, RUNTIME, UNITS, UnitFile};
-use crate::collect::ExtendSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::optional::{any, exists, filter, link_optional, list_optional};
@@ -98,7 +97,7 @@ fn links(file: &UnitFile) -> Vec<Link> {
 fn links_with_others(file: &UnitFile, host: &dyn Host) -> Result<Vec<Link>> {
     let mut all = links(file);
     for other in file.names("[Install]Also") {
-        all.extend_small(links(&UnitFile::read(&other, host)?));
+        all.extend(links(&UnitFile::read(&other, host)?));
     }
     Ok(all)
 }

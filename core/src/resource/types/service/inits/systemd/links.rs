@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::file::{self, LOCAL, UNITS, UnitFile};
 use super::install::{self, KEYS};
-use crate::collect::CollectSmall;
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host};
 use crate::resource::system::optional::{
@@ -128,7 +127,7 @@ pub(super) fn paths(service: &Service, name: &str, host: &dyn Host) -> Result<Ve
         return Ok(paths);
     };
     let files = match with_others(&name, host)? {
-        Some(files) => files.into_iter().map(|(file, _)| file).collect_small(),
+        Some(files) => files.into_iter().map(|(file, _)| file).collect(),
         None => Vec::from([UnitFile::read(&name, host)?]),
     };
     for file in &files {
@@ -234,10 +233,7 @@ fn wanted(file: &UnitFile) -> Result<Vec<String>> {
             links.push(format!("{target}.{kind}/{name}"));
         }
     }
-    Ok(links
-        .iter()
-        .map(|link| format!("{LOCAL}/{link}"))
-        .collect_small())
+    Ok(links.iter().map(|link| format!("{LOCAL}/{link}")).collect())
 }
 
 /// The names in a unit's `Alias`. For an instance, the instance name is inserted into each alias.

@@ -14,7 +14,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Rules;
-use crate::collect::{CollectSmall, ExtendSmall};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::types::service::action::Verb;
@@ -175,7 +174,7 @@ impl Rules for Systemd {
         let others = others.iter().flat_map(|it| it.split_whitespace());
         let mut command = unit.question("systemctl is-active --system --", host);
         let words = command.arguments.len();
-        command.arguments.extend_small(others.map(String::from));
+        command.arguments.extend(others.map(String::from));
         Ok(command.arguments.len() == words || host.ask(&command)?.code != 0)
     }
 
@@ -186,7 +185,7 @@ impl Rules for Systemd {
         };
         let shown = show(unit, "TriggeredBy", host);
         let names = value(&shown, "TriggeredBy").split_whitespace();
-        names.filter(is_idle).map(String::from).collect_small()
+        names.filter(is_idle).map(String::from).collect()
     }
 
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
@@ -236,7 +235,7 @@ impl Rules for Systemd {
             Ok(output) => output,
         };
         let said = String::from_utf8_lossy(&output.stderr);
-        let said = said.split_whitespace().collect_small::<Vec<_>>().join(" ");
+        let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
         let mut done = Done::default();
         // systemctl names the sockets, timers and paths that can start a stopped service again.
         if said.contains("can still be activated") || said.contains("triggering units") {
@@ -354,7 +353,7 @@ fn unit_names(shown: &str, key: &str) -> Vec<String> {
     let names = value(shown, key).split_whitespace();
     names
         .map(|name| name.trim_matches('"').replace(r"\\", r"\"))
-        .collect_small()
+        .collect()
 }
 
 /// The value of the property `key` in the output of `systemctl show`; empty if it is missing.

@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{unit_names, value};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::types::service::own::CONTROL_GROUPS;
@@ -46,7 +45,7 @@ pub(super) fn waits_for_run(unit: &Unit, host: &dyn Host) -> Result<bool> {
             .split("\n\n")
             .filter(may_wait)
             .flat_map(earlier)
-            .collect_small();
+            .collect();
         next.retain(|name| seen.insert(name.as_str().into()));
     }
     Ok(!next.is_empty())

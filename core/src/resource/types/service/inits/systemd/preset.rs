@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 
 use super::file::{self, UnitFile};
 use super::{INIT, links};
-use crate::collect::CollectSmall;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::Context;
@@ -101,7 +100,7 @@ fn names(name: &str, enable: bool, host: &dyn Host) -> Result<Vec<String>> {
         return Ok(names);
     }
     let units = match links::with_others(&file::full_name(name), host)? {
-        Some(files) => files.into_iter().map(|(file, _)| file.name).collect_small(),
+        Some(files) => files.into_iter().map(|(file, _)| file.name).collect(),
         None => Vec::from([file::full_name(name)]),
     };
     for (at, unit) in units.into_iter().enumerate() {
