@@ -8,11 +8,10 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use ccm_core::remote::{PIECE, is_static, target_of};
 use ccm_core::text::hex;
 use flate2::Compression;
-use flate2::write::DeflateEncoder;
+use flate2::write::GzEncoder;
 use sha2::{Digest, Sha256};
 
 use crate::os::errno::io_fault;
-use crate::unpack::checksum::Checksum;
 use crate::{environment, read_up_to};
 
 const OWN: &str = "/proc/self/exe";
@@ -133,18 +132,9 @@ impl Binary {
     /// As [`Binary::digest`].
     pub fn compressed(&self) -> Result<&[u8], String> {
         let compressed = self.compressed.get_or_init(|| {
-            // The checksum of flate2's own gzip encoder has a table of 16 KB.
-            let mut deflate = DeflateEncoder::new(GZIP_HEADER.to_vec(), Compression::default());
-            let (mut checksum, mut size) = (Checksum::new(), 0_u32);
-            self.read(&mut |bytes| {
-                checksum.add(bytes);
-                size = size.wrapping_add(bytes.len() as u32);
-                deflate.write_all(bytes)
-            })?;
-            let mut gzip = deflate.finish().map_err(|error| error.to_string())?;
-            gzip.extend_from_slice(&checksum.value().to_le_bytes());
-            gzip.extend_from_slice(&size.to_le_bytes());
-            Ok(gzip)
+            let mut gzip = GzEncoder::new(Vec::new(), Compression::default());
+            self.read(&mut |bytes| gzip.write_all(bytes))?;
+            gzip.finish().map_err(|error| error.to_string())
         });
         compressed.as_deref().map_err(String::clone)
     }
@@ -162,6 +152,3 @@ impl Binary {
         all().map_err(|error| io_fault("read", &*self.path, &error).to_string())
     }
 }
-
-/// The header of RFC 1952 for deflate, without a name or a time.
-const GZIP_HEADER: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];

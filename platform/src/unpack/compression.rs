@@ -5,7 +5,7 @@
 
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result};
 
-use flate2::bufread::DeflateDecoder;
+use flate2::bufread::{DeflateDecoder, GzDecoder};
 use lzma_rust2::XzReader;
 
 use crate::reader::Reader;
@@ -58,7 +58,7 @@ impl Compression {
     fn open<'a>(self, source: Source<'a>) -> Result<Box<dyn Stream<'a> + 'a>> {
         Ok(match self {
             Self::Deflate => Box::new(DeflateDecoder::new(source)),
-            Self::Gzip => Box::new(super::gzip::Member::open(source)?),
+            Self::Gzip => Box::new(GzDecoder::new(source)),
             // The limit is in KiB, and includes the tables of the decoder.
             Self::Xz => Box::new(XzReader::new_mem_limit(
                 source,
@@ -177,6 +177,7 @@ macro_rules! stream {
 }
 
 stream!(DeflateDecoder<Source<'a>>);
+stream!(GzDecoder<Source<'a>>);
 stream!(XzReader<Source<'a>>);
 #[cfg(feature = "bzip2")]
 stream!(bzip2::bufread::BzDecoder<Source<'a>>);

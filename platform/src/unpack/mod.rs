@@ -22,12 +22,10 @@ use crate::{Linux, root};
 
 mod apple;
 mod archive;
-pub(crate) mod checksum;
 mod choice;
 mod compression;
 mod extended;
 mod folder;
-mod gzip;
 pub(crate) mod member;
 mod placed;
 mod probe;

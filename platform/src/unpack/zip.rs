@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use ccm_core::{Error, Result};
+use flate2::Crc;
 use rawzip::extra_fields::ExtraFieldId;
 use rawzip::time::UtcDateTime;
 use rawzip::{
@@ -11,7 +12,6 @@ use rawzip::{
     ZipVerification,
 };
 
-use super::checksum::Checksum;
 use super::compression::Compression;
 use super::member::{
     Budget, Limits, Link, Tree, copy, keep_time, reason, skip, stoppable, unreadable,
@@ -159,9 +159,9 @@ fn unicode_name<'a>(entry: &'a ZipFileHeaderRecord<'_>) -> Option<&'a [u8]> {
     let (_, field) = fields.find(|(id, _)| *id == ExtraFieldId::INFO_ZIP_UNICODE_PATH)?;
     // Use the field only if its checksum matches the member's name. A mismatch means that a program
     // unaware of the field renamed the member.
-    let mut crc = Checksum::new();
-    crc.add(entry.file_path().as_bytes());
-    let sum = crc.value().to_le_bytes();
+    let mut crc = Crc::new();
+    crc.update(entry.file_path().as_bytes());
+    let sum = crc.sum().to_le_bytes();
     let name = field.strip_prefix(&[1])?.strip_prefix(&sum)?;
     (!name.is_empty()).then_some(name)
 }
@@ -193,7 +193,7 @@ fn modified(entry: &ZipFileHeaderRecord<'_>) -> Option<u64> {
 struct Verified<'a> {
     content: Reader<'a>,
     expected: ZipVerification,
-    crc: Checksum,
+    crc: Crc,
     size: u64,
 }
 
@@ -202,7 +202,7 @@ impl<'a> Verified<'a> {
         Self {
             content,
             expected,
-            crc: Checksum::new(),
+            crc: Crc::new(),
             size: 0,
         }
     }
@@ -214,11 +214,11 @@ impl Read for Verified<'_> {
             return Ok(0);
         }
         let count = self.content.read(buffer)?;
-        self.crc.add(&buffer[..count]);
+        self.crc.update(&buffer[..count]);
         self.size += count as u64;
         if count == 0 || self.size >= self.expected.uncompressed_size {
             let found = ZipVerification {
-                crc: self.crc.value(),
+                crc: self.crc.sum(),
                 uncompressed_size: self.size,
             };
             let checked = self.expected.valid(found);
