@@ -3,6 +3,7 @@
 use std::fmt;
 
 use base64ct::{Base64Url, Encoding};
+use data_encoding::BASE32_NOPAD;
 use ed25519_compact::KeyPair;
 
 use crate::error::{Error, Result};
@@ -68,48 +69,17 @@ impl fmt::Debug for Seed {
     }
 }
 
-const ALPHABET: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-
 /// Appends the checksum and encodes in base32 without padding.
 fn encode(mut bytes: Vec<u8>) -> String {
     let sum = crc16(&bytes).to_le_bytes();
     bytes.extend_from_slice(&sum);
-    let mut text = String::new();
-    let (mut bits, mut value) = (0, 0_u32);
-    for byte in bytes {
-        value = (value << 8 | u32::from(byte)) & 0xFFFF;
-        bits += 8;
-        while bits >= 5 {
-            bits -= 5;
-            text.push(letter(value >> bits));
-        }
-    }
-    if bits > 0 {
-        text.push(letter(value << (5 - bits)));
-    }
-    text
-}
-
-/// The base32 digit for the low five bits.
-fn letter(value: u32) -> char {
-    let letter = ALPHABET.get(value as usize & 31).copied();
-    char::from(letter.unwrap_or_default())
+    BASE32_NOPAD.encode(&bytes)
 }
 
 /// Decodes base32, checks the checksum at the end and removes it.
 fn decode(text: &str) -> Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let (mut bits, mut value) = (0, 0_u32);
-    for byte in text.bytes() {
-        let digit = ALPHABET.iter().position(|letter| *letter == byte);
-        let digit = digit.ok_or(Error::Credentials("the key is not base32"))?;
-        value = (value << 5 | digit as u32) & 0xFFFF;
-        bits += 5;
-        if bits >= 8 {
-            bits -= 8;
-            bytes.push((value >> bits) as u8);
-        }
-    }
+    let bytes = BASE32_NOPAD.decode(text.as_bytes());
+    let mut bytes = bytes.map_err(|_| Error::Credentials("the key is not base32"))?;
     let sum = bytes.split_off(bytes.len().saturating_sub(2));
     if sum == crc16(&bytes).to_le_bytes() {
         Ok(bytes)
