@@ -1,8 +1,8 @@
 //! Fits text to a terminal: its width, and the characters that it can show.
 
-use ccm_core::text::unicode;
 use ccm_platform::environment::{COLUMNS, LANG, LC_ALL, LC_CTYPE, TERM};
 use ccm_platform::stream::Stream;
+use unicode_width::UnicodeWidthChar;
 
 use super::logger::escape;
 
@@ -114,53 +114,21 @@ pub(crate) fn is_serial() -> bool {
 
 /// The number of columns that a text fills.
 pub(crate) fn width(text: &str) -> usize {
-    text.chars().map(letter_width).sum()
+    text.chars().map(|letter| letter.width().unwrap_or(1)).sum()
 }
 
 /// Returns the length in bytes of the longest prefix of `text` that fits into `columns`.
 pub(crate) fn fitting(text: &str, columns: usize) -> usize {
     let mut used = 0;
-    let is_beyond = |letter| {
-        used += letter_width(letter);
+    let is_beyond = |letter: char| {
+        used += letter.width().unwrap_or(1);
         used > columns
     };
     text.find(is_beyond).unwrap_or(text.len())
 }
 
-fn letter_width(letter: char) -> usize {
-    if letter < '\u{300}' {
-        return 1;
-    }
-    if matches!(unicode::category(letter).short(), "Mn" | "Me" | "Cf") {
-        return 0;
-    }
-    let is_wide = WIDE
-        .iter()
-        .any(|(first, last)| (first..=last).contains(&&letter));
-    1 + usize::from(is_wide)
-}
-
 /// The minimum line width, used even if the terminal reports fewer columns.
 const NARROWEST: usize = 20;
-
-/// The ranges of double-width characters: East Asian scripts and most emoji.
-const WIDE: [(char, char); 15] = [
-    ('\u{1100}', '\u{115f}'),
-    ('\u{2705}', '\u{2705}'),
-    ('\u{274c}', '\u{274c}'),
-    ('\u{2e80}', '\u{a4cf}'),
-    ('\u{ac00}', '\u{d7a3}'),
-    ('\u{f900}', '\u{faff}'),
-    ('\u{fe30}', '\u{fe6f}'),
-    ('\u{ff01}', '\u{ff60}'),
-    ('\u{ffe0}', '\u{ffe6}'),
-    ('\u{1f300}', '\u{1f64f}'),
-    ('\u{1f680}', '\u{1f6ff}'),
-    ('\u{1f7e0}', '\u{1f7f0}'),
-    ('\u{1f90c}', '\u{1f9ff}'),
-    ('\u{1fa70}', '\u{1faff}'),
-    ('\u{20000}', '\u{3fffd}'),
-];
 
 #[cfg(test)]
 mod tests {
