@@ -5,6 +5,7 @@ use std::fmt;
 use base64ct::{Base64, Encoding};
 use ccm_core::text::address::percent_decoded;
 use ccm_core::{Error, Result};
+use percent_encoding::{AsciiSet, CONTROLS, percent_encode};
 
 /// An `http` or `https` address.
 #[derive(Clone)]
@@ -148,15 +149,8 @@ impl Url {
 
 /// Percent-encodes the bytes that are not allowed in a URL, as browsers do.
 pub(super) fn encoded(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len());
-    for &byte in bytes {
-        if byte.is_ascii_graphic() && !b"<>`".contains(&byte) {
-            text.push(char::from(byte));
-        } else {
-            text += &format!("%{byte:02X}");
-        }
-    }
-    text
+    const NOT_ALLOWED: &AsciiSet = &CONTROLS.add(b' ').add(b'<').add(b'>').add(b'`');
+    percent_encode(bytes, NOT_ALLOWED).collect()
 }
 
 /// Resolves `.` and `..` in a path according to RFC 3986. The query is left unchanged.
