@@ -2,8 +2,11 @@
 //! have fixed values.
 
 use std::collections::BTreeSet;
+use std::io::Write;
 
 use anyhow::{Context, Result};
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use sha1::{Digest, Sha1};
 use tar::{Builder, EntryType, Header};
 
@@ -99,11 +102,9 @@ fn append(
 
 /// Gzip without a name or time.
 pub fn gzip(data: &[u8]) -> Vec<u8> {
-    let mut out = vec![0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 2, 255];
-    out.extend(miniz_oxide::deflate::compress_to_vec(data, 9));
-    out.extend(crc32fast::hash(data).to_le_bytes());
-    out.extend((data.len() as u32).to_le_bytes());
-    out
+    let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
+    let written = gzip.write_all(data).and_then(|()| gzip.finish());
+    written.expect("a vector takes all bytes")
 }
 
 /// An ar archive, the format of a Debian package.

@@ -1,7 +1,8 @@
 //! Builds the `tests/judge/probe.rs` of a source tree, and runs it. Each tree has its own probe, so
 //! the Rust interface may change between releases.
 
-use std::fs::{self, File};
+use std::fs;
+use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -89,10 +90,9 @@ impl Probe {
     }
 
     fn run(&self, lines: &str) -> Result<Vec<String>> {
-        let path = self.folder.join(format!("{}.stdin", std::process::id()));
-        fs::write(&path, lines)?;
-        let file = File::open(&path)?;
-        fs::remove_file(path)?;
+        let mut file = tempfile::tempfile_in(&self.folder)?;
+        file.write_all(lines.as_bytes())?;
+        file.rewind()?;
         let program = self.program();
         let output = Command::new(&program).stdin(file).output()?;
         let answers = Vec::from_iter(String::from_utf8(output.stdout)?.lines().map(str::to_owned));

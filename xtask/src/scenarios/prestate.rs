@@ -5,6 +5,7 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::Path;
 
 use anyhow::Context;
+use base64ct::{Base64, Encoding};
 use nix::unistd::{Gid, Group, Uid, User};
 
 use super::archive;
@@ -37,7 +38,7 @@ pub fn body(file: &File, tokens: &Tokens) -> Vec<u8> {
         Vec::from_iter(parts.chain([vec![0; file.zeros]])).concat()
     };
     if file.gz {
-        data = archive::gzip(&data);
+        data = crate::dist::archive::gzip(&data);
     }
     data.truncate(file.truncate.unwrap_or(data.len()));
     data
@@ -119,24 +120,7 @@ pub fn belongs(found: &fs::Metadata, wanted: &str) -> bool {
     })
 }
 
-/// Decodes base64 and ignores all other characters.
+/// Decodes the base64 of a scenario.
 pub fn base64(text: &str) -> Vec<u8> {
-    let (mut out, mut bits, mut count) = (Vec::new(), 0_u32, 0);
-    for byte in text.bytes() {
-        let six = match byte {
-            b'A'..=b'Z' => byte - b'A',
-            b'a'..=b'z' => byte - b'a' + 26,
-            b'0'..=b'9' => byte - b'0' + 52,
-            b'+' => 62,
-            b'/' => 63,
-            _ => continue,
-        };
-        bits = bits << 6 | u32::from(six);
-        count += 6;
-        if count >= 8 {
-            count -= 8;
-            out.push((bits >> count) as u8);
-        }
-    }
-    out
+    Base64::decode_vec(text).expect("a scenario has valid base64")
 }

@@ -44,7 +44,7 @@ impl Prepared {
             MsFlags::MS_REC | MsFlags::MS_PRIVATE,
             "",
         )?;
-        let folder = std::env::temp_dir().join(format!("ccm-slips-{}", std::process::id()));
+        let folder = tempfile::TempDir::with_prefix("ccm-slips-")?.keep();
         let overlay = Overlay::new(folder, "/")?;
         let copy =
             |from: &Path, to: &Path| shell::output(Command::new("cp").arg("-aT").args([from, to]));
@@ -124,7 +124,7 @@ struct Overlay {
 
 impl Overlay {
     fn new(folder: PathBuf, lower: &str) -> Result<Self> {
-        fs::create_dir(&folder)?;
+        fs::create_dir_all(&folder)?;
         let overlay = Self {
             root: folder.join("root"),
             folder,

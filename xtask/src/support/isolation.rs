@@ -83,9 +83,9 @@ mod tests {
 
     #[test]
     fn a_file_that_comes_changes_or_goes_is_named() {
-        let folder = std::env::temp_dir().join(format!("ccm-snapshot-{}", std::process::id()));
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = temporary.path();
         let file = folder.join("version");
-        fs::create_dir(&folder).unwrap();
         let take = || Snapshot::of(folder.to_str()).unwrap();
         let changes: [&dyn Fn() -> std::io::Result<()>; 3] = [
             &|| fs::write(&file, "1"),
@@ -101,6 +101,5 @@ mod tests {
             let message = before.check_same(&take()).unwrap_err().to_string();
             assert!(message.ends_with("/version"), "{message}");
         }
-        fs::remove_dir(folder).unwrap();
     }
 }

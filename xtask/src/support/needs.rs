@@ -309,11 +309,8 @@ fn attempt(need: &str) -> bool {
 }
 
 fn set_attribute() -> Outcome {
-    let path = std::env::temp_dir().join(format!("ccm-xattr-{}", std::process::id()));
-    std::fs::File::create_new(&path)?;
-    let outcome = xattr::set(&path, "user.probe", b"1");
-    std::fs::remove_file(path)?;
-    Ok(outcome?)
+    let file = tempfile::NamedTempFile::new()?;
+    Ok(xattr::set(file.path(), "user.probe", b"1")?)
 }
 
 fn add_target(target: &str) -> Outcome {

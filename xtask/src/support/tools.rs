@@ -191,10 +191,10 @@ mod tests {
 
     #[test]
     fn only_the_build_of_the_released_commit_stays() {
-        let folder = std::env::temp_dir().join(format!("ccm-tools-{}", std::process::id()));
-        fs::create_dir(&folder).unwrap();
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = temporary.path();
         let program = folder.join(RELEASED.program);
-        let stays = || RELEASED.remove_stale(&folder).is_ok() && program.exists();
+        let stays = || RELEASED.remove_stale(folder).is_ok() && program.exists();
         fs::write(&program, "").unwrap();
         assert!(!stays());
         for (release, is_kept) in [(FIRST, false), (RELEASED, true)] {
@@ -202,6 +202,5 @@ mod tests {
             symlink(release.commit, &program).unwrap();
             assert_eq!(stays(), is_kept);
         }
-        fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -202,8 +202,9 @@ mod tests {
     use crate::dist::{EDITIONS, targets};
 
     /// The files that are found for a linked crate with these files, or the error.
-    fn texts_of(test: &str, licence: &str, files: &[(&str, &str)]) -> Result<Vec<String>> {
-        let folder = std::env::temp_dir().join(format!("ccm-{test}-{}", std::process::id()));
+    fn texts_of(licence: &str, files: &[(&str, &str)]) -> Result<Vec<String>> {
+        let temporary = tempfile::tempdir()?;
+        let folder = temporary.path();
         let manifest = |name| format!("[package]\nname = '{name}'\nversion = '1.0.0'\n");
         let app = manifest("app") + "[workspace]\n[dependencies]\nother.path = '../other'";
         let other = manifest("other") + licence;
@@ -225,7 +226,6 @@ mod tests {
         let targets = &targets(&[])?[..1];
         let workspace = Workspace::open(&manifest, targets)?;
         let component = workspace.linked("app", targets, &|_| {})?[0].component(&Rust::find()?);
-        fs::remove_dir_all(folder)?;
         Ok(component?.texts.into_iter().map(|text| text.file).collect())
     }
 
@@ -238,7 +238,7 @@ mod tests {
             ("tests/data/LICENSE", &long),
         ];
         for files in [&[][..], &others] {
-            let error = texts_of("no-text", "license = 'MIT'", files).unwrap_err();
+            let error = texts_of("license = 'MIT'", files).unwrap_err();
             let expected = "other 1.0.0 is linked, but has no licence text";
             assert!(error.to_string().starts_with(expected), "{error:#}");
         }
@@ -251,12 +251,12 @@ mod tests {
         let others = ["README.md", "src/license.rs", "src/copy.txt"];
         let files = [wanted, others].concat();
         let files = Vec::from_iter(files.into_iter().map(|file| (file, &*long)));
-        assert_eq!(texts_of("all", "license = 'MIT'", &files).unwrap(), wanted);
+        assert_eq!(texts_of("license = 'MIT'", &files).unwrap(), wanted);
     }
 
     #[test]
     fn a_crate_can_name_its_licence_file() {
-        let found = texts_of("named", "license-file = 'terms'", &[("terms", "Use it.")]);
+        let found = texts_of("license-file = 'terms'", &[("terms", "Use it.")]);
         assert_eq!(found.unwrap(), ["terms"]);
     }
 
