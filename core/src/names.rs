@@ -379,6 +379,21 @@ impl Fuel {
         self.check_memory(from)
     }
 
+    /// Makes room for `more` bytes in `buffer`. Its capacity doubles, as far as the fuel allows.
+    ///
+    /// # Errors
+    /// As [`Fuel::allocate`].
+    pub(crate) fn reserve(&self, buffer: &mut Vec<u8>, more: usize) -> Result<()> {
+        let (capacity, needed) = (buffer.capacity(), buffer.len().saturating_add(more));
+        if needed > capacity {
+            let left = usize::try_from(self.bytes.get()).unwrap_or(usize::MAX);
+            let wider = capacity.saturating_mul(2).min(left).max(needed);
+            self.grow(capacity, wider)?;
+            buffer.reserve_exact(wider - buffer.len());
+        }
+        Ok(())
+    }
+
     /// Checks that this many bytes are left without consuming them. Used for short-lived
     /// allocations.
     ///

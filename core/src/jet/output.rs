@@ -46,13 +46,8 @@ impl<'f> Output<'f> {
     /// Moves the buffered bytes to `written`, followed by `text`.
     #[inline(never)]
     fn flush(&mut self, text: &[u8]) -> Result<()> {
-        let (len, capacity) = (self.written.len(), self.written.capacity());
-        let wanted = len + self.end + text.len();
-        if wanted > capacity {
-            let wider = wanted.max(capacity.saturating_mul(2));
-            self.fuel.grow(capacity, wider)?;
-            self.written.reserve_exact(wider - len);
-        }
+        self.fuel
+            .reserve(&mut self.written, self.end + text.len())?;
         self.written
             .extend_from_slice(self.buffer.get(..self.end).unwrap_or_default());
         self.written.extend_from_slice(text);

@@ -232,14 +232,9 @@ impl<'a> Renderer<'a> {
         Ok(())
     }
 
-    /// Grows the output buffer to hold `bytes` more bytes, at least doubling its capacity.
     #[cold]
     fn grow(&mut self, bytes: usize) -> Result<()> {
-        let (capacity, len) = (self.out.capacity(), self.out.len());
-        let wanted = len.saturating_add(bytes).max(capacity.saturating_mul(2));
-        self.fuel.grow(capacity, wanted)?;
-        self.out.reserve_exact(wanted - len);
-        Ok(())
+        self.fuel.reserve(&mut self.out, bytes)
     }
 
     fn print(&mut self, value: &Val<'a>, span: Span) -> Result<()> {
