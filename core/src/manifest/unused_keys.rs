@@ -312,7 +312,7 @@ impl KnownKeys {
         for (level, layer) in named_layers(root) {
             self.find_unknown(layer, &mut Vec::new(), &mut |entry, above, near| {
                 let Some(name) = near else { return };
-                let has_near = own.keys_in(above).contains(&name);
+                let has_near = own.has_below(&[above, &[name.into()]].concat());
                 let default = root
                     .get("data")
                     .and_then(|data| find(data, above, &entry.key));
@@ -424,6 +424,7 @@ impl KnownKeys {
     /// Visits the unknown keys of the map at `path`. The keys of a map that is read as a whole are
     /// free.
     fn find_unknown(&mut self, map: &Node, path: &mut Vec<String>, found: &mut Found<'_>) {
+        let mut keys: Option<Vec<String>> = None;
         for entry in examined(map, path.len()) {
             path.push(String::from(&*entry.key));
             let is_known = self.all.has_below(path);
@@ -433,12 +434,15 @@ impl KnownKeys {
             path.pop();
             if !is_known && self.unknown < MOST {
                 self.unknown += 1;
+                let keys = keys.get_or_insert_with(|| {
+                    self.all
+                        .keys_in(path)
+                        .into_iter()
+                        .map(String::from)
+                        .collect()
+                });
                 let is_near = |key: &&str| is_one_edit(key, &entry.key) && map.get(key).is_none();
-                found(
-                    entry,
-                    path,
-                    self.all.keys_in(path).iter().copied().find(is_near),
-                );
+                found(entry, path, keys.iter().map(String::as_str).find(is_near));
             }
         }
     }
