@@ -101,6 +101,26 @@ pub(crate) fn shapes() -> Vec<Shape> {
             first,
         ));
     }
+    let list = |n| {
+        let items: Vec<String> = (1..n).map(|at| format!("a{at}")).collect();
+        let items = items.join(", ");
+        let (case, host) = fresh(
+            &format!("uci: {{name: firewall.set.entry, value: [{items}]}}"),
+            1,
+        );
+        let (entries, rules) = (
+            numbered("list entry a@\n", n),
+            numbered("config rule r@\n", n),
+        );
+        let file = format!("config ipset set\nlist entry old\n{entries}{rules}");
+        (case, host.with_file("/etc/config/firewall", file))
+    };
+    shapes.push(Shape::of(
+        "first change of a long uci list",
+        500,
+        list,
+        first,
+    ));
     let paired = "line: {name: l@, path: /etc/lines, line: host@, create: true}";
     let input = |n| fresh(paired, n);
     shapes.push(Shape::of("first lines, also in pairs", 800, input, first));

@@ -115,11 +115,18 @@ impl Pieces {
 
     /// Adds a piece before the one at a position, or after the last one. Returns its id.
     pub(crate) fn insert(&mut self, position: usize, piece: &[u8]) -> usize {
-        self.note_new(piece);
-        self.size += piece.len();
-        self.spans.push((ADDED, self.added.len() as u32));
-        self.added.push(piece.into());
-        self.order.insert(position)
+        self.insert_all(position, &[piece])
+    }
+
+    /// Adds consecutive pieces, and returns the id of the first.
+    pub(crate) fn insert_all(&mut self, position: usize, pieces: &[&[u8]]) -> usize {
+        for &piece in pieces {
+            self.note_new(piece);
+            self.size += piece.len();
+            self.spans.push((ADDED, self.added.len() as u32));
+            self.added.push(piece.into());
+        }
+        self.order.insert(position, pieces.len())
     }
 
     /// Replaces the content of the piece at `position`, keeping its id.
@@ -268,13 +275,14 @@ impl Order {
         positions
     }
 
-    /// Puts a new id at a position, or after the last one, and returns it.
-    pub(crate) fn insert(&mut self, position: usize) -> usize {
-        let (id, position) = (self.positions.len(), position.min(self.ids.len()));
-        self.positions.push(REMOVED);
-        self.ids.insert(position, id as u32);
+    /// Puts `count` new ids at a position, or after the last one, and returns the first.
+    pub(crate) fn insert(&mut self, position: usize, count: usize) -> usize {
+        let (first, position) = (self.positions.len(), position.min(self.ids.len()));
+        self.positions.resize(first + count, REMOVED);
+        self.ids
+            .splice(position..position, first as u32..(first + count) as u32);
         self.renumber(position);
-        id
+        first
     }
 
     /// Removes the ids at the given positions.

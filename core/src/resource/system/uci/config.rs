@@ -265,8 +265,9 @@ impl Config {
     pub(super) fn insert(&mut self, at: usize, text: &[u8], index: usize) -> Result<()> {
         let statements = statement::split(text)?;
         let mut section = Some(index);
-        for (at, (statement, text)) in (at..).zip(statements) {
-            self.texts.insert(at, text);
+        let texts: Vec<&[u8]> = statements.iter().map(|(_, text)| *text).collect();
+        self.texts.insert_all(at, &texts);
+        for (statement, _) in statements {
             section = self.add(statement, section, index);
         }
         Ok(())
@@ -331,7 +332,7 @@ impl Config {
         if let Some(known) = self.named(name) {
             return known;
         }
-        let id = self.order.insert(index);
+        let id = self.order.insert(index, 1);
         if !name.is_empty() {
             self.by_name.insert(name.into(), id);
         }
