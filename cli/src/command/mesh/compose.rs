@@ -127,6 +127,9 @@ impl Compose {
             }
             if let Some(roster) = &roster {
                 let before = named_files(manifests.text(node, "")?, roster, host);
+                if before.is_empty() {
+                    continue;
+                }
                 let after = named_files(manifests.text(node, &base)?, &folder, host);
                 if let Some(lost) = before.iter().find(|file| !after.contains(file)) {
                     return Err(Error::invalid(format!(
