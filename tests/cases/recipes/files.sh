@@ -13,7 +13,7 @@ edited /etc/hosts '+# BEGIN ccm /etc/hosts' '+10.0.0.5 nas' '+# END ccm /etc/hos
 edited /etc/default/grub '-GRUB_CMDLINE_LINUX_DEFAULT="quiet splash audit=0"' '+GRUB_CMDLINE_LINUX_DEFAULT="splash audit=1"'
 changed_only "$PENDING"
 
-recipe cookbook 'A resource for each entry of a list'
+recipe cookbook 'Loop over a list'
 echo 'listen 80;' | tee /srv/sites/{blog,wiki}.conf >/dev/null; chown ann /srv/sites/*; chmod 640 /srv/sites/*
 follow
 has_text /srv/sites/shop.conf 'listen 8080;'
