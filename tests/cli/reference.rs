@@ -15,8 +15,11 @@ use super::call::{ccm, ccm_fed};
 use super::support::Folder;
 
 /// The pages of `docs/reference` that are not generated.
-const WRITTEN_BY_HAND: [&str; 18] = [
+const WRITTEN_BY_HAND: [&str; 23] = [
     "README.md",
+    "agent.md",
+    "bundles.md",
+    "capture.md",
     "checks.md",
     "data.md",
     "differences.md",
@@ -25,6 +28,7 @@ const WRITTEN_BY_HAND: [&str; 18] = [
     "formats.md",
     "functions.md",
     "manifests.md",
+    "mesh.md",
     "reboots.md",
     "retiring.md",
     "roles.md",
@@ -32,6 +36,7 @@ const WRITTEN_BY_HAND: [&str; 18] = [
     "builders.md",
     "slips.md",
     "ssh.md",
+    "stick.md",
     "timeouts.md",
     "undo.md",
 ];

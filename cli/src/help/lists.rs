@@ -200,11 +200,13 @@ const USUAL_FACTS: &str = "\
 | `host.info.fqdn` | gate.example.org |
 | `host.info.platform` | ubuntu |
 | `host.info.platformFamily` | debian |
-| `host.info.platformVersion` | 24.04 |
+| `host.info.platformVersion` | the OS version, 24.04 |
 | `host.info.packageCodename` | noble |
 | `host.info.packageArch` | arm64 |
-| `network.default_ipv4` | 192.0.2.3 |
+| `network.default_ipv4` | the IP address, 192.0.2.3 |
+| `network.interfaces[].hardwareAddr` | the MAC address |
 | `memory.virtual.total` | 1073741824 |
+| `partition.usage[].free` | the free disk space |
 | `cpu.info` | `len(Facts.cpu.info)` is 4 |
 ";
 
@@ -213,7 +215,7 @@ pub(super) fn pages() -> [(&'static str, &'static str, String); 6] {
     let facts = format!(
         "`ccm facts` prints the facts of a machine. A manifest reads them as `{{{{ Facts.host.info.hostname }}}}`. \
          `[]` stands for each item of a list, and sizes are in bytes. \
-         Files can add facts: `ccm help facts`.\n\n{USUAL_FACTS}\n## All facts\n\n{}",
+         To add custom facts, see `ccm help facts`.\n\n{USUAL_FACTS}\n## All facts\n\n{}",
         list(&facts())
     );
     let files = format!("{FILES_OF_USERS}\n\n{}", list(&files()));
@@ -237,7 +239,7 @@ fn configuration() -> String {
          The keys of resources are on the pages of their [types](README.md).\n\n\
          ## The agent\n\n`/etc/choria/ccm/agent.yaml`, or the file of `--config`. [agent.md](../fleet/agent.md) explains how the \
          keys work together.\n\n{agent}\n\
-         ## Other files\n\nSee [policy.yaml](../fleet/agent.md#signatures), [undo.yaml](../undo.md#the-journal) and \
+         ## Other files\n\nSee [policy.yaml](../fleet/bundles.md#require-signatures), [undo.yaml](../undo.md#the-journal) and \
          the [NATS context](../fleet/nats.md#which-server).\n"
     )
 }

@@ -140,11 +140,11 @@ the resource runs, and the rest when its manifest is loaded.
 ";
 
 const REFERENCES: &str = "
-## require and subscribe
+## Dependencies between resources
 
-`exec` and `service` also have `subscribe`. A resource that `control` skips still meets a `require`. \
+Any resource can have `require`. `exec` and `service` also have `subscribe`. A resource that `control` skips still meets a `require`. \
 A subscription to a path also follows [the edits of that path](roles.md#edits-of-a-path). \
-[Names](roles.md#names) says which resources a name or wildcard means.
+[Names](roles.md#names-in-require-and-subscribe) says which resources a name or wildcard means.
 ";
 
 fn table<'a>(rows: impl Iterator<Item = &'a Property>, kind: Option<&Type>) -> String {

@@ -99,7 +99,7 @@ pub const FACTS: &[(&str, &str)] = &[
     ("network.interfaces[].index", "as `ip link` shows it"),
     ("network.interfaces[].mtu", "as `ip link` shows it"),
     ("network.interfaces[].name", "as `ip link` shows it"),
-    ("network.interfaces[].hardwareAddr", "as `ip link` shows it"),
+    ("network.interfaces[].hardwareAddr", "the MAC address"),
     ("network.interfaces[].flags", "such as `up`, `loopback` and `multicast`"),
     ("network.interfaces[].addrs[].addr", "an address with its prefix, such as `10.7.0.1/24`"),
     ("offline", "`true` with `--root` or `--not-booted`, and otherwise missing: `lookup('facts.offline', false)`"),

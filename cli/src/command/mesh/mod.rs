@@ -65,7 +65,7 @@ enum Command {
     Apply(Apply),
 }
 
-/// Composes for every machine, writes nothing, and reports each refusal. Each manifest is checked
+/// Composes all manifests, writes nothing, and reports each mistake. Each manifest is checked
 /// as by `ccm check`, as far as that is possible without the facts and data of its machine.
 #[derive(FromArgs, ArgsInfo)]
 #[argh(subcommand, name = "check")]

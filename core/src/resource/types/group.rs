@@ -34,10 +34,12 @@ properties! {
     ///
     /// ## Numbers
     ///
-    /// If /home has survived a new installation, a `group` that is the primary group of users of
-    /// the run gets the number of their homes, unless the homes differ or another group has that
-    /// `gid`. ccm warns if a home's dotfiles differ. Other numbers follow the order of accounts, so
-    /// give `gid` to a group that owns shared files, and list it first.
+    /// After a new installation that has kept /home, a primary group gets the `gid` of its
+    /// users' homes. That needs those users in the same run, one `gid` for all their homes, and
+    /// no other group with it. ccm warns if a home's dotfiles have another `gid`.
+    ///
+    /// Other groups are numbered in the order of their creation. So give `gid` to a group that
+    /// owns shared files, and list it first.
     pub(crate) struct Group {
         /// the wanted state
         ensure: Ensure = Ensure::Present,

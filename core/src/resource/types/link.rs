@@ -33,7 +33,7 @@ properties! {
     ///         - /var/spool: {target: /tmp, remove_directory: true}
     /// ```
     ///
-    /// ## Owner
+    /// ## Who owns a created symlink
     ///
     /// A new link, and the directories that `parents` creates, belong to the caller, or to the user in
     /// whose home below /home they lie.
@@ -41,8 +41,7 @@ properties! {
     /// ## Limits
     ///
     /// `remove_directory` moves nothing to the target. It is refused if the directory contains
-    /// a mount, the target, ccm's state or a path of an earlier resource. After any resource
-    /// has failed, only an empty directory is removed.
+    /// a mount, the target, ccm's state or a path of an earlier resource.
     pub(crate) struct Link<T> {
         /// the wanted state
         ensure: Ensure = Ensure::Present,

@@ -58,8 +58,9 @@ properties! {
     ///
     /// ## Formats
     ///
-    /// ccm recognises zip and tar by content, and the compressions gzip, xz, zstd and bzip2.
-    /// `ccm-mini` lacks the last two. A single file such as `tool.gz` is unpacked as `tool`.
+    /// ccm can unzip a file or extract a tarball. It recognises both by content, and the
+    /// compressions gzip, xz, zstd and bzip2. `ccm-mini` lacks the last two. A single file such
+    /// as `tool.gz` is unpacked as `tool`.
     ///
     /// ## Upgrades
     ///
@@ -68,17 +69,17 @@ properties! {
     /// address, or the content of a local file. No old file is removed, and existing
     /// directories keep their owner and mode.
     ///
-    /// With `cleanup`, no stored archive shows the old release if ccm's state is lost, as in a new
-    /// root slot. So put the version into `creates`.
+    /// With `cleanup`, put the version into `creates`. Otherwise only ccm's state tells which
+    /// version is unpacked, and an A/B update can lose that state.
     ///
-    /// Without `creates`, an archive that is already there is unpacked if none of its files exists.
+    /// Without `creates`, a stored archive is unpacked again if none of its files exists.
     ///
     /// ## A new owner
     ///
-    /// With another `owner` or `group`, the unpacked files that had the old one follow. A directory of
-    /// root stays if it has other files too, or belongs to the system, such as `/usr/local/bin`.
-    /// With `cleanup`, no stored archive lists the files, so the resource fails until `file` with
-    /// `recurse` has given them the new owner.
+    /// If you change `owner` or `group`, the unpacked files that had the old one get the new
+    /// one. A directory of root stays root's if it has other files too, or belongs to the
+    /// system. After `cleanup`, ccm no longer knows the files, so the resource fails until a
+    /// `file` with `recurse` has changed them.
     ///
     /// ## Limits
     ///
@@ -90,8 +91,8 @@ properties! {
     ///   is refused.
     /// - ccm remembers the last 500 archives that it has unpacked. For any other, a new `url`
     ///   alone changes nothing.
-    /// - `purge` of a directory below `extract_parent` removes unpacked files, unless `creates`
-    ///   is among them. ccm warns of that; name them in `keep`.
+    /// - If a `file` purges a directory below `extract_parent`, it removes the unpacked files
+    ///   there, with a warning. They stay if `creates` is among them, or if `keep` names them.
     pub(crate) struct Archive {
         /// the wanted state
         ensure: Ensure = Ensure::Present,

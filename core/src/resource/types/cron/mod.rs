@@ -54,10 +54,12 @@ properties! {
     ///
     /// ## Where the job goes
     ///
-    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. Other lines
-    /// stay, and the job is then marked with `# ccm NAME`. If /etc/cron.d/NAME has only one
-    /// line, ccm takes that line for the job. Before it replaces a command that it has no
-    /// record of, it keeps the file in /var/lib/ccm/backups, and warns.
+    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. If that file
+    /// has other lines, they stay, and the job is marked with `# ccm NAME`.
+    ///
+    /// If /etc/cron.d/NAME has only one line, ccm takes that line for the job. Before it
+    /// replaces a command that it has not written, it saves the file in /var/lib/ccm/backups,
+    /// and warns.
     ///
     /// A name has only letters, digits, `_` and `-`.
     ///

@@ -58,30 +58,28 @@ properties! {
     ///             subscribe: ["file#/usr/local/share/ca-certificates/site.crt"]
     /// ```
     ///
-    /// ## Shell and environment
+    /// ## Shell scripts and environment
     ///
     /// The command runs without a shell. Pipes, redirections, `*` and `$NAME` need
-    /// `provider: shell`. Without it, an operator such as `&&` or `>` is an error, so quote one
-    /// that is an argument. A command is a template, so write a literal `${HOME}` as
-    /// `{{ "${HOME}" }}`.
+    /// `provider: shell`. That shell is /bin/sh, so use `bash -c` for the syntax of bash.
+    /// Without a shell, an operator such as `&&` is an error, so quote one that is an argument.
     ///
-    /// The shell is /bin/sh. If it would misread the syntax of bash, such as `[[` or `&>`, the
-    /// resource fails before the command runs. Use `bash -c` there.
+    /// A command is a template, so write a literal `${HOME}` as `{{ "${HOME}" }}`.
     ///
-    /// It does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a standard
-    /// `PATH` with /usr/local last, and the locale `C`.
-    /// Without a shell or `path`, the program itself is searched in
-    /// ccm's own `PATH`, and then in the [usual directories](environment.md).
+    /// The command does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a
+    /// standard `PATH` with /usr/local last, and the locale `C`. Without a shell or `path`, the
+    /// program itself is searched in ccm's own `PATH`, and then in the
+    /// [usual directories](environment.md).
     ///
-    /// A `user` other than root also gets `XDG_RUNTIME_DIR` if /run/user/UID exists. So
-    /// `systemctl --user` works while that user is logged in, or after
-    /// `loginctl enable-linger NAME` and `systemctl start user@UID`.
+    /// To run a command as another user, set `user`. A user other than root also gets
+    /// `XDG_RUNTIME_DIR` if /run/user/UID exists. So `systemctl --user` works while that user
+    /// is logged in, or after `loginctl enable-linger NAME` and `systemctl start user@UID`.
     ///
-    /// ## Where commands run
+    /// ## Working directory
     ///
-    /// The command, its guards (`onlyif`, `unless`) and its `undo` run in `cwd`, by default `/`.
-    /// A relative `cwd` starts where ccm was called. But they run in the manifest's folder,
-    /// and a relative `cwd` starts there:
+    /// The command, its guards (`onlyif`, `unless`) and its `undo` run in `cwd`, by default
+    /// `/`. A relative `cwd` starts where ccm was called. In these cases, they run in the
+    /// manifest's folder instead, and a relative `cwd` starts there:
     ///
     /// - with `in_folder: true`;
     /// - if the `cwd`, or a program such as `./setup.sh`, exists only in that folder;
@@ -95,7 +93,8 @@ properties! {
     /// Give that property to update-initramfs and grub-install, which warn of a broken boot and
     /// still succeed.
     ///
-    /// If the command leaves a process in the background, a `cat` discards its further output.
+    /// If the command leaves a process in the background, ccm starts a `cat` that discards that
+    /// process's output.
     ///
     /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a
     /// warning, as [for packages](package.md#warnings-of-packages).
@@ -109,8 +108,7 @@ properties! {
     ///
     /// ## Reboots
     ///
-    /// With `reboots: true`, a pending command stops the run, and runs last. ccm exits 8 until the
-    /// machine has booted. `--host` and the agent then [go on by themselves](../reboots.md).
+    /// With `reboots: true`, [the run stops](../reboots.md), and ccm exits 8 until the boot.
     ///
     /// ## Undo
     ///
@@ -120,8 +118,7 @@ properties! {
     ///
     /// ## Limits
     ///
-    /// - A relative `creates` starts where ccm was called, not in `cwd`. If the path exists only
-    ///   below `cwd`, the resource fails.
+    /// - A relative `creates` starts where ccm was called, not in `cwd`.
     /// - `unchanged_if` searches the last MiB of the output, without the values of
     ///   `environment`.
     pub(crate) struct Exec<T> {

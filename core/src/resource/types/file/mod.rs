@@ -91,38 +91,38 @@ properties! {
     ///         - /srv/old: {ensure: absent, force: true}
     /// ```
     ///
-    /// ## Content
+    /// ## Copy a file, or write its content
     ///
     /// `source` copies a file as it is. To compute the `{{ }}` in a file, write
     /// `content: "{{ template('motd.templ') }}"`. For `into`, `validate` and downloads, see
     /// docs/reference/editing.md.
     ///
-    /// A source with a merge conflict, or with code such as `{{ Data.port }}`, is an error. To copy
-    /// it anyway, add `template: false`. In a copied directory, only merge conflicts count.
+    /// To copy a source that has a merge conflict or code such as `{{ Data.port }}`, add
+    /// `template: false`. A copied directory is searched only for merge conflicts.
     ///
-    /// If the path is a symlink to a file that differs, a new file replaces the symlink, and
-    /// that run warns. With `follow: true`, the symlink stays. A copy with `recurse` replaces a
-    /// symlink even if the content is equal, and warns too. `ccm status file` describes what a
-    /// symlink leads to, and names that path as `symlink`.
+    /// If the path is a link to a file that differs, a new file replaces the link, with a
+    /// warning. A copy with `recurse` does so even if the content is equal. With
+    /// `follow: true`, the link stays. `ccm status file` describes the link's target, whose
+    /// path it shows as `symlink`.
     ///
     /// ccm refuses to write a file that git-crypt has locked, or a pointer of Git LFS. To copy such
     /// a file on purpose, give its `checksum`.
     ///
-    /// ## Owner and mode
+    /// ## File permissions and owner (chmod)
     ///
     /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
     /// group clears setuid or setgid. A new file belongs to the caller, or to the user in whose
     /// home below /home it lies. It has the mode 0644, unless it is private.
     ///
-    /// `parents` gives new parent directories the `owner` and `group` too. Those of a file get the
-    /// mode 0755, and those of a directory get its `mode` within 0755: so a private directory gets
-    /// private parents. Existing parents do not change.
+    /// `parents` gives new parent directories the `owner` and `group` too. Their mode is 0755.
+    /// A directory's `mode` reduces that, so a private directory gets private parents. Existing
+    /// parents do not change.
     ///
     /// A new directory without `mode` inherits setgid, as with mkdir.
     ///
-    /// In a copied directory, programs get x where `mode` has r. Without `mode`, the copy keeps
-    /// the modes of the source, but opens no private path. An existing sticky
-    /// directory, such as /tmp, keeps its mode unless its source is sticky too.
+    /// In a copied directory, executable files get x where `mode` has r. Without `mode`, the
+    /// copy keeps the modes of the source, but an existing private path stays private. An
+    /// existing sticky directory, such as /tmp, keeps its mode unless its source is sticky too.
     ///
     /// ## Private files
     ///
@@ -132,11 +132,13 @@ properties! {
     ///   `group`. If a daemon of another user reads the file, give it that `group` or `owner`.
     /// - Such a value is not written into an existing file that everybody can read: the resource
     ///   fails until a `file` gives that path a `mode`. If the file has the value already, ccm warns.
-    /// - Both rules are off on FAT, and below a directory that other users cannot enter.
-    /// - A new file keeps the mode of a source or template that is more private than its manifest.
+    /// - These two rules do not apply on FAT, and below a directory that other users cannot
+    ///   enter.
+    /// - If fewer users may read a source or template than its manifest, the new file gets that
+    ///   source's mode.
     /// - A file that replaces a symlink is as private as the target of that symlink.
     ///
-    /// ## Purge a directory
+    /// ## Delete unmanaged files
     ///
     /// `purge` spares what any resource of the run writes, such as the keys of a `user`. It
     /// does not know what packages and commands write: name those files in `keep`.
@@ -147,7 +149,6 @@ properties! {
     ///
     /// ## Limits
     ///
-    /// - A `*` in a name is a plain character. To remove all matches, use `each` with `glob()`.
     /// - `force` removes nothing if the directory is or contains a mount point.
     /// - `purge` and copies with `recurse` refuse names that are not UTF-8.
     /// - The backups hold the latest 16 MiB. A run never removes its own backups. With `backup`, a

@@ -42,23 +42,19 @@ properties! {
     ///
     /// ## Where the name is stored
     ///
-    /// The name goes to `/etc/hostname`, or on OpenWrt to `/etc/config/system`. With `--root`,
-    /// in a chroot or without /proc, it takes effect at the next boot.
+    /// The name goes to `/etc/hostname`, or on OpenWrt to `/etc/config/system`.
     ///
     /// The run that changes the name also replaces it in the line `127.0.1.1` of `/etc/hosts`, unless
     /// another resource writes that file. It warns if the file is left with only the old name.
     ///
     /// ## What keeps the old name
     ///
-    /// In later resources, the facts `host.info.hostname` and `host.info.fqdn` have the new name in
-    /// the properties that are evaluated when the resource runs, such as `content` and `command`.
-    /// Conditions, levels, data and all other properties get the old name, and the run warns if it
-    /// has read that. For those, keep the new name in `Data`.
+    /// After the change, `host.info.hostname` and `host.info.fqdn` have the new name only in
+    /// properties that are evaluated when their resource runs, such as `content` and `command`.
+    /// Conditions, levels, data and other properties get the old name, with a warning. For
+    /// those, keep the new name in `Data`.
     ///
     /// On OpenWrt, dnsmasq answers for the old name until it is reloaded, so let it subscribe.
-    ///
-    /// cloud-init can bring the old name back at the next boot, as on a card from Raspberry Pi
-    /// Imager. To switch it off, create the empty file `/etc/cloud/cloud-init.disabled`.
     pub(crate) struct Hostname {
         /// the only possible state
         ensure: Ensure = Ensure::Present,

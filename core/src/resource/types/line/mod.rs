@@ -60,10 +60,11 @@ properties! {
     ///
     /// If no line matches, the line is added. Comments start with `#`, `;`, `//` or `-- `.
     ///
-    /// `after` only places a new line: a match above it, as in another section, still counts.
+    /// `after` only places a new line. It does not limit the search, so `pattern` also matches
+    /// above it, as in another section.
     ///
-    /// A match above `before`, or above a `Match` block of sshd, wins over any below. See also
-    /// docs/reference/editing.md.
+    /// If `pattern` matches both above and below the line of `before`, or sshd's first `Match`,
+    /// ccm changes the match above. See also docs/reference/editing.md.
     pub(crate) struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,

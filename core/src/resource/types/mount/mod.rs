@@ -65,8 +65,9 @@ properties! {
     /// options that every file system knows, such as `nofail` and `noatime`. ccm can tell that a
     /// label and a path mean the same disk only while that disk is attached.
     ///
-    /// `options` replaces the old options. Without `device`, those that say what is mounted stay,
-    /// such as `subvol` and `bind`, and `ro` for `/` takes effect at the next boot.
+    /// `options` replaces the old options. If you omit `device`, options that say what is
+    /// mounted stay, such as `subvol` and `bind`. `ro` for `/` then takes effect only at the
+    /// next boot.
     ///
     /// ## Format a disk
     ///
@@ -84,7 +85,7 @@ properties! {
     pub(crate) struct Mount {
         /// the wanted state; present only writes the entry, and unmounted keeps it
         ensure: Ensure = Ensure::Mounted,
-        /// the device, or a label such as LABEL=data
+        /// the device, an NFS share, or a label such as LABEL=data
         device: Option<Path>,
         /// the type of the file system
         fstype: Text = "auto".into(),

@@ -97,7 +97,7 @@ properties! {
     ///         - "*": {ensure: latest, autoremove: true}
     /// ```
     ///
-    /// ## Install and remove
+    /// ## Uninstall or install a package
     ///
     /// Before an installation, ccm fetches the package lists when they are missing or older
     /// than the sources, or when a package cannot be found. It waits 60 seconds for the
@@ -118,31 +118,32 @@ properties! {
     /// download fails, ccm keeps a package that the uplink or login may need, such as
     /// `dnsmasq`.
     ///
-    /// ## Stay up to date
+    /// ## Update the package lists
     ///
-    /// Without `refresh`, `latest` fetches lists that are older than 24 hours; dnf does that as it
-    /// is configured. Lists that are dated over an hour after the clock count as old, also with
-    /// `refresh` and for `"*"`.
+    /// ccm runs `apt update` and the like by itself. Without `refresh`, `latest` fetches lists
+    /// that are older than 24 hours; dnf does that as it is configured. Lists whose date is
+    /// over an hour in the future always count as old.
     ///
-    /// ccm tries such a fetch once in 24 hours, and again after a boot. If it fails, ccm only
-    /// warns. There is none with `source`, in a trial, or on a read-only root without `--remount`.
+    /// ccm tries that daily fetch once in 24 hours, and again after a boot. If it fails, ccm
+    /// only warns. ccm skips it with `source`, in a trial, or on a read-only root without
+    /// `--remount`.
     ///
     /// ## Warnings of packages
     ///
-    /// A package may warn that the machine will not boot, and still succeed. So each line of the
-    /// manager's output with the word `warning:` or `error:`, in any letter case, becomes a
+    /// A package may warn that the machine will not boot, and still succeed. So each line of
+    /// the manager's output with the word `warning:` or `error:`, in any letter case, becomes a
     /// warning. ccm shows up to 20 for a resource, without the secrets that it knows, such as
-    /// answers of type `password`. The first package of a transaction gets the lines of all.
+    /// answers of type `password`. The warnings of a transaction appear at its first package.
     ///
     /// ## Upgrade everything
     ///
-    /// `"*"` with `ensure: latest` upgrades all packages, after fetching lists older than
-    /// `refresh` (24h, or as dnf is configured). Configuration files that you have changed
-    /// stay. ccm refuses this with opkg, and on OpenWrt also with apk: use sysupgrade there.
+    /// `"*"` with `ensure: latest` upgrades all packages. Configuration files that you have
+    /// changed stay. ccm refuses this with opkg, and on OpenWrt also with apk: use sysupgrade
+    /// there.
     ///
     /// If no source at all can be reached and nothing is upgraded, the resource fails.
     ///
-    /// Write `refresh: 0s` if your site brings the repository.
+    /// If your site itself carries the repository, write `refresh: 0s`.
     ///
     /// ccm skips an upgrade that would change a held or pinned package, or contradict another
     /// `package` resource. With apk, the resource fails instead.
@@ -150,21 +151,30 @@ properties! {
     /// `autoremove` keeps the running kernel and the manifest's packages. To run it alone, use
     /// `"*"` with `ensure: present`.
     ///
+    /// ## Pin a version
+    ///
+    /// To pin a package, give its version as `ensure`. `hold: true` stops the system's
+    /// upgrades, but not `ensure`. If `hold` is omitted, ccm respects an existing hold, except
+    /// with apk. dnf 4 needs its versionlock plugin.
+    ///
     /// ## Tagged repositories
     ///
-    /// With apk, a name such as `tool@testing` takes a package from the repository with that tag.
-    /// If you omit the tag, the package keeps its tag from /etc/apk/world.
+    /// With apk, a name such as `tool@testing` takes a package from the repository with that
+    /// tag. If you omit the tag, the package keeps its tag from /etc/apk/world.
     ///
     /// ## Install a file
     ///
     /// With `source`, `present` means the file's version, and `latest` also accepts a newer
-    /// version. The file needs no signature, and wins over a mirror's build, unless that version
-    /// was installed before the run. Dependencies and recommended packages come from the mirror;
-    /// without a network, the latter are left out. List files that need each other consecutively.
+    /// version. The file needs no signature. If a mirror has the same version, ccm installs the
+    /// file, unless that version was installed before the run.
     ///
-    /// For apk, list the dependencies of an unsigned file before it. apk never upgrades a file,
-    /// except with `latest` or `hold: false`. Outside ccm, only `hold: true` keeps apt's upgrades
-    /// from taking the mirror's build.
+    /// Dependencies come from the mirror, and so do recommended packages if there is a network.
+    /// List files that need each other consecutively.
+    ///
+    /// For apk, list the dependencies of an unsigned file before it.
+    ///
+    /// Later upgrades treat such a package differently. apk keeps it, unless it has `latest` or
+    /// `hold: false`. apt may replace it by the mirror's build, unless it has `hold: true`.
     ///
     /// ## Answer questions
     ///
@@ -180,9 +190,8 @@ properties! {
     /// - A dry run does not foresee conflicts, unknown names, or removals that apk and opkg
     ///   refuse.
     /// - dnf and opkg may replace a wanted package by its successor; the resource then fails.
-    /// - `hold: true` stops the system's upgrades, but not `ensure`. If `hold` is omitted, ccm
-    ///   respects an existing hold, except with apk. dnf 4 needs its versionlock plugin.
-    /// - A virtual name means the package that provides it, and costs a query in each run.
+    /// - The name of a virtual package means the package that provides it. ccm looks that up in
+    ///   each run.
     pub(crate) struct Package {
         /// the wanted version
         ensure: Ensure = Ensure::Present,

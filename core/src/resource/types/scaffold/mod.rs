@@ -64,14 +64,14 @@ properties! {
     ///
     /// ## Limits
     ///
-    /// - A new file has the mode 0644, or 0755 if its template is executable and the manifest is
-    ///   not. A private file is closed, as `file` describes. To choose a mode, write
+    /// - A new file has the mode 0644, or 0755 if its template is executable and the manifest
+    ///   is not. Secrets make it private, as with `file`. To choose a mode, write
     ///   `post: [{"*.conf": "chmod 640 {}"}]`.
     /// - `post` does not look for its program beside the manifest: use an absolute path.
     /// - A file that is no longer rendered stays, unless `purge` is set.
     /// - With `purge`, an empty source is an error. If that can be right, add an empty `.gitkeep`
     ///   and `skip_empty: true`.
-    /// - A template that is not UTF-8 is an error. Such a file without code is copied.
+    /// - A file that is not UTF-8 is copied, and must have no code.
     /// - A directory is never replaced by a file, or the reverse.
     pub(crate) struct Scaffold {
         /// the wanted state

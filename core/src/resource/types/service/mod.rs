@@ -77,17 +77,15 @@ properties! {
     ///             subscribe: ["file#/etc/chrony/chrony.conf"]
     /// ```
     ///
-    /// ## Defaults
+    /// ## Start, stop, enable or disable a service
     ///
     /// Without `ensure`, the service is `running`, unless it has `enable: false` or `mask: true`.
     ///
     /// ## Init systems
     ///
-    /// ccm supports systemd, OpenRC, procd, runit, and the scripts of SysV and BusyBox. OpenRC
-    /// enables a service in its former runlevels, or else usually in `default`.
-    ///
-    /// ccm detects the init system. To choose one, set `provider` to `systemd`, `openrc`, `procd`,
-    /// `runit` or `sysv`.
+    /// ccm detects the init system. To choose one, set `provider` to `systemd`, `openrc`,
+    /// `procd`, `runit`, or `sysv` for SysV and BusyBox. OpenRC enables a service in its former
+    /// runlevels, or else usually in `default`.
     ///
     /// ## Restart and reload
     ///
@@ -101,7 +99,7 @@ properties! {
     /// entry or a file of /etc/nftables.d has changed.
     ///
     /// While `ssh.socket` is active, any refresh of `ssh` restarts the socket and the service.
-    /// Running units that depend on either, such as a tunnel, run afterwards too.
+    /// ccm then also starts the units that were running and depend on either, such as a tunnel.
     ///
     /// To only enable a service, write `ensure: unmanaged`. `subscribe` then restarts it only
     /// if it runs. The service that runs ccm is restarted or stopped after the run.
@@ -115,8 +113,8 @@ properties! {
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.
     ///
-    /// A restart counts from the end of the old process. If a script has tried its start before
-    /// that end, ccm starts it again.
+    /// If an init script starts its daemon before the old process has ended, ccm waits for that
+    /// end, and starts the daemon again.
     ///
     /// On OpenWrt, a valid reload can end a daemon once. ccm then waits for procd to start it
     /// again, and fails only if it dies a second time.
@@ -147,8 +145,8 @@ properties! {
     /// - `enable: false` fails for a static unit: disable its timer, or mask it.
     /// - A unit that wraps others, such as Debian's `postfix`, stays active when they die: add
     ///   a health check.
-    /// - If a script names neither a pid file nor a process, ccm misses a start or stop by
-    ///   hand.
+    /// - If an init script names neither a pid file nor a process, ccm does not notice that
+    ///   somebody has started or stopped it.
     pub(crate) struct Service {
         /// whether it runs now; left alone with `unmanaged`, or with only `enable: false`
         ensure: Option<Ensure>,

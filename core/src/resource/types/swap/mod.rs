@@ -73,8 +73,8 @@ properties! {
     ///   is masked.
     /// - OpenRC misses a file outside the root file system, unless `/etc/conf.d/swap` has
     ///   `rc_before="!localmount"` and `rc_need="localmount"`.
-    /// - With `--root` or in a chroot, nothing is switched on or off, and a device only gets
-    ///   its entry. Name the device as an existing entry does.
+    /// - With `--root` or in a chroot, ccm only writes the entry of a device. If fstab has that
+    ///   entry already, name the device in the same way.
     pub(crate) struct Swap {
         /// the wanted state; present does not switch it on now
         ensure: Ensure = Ensure::Active,

@@ -33,8 +33,9 @@ properties! {
     ///
     /// ## Conflicting files
     ///
-    /// If a later file in `/etc` sets another value, its line becomes a comment. If a package's
-    /// file does, ccm also writes the parameter to a file that is read last.
+    /// If the boot reads a later file in `/etc` that sets another value, ccm comments that line
+    /// out. If the later file is a package's, ccm also writes the parameter to a file that is
+    /// read last.
     ///
     /// ## Limits
     ///

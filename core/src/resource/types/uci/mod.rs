@@ -71,12 +71,9 @@ properties! {
     /// ccm writes the files in `/etc/config`, so no commit is needed. Let a `service` subscribe
     /// to the change, as in `subscribe: ["uci#dhcp.*"]`, or use `ccm ensure uci --reload`.
     ///
-    /// A reload of `network` does not reach WireGuard's peers. So ccm ends such a run with `ifup`,
-    /// which interrupts the tunnel briefly. An interface with `auto 0` or `disabled` stays down.
-    /// A newly installed protocol needs a restart of the network, as in the cookbook.
-    ///
-    /// Changes of `uci set` that were not committed override the file. If they name a managed
-    /// section, its resource fails at the end of the run.
+    /// A reload of `network` does not reach WireGuard's peers. So ccm ends such a run with
+    /// `ifup`, which interrupts the tunnel briefly. An interface with `auto 0` or `disabled`
+    /// stays down.
     ///
     /// ## Name a section
     ///
@@ -98,8 +95,7 @@ properties! {
     /// ## Order
     ///
     /// New sections, such as firewall rules, get the order of the manifest. Existing sections
-    /// are not moved; ccm warns if the firewall has another order. The resource fails if the two
-    /// rules have the same `src` and `dest`, and another `target`.
+    /// are not moved, so ccm reports another order of the firewall's rules as `rule-order`.
     ///
     /// ## Purge
     ///
@@ -110,9 +106,8 @@ properties! {
     ///
     /// ## Limits
     ///
-    /// - ccm never renumbers a section that the manifest calls `@rule[3]`. Instead, a new
-    ///   section goes last and `purge` removes nothing.
-    /// - `purge` removes nothing while a child manifest cannot be read.
+    /// - If the manifest names a section by its index, as in `@rule[3]`, ccm keeps that index
+    ///   valid: a new section goes last, and `purge` removes nothing.
     /// - `--diff` and `ccm status` show only values that are known to be harmless, such as
     ///   addresses.
     pub(crate) struct Uci<T> {

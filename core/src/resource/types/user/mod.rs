@@ -65,27 +65,29 @@ properties! {
     ///         - backup: {system: true, locked: true, home: /var/backups}
     /// ```
     ///
-    /// ## Accounts
+    /// ## Add or remove a user
     ///
     /// A new user gets its number, password ages, home mode and subordinate ids as
     /// /etc/login.defs says; without `HOME_MODE` there, the mode is 0700.
     /// `absent` also removes the user's crontab, but only warns of processes.
     ///
-    /// Without `uid`, a new user gets the free number that owns its home in /home. Otherwise it
-    /// skips numbers that own entries of /home, and that of a user whom this run has removed while
-    /// processes run. A removed user's files elsewhere keep the old number, so a new user who gets
-    /// that number owns them. Give `uid` to an account whose files outside its home must survive a
-    /// new installation.
+    /// Without `uid`, a new user whose home exists in /home gets the number of that home's
+    /// owner, if it is free. Other new users get no number that owns an entry of /home, or that
+    /// still has processes of a user whom this run has removed.
     ///
-    /// A new user gets `/home/NAME` if this run has created it only as the parent of another path.
-    /// Any other home that exists keeps its owner, and ccm warns if the user cannot write there.
+    /// A removed user's files elsewhere keep the old number, which a new user may get. So give
+    /// `uid` to an account whose files outside its home must survive a new installation.
+    ///
+    /// An existing home keeps its owner, and ccm warns if the new user cannot write there. The
+    /// exception is a `/home/NAME` that this run has created as the parent of another path.
     ///
     /// A new `uid` clears the setuid bits of the files in the home, as chown does. A new `group`,
     /// or a new `gid` of that group, leaves the group of the files alone.
     ///
-    /// A new `password` keeps the lock of the old one, with a warning. `locked: false` removes it.
+    /// A locked account stays locked with a new `password`, and ccm warns. `locked: false`
+    /// unlocks it.
     ///
-    /// ## Keys
+    /// ## SSH keys
     ///
     /// Keys go to ~/.ssh/authorized_keys, or for root on OpenWrt to
     /// /etc/dropbear/authorized_keys. ccm corrects an owner or mode that would make SSH ignore
@@ -97,25 +99,25 @@ properties! {
     ///
     /// ## Lock-outs
     ///
-    /// These changes close a login without saying so:
+    /// ccm guards against changes that close an ssh login by accident:
     ///
     /// - `only_keys` removes the last key, because `authorized_keys` is missing or an expression
     ///   gives none.
-    /// - All keys stay behind in the old `home`, since ccm moves no files. If another resource
-    ///   is a command, or writes in or above the new one, ccm judges this at the end of the run.
-    /// - The new `shell` is no program, and no later resource writes it or is the package of its
-    ///   name. With Dropbear, it must also be in `/etc/shells`.
+    /// - All keys stay behind in the old `home`, since ccm moves no files. If a command or
+    ///   another resource might copy them, ccm checks this at the end of the run.
+    /// - The new `shell` is not an installed program, or with Dropbear is not in `/etc/shells`.
+    ///   It is enough if a later resource writes it, or installs a package of that name.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
     ///
-    /// For the account of `--host`, the resource then fails. Except for `home`, it does not fail if
-    /// an earlier resource gives another account a key. For a lock or a missing `authorized_keys`,
-    /// a later resource counts too.
+    /// For the account that `--host` logs in as, the resource then fails. It does not fail for
+    /// keys, shell or lock if an earlier resource gives another account a key. For a lock or a
+    /// missing `authorized_keys`, a later resource counts too.
     ///
-    /// In any run, the resource also fails if it closes the machine's last way in over ssh. Another
-    /// way is a password that the server accepts, a key that an account has or gets in this run,
-    /// `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not count. An
-    /// image, and a machine without OpenSSH or Dropbear, have no way to close. Where the
-    /// resource does not fail, the first three changes give a warning.
+    /// In any run, the resource also fails if it closes the machine's last way in over ssh.
+    /// Another way is a password that the server accepts, a key that an account has or gets in
+    /// this run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not
+    /// count. Images, and machines without OpenSSH or Dropbear, are exempt. Where the resource
+    /// does not fail, ccm warns of all these changes but the lock.
     ///
     /// To close a login on purpose, write a literal `authorized_keys: []`, a `nologin` shell, or
     /// `ensure: absent`.
@@ -123,7 +125,6 @@ properties! {
     /// ## Limits
     ///
     /// - ccm cannot hash a password: use `openssl passwd -6`.
-    /// - If sshd's `AuthorizedKeysFile` names other files, the resource fails at the end of the run.
     /// - Expiry dates are not managed, and an existing user gets no subordinate ids.
     /// - With `--root`, a password is as old as `SOURCE_DATE_EPOCH`, so it may already have expired
     ///   under `PASS_MAX_DAYS`.
