@@ -28,33 +28,55 @@
 //! # Ok::<(), ccm_core::Error>(())
 //! ```
 //!
-//! Start with [`engine`], which runs manifests, and [`host`], which has the traits of a machine.
-//! The package `ccm-platform` implements them for Linux. [`render`] and [`hiera`] evaluate
-//! templates and layered data without a run.
+//! # From layered data to a file
 //!
-//! Resource types cannot be added from outside: [`resource::TYPES`] is a fixed list.
+//! [`hiera`] and the template languages also work without a run and without a machine:
 //!
-//! # Modules
+//! ```
+//! use ccm_core::hiera::{Document, Options};
+//! use ccm_core::jet::{Delimiters, Template};
+//! use ccm_core::names::{Fuel, Scope};
+//! use ccm_core::render::{Env, World};
+//! use ccm_core::span::Source;
+//! use ccm_core::value::{Map, json};
 //!
-//! A module may only use the modules above it. `cargo xtask tidy` checks this:
+//! let layers = "
+//! hierarchy:
+//!   order: ['board:{{ Facts.board }}']
+//! data: {port: 80, names: [www, mail]}
+//! overrides:
+//!   board:v2: {port: 8080}
+//! ";
+//! let facts = json::parse(r#"{"board": "v2"}"#)?;
+//! let document = Document::read(&Source::new("data.yaml", layers))?;
+//! let sandbox = World::sandbox(facts.clone());
+//! let resolved = document.resolve(&Env::confined(&sandbox), &Options::default())?;
+//! resolved.enforce()?;
 //!
-//! 1. [`span`]: sources of text, and positions in them
-//! 2. [`error`]: the error type
-//! 3. [`text`], `parts`: literals, numbers, paths, time, patterns; what a build leaves out
-//! 4. [`value`]: values: merging, comparison, JSON, lookups by path
-//! 5. [`yaml`], [`host`], [`names`]: YAML; the traits of a machine; the
-//!    variables and functions of the languages
-//! 6. [`expr`], [`jet`], [`gotmpl`]: expressions, and two template languages
-//! 7. [`render`]: finds `{{ }}` and `${ }` in fields
-//! 8. [`hiera`], [`roster`], [`registration`]: layered data and its rules; the mesh; the entries of
-//!    the service registry
-//! 9. [`manifest`]: a document as ordered, still untyped resources
-//! 10. [`resource`]: one module for each resource type, with its properties, decisions and providers
-//! 11. [`engine`]: plan, steps, session, events, summary
-//! 12. [`agent`], `remote`: when the agent applies which manifest; the messages of `--host`
+//! let text = r#"listen [[ Data.port ]] for [[ join(Data.names, ", ") ]]"#;
+//! let template = Template::parse(&Source::new("app.jet", text), &Delimiters::default())?;
+//! let world = World::new(facts, resolved.data.into(), Map::new());
+//! let (env, fuel) = (Env::confined(&world), Fuel::new());
+//! let scope = Scope { functions: &env.for_jet(), ..env.scope(&fuel) };
+//! assert_eq!(template.render(&scope)?, "listen 8080 for www, mail");
+//! # Ok::<(), ccm_core::Error>(())
+//! ```
 //!
-//! The crate is `no_std`. It never prints, never reads a clock, a file or the environment, and no
-//! input makes it panic.
+//! # Where to start
+//!
+//! | to | use |
+//! |---|---|
+//! | apply a manifest | [`engine::apply()`], with a [`Plan`](engine::Plan), a [`Run`](engine::Run) and a [`Stage`](engine::Stage) |
+//! | try it on a machine in memory | [`Memory`](host::memory::Memory). The package `ccm-platform` has the one for Linux |
+//! | read data | [`hiera::Document`], [`yaml::read()`], [`value::json::parse`] |
+//! | evaluate an expression | [`expr::Program`], or [`render::Env`] for `{{ }}` in a text |
+//! | render a template | [`jet::Template`], [`gotmpl::Template`] |
+//!
+//! What the examples of this page and of these modules use stays compatible between releases. The
+//! other items may change. Resource types cannot be added from outside.
+//!
+//! The crate is `no_std`, and needs an allocator. It never prints, and never reads a clock, a file or
+//! the environment. No input makes it panic.
 #![no_std]
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 
