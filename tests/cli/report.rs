@@ -79,6 +79,29 @@ fn a_terminal_shows_what_differed_and_one_line_of_summary() {
 }
 
 #[test]
+fn errors_are_red_and_warnings_yellow() {
+    let colours = [("TERM", "xterm")];
+    let wrong = site(&["symlink: [DIR/a: {target: b}]"]);
+    let text = shown(&wrong, &[], &colours, 80);
+    assert!(
+        text.starts_with("ccm: \x1b[31merror:\x1b[0m unknown resource type"),
+        "{text:?}"
+    );
+    assert!(text.contains("m.yaml:3:5"), "{text}");
+    assert!(shown(&wrong, &[], &UTF8, 80).starts_with("ccm: error: unknown"));
+    let (_, text) = screen(user(&wrong, &["check", "m.yaml"]).envs(colours), 80);
+    assert!(text.starts_with("\x1b[31merror:\x1b[0m "), "{text:?}");
+
+    let doubtful = site(&[]);
+    doubtful.file("m.yaml", "dta: {}\nccm: {resources: []}\n");
+    let text = shown(&doubtful, &[], &colours, 80);
+    assert!(
+        text.starts_with("ccm: \x1b[33mwarning:\x1b[0m "),
+        "{text:?}"
+    );
+}
+
+#[test]
 fn a_serial_console_gets_neither_colours_nor_utf8() {
     let folder = drifted();
     for variables in [

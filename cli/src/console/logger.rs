@@ -25,7 +25,6 @@ use ccm_platform::{Linux, environment};
 use super::activity::{self, Activity, Work};
 use super::output::{Output, for_sender};
 use super::private::Private;
-use super::screen;
 
 /// How important an entry is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -147,10 +146,9 @@ pub(crate) type Pairs<'a> = &'a [(&'a str, String)];
 impl Console {
     pub(crate) fn new(verbosity: Verbosity) -> Self {
         let out = Rc::new(Output::new());
-        let no_colour = environment::NO_COLOR.value().is_some() || screen::is_serial();
         let colours = match received::request() {
             Some(request) => request.terminal.has_colours,
-            None => out.is_terminal() && !out.is_dumb() && !no_colour,
+            None => out.has_colours(),
         };
         Self {
             out,
@@ -466,6 +464,19 @@ fn sentence(level: Level, resource: Option<&str>, text: &str, pairs: Pairs<'_>) 
         escape(to, value, INDENT);
     }
     entry + &below + "\n"
+}
+
+/// Colours the word `error:` or `warning:`, if a message starts with it or has it after `ccm: `.
+pub(super) fn with_coloured_level(mut message: String) -> String {
+    let start = message.len() - message.trim_start_matches("ccm: ").len();
+    for level in [Level::Error, Level::Warn] {
+        let word = format!("{}:", level.word());
+        if message[start..].starts_with(&word) {
+            let coloured = format!("\x1b[{}m{word}\x1b[0m", level.colour());
+            message.replace_range(start..start + word.len(), &coloured);
+        }
+    }
+    message
 }
 
 /// Formats a log entry for standard error as logfmt.

@@ -19,8 +19,8 @@ use ccm_platform::remote::received;
 use ccm_platform::stream::Stream;
 use ccm_platform::{Linux, environment};
 
-use super::logger::escape;
-use super::screen::Screen;
+use super::logger::{escape, with_coloured_level};
+use super::screen::{Screen, is_serial};
 
 /// Buffered standard output and unbuffered standard error. The methods take `&self`, because both a
 /// run and its commands write output.
@@ -32,6 +32,8 @@ pub(crate) struct Output {
     is_terminal: bool,
     /// Whether the terminal understands no escape sequences.
     is_dumb: bool,
+    /// Whether the user or the kind of terminal rules out colours.
+    is_colourless: bool,
     /// Whether the cursor is in a status line.
     has_status: Cell<bool>,
     /// The width and character set of standard output.
@@ -55,6 +57,8 @@ impl Output {
             error_screen: terminal.error_columns.map(|it| screen(Some(it))),
             is_terminal: terminal.columns.is_some(),
             is_dumb: !terminal.has_status,
+            // The sender passes no escape sequences on to its standard error.
+            is_colourless: true,
             ..own
         }
     }
@@ -86,6 +90,7 @@ impl Output {
     fn of_this_process() -> Self {
         let (stdout, stderr) = (Stream::output(), Stream::error());
         let is_terminal = std::io::stdout().is_terminal();
+        let is_dumb = environment::TERM.value().is_none_or(|term| term == "dumb");
         Self {
             screen: Screen::of(&stdout, is_terminal),
             error_screen: std::io::stderr()
@@ -95,7 +100,8 @@ impl Output {
             stderr: Channel::new(stderr),
             patience: Cell::new(Patience::RUN),
             is_terminal,
-            is_dumb: environment::TERM.value().is_none_or(|term| term == "dumb"),
+            is_dumb,
+            is_colourless: is_dumb || environment::NO_COLOR.value().is_some() || is_serial(),
             has_status: Cell::default(),
         }
     }
@@ -116,9 +122,9 @@ impl Output {
         self.error_screen.is_some()
     }
 
-    /// Whether the terminal understands no escape sequences.
-    pub(crate) fn is_dumb(&self) -> bool {
-        self.is_dumb
+    /// Whether standard output is a terminal of this process that may get colours.
+    pub(super) fn has_colours(&self) -> bool {
+        self.is_terminal && !self.is_colourless
     }
 
     /// Whether [`Output::status`] shows something.
@@ -194,11 +200,22 @@ impl Output {
         self.stderr.flush();
     }
 
-    /// Writes a human-readable message to standard error, wrapped to fit if that is a terminal.
+    /// Writes a human-readable message to standard error. On a terminal it is wrapped to fit, and
+    /// its level has a colour.
     pub(crate) fn message(&self, text: &str) {
-        match self.error_screen {
-            Some(screen) => self.error(&screen.wrap(&hide_credentials(&for_sender(text)), 2)),
-            None => self.error(text),
+        let Some(screen) = self.error_screen else {
+            return self.error(text);
+        };
+        let text = screen.wrap(&hide_credentials(&for_sender(text)), 2);
+        self.error(&self.with_colour(text));
+    }
+
+    /// Colours the level at the start of a message for a terminal, if colours are allowed.
+    pub(crate) fn with_colour(&self, message: String) -> String {
+        if self.is_colourless {
+            message
+        } else {
+            with_coloured_level(message)
         }
     }
 

@@ -58,7 +58,7 @@ pub(crate) fn print(console: &Console, text: &str) {
     let mut shown = String::new();
     escape(&mut shown, &hide_credentials(text), "\n");
     if console.out.is_terminal() {
-        shown = console.out.screen.wrap(&shown, 2);
+        shown = console.out.with_colour(console.out.screen.wrap(&shown, 2));
     }
     console.out.text(&shown);
 }

@@ -7,7 +7,7 @@ pub(super) const USUAL: &str = "Options";
 const SSH: &str = "Options for ssh";
 
 /// The headings in their order, each with its flags.
-pub(super) const GROUPS: [(&str, &str); 6] = [
+pub(super) const GROUPS: [(&str, &str); 7] = [
     (USUAL, ""),
     (SSH, "--host --sudo --jobs --ssh --binaries --confirm-at"),
     (
@@ -19,9 +19,12 @@ pub(super) const GROUPS: [(&str, &str); 6] = [
         "--fact --flat-facts --facts --skip-facts --no-read-env --hiera",
     ),
     (
+        "Options for tarballs and bundles",
+        "--manifest --key --allow-rollback --node",
+    ),
+    (
         "Options for a fleet",
-        "--context --registration --registration-destination --manifest --key --allow-rollback \
-         --node --report-to",
+        "--context --registration --registration-destination --report-to",
     ),
     (
         "Options for special cases",

@@ -1,6 +1,7 @@
 //! The usage of commands.
 
 use ccm_core::parts;
+use ccm_core::resource::TYPES;
 
 use super::examples;
 use super::groups::{self, GROUPS};
@@ -39,10 +40,10 @@ pub(crate) fn usage(path: &[&'static Command]) -> String {
                 missing.into_iter(),
             );
             if const { parts::has("manual") } {
-                text += NOTE;
+                text += &note();
             }
         }
-        [] => text += NOTE,
+        [] => text += &note(),
         [_, .., parent] if syntax::flags(parent).next().is_some() => {
             let above = syntax::spelled(above);
             text += &format!("\nThe flags of `{above}` are accepted here too.\n");
@@ -98,12 +99,19 @@ pub(crate) fn synopsis(path: &[&'static Command]) -> String {
     text
 }
 
-const NOTE: &str = "
+/// The end of the main help.
+fn note() -> String {
+    let types: Vec<&str> = TYPES.iter().map(|kind| kind.name).collect();
+    let types = paragraph(&format!("The types are {}.", types.join(", ")));
+    format!(
+        "
 `ccm help COMMAND` describes a command, and `ccm help TYPE` a type of resource.
-`ccm help manifest`, `expressions` and `facts` teach by example.
+{types}`ccm help manifest`, `expressions` and `facts` teach by example.
 `ccm help schema` prints the JSON Schema of manifests, for editors.
 `ccm --completion-script-bash` prints the completion for bash; also zsh, fish.
-";
+"
+    )
+}
 
 /// Formats a flag for the usage text: `-o, --output FILE`.
 pub(super) fn name(flag: &Flag) -> String {

@@ -232,6 +232,10 @@ impl<'a> Display<'a> {
         if let Some(mut screen) = out.error_screen {
             screen.columns = self.room(screen);
             lines = screen.wrap(&lines, 2);
+            // A line that follows a name must be plain, to be measured.
+            if self.names.is_none() {
+                lines = out.with_colour(lines);
+            }
         }
         for line in lines.lines() {
             out.error_as_it_is(&self.named(name, line, out.error_screen));

@@ -70,7 +70,7 @@ impl<'a> Reader<'a> {
         };
         let reading = self.reading;
         let kind =
-            Type::named(&item.kind).map_err(|error| error.at(reading.source.at(item.span)))?;
+            Type::named(&item.kind).map_err(|error| error.at(reading.source.at(item.kind_span)))?;
         let Some((block, entries)) = entries(item, kind, reading, all.len())? else {
             all.push(read_one(item, kind, reading)?);
             return Ok(());

@@ -80,6 +80,8 @@ pub struct Item {
     pub number: u32,
     /// The type as written: `file`.
     pub kind: Text,
+    /// The position of the type key.
+    pub kind_span: Span,
     /// The position of the type key, or of the name if the resource is written in the list style.
     pub span: Span,
     /// The resource's name, if it is written as a key (the list style: `- NAME: {…}`).
@@ -348,6 +350,7 @@ impl Items {
                 self.list.push(Item {
                     number,
                     kind,
+                    kind_span: entry.span,
                     span: entry.span,
                     name: None,
                     body,
@@ -406,6 +409,7 @@ impl Items {
             self.list.push(Item {
                 number,
                 kind: of.key.clone(),
+                kind_span: of.span,
                 span,
                 name: name.cloned(),
                 body,

@@ -73,6 +73,7 @@ pub(super) fn add_modules(manifest: &Source, items: &mut Items) {
         let item = Item {
             number: 0,
             kind: "apply".into(),
+            kind_span: span,
             span,
             name: Some(Handover::MODULES.into()),
             body: Node::result(&Value::Map(Map::new()), span),

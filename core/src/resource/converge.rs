@@ -9,9 +9,7 @@ use alloc::vec::Vec;
 
 use super::diff::PRIVATE;
 use super::interaction::Interaction;
-use super::{
-    Context, Deltas, Details, Difference, Done, Doubt, Resource, RunCache, StepOptions, Undo,
-};
+use super::{Context, Deltas, Details, Difference, Done, Doubt, RunCache, StepOptions, Undo};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::value::Text;
@@ -219,11 +217,11 @@ struct Decision {
     would: Cow<'static, str>,
     is_refresh: bool,
     is_stable_when_done: bool,
-    /// Whether [`Resource::deltas`] and [`Resource::difference`] are called after the change.
+    /// Whether [`super::Resource::deltas`] and [`super::Resource::difference`] are called after the change.
     is_listed_later: bool,
 }
 
-/// A type-erased view of the [`Resource`] methods, for a resource whose state has been read.
+/// A type-erased view of the [`super::Resource`] methods, for a resource whose state has been read.
 trait Phases {
     fn state_warning(&self) -> Option<String>;
     fn warnings(&self, host: &dyn Host) -> Vec<String>;
