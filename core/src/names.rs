@@ -264,13 +264,13 @@ impl Functions for NoFunctions {
 /// Limits the work and the memory of one evaluation, including all templates that it calls.
 ///
 /// **Steps** limit the time. A step stands for about 30 ns of work: a node of the syntax tree, an
-/// iteration of a loop, a few items of a list, or [`Fuel::PACE`] bytes of text. An evaluator
+/// iteration of a loop, a few items of a list, or `Fuel::PACE` bytes of text. An evaluator
 /// consumes steps **before** it does the work, in proportion to the data it may have to look at, so
 /// that too much work is refused soon.
 ///
 /// **Bytes** limit the memory, and are also consumed before memory is allocated. They count what an
 /// evaluation holds at the same time, as far as that is cheap to know: what an iteration of a loop
-/// allocated and did not keep is returned after the iteration ([`Fuel::forget`]). All other memory
+/// allocated and did not keep is returned after the iteration (`Fuel::forget`). All other memory
 /// counts until the evaluation ends.
 #[derive(Debug)]
 pub struct Fuel {

@@ -17,8 +17,10 @@ pub fn conversations() -> Vec<String> {
     ] {
         message.write(&mut bytes);
     }
-    let mut request = Request::default();
-    request.words = vec!["apply".into(), "m.yaml".into()];
+    let mut request = Request {
+        words: vec!["apply".into(), "m.yaml".into()],
+        ..Request::default()
+    };
     request.files.push(Given::default());
     let program = format!("\x7fELF\x02\x01{}", "\0\x01".repeat(60));
     vec![String::from_utf8(bytes).unwrap(), request.encode(), program]

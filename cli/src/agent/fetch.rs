@@ -53,10 +53,11 @@ impl Seen {
         let map = message.get("seen")?.as_map()?;
         let text = |key| map.get(key).and_then(Value::as_text).map(str::to_owned);
         let flag = |key| matches!(map.get(key), Some(Value::Bool(true)));
-        let mut revision = Revision::default();
-        revision.version = text("version");
-        revision.digest = text("digest");
-        revision.is_renamed = flag("renamed");
+        let revision = Revision {
+            version: text("version"),
+            digest: text("digest"),
+            is_renamed: flag("renamed"),
+        };
         Some(Self {
             revision,
             refusal: text("refusal"),

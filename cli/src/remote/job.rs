@@ -177,8 +177,9 @@ fn read_files(
 
 /// Converts a source to the form in which it is sent to a target.
 pub(super) fn given(source: &Source) -> Given {
-    let mut given = Given::default();
-    given.is_private = source.is_private();
-    (given.name, given.text) = (source.name().into(), source.text().into());
-    given
+    Given {
+        is_private: source.is_private(),
+        name: source.name().into(),
+        text: source.text().into(),
+    }
 }

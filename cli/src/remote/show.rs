@@ -78,14 +78,13 @@ impl<'a> Display<'a> {
     pub(super) fn terminal(&self) -> Terminal {
         let out = &self.console.out;
         let columns = |screen| u16::try_from(self.room(screen)).unwrap_or(u16::MAX);
-        let mut terminal = Terminal::default();
-        terminal.columns = out.is_terminal().then(|| columns(out.screen));
-        terminal.error_columns = out.error_screen.map(columns);
-        terminal.is_unicode = out.screen.is_unicode;
-        terminal.has_colours = self.has_colours();
-        terminal.has_status =
-            (self.names.is_none() || self.is_for_people()) && out.has_status_line();
-        terminal
+        Terminal {
+            columns: out.is_terminal().then(|| columns(out.screen)),
+            error_columns: out.error_screen.map(columns),
+            is_unicode: out.screen.is_unicode,
+            has_colours: self.has_colours(),
+            has_status: (self.names.is_none() || self.is_for_people()) && out.has_status_line(),
+        }
     }
 
     fn is_for_people(&self) -> bool {

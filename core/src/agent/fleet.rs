@@ -3,7 +3,7 @@
 //! An agent writes it with [`Status::encode`] under [`key`], and `ccm mesh status` reads it with
 //! [`Status::decode`]. A status has no time: its age comes from the server, because the clock of a
 //! machine can be wrong. Readers ignore members that they do not know, so adding one needs no new
-//! [`FORMAT`].
+//! `FORMAT`.
 
 use alloc::format;
 use alloc::string::String;

@@ -35,7 +35,7 @@ pub use files::{
     Archive, Attributes, Check, Content, Download, FileKind, FileLock, FileVersion, Files,
     Modeless, Special, Stat, Storage, Unpack, Written,
 };
-pub(crate) use journal::Rollback;
+pub use journal::Rollback;
 pub use journal::{Journal, is_own_state};
 pub use netlink::{NetlinkFilter, NetlinkRequest};
 pub use owners::{Owners, Sample, Survey};

@@ -59,7 +59,7 @@ pub struct Survey {
 pub struct Sample {
     /// The total number of paths.
     pub count: usize,
-    /// At most [`Sample::KEPT`] paths.
+    /// At most `Sample::KEPT` paths.
     pub first: Vec<String>,
 }
 

@@ -1,7 +1,7 @@
 //! A marked region in a file that other programs write too (`into: block` of the file resource).
 //!
 //! The region is between the lines `# BEGIN ccm ID` and `# END ccm ID`. Bytes outside of it are
-//! never changed, and [`remove`] restores exactly the bytes that [`put`] found. If a file has no
+//! never changed, and `remove` restores exactly the bytes that [`put`] found. If a file has no
 //! final newline, `put` adds one before the region and writes a blank after the end mark, by which
 //! `remove` recognises the case. If all lines of a file end in CRLF, so do those of the region.
 

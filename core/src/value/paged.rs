@@ -43,7 +43,7 @@ impl<T> Paged<T> {
 
     /// Whether the list has no items.
     #[must_use]
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 

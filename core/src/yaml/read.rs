@@ -12,7 +12,7 @@ use crate::span::{Source, Span};
 /// Reads the first document of a source.
 ///
 /// # Errors
-/// [`YamlFault`] with its position, also for an error in a later document of the stream.
+/// `YamlFault` with its position, also for an error in a later document of the stream.
 /// [`Kind::Limit`] if the document exceeds the limits.
 pub fn read(source: &Source, limits: &Limits) -> Result<Document> {
     let text = source.text();

@@ -18,7 +18,7 @@ use crate::value::serializer::common_methods;
 ///
 /// # Errors
 /// When the data's `Serialize` implementation fails, or it is nested deeper than
-/// [`crate::value::Value::DEPTH`].
+/// `crate::value::Value::DEPTH`.
 pub fn write(data: &(impl Serialize + ?Sized)) -> Result<String, Error> {
     let mut out = String::new();
     data.serialize(Node {

@@ -54,7 +54,7 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 const API: &str = "$JS.API";
 
 impl Options {
-    /// Options for one or several URLs separated by commas, see [`ServerAddress::parse`].
+    /// Options for one or several URLs separated by commas, see `ServerAddress::parse`.
     ///
     /// # Errors
     /// When a URL is invalid, or the list is empty.

@@ -161,7 +161,7 @@ pub(crate) fn begins(head: &[u8]) -> bool {
         && head.get(257..262) == Some(b"ustar")
 }
 
-/// As [`unpack`], into an empty `tree`. The files may have `most` bytes.
+/// Verifies a bundle and unpacks it into an empty `tree`. The files may have `most` bytes.
 pub(crate) fn unpack_into(
     tree: &mut Unpacked,
     machine: &Linux,
@@ -187,7 +187,8 @@ pub(crate) fn unpack_into(
 /// Verifies all of a bundle.
 ///
 /// # Errors
-/// As [`unpack`].
+/// If the index is not signed by one of the keys, or if anything in the bundle differs from the
+/// index.
 pub fn verify(
     machine: &Linux,
     name: &str,

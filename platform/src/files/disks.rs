@@ -23,8 +23,10 @@ impl Disks for Linux {
         let mut file = self.open_disk(path)?;
         let fail = |error: std::io::Error| io_fault("examine", path, &error);
         let status = file.metadata().map_err(fail)?;
-        let mut disk = Disk::default();
-        disk.size = file.seek(SeekFrom::End(0)).map_err(fail)?;
+        let mut disk = Disk {
+            size: file.seek(SeekFrom::End(0)).map_err(fail)?,
+            ..Disk::default()
+        };
         if status.is_file() {
             disk.has_holes = stored(&status) < disk.size;
             disk.has_hard_links = status.nlink() > 1;
@@ -51,9 +53,11 @@ impl Disks for Linux {
     fn volume(&self, directory: &str) -> Result<Volume> {
         self.reach(directory)?;
         let found = statfs(directory).map_err(|errno| fault("examine", directory, errno))?;
-        let mut volume = Volume::default();
-        volume.magic = found.magic;
-        volume.is_read_only = found.is_read_only;
+        let mut volume = Volume {
+            magic: found.magic,
+            is_read_only: found.is_read_only,
+            ..Volume::default()
+        };
         for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
             if entry.file_name().to_str().is_some_and(is_temporary) {
                 volume.leftovers += entry.metadata().map_or(0, |status| stored(&status));

@@ -17,7 +17,7 @@ use crate::{Linux, read_up_to};
 /// its main file.
 ///
 /// # Errors
-/// As [`super::unpack`].
+/// If the archive is damaged or too large, or a member is not allowed.
 pub(crate) fn into_directory(
     machine: &mut Linux,
     archive: File,

@@ -87,9 +87,11 @@ impl Service<'_> {
     }
 
     fn status(&self) -> Status {
-        let mut status = Status::default();
-        status.version = Some(env!("CARGO_PKG_VERSION").to_owned());
-        status.interval = self.config.interval.as_secs();
+        let mut status = Status {
+            version: Some(env!("CARGO_PKG_VERSION").to_owned()),
+            interval: self.config.interval.as_secs(),
+            ..Status::default()
+        };
         let is_of_fleet = |manifest: &&Manifest| {
             let object = manifest.source.strip_prefix("obj://");
             let bucket = object.and_then(|object| object.split('/').next());

@@ -344,9 +344,10 @@ impl<'a> Visit<'a> {
             // If the trial may have been undone, also try the machine's original address.
             let may_be_back = is_back || self.connector.due().duration_since(began) > time;
             let moved = sender.settings.confirm_at.as_ref();
-            let mut question = Question::default();
-            question.trial = number;
-            question.confirms = is_open && !(was_moved && may_be_back);
+            let question = Question {
+                trial: number,
+                confirms: is_open && !(was_moved && may_be_back),
+            };
             was_moved = question.confirms && moved.is_some();
             let to = moved.filter(|_| question.confirms).unwrap_or(own);
             self.held.clear();

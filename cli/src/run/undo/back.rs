@@ -209,11 +209,12 @@ fn carry_out(
         // Restart nothing: the services have started with the old files, perhaps weeks ago.
     } else if extent == Extent::All {
         let changes = &record.changes;
-        let mut options = Options::default();
-        options.is_on_trial = is_on_trial;
-        options.has_booted =
-            (cause == RollbackCause::AfterBoot || record.has_hook_run()) && Hook::is_early(&host);
-        options.preserve = Some(etc::preserving);
+        let options = Options {
+            is_on_trial,
+            has_booted: (cause == RollbackCause::AfterBoot || record.has_hook_run())
+                && Hook::is_early(&host),
+            preserve: Some(etc::preserving),
+        };
         let stored = hostname::at_boot(&host);
         undone = changes.undo(options, &mut Handles(&mut host, &mut restore));
         if is_on_trial {

@@ -255,12 +255,13 @@ impl Setup<'_> {
             etc::forget();
         }
         panic::panic_for_tests("run");
-        let mut ended = EndedRun::default();
-        ended.has_changed = record.as_ref().is_some_and(|it| !it.is_empty());
-        ended.has_failed = !summary.is_applied() || stop.is_some();
-        ended.is_stopped = stop.is_some();
-        ended.was_overdue = writer.as_ref().is_some_and(|it| it.was_overdue());
-        ended.has_watcher = time.is_some() && Watcher::runs();
+        let ended = EndedRun {
+            has_changed: record.as_ref().is_some_and(|it| !it.is_empty()),
+            has_failed: !summary.is_applied() || stop.is_some(),
+            is_stopped: stop.is_some(),
+            was_overdue: writer.as_ref().is_some_and(|it| it.was_overdue()),
+            has_watcher: time.is_some() && Watcher::runs(),
+        };
         let (run, reason) = match (ended.ending(policy), record) {
             (Ending::Discard, _) | (_, None) => return self.discard(run, ended.has_failed),
             (Ending::UndoOverdue, Some(record)) => {

@@ -104,9 +104,11 @@ pub(crate) fn abandoned() -> Option<Run> {
 }
 
 fn facts(run: Run) -> OpenRun {
-    let mut facts = OpenRun::default();
-    facts.is_claimed = run.is_claimed();
-    facts.has_watcher = Watcher::runs();
+    let mut facts = OpenRun {
+        is_claimed: run.is_claimed(),
+        has_watcher: Watcher::runs(),
+        ..OpenRun::default()
+    };
     // Do not read the journal of a live run: it can be large, and does not affect the decision.
     let is_alive = run.state == State::Trial || (run.state == State::Running && facts.is_claimed);
     let record = (!is_alive).then(|| Record::read(run).ok()).flatten();

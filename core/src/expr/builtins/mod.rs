@@ -5,13 +5,13 @@
 //!
 //! - `check` determines the type of the result before the expression runs. `Check::Overloads` lists
 //!   the types of the parameters and of the result for each form. An argument of an unknown type is
-//!   always accepted, and `nil` only for [`Type::ANY`]. `Check::Rule` is a function that gets the
+//!   always accepted, and `nil` only for `Type::ANY`. `Check::Rule` is a function that gets the
 //!   types of all arguments, and also has to check their number.
 //! - `call` gets a [`Call`] with the arguments. Their number has been checked, but their types only
-//!   as far as they were known. A function that makes large data has to call [`Call::charge`]. The
+//!   as far as they were known. A function that makes large data has to call `Call::charge`. The
 //!   evaluator adds the position to its errors.
 //!
-//! The methods of times, durations and similar values are in [`METHODS`].
+//! The methods of times, durations and similar values are in `METHODS`.
 
 use alloc::vec::Vec;
 

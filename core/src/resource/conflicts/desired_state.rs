@@ -1,5 +1,5 @@
 //! A resource's desired state, in a form that can be compared between resources: see
-//! [`Interaction::desired_state`](crate::resource::Behaviour::wants).
+//! [`Interaction::desired_state`](crate::resource::interaction::Interaction::desired_state).
 
 use alloc::format;
 use alloc::string::String;

@@ -72,11 +72,11 @@ pub enum PatternProblem {
     BadGroup,
     /// `(?P<name>` with other characters than letters, digits and `_` in the name.
     BadName,
-    /// Nested deeper than [`Pattern::DEPTH`].
+    /// Nested deeper than `Pattern::DEPTH`.
     TooDeep,
-    /// Longer than [`Pattern::LENGTH`].
+    /// Longer than `Pattern::LENGTH`.
     TooLong,
-    /// An automaton with more than [`Pattern::STEPS`], or classes with too many ranges.
+    /// An automaton with more than `Pattern::STEPS`, or classes with too many ranges.
     TooLarge,
 }
 

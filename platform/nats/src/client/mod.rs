@@ -44,7 +44,7 @@ pub struct Client {
     requests: u64,
 }
 
-/// A subscription of one client. It lasts until it is given to [`Client::unsubscribe`].
+/// A subscription of one client. It lasts until it is given to `Client::unsubscribe`.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Subscription(u64);
 

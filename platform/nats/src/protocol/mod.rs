@@ -1,7 +1,7 @@
 //! The NATS protocol without I/O: bytes in, events out.
 //!
-//! [`Protocol::receive`] takes bytes as they arrive, in pieces of any size, and
-//! [`Protocol::next_event`] returns one event at a time. No input makes it panic, and as long as
+//! `Protocol::receive` takes bytes as they arrive, in pieces of any size, and
+//! `Protocol::next_event` returns one event at a time. No input makes it panic, and as long as
 //! events are taken before more bytes are given, it keeps no more than [`Limits`] allow.
 //! [`command`] writes the other direction.
 

@@ -1,7 +1,7 @@
 //! The journals of runs that can be undone: one private file for each, in `journal/` of the state
 //! directory.
 //!
-//! - [`Writer`] writes the journal of the current run. Each method of [`Linux`] that changes a file
+//! - `Writer` writes the journal of the current run. Each method of [`Linux`] that changes a file
 //!   saves the file first.
 //! - [`Run`] is a journal in the directory. Its file extension holds its state, so one rename
 //!   decides between a confirmation and an undo.

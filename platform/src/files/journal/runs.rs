@@ -192,7 +192,7 @@ impl Run {
         Target::of(&new)?.flush().map(|()| true)
     }
 
-    /// Whether a process holds the [`Claim`].
+    /// Whether a process holds the `Claim`.
     #[must_use]
     pub fn is_claimed(self) -> bool {
         let lock = FlockOperation::NonBlockingLockShared;

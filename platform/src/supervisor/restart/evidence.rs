@@ -29,9 +29,11 @@ pub(super) struct Service {
 
 impl Service {
     pub(super) fn of(agent: Pid) -> Self {
-        let mut identity = Identity::default();
-        identity.process = agent.as_raw().unsigned_abs();
-        identity.program = path::name(arguments(agent).split(' ').next().unwrap_or("")).into();
+        let identity = Identity {
+            process: agent.as_raw().unsigned_abs(),
+            program: path::name(arguments(agent).split(' ').next().unwrap_or("")).into(),
+            ..Identity::default()
+        };
         let mut service = Self {
             identity,
             notice: Notice::Leave,

@@ -42,7 +42,7 @@ pub(crate) enum Change {
     /// The file does not exist yet, and has no content.
     CreateEmpty,
     /// The content of an existing file changes.
-    Change,
+    Rewrite,
     /// A symlink is replaced by a file.
     ReplaceLink,
     /// A region or keys are removed. A file that contained only the region is deleted; removing
@@ -74,7 +74,7 @@ impl Action {
                 let text = match change {
                     // The reference has one text for creating and changing, and scripts look for
                     // it.
-                    Change::Create | Change::Change => "Would have created the file",
+                    Change::Create | Change::Rewrite => "Would have created the file",
                     Change::CreateEmpty => {
                         "Would have created an empty file with requested attributes"
                     }
@@ -123,7 +123,7 @@ pub(super) fn difference(wanted: &File, seen: &State) -> Option<(Action, Differe
             let change = if seen.is_link() {
                 Change::ReplaceLink
             } else {
-                Change::Change
+                Change::Rewrite
             };
             let Some(met) = seen.met() else {
                 let change = match wanted.manages_content() {

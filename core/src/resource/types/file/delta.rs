@@ -35,7 +35,7 @@ pub(super) fn list(
             Change::RemoveBlock if wanted.values.is_some() => {}
             Change::RemoveBlock => return deltas.act("remove", "block"),
             Change::ReplaceLink => deltas.value("type", "link", "file"),
-            Change::Change => {}
+            Change::Rewrite => {}
         },
         Action::SetAttributes(_) | Action::Copy(_) => {}
     }

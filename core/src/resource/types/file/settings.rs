@@ -192,7 +192,7 @@ pub(super) fn would(wanted: &File, action: &Action) -> Option<Cow<'static, str>>
         return None;
     };
     let text = match change {
-        Change::Change => WOULD_SET,
+        Change::Rewrite => WOULD_SET,
         Change::RemoveBlock => WOULD_REMOVE,
         Change::Create | Change::CreateEmpty | Change::ReplaceLink => return None,
     };

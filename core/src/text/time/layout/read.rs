@@ -39,7 +39,7 @@ impl fmt::Display for LayoutFault {
 /// that `zone` has at that time.
 ///
 /// # Errors
-/// [`LayoutFault`].
+/// `LayoutFault`.
 pub fn parse(layout: &str, text: &str, zone: &Zone) -> Result<Moment, LayoutFault> {
     let mut input = Input { all: text, at: 0 };
     let mut found = Found::default();
