@@ -102,6 +102,7 @@ fn a_file_that_cannot_be_parsed_is_left_alone_and_not_shown() {
         ("ini", b"a=1\rb=canary\r", "line 1: it has a CR"),
         ("ini", b"{\"canary\": 1}\n", "line 1: this is JSON"),
         ("ini", b"\xff\xfea\0=\0", "UTF-16"),
+        ("ini", b"\xff\xfe", "UTF-16"),
         ("json", b"{\0}\0", "UTF-16"),
         ("json", b"{\n\"a\": 1,\n}", "line 3: expected a key"),
         ("json", b"{\n// canary\n}", "no comments"),

@@ -120,6 +120,10 @@ pub(super) fn put(
     let put = Format::of(wanted.into)?.put;
     let missing: &[u8] = if is_json { b"{}\n" } else { b"" };
     let (mark, old) = lines::split_mark(before.unwrap_or(missing));
+    // An empty file in UTF-16 has no NUL byte.
+    if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {
+        return Err(unreadable(path, old, 0, "it is UTF-16; save it as UTF-8"));
+    }
     if let Some(at) = old.iter().position(|byte| *byte == 0) {
         let problem = "it has a NUL byte, as binary files and UTF-16 do";
         return Err(unreadable(path, old, at, problem));
