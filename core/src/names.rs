@@ -394,6 +394,11 @@ impl Fuel {
         Ok(())
     }
 
+    /// Gives back bytes that were consumed, but not used.
+    pub(crate) fn refund(&self, bytes: usize) {
+        self.bytes.set(self.bytes.get() + bytes as u64);
+    }
+
     /// Checks that this many bytes are left without consuming them. Used for short-lived
     /// allocations.
     ///

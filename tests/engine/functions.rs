@@ -156,3 +156,12 @@ fn a_default_of_jet_can_be_indexed_sliced_and_called() {
         assert_eq!(result(code, &env).unwrap(), wanted);
     }
 }
+
+#[test]
+fn a_template_may_write_almost_half_of_the_limit() {
+    let template = "[[ range _, a := ints(0, 6000) ]]".to_owned() + &"x".repeat(1000) + "[[ end ]]";
+    let host = Memory::new().with_file("/list.jet", template);
+    let world = World::new(Value::Null, Value::Null, Map::new());
+    let text = Env::new(&world, &host).strict_text("{{ jet('/list.jet') }}");
+    assert_eq!(text.unwrap().len(), 6_000_000);
+}

@@ -127,6 +127,9 @@ impl<'f> Output<'f> {
 
     pub(super) fn finish(mut self) -> Result<String> {
         self.flush(b"")?;
+        // A copy of the output may need the fuel of the unused capacity.
+        self.fuel
+            .refund(self.written.capacity() - self.written.len());
         String::from_utf8(self.written)
             .map_err(|_| Error::invalid("the output of the template is not UTF-8"))
     }
