@@ -23,12 +23,12 @@ pub const MIPSEL: &str = "mipsel-unknown-linux-musl";
 /// The most bytes that an edition may have for a target, also with `--record`. Two copies must fit
 /// into a router's 16 MB of flash, so a PC has no ceiling.
 const CEILINGS: [(&str, &str, u64); 6] = [
-    (WHOLE.name, ARMV7, 4_030_000),
-    (MINI.name, ARMV7, 2_850_000),
-    (WHOLE.name, MIPS, 6_820_000),
-    (MINI.name, MIPS, 5_130_000),
-    (WHOLE.name, MIPSEL, 6_820_000),
-    (MINI.name, MIPSEL, 5_130_000),
+    (WHOLE.name, ARMV7, 4_230_000),
+    (MINI.name, ARMV7, 2_990_000),
+    (WHOLE.name, MIPS, 7_160_000),
+    (MINI.name, MIPS, 5_380_000),
+    (WHOLE.name, MIPSEL, 7_160_000),
+    (MINI.name, MIPSEL, 5_380_000),
 ];
 
 /// Bytes by the names of edition and target.

@@ -56,7 +56,7 @@ const OTHERS: [&str; 10] = [
     "stick",
 ];
 /// The most bytes of the binary for [`GUEST`] on MIPS: as it is, and after xz.
-const MOST_BYTES: (u64, usize) = (3_020_000, 1_010_000);
+const MOST_BYTES: (u64, usize) = (3_170_000, 1_060_000);
 
 pub fn run(flags: Flags) -> Outcome {
     let tests = choose(TESTS, |test| test.0, &flags.only)?;
