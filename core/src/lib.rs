@@ -75,8 +75,8 @@
 //! What the examples of this page and of these modules use stays compatible between releases. The
 //! other items may change. Resource types cannot be added from outside.
 //!
-//! The crate is `no_std`, and needs an allocator. It never prints, and never reads a clock, a file or
-//! the environment. No input makes it panic.
+//! The crate is `no_std`, and needs an allocator. It never prints, and never reads a clock, a file
+//! or the environment. No input makes it panic.
 #![no_std]
 #![cfg_attr(test, allow(clippy::unwrap_used, clippy::expect_used, clippy::panic))]
 

@@ -128,7 +128,7 @@ fn a_warning_shows_the_line_on_a_terminal_and_is_one_line_in_a_log_file() {
     let shown = read_until(&mut terminal, "Dry run").replace('\r', "");
     run.wait().unwrap();
     assert!(
-        shown.contains("ccm: warning: exec#/bin/true has require exec#none"),
+        shown.contains("ccm: \x1b[33mwarning:\x1b[0m exec#/bin/true has require exec#none"),
         "{shown}"
     );
     assert!(

@@ -92,9 +92,8 @@ fn errors_are_red_and_warnings_yellow() {
     let (_, text) = screen(user(&wrong, &["check", "m.yaml"]).envs(colours), 80);
     assert!(text.starts_with("\x1b[31merror:\x1b[0m "), "{text:?}");
 
-    let doubtful = site(&[]);
-    doubtful.file("m.yaml", "dta: {}\nccm: {resources: []}\n");
-    let text = shown(&doubtful, &[], &colours, 80);
+    let doubtful = site(&["exec: {name: /bin/true, require: [exec#none]}"]);
+    let text = shown(&doubtful, &["--noop"], &colours, 80);
     assert!(
         text.starts_with("ccm: \x1b[33mwarning:\x1b[0m "),
         "{text:?}"

@@ -12,8 +12,8 @@ use ccm_core::jet::Delimiters;
 use ccm_core::names::{Fuel, Functions, NoFunctions};
 use ccm_core::render::{Env, FileTemplates, Language, World};
 use ccm_core::span::Source;
-use ccm_core::value::Value;
 use ccm_core::value::json::{self, JsonStyle};
+use ccm_core::value::{Map, Value};
 
 const DATA: &str = r#"{"port": 8080, "names": ["a", "b"], "map": {"x": 1, "y": 2}}"#;
 const FACTS: &str = r#"{"host": {"info": {"os": "linux"}}}"#;

@@ -1,5 +1,5 @@
-//! Answers the inputs of `cargo xtask judge`, which compiles this file against two versions of
-//! `ccm-core`. It may only use what is public in both, and no other package.
+//! Answers the inputs of `cargo xtask judge`, which compiles the copy of this file in each source
+//! tree against that tree's `ccm-core`. It may use no other package.
 //!
 //! An input is a line with a JSON list of strings: an operation of [`Probe::answer`] and its
 //! arguments. An answer is a line too: `ok RESULT`, `refused LINE MESSAGE` or `panic`. The line

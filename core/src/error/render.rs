@@ -44,13 +44,6 @@ pub enum RenderFault {
         /// The path that was probably meant.
         nearest: Option<String>,
     },
-    /// An expression must be text, but is a list, map, number or boolean.
-    NotText {
-        /// The expression.
-        expression: String,
-        /// The type found.
-        given: &'static str,
-    },
 }
 
 impl RenderFault {
@@ -61,10 +54,9 @@ impl RenderFault {
             Self::NilInText { expression, .. } => {
                 Some(format!("{expression:?} is null and would print as <nil>"))
             }
-            Self::ArgumentCount { .. }
-            | Self::ArgumentKind { .. }
-            | Self::Unavailable { .. }
-            | Self::NotText { .. } => None,
+            Self::ArgumentCount { .. } | Self::ArgumentKind { .. } | Self::Unavailable { .. } => {
+                None
+            }
         }
     }
 }
@@ -104,9 +96,6 @@ impl fmt::Display for RenderFault {
                     f,
                     "give a default: {expression} ?? \"...\", or lookup(key, default)"
                 )
-            }
-            Self::NotText { expression, given } => {
-                write!(f, "{expression:?} must be text, not {given}")
             }
         }
     }

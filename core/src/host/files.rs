@@ -174,9 +174,9 @@ pub trait Files {
         }
     }
 
-    /// Unpacks an archive into a directory, either completely or not at all. Returns the path of its
-    /// main file if the host knows it: [`Unpack::last`] if that is a file, else the largest program
-    /// or the largest file.
+    /// Unpacks an archive into a directory, either completely or not at all. Returns the path of
+    /// its main file if the host knows it: [`Unpack::last`] if that is a file, else the largest
+    /// program or the largest file.
     ///
     /// # Errors
     /// When the archive cannot be downloaded or is damaged, a member is not allowed, or an

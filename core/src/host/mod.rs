@@ -145,7 +145,7 @@ pub trait Network {
     fn add_private(&self, _value: &Value) {}
 
     /// Whether the regular file at `path` has the same content as the remote file at `address`.
-    /// `false` if the local file does not exist. `headers` are added to a request of HTTP.
+    /// `false` if the local file does not exist. `headers` are added to an HTTP request.
     ///
     /// # Errors
     /// If no server answers or it does not have the file, if the file at the path cannot be read,

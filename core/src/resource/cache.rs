@@ -202,8 +202,8 @@ impl RunCache {
         self.files.get(path, host, &read, &|it| parse(it))
     }
 
-    /// Like [`RunCache::parsed`], but for an editable format. The result includes edits that have not
-    /// been written yet.
+    /// Like [`RunCache::parsed`], but for an editable format. The result includes edits that have
+    /// not been written yet.
     pub(super) fn document<T: Document>(&self, path: &str, host: &dyn Host) -> Result<Rc<T>> {
         self.document_from(path, &|| text_file::read(path, host), host)
     }

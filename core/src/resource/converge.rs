@@ -217,7 +217,8 @@ struct Decision {
     would: Cow<'static, str>,
     is_refresh: bool,
     is_stable_when_done: bool,
-    /// Whether [`super::Resource::deltas`] and [`super::Resource::difference`] are called after the change.
+    /// Whether [`super::Resource::deltas`] and [`super::Resource::difference`] are called after the
+    /// change.
     is_listed_later: bool,
 }
 

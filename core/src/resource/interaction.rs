@@ -15,7 +15,7 @@ use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::value::Text;
 
-/// How a resource bears on the others. Most types keep most defaults.
+/// The questions that a resource answers for other resources and for the checks.
 pub(crate) trait Interaction: Resource {
     /// Whether the resource runs a command. Two such resources with the same name can do different
     /// things.
@@ -76,7 +76,8 @@ pub(crate) trait Interaction: Resource {
         false
     }
 
-    /// As [`Interaction::READS_AHEAD`], for a type that needs the later resources only now and then.
+    /// As [`Interaction::READS_AHEAD`], for a type that needs the later resources only now and
+    /// then.
     fn needs_later(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> bool {
         false
     }
@@ -99,8 +100,8 @@ pub(crate) trait Interaction: Resource {
         None
     }
 
-    /// Whether the resource may have no effect, so that [`Interaction::findings`] must be asked. Called
-    /// once, after the resource's turn.
+    /// Whether the resource may have no effect, so that [`Interaction::findings`] must be asked.
+    /// Called once, after the resource's turn.
     fn is_watched(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> bool {
         false
     }
@@ -163,13 +164,14 @@ pub(crate) trait Interaction: Resource {
     }
 
     /// Whether the resource `name` may create `missing`: a path, program, user or service that a
-    /// later resource needs. True if that is not known. A dry run prefers [`Interaction::writes`], unless
-    /// this is true of any path.
+    /// later resource needs. True if that is not known. A dry run prefers [`Interaction::writes`],
+    /// unless this is true of any path.
     fn may_create(_name: &str, _missing: &str) -> bool {
         true
     }
 
-    /// A path that the change creates and that [`Interaction::may_create`] cannot tell from the name.
+    /// A path that the change creates and that [`Interaction::may_create`] cannot tell from the
+    /// name.
     fn creates<'a>(&'a self, _common: &'a Common) -> Option<&'a str> {
         None
     }

@@ -517,13 +517,13 @@ impl Ready {
                 .private_files
                 .add(self, host);
         }
-        let taken = self.own.run_with_provider(&self.common, step, host)?;
+        let result = self.own.run_with_provider(&self.common, step, host)?;
         let conflict =
             cache
                 .run
                 .conflicts
                 .borrow_mut()
-                .add(self, taken.would.is_some(), is_dry, host);
+                .add(self, result.would.is_some(), is_dry, host);
         for warning in cache
             .run
             .managed
@@ -533,7 +533,7 @@ impl Ready {
         {
             listener.warn(&warning);
         }
-        Ok(taken)
+        Ok(result)
     }
 
     /// Reads the state.

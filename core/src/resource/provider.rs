@@ -34,7 +34,7 @@ pub(crate) trait Provider: core::fmt::Debug + 'static {
     }
 }
 
-/// Lets a resource type with a single provider use an `ProviderInfo` as that provider.
+/// Lets a resource type with a single provider use a `ProviderInfo` as that provider.
 impl Provider for ProviderInfo {
     fn info(&self) -> ProviderInfo {
         *self
@@ -170,7 +170,7 @@ fn one_of(infos: &[ProviderInfo], asked: Option<&str>, host: &dyn Host) -> Resul
     Ok(find(others, |(_, info)| is_home(info, host))?.map_or(first, |(at, _)| at))
 }
 
-/// The first program that `offer` needs and the machine lacks.
+/// The first program that a provider needs and the machine lacks.
 fn missing(info: &ProviderInfo, host: &dyn Host) -> Option<&'static str> {
     let mut needs = info.needs.iter().copied();
     needs.find(|program| host.find(program).is_none())

@@ -57,7 +57,7 @@ pub(crate) fn is_in_place(resource: &Ready, host: &mut dyn Host) -> bool {
         noop: true,
         ..StepOptions::default()
     };
-    (resource.take(options, ask, host)).is_ok_and(|taken| taken.would.is_none())
+    (resource.take(options, ask, host)).is_ok_and(|result| result.would.is_none())
 }
 
 fn excuses(

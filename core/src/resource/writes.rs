@@ -1,4 +1,5 @@
-//! The paths that a resource writes: see [`Interaction::writes`](super::interaction::Interaction::writes).
+//! The paths that a resource writes: see
+//! [`Interaction::writes`](super::interaction::Interaction::writes).
 //!
 //! These paths have four uses: `purge` does not remove them, a trial checks whether they are new,
 //! a changed unit file among them makes the init system reload, and a dry run expects them.

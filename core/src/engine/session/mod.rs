@@ -400,7 +400,7 @@ impl Session {
         }
         self.cache
             .set_trial(self.recorder.is_trial(), self.recorder.is_reversible_only());
-        // `get_mut` succeeds here, since `known` is only shared while a resource is running.
+        // `get_mut` succeeds here, since `cache` is only shared while a resource is running.
         if let Some(cache) = Rc::get_mut(&mut self.cache) {
             cache.run = Default::default();
         }

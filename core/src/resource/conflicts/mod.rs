@@ -1,8 +1,9 @@
 //! Finds resources that undo each other, so that every run changes the machine.
 //!
-//! Each type describes its desired state with the types in `desired_state`. Values are compared through an
-//! index. Edits to the same file are simulated in memory: they conflict if the first resource would
-//! change the output of the second. `run` decides which resources of a run are compared.
+//! Each type describes its desired state with the types in `desired_state`. Values are compared
+//! through an index. Edits to the same file are simulated in memory: they conflict if the first
+//! resource would change the output of the second. `run` decides which resources of a run are
+//! compared.
 
 use alloc::format;
 use alloc::string::String;

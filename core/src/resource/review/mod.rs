@@ -5,8 +5,8 @@
 //! fails its resource if there is evidence of harm, and is otherwise a warning.
 //!
 //! A [`Watch`] examines one resource in every run. To add such a finding, implement
-//! `Interaction::is_watched` and `Interaction::findings`. The [`Review`] compares the machine with its
-//! state before the first change, so a run without changes reads nothing for it:
+//! `Interaction::is_watched` and `Interaction::findings`. The [`Review`] compares the machine with
+//! its state before the first change, so a run without changes reads nothing for it:
 //!
 //! - `netifd`: what a reload of OpenWrt's network does not reach
 //! - `fw4`: what a reload of OpenWrt's firewall does not remove
@@ -66,7 +66,8 @@ pub(crate) struct Review {
     pub(super) created_homes: RefCell<NameSet>,
     /// The accounts whose new home must get a key from a later resource, with the error otherwise.
     pub(super) keyless: RefCell<NameMap<(Vec<String>, Error)>>,
-    /// The last file of sshd that was written, and whether sshd accepted its files before the first.
+    /// The last file of sshd that was written, and whether sshd accepted its files before the
+    /// first.
     sshd: RefCell<Option<(String, bool)>>,
 }
 
@@ -168,8 +169,8 @@ impl Review {
         is_cause
     }
 
-    /// Prepares for a command line. `refreshers` are the references that may have caused its refresh,
-    /// also in an earlier run.
+    /// Prepares for a command line. `refreshers` are the references that may have caused its
+    /// refresh, also in an earlier run.
     pub(crate) fn before_command(&self, line: &str, refreshers: &[&str], host: &mut dyn Host) {
         if profiles::activates_unread(line) {
             let now = profiles::Stored::read(host);

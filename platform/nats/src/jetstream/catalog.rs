@@ -94,32 +94,4 @@ impl Client {
         }
         Ok(chunks)
     }
-
-    /// Removes an object with its chunks, even if its metadata cannot be read. Its subscribers are
-    /// notified.
-    ///
-    /// # Errors
-    /// When the bucket does not exist, or the server refuses.
-    pub fn remove_object(&mut self, bucket: &str, name: &str, deadline: Deadline) -> Result<()> {
-        let info = match self.object_info(bucket, name, deadline) {
-            Err(Error::Reply(_)) => None,
-            info => info?,
-        };
-        let (stream, subject) = (stream_of(bucket), description(bucket, name)?);
-        let deleted = ObjectInfo {
-            name: name.to_owned(),
-            bucket: bucket.to_owned(),
-            mtime: UNKNOWN_TIME.to_owned(),
-            deleted: true,
-            ..ObjectInfo::default()
-        };
-        // Notify subscribers first, since a purge sends no message. Ignore errors: a full bucket
-        // rejects this message, but must still be purged.
-        let _ = self.put_description(&subject, &deleted, ANNOUNCEMENT);
-        self.purge_stream(&stream, Some(&subject), deadline)?;
-        if let Some(info) = info.filter(|info| info.chunks > 0) {
-            self.purge_stream(&stream, Some(&chunks_of(&info)), deadline)?;
-        }
-        Ok(())
-    }
 }

@@ -64,11 +64,11 @@ impl Client {
         swap
     }
 
-    /// As [`Client::remove_object`], if the bucket still has `old`. Returns the object that the
-    /// bucket has instead.
+    /// Removes an object with its chunks, if the bucket still has `old`. Otherwise returns the
+    /// object that the bucket has instead.
     ///
     /// # Errors
-    /// As [`Client::remove_object`].
+    /// When the bucket does not exist, or the server refuses.
     pub fn remove_listed(
         &mut self,
         bucket: &str,

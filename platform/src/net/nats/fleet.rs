@@ -12,7 +12,7 @@ use ccm_nats::jetstream::{
 };
 use ccm_nats::{Client, Deadline, Error as NatsError};
 
-use super::objects::is_missing;
+use super::stream::is_missing;
 use super::stream::{self, count, member, with_replicas};
 pub use super::swap::Replaced;
 use super::{PART, answer_deadline, explain};

@@ -20,7 +20,6 @@ use crate::source::Answer;
 mod agent;
 mod context;
 pub mod fleet;
-mod objects;
 pub mod registry;
 mod stream;
 mod swap;

@@ -62,9 +62,9 @@ impl Registry<'_> {
         self.0.nats.with_client(|_| Ok(()))
     }
 
-    /// Creates the stream, or changes the settings of an existing one. Returns its subjects.
-    /// It also returns the number of replicas. A setting that is `None` keeps its current value, or
-    /// gets the default in a new stream.
+    /// Creates the stream, or changes the settings of an existing one. Returns its subjects and its
+    /// number of replicas. A setting that is `None` keeps its current value, or gets
+    /// the default in a new stream.
     ///
     /// # Errors
     /// If no server answers, or it refuses the settings.

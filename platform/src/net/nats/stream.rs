@@ -110,6 +110,11 @@ pub(super) fn count(map: &Map, name: &str) -> u64 {
     }
 }
 
+/// Whether a request has failed because its stream does not exist.
+pub(super) fn is_missing(error: &NatsError) -> bool {
+    matches!(error, NatsError::JetStream(error) if error.is_missing_stream())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,14 +1,14 @@
 //! Changes the objects of a fleet's bucket, unless somebody else has changed them since they were
 //! listed.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use ccm_core::Result;
 use ccm_nats::Error as NatsError;
 use ccm_nats::jetstream::Swap;
 
 use super::fleet::{Buckets, Object};
-use super::objects::{PAUSE, is_missing};
+use super::stream::is_missing;
 use super::{PART, explain};
 
 /// The outcome of [`Buckets::replace`].
@@ -72,3 +72,6 @@ impl Buckets<'_> {
         })
     }
 }
+
+/// The pause before an object is sent again.
+const PAUSE: Duration = Duration::from_millis(250);

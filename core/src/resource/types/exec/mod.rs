@@ -108,7 +108,8 @@ properties! {
     ///
     /// ## Reboots
     ///
-    /// With `reboots: true`, [the run stops](../reboots.md), and ccm exits 8 until the boot.
+    /// With `reboots: true`, a pending command [stops the run](../reboots.md), and runs last. ccm
+    /// exits 8 until the machine has booted.
     ///
     /// ## Undo
     ///

@@ -56,7 +56,7 @@ pub(super) fn warnings(
     host: &dyn Host,
 ) -> Result<Vec<String>> {
     let (Some(values), Some(Part::Ini | Part::Words)) = (&wanted.values, wanted.into) else {
-        return Ok(block::caution(wanted, common, cache, host)
+        return Ok(block::warning(wanted, common, cache, host)
             .into_iter()
             .collect());
     };

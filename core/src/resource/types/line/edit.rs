@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::search::Lines;
-use super::{Choice, backrefs};
+use super::{Matches, backrefs};
 use crate::error::{Error, Result};
 use crate::resource::system::document::Revision;
 use crate::text::lines;
@@ -21,7 +21,7 @@ pub(super) struct Edit<'a> {
     /// Whether the line is set, not removed.
     pub(super) is_present: bool,
     /// Which matching lines are replaced.
-    pub(super) matches: Choice,
+    pub(super) matches: Matches,
     /// Whether `\1` in the line refers to a capture group.
     pub(super) backrefs: bool,
     /// Where a new line goes.
@@ -208,14 +208,14 @@ impl Edit<'_> {
         mut equal: Vec<usize>,
         file: &Lines,
     ) -> (Vec<usize>, Vec<usize>) {
-        if let (Choice::Active, Some(blocks)) = (self.matches, self.blocks_to_avoid(file)) {
+        if let (Matches::Active, Some(blocks)) = (self.matches, self.blocks_to_avoid(file)) {
             // Inside a block, keep only unindented lines: they may be this resource's line, placed
             // there on purpose.
             found.retain(|at| {
                 blocks.condition(*at).is_none() || ssh_config::is_general(file.get(*at))
             });
         }
-        if self.matches != Choice::Active || found.len() + equal.len() < 2 || found == equal {
+        if self.matches != Matches::Active || found.len() + equal.len() < 2 || found == equal {
             return (found, equal);
         }
         let end = match self.place {
@@ -237,7 +237,7 @@ impl Edit<'_> {
     fn choose(&self, mut found: Vec<usize>, equal: &[usize], file: &Lines) -> Vec<usize> {
         let wanted = self.line.unwrap_or_default();
         let is_match = |text: &str| self.pattern.is_some_and(|pattern| pattern.is_match(text));
-        if self.matches == Choice::Active {
+        if self.matches == Matches::Active {
             let is_active = |at: &usize| !is_comment(file.get(*at));
             if found.iter().any(is_active) {
                 found.retain(is_active);
@@ -254,11 +254,11 @@ impl Edit<'_> {
         // Skip a match that lies beyond an already correct line. Otherwise, if the new line does
         // not match the pattern, every run would replace one more line.
         let chosen = match self.matches {
-            Choice::All => return found,
-            Choice::Active | Choice::First => found
+            Matches::All => return found,
+            Matches::Active | Matches::First => found
                 .first()
                 .filter(|at| equal.first().is_none_or(|done| done > at)),
-            Choice::Last => found
+            Matches::Last => found
                 .last()
                 .filter(|at| equal.last().is_none_or(|done| done < at)),
         };
@@ -339,7 +339,7 @@ mod tests {
             line: Some(line),
             pattern: None,
             is_present: true,
-            matches: Choice::First,
+            matches: Matches::First,
             backrefs: false,
             place: Insertion::End,
             reader: None,
@@ -357,7 +357,7 @@ mod tests {
     #[test]
     fn a_setting_is_replaced_before_its_commented_default() {
         let pattern = Pattern::new("^#?Port ").unwrap();
-        for matches in [Choice::Active, Choice::Last] {
+        for matches in [Matches::Active, Matches::Last] {
             for line in ["Port 7", "Listen 7", "#Port 7"] {
                 let port = Edit {
                     pattern: Some(&pattern),
@@ -416,7 +416,7 @@ mod tests {
             ..edit("Port 7")
         };
         assert_eq!(changed(&port, PORTS), "Port 7\nHost a\nPort 2222\n");
-        port.matches = Choice::All;
+        port.matches = Matches::All;
         assert_eq!(changed(&port, PORTS), "Port 7\nHost a\nPort 7\n");
         assert_eq!(changed(&port, "Host a"), "Host a\nPort 7\n");
     }

@@ -78,7 +78,7 @@ properties! {
         /// which of several matching lines are replaced; active is the first that is not a comment,
         /// else the first
         #[flag("matches")]
-        matches: Choice = Choice::Active,
+        matches: Matches = Matches::Active,
         /// replace \1 to \9 in the line by the groups of the pattern; without a match, nothing is
         /// changed
         backrefs: Option<bool>,
@@ -100,7 +100,7 @@ properties! {
 
 keywords! {
     /// Which of several matching lines are replaced.
-    pub(crate) enum Choice {
+    pub(crate) enum Matches {
         /// The first matching line.
         First = "first",
         /// All matching lines.
@@ -256,7 +256,7 @@ impl Resource for Line {
             return Vec::new();
         };
         let place = |at: usize| format!("{}:{}", self.path(cx), at + 1);
-        let rival = (self.matches == Choice::Active).then(|| edit.rival(&lines));
+        let rival = (self.matches == Matches::Active).then(|| edit.rival(&lines));
         let rival = rival.flatten().map(|at| {
             let remedy = "choose with `matches: first`, `last` or `all`";
             format!(
@@ -362,7 +362,7 @@ impl Interaction for Line {
 
     fn is_watched(&self, common: &Common, _: &RunCache, _: &dyn Host) -> bool {
         self.ensure == Ensure::Present
-            && self.matches == Choice::Active
+            && self.matches == Matches::Active
             && self.pattern.is_some()
             && shell::is_of_variables(self.path.as_deref().unwrap_or(&common.name))
     }

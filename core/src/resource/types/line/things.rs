@@ -1,6 +1,6 @@
 //! Lists the things of a `line`, for `ccm check --since`.
 
-use super::{Choice, Ensure, Line};
+use super::{Ensure, Line, Matches};
 use crate::render::has_expression;
 use crate::resource::Common;
 use crate::resource::things::{Detail, LINE, Noun, PATTERN, TEXT, Things, key, path_key};
@@ -15,7 +15,7 @@ pub(super) fn list(line: &Line, common: &Common, detail: Detail, to: &mut Things
     let by_text = text.map(|text| key(&[&file, LINE, TEXT, text]));
     let is_template = |text: &&str| !matches!(has_expression(text), Ok(false));
     if let Some(pattern) = pattern {
-        let takes_all = !is_present || line.matches == Choice::All;
+        let takes_all = !is_present || line.matches == Matches::All;
         to.matches_lines(&file, pattern, takes_all);
     } else if let Some(template) = text.filter(|_| detail != Detail::All).filter(is_template) {
         to.has_line_template(&file, template);

@@ -8,7 +8,7 @@
 //! - `transaction` makes a `change`, `together` joins those of several resources.
 //! - `archives` (apt), `feeds` (opkg) and `world` (apk) make a manager install the given files.
 //!   `recommended` tells whether dnf needs a mirror for them.
-//! - `guard` protects the other packages of the manifest, which are listed in `known`.
+//! - `guard` protects the other packages of the manifest, which are listed in `cache`.
 //!   `dependants` protects those that were installed manually.
 //! - `replacement` downloads a package before the one that it replaces is removed.
 //! - `lists` fetches the lists of available packages, and `daily` limits the fetches for `latest`.

@@ -31,7 +31,8 @@ struct Batch<'a> {
 }
 
 impl Undo {
-    /// The undo plan for a change made by [`Interaction::run_transaction`]: such a change is irreversible.
+    /// The undo plan for a change made by [`Interaction::run_transaction`]: such a change is
+    /// irreversible.
     pub(crate) fn of_batch() -> Self {
         super::irreversible()
     }

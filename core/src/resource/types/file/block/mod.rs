@@ -220,7 +220,7 @@ fn above_match(wanted: &File, path: &str, file: &[u8]) -> Option<Anchor<'static>
 
 /// Warns if a region with global OpenSSH settings is inside a `Match` or `Host` block, since ccm
 /// never moves an existing region.
-pub(super) fn caution(
+pub(super) fn warning(
     wanted: &File,
     common: &Common,
     cache: &RunCache,
