@@ -105,7 +105,7 @@ pub(crate) fn shapes() -> Vec<Shape> {
         let items: Vec<String> = (1..n).map(|at| format!("a{at}")).collect();
         let items = items.join(", ");
         let (case, host) = fresh(
-            &format!("uci: {{name: firewall.set.entry, value: [{items}]}}"),
+            &format!("uci: {{name: firewall.set, options: {{entry: [{items}]}}}}"),
             1,
         );
         let (entries, rules) = (

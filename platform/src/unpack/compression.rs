@@ -247,7 +247,7 @@ pub(crate) mod tests {
         let stream = [&head[..], &checksum[..2], &gzip(b"text")[12..]].concat();
         let mut damaged = stream.clone();
         damaged[4] = 1;
-        assert!(all(&damaged).unwrap_err().to_string().contains("header"));
+        assert!(all(&damaged).unwrap_err().to_string().contains("checksum"));
         assert_eq!(all(&stream).unwrap(), b"text");
         for length in 0..stream.len() {
             assert!(all(&stream[..length]).is_err(), "{length}");
