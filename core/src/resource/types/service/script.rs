@@ -174,6 +174,7 @@ fn knows_status(text: &str) -> bool {
     };
     let has_label = |action| code().flat_map(labels).any(|label| label == action);
     let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
+    let passes_action_on = !has_label("start") || has(&["\"$@\""]);
     // A Debian script may delegate all actions to `init-d-script`.
     text.contains("init-d-script")
         || has_label("status")
@@ -184,7 +185,7 @@ fn knows_status(text: &str) -> bool {
             "= \"status\"",
             "= 'status'",
         ])
-        || (!has_label("start") && has(&["status()", "status ()", "|status", "status|"]))
+        || (passes_action_on && has(&["status()", "status ()", "|status", "status|"]))
 }
 
 /// The labels of `case` in a line, as in `start | "stop") …`.
@@ -288,6 +289,10 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("status () { ask; }\n\"$1\"", true),
             ("echo 'usage: start|status'\nexec ctl $1", true),
             ("status() { ask; }\nstart) up ;;\n*) status ;;", true),
+            (
+                "echo 'start|status'\nstart) up ;;\n*) exec ctl \"$@\" ;;",
+                true,
+            ),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),
