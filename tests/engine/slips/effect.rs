@@ -234,3 +234,22 @@ fn a_comment_mark_in_a_value_is_quoted_unless_it_is_meant() {
         .has(path, &format!("[s]\n{line}\n"));
     }
 }
+
+#[test]
+fn the_order_of_two_rules_only_warns_if_no_packet_matches_both() {
+    let with = |drops: &str| {
+        let file = format!(
+            "config rule b\noption src wan\noption target DROP\n{drops}\n\
+             config rule a\noption src wan\noption target ACCEPT\noption proto udp\n\
+             option dest_port 53\n"
+        );
+        let all = ["a", "b"].map(|name| format!("- uci: {{name: firewall.{name}, kind: rule}}"));
+        site(&all.join("\n")).file("/etc/config/firewall", &file)
+    };
+    with("option proto tcp").warns("first match");
+    with("option dest_port 23").warns("first match");
+    with("option proto udp").fails("above firewall.a");
+    with("option dest_port 1-1024").fails("above firewall.a");
+    with("list proto udp\nlist proto tcp").fails("above firewall.a");
+    with("option proto all\noption dest_port 23").fails("above firewall.a");
+}

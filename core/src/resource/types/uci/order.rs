@@ -118,6 +118,23 @@ fn contradict(one: &Section, other: &Section, config: &Config) -> bool {
         && target(one, config) != target(other, config)
         && is_enabled(one)
         && is_enabled(other)
+        && !are_disjoint(one, other, config)
+}
+
+/// Whether no packet can match both rules, since each has its own protocol or port.
+fn are_disjoint(one: &Section, other: &Section, config: &Config) -> bool {
+    let differ = |option, is_single: fn(&str) -> bool| match (
+        &config.values(one, option)[..],
+        &config.values(other, option)[..],
+    ) {
+        ([one], [other]) => one != other && is_single(one) && is_single(other),
+        _ => false,
+    };
+    let is_port = |port: &str| port.parse::<u16>().is_ok();
+    differ("proto", |name| matches!(name, "tcp" | "udp" | "icmp" | "esp" | "igmp"))
+        // Other protocols ignore the port.
+        || (differ(if one.kind == "redirect" { "src_dport" } else { "dest_port" }, is_port)
+            && [one, other].iter().all(|rule| matches!(config.values(rule, "proto")[..], [] | ["tcp" | "udp" | "tcpudp"])))
 }
 
 /// The type and the zones of a rule, each in a line.
