@@ -76,7 +76,9 @@ impl Mount {
         } else if !common.gives("options") {
             new.options = options::universal(&old.options);
         }
-        if !common.gives("pass") {
+        // fsck checks only disks.
+        let is_disk = new.device.starts_with("/dev/") || new.device.contains('=');
+        if !common.gives("pass") && (is_same || is_disk) {
             new.pass = old.pass;
         }
         new
