@@ -29,6 +29,12 @@ pub(super) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
         return None;
     }
     host.stat_target(MAIN).ok()??;
+    // A file of comments, such as a README, need not be read.
+    let is_comment =
+        |line: &[u8]| matches!(line.trim_ascii(), [] | [b'#'] | [b'#', b' ' | b'#', ..]);
+    if text_file::read(file, host).is_ok_and(|text| lines::split(&text).all(is_comment)) {
+        return None;
+    }
     // Another file may include it, or be a link to it.
     let leads_here = |other: &str| {
         let text = text_file::read(other, host).unwrap_or_default();

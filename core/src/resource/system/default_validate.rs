@@ -58,8 +58,13 @@ const CHECKERS: [Checker; 3] = [
         program: "dnsmasq",
         arguments: &["--test", "-C"],
         reads: is_of_dnsmasq,
-        // A later resource may install a build with that feature.
-        warnings: &["recompile with", "compiled with"],
+        // A later resource may bring the feature, the interface or the name server.
+        warnings: &[
+            "recompile with",
+            "compiled with",
+            "bad interface name",
+            "Cannot resolve server name",
+        ],
         without_path: &[],
     },
 ];
