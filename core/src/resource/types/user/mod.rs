@@ -119,8 +119,8 @@ properties! {
     /// count. Images, and machines without OpenSSH or Dropbear, are exempt. Where the resource
     /// does not fail, ccm warns of all these changes but the lock.
     ///
-    /// To close a login on purpose, write a literal `authorized_keys: []`, a `nologin` shell, or
-    /// `ensure: absent`.
+    /// To close a login on purpose, write a literal `authorized_keys: []` with `only_keys: true`, a
+    /// `nologin` shell, or `ensure: absent`.
     ///
     /// ## Limits
     ///
