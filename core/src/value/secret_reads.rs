@@ -107,9 +107,9 @@ impl SecretReads {
     }
 
     /// Notes the result of a function. A new text, as from `toJSON` or `join`, is made of all members
-    /// of the arguments.
+    /// of the arguments, unless it is empty.
     pub(crate) fn note_call(&self, arguments: &mut dyn Iterator<Item = &Value>, result: &Value) {
-        if is_new_text(result) {
+        if is_new_text(result) && result.as_text() != Some("") {
             arguments.for_each(|argument| self.note_all(argument));
         } else {
             self.note(result);

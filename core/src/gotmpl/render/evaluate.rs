@@ -306,6 +306,7 @@ impl<'a> Renderer<'a> {
                 let result = result.map_err(|error| self.place(error, span))?;
                 // A function such as `print` has used all members of its arguments.
                 if let Val::Text(Bytes::Own(_)) = result
+                    && !matches!(builtin, Builtin::Index)
                     && let Some(reads) = self.functions.secret_reads()
                 {
                     for argument in values.iter().filter_map(Val::to_value) {
