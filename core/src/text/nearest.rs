@@ -71,7 +71,8 @@ pub(crate) fn has_same_letters(name: &str, other: &str) -> bool {
 }
 
 /// As [`is_one_edit`], for a key that may serve other manifests. Such a key is another word if only
-/// the first letter or the final `s` of a word differs, as with `wan` and `https_port`.
+/// the first letter or the final `s` of a word differs, as with `wan` and `https_port`. So is
+/// a key of several words with another abbreviation, as with `ssh_port` and `ssl_port`.
 pub(crate) fn is_misspelt_key(name: &str, other: &str) -> bool {
     let Some(edit) = edit_between(name, other) else {
         return false;
@@ -83,7 +84,10 @@ pub(crate) fn is_misspelt_key(name: &str, other: &str) -> bool {
                 .get(1..)
                 .is_some_and(|rest| rest == of || Some(rest) == of.get(1..))
     };
-    let is_other_word = |(one, two)| is_variant(one, two) || is_variant(two, one);
+    let are_abbreviations =
+        |one: &str, two: &str| one.len() <= 3 && one.len() == two.len() && one != name;
+    let is_other_word =
+        |(one, two)| is_variant(one, two) || is_variant(two, one) || are_abbreviations(one, two);
     edit != Edit::OtherLetter
         || !words
             .find(|(one, two)| !one.eq_ignore_ascii_case(two))
@@ -168,6 +172,19 @@ mod tests {
         assert_eq!(nearest("ownr", NAMES), Some("owner"));
         assert_eq!(nearest("mods", NAMES), Some("mode"));
         assert_eq!(nearest("contents", NAMES), Some("content"));
+    }
+
+    #[test]
+    fn another_abbreviation_is_not_a_misspelling() {
+        assert!(!is_misspelt_key("ssl_key", "ssh_key"));
+        assert!(!is_misspelt_key("wan_ip", "wan_if"));
+        for (name, meant) in [
+            ("shs_key", "ssh_key"),
+            ("ssh_ky", "ssh_key"),
+            ("mtv", "mtu"),
+        ] {
+            assert!(is_misspelt_key(name, meant), "{name}");
+        }
     }
 
     #[test]
