@@ -6,11 +6,11 @@ use std::time::Duration;
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
 
 use super::leader::Group;
-use super::object::{UNKNOWN_TIME, chunks_of, description, stream_of};
+use super::object::{chunks_of, stream_of};
 use super::{ObjectInfo, StreamMessage};
 use crate::client::Client;
 use crate::deadline::Deadline;
-use crate::error::{Error, Result};
+use crate::error::Result;
 
 /// An object in the list of a bucket.
 #[derive(Clone, Debug, PartialEq, Eq)]
