@@ -385,6 +385,12 @@ fn each_name_is_tested_and_recorded() {
         let text = std::fs::read_to_string(file.unwrap().path()).unwrap();
         tested.extend(Lint::names().filter(|name| text.contains(&format!("allowing(\"{name}\")"))));
     }
+    for name in &names {
+        assert!(
+            tested.contains(name),
+            "no test in tests/engine/slips has .allowing(\"{name}\")"
+        );
+    }
     assert_eq!(Vec::from_iter(tested), names);
 
     let recorded = read("tests/compat/warnings.txt");

@@ -14,8 +14,9 @@ use super::{
 };
 use crate::resource::Planned;
 
-/// Runs a plan. Checks for a stop request before each resource, unless it did so less than a
-/// millisecond ago.
+/// Runs a plan.
+///
+/// It checks for a stop request before each resource, unless it did so less than a millisecond ago.
 pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let mut tally = Tally::default();
     let mut stop = StopCheck::DUE;

@@ -1,36 +1,39 @@
 //! Runs the resources of a manifest in order and records what happened.
 //!
-//! ```text
-//! Manifest → Plan        reads and checks all resources before the first one runs   plan
-//! Plan → errors          finds the slips that stop a run before its first change    precheck
-//! Plan → Event …         runs one resource after the other                          apply
-//!     control → require → templates → change → health checks                        step
-//!         observe, decide, carry out, verify                                        change
-//! Event → Session        keeps what later resources and the report need             session
-//! Session → Summary      counters, report, exit code                                summary
-//! ```
-//!
-//! Resources do not form a dependency graph. `require` and `subscribe` look at the earlier events
-//! of a name, which `history` keeps. An error of a resource becomes part of its event, and the run
-//! continues unless `fail_on_error` is set.
-//!
-//! A child manifest gets its own [`Run`], derived from that of its parent. All runs share the
-//! [`Stage`].
-//!
-//! `register` announces the services of resources that are in the wanted state. `ending` looks at
-//! started daemons once more, after the last resource. `ineffective` then fails the resources that
-//! have no effect.
-//!
-//! `undo` keeps the journal of a run, and rolls the run back.
-//!
-//! `select` limits a run to some of its resources. `reboot` stops it until the machine has booted.
-//!
-//! `check` validates a manifest for another machine, with the steps that need no access to it.
-//!
-//! Five modules look beyond a single resource: `pending` keeps refreshes that are due for the next
-//! run, `predicted` knows what a dry run would have created so far, `together` finds packages that
-//! can be changed in one step, `batch` writes a file once for its consecutive entries, and `nested`
-//! runs the child manifests that `child` reads.
+//! Read a manifest with [`Plan::read`], and run it with [`apply()`]. The [front page](crate) has an
+//! example.
+
+// The steps of a run, with their modules:
+//
+// Manifest → Plan        reads and checks all resources before the first one runs   plan
+// Plan → errors          finds the slips that stop a run before its first change    precheck
+// Plan → Event …         runs one resource after the other                          apply
+//     control → require → templates → change → health checks                        step
+//         observe, decide, carry out, verify                                        change
+// Event → Session        keeps what later resources and the report need             session
+// Session → Summary      counters, report, exit code                                summary
+//
+// Resources do not form a dependency graph. `require` and `subscribe` look at the earlier events
+// of a name, which `history` keeps. An error of a resource becomes part of its event, and the run
+// continues unless `fail_on_error` is set.
+//
+// A child manifest gets its own `Run`, derived from that of its parent. All runs share the
+// `Stage`.
+//
+// `register` announces the services of resources that are in the wanted state. `ending` looks at
+// started daemons once more, after the last resource. `ineffective` then fails the resources that
+// have no effect.
+//
+// `undo` keeps the journal of a run, and rolls the run back.
+//
+// `select` limits a run to some of its resources. `reboot` stops it until the machine has booted.
+//
+// `check` validates a manifest for another machine, with the steps that need no access to it.
+//
+// Five modules look beyond a single resource: `pending` keeps refreshes that are due for the next
+// run, `predicted` knows what a dry run would have created so far, `together` finds packages that
+// can be changed in one step, `batch` writes a file once for its consecutive entries, and `nested`
+// runs the child manifests that `child` reads.
 
 mod announce;
 #[doc(hidden)]

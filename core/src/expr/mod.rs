@@ -1,4 +1,4 @@
-//! Expressions: `Facts.os.family == "debian" and lookup("data.port", 80) > 1024`.
+//! Expressions: `Facts.role == "web" and lookup("data.port", 80) > 1024`.
 //!
 //! The language is expr-lang 1.17.8 as the reference configures it. A [`Program`] is compiled once
 //! for a [`Scope`], which provides the names, and can be evaluated any number of times:

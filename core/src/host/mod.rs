@@ -4,7 +4,8 @@
 //! run has no `&mut` reference, so it cannot change anything. Functions should ask for the smallest
 //! trait that they need.
 //!
-//! The platform crate implements the traits for Linux, [`memory::Memory`] for tests.
+//! The platform crate implements the traits for Linux, [`memory::Memory`] for tests. Only
+//! [`Files`] and [`memory::Memory`] stay compatible between releases.
 
 mod changes;
 mod disks;

@@ -1,4 +1,4 @@
-//! Jet templates, version 6.3.2, as the reference configures them.
+//! Jet templates, version 6.3.2, with the settings of choria-io/ccm.
 //!
 //! ```
 //! use ccm_core::jet::{Delimiters, Template};
