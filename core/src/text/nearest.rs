@@ -72,7 +72,7 @@ pub(crate) fn has_same_letters(name: &str, other: &str) -> bool {
 
 /// As [`is_one_edit`], for a key that may serve other manifests. Such a key is another word if only
 /// the first letter or the final `s` of a word differs, as with `wan` and `https_port`. So is
-/// a key of several words with another abbreviation, as with `ssh_port` and `ssl_port`.
+/// a key with another common abbreviation, as with `ssh_port` and `ssl_port`.
 pub(crate) fn is_misspelt_key(name: &str, other: &str) -> bool {
     let Some(edit) = edit_between(name, other) else {
         return false;
@@ -84,10 +84,12 @@ pub(crate) fn is_misspelt_key(name: &str, other: &str) -> bool {
                 .get(1..)
                 .is_some_and(|rest| rest == of || Some(rest) == of.get(1..))
     };
-    let are_abbreviations =
-        |one: &str, two: &str| one.len() <= 3 && one.len() == two.len() && one != name;
-    let is_other_word =
-        |(one, two)| is_variant(one, two) || is_variant(two, one) || are_abbreviations(one, two);
+    let is_abbreviation = |word: &str| ["id", "if", "ip", "ssh", "ssl"].contains(&word);
+    let is_other_word = |(one, two)| {
+        is_variant(one, two)
+            || is_variant(two, one)
+            || (is_abbreviation(one) && is_abbreviation(two))
+    };
     edit != Edit::OtherLetter
         || !words
             .find(|(one, two)| !one.eq_ignore_ascii_case(two))
@@ -181,7 +183,7 @@ mod tests {
         for (name, meant) in [
             ("shs_key", "ssh_key"),
             ("ssh_ky", "ssh_key"),
-            ("mtv", "mtu"),
+            ("api_kay", "api_key"),
         ] {
             assert!(is_misspelt_key(name, meant), "{name}");
         }

@@ -78,7 +78,7 @@ fn sure_operator(word: &str) -> Option<&'static str> {
 const PROVIDER: &str = "`provider: shell`";
 
 /// Programs that pass their arguments to a shell, or have such operators of their own.
-const READERS: &str = "ssh autossh dbclient rsh adb watch parallel tmux nft tcpdump expr fw_setenv";
+const READERS: &str = "ssh autossh dbclient rsh adb watch parallel tmux nft tcpdump expr";
 
 #[cfg(test)]
 mod tests {

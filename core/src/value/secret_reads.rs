@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::{Int, Text, Value};
+use super::{Text, Value};
 use crate::text::secret::SHORTEST;
 
 /// The secret values of a run, and how often code has read one.
@@ -17,7 +17,7 @@ pub struct SecretReads {
     /// The texts by their addresses. Holding them keeps the addresses from being used again.
     texts: RefCell<BTreeMap<usize, Text>>,
     /// A number has no address. Short numbers are left out, since other data has them too.
-    numbers: RefCell<Vec<Int>>,
+    numbers: RefCell<Vec<Value>>,
     count: Cell<usize>,
 }
 
@@ -29,8 +29,8 @@ impl SecretReads {
                 let mut texts = self.texts.borrow_mut();
                 texts.insert(text.as_ptr().addr(), text.clone());
             }
-            Value::Int(number) if number.digits().len() >= SHORTEST => {
-                self.numbers.borrow_mut().push(*number);
+            Value::Int(_) | Value::Float(_) if super::show::text(scalar).len() >= SHORTEST => {
+                self.numbers.borrow_mut().push(scalar.clone());
             }
             _ => {}
         });
@@ -68,7 +68,7 @@ impl SecretReads {
     pub(crate) fn note(&self, value: &Value) {
         match value {
             Value::Text(text) => self.note_text(text.as_bytes()),
-            Value::Int(number) => self.count_if(self.numbers.borrow().contains(number)),
+            Value::Int(_) | Value::Float(_) => self.count_if(self.numbers.borrow().contains(value)),
             _ => {}
         }
     }
@@ -107,9 +107,13 @@ impl SecretReads {
     }
 
     /// Notes the result of a function. A new text, as from `toJSON` or `join`, is made of all members
-    /// of the arguments, unless it is empty.
+    /// of the arguments, unless it is empty. So is a list with such a text, as from `toStrings`.
     pub(crate) fn note_call(&self, arguments: &mut dyn Iterator<Item = &Value>, result: &Value) {
-        if is_new_text(result) && result.as_text() != Some("") {
+        let items = result.as_list().unwrap_or(core::slice::from_ref(result));
+        if items
+            .iter()
+            .any(|item| is_new_text(item) && item.as_text() != Some(""))
+        {
             arguments.for_each(|argument| self.note_all(argument));
         } else {
             self.note(result);

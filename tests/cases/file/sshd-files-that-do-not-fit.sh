@@ -14,7 +14,7 @@ useradd ann
 rule() { manifest <<<"- file: [/etc/sudoers.d/$1: {content: \"ann ALL=NOPASSWD: ALL\\n\", mode: '0440', $2}]"; }
 may_sudo() { runuser -u ann -- sudo -n true 2>/dev/null; }
 rule ann.conf; refuses 4 'has a dot'; rule own 'owner: ann'; refuses 4 'does not belong to root'
-manifest <<<'- file: [/etc/sudoers.d/README.local: {content: "# Managed by ccm.\n"}]'; applies
+manifest <<<'- file: [/etc/sudoers.d/README.local: {content: "#Managed by ccm.\n"}]'; applies
 rule ann.disabled; applies; exits 1 may_sudo || fail "sudo reads one of the files"
 rule ann; applies; may_sudo || fail "sudo refuses ann"
 echo '@include /etc/sudoers.d/ann.conf' >/etc/sudoers.d/ann; rule ann.conf; applies; may_sudo || fail "sudo does not read an included file"

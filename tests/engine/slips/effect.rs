@@ -247,9 +247,24 @@ fn the_order_of_two_rules_only_warns_if_no_packet_matches_both() {
         site(&all.join("\n")).file("/etc/config/firewall", &file)
     };
     with("option proto tcp").warns("first match");
-    with("option dest_port 23").warns("first match");
     with("option proto udp").fails("above firewall.a");
-    with("option dest_port 1-1024").fails("above firewall.a");
     with("list proto udp\nlist proto tcp").fails("above firewall.a");
-    with("option proto all\noption dest_port 23").fails("above firewall.a");
+    with("option proto all").fails("above firewall.a");
+}
+
+#[test]
+fn a_rule_of_another_protocol_hides_no_contradiction() {
+    let rules = [
+        ("drop", "tcp", "DROP"),
+        ("ssh", "tcp", "ACCEPT"),
+        ("wg", "udp", "ACCEPT"),
+    ];
+    let file = rules.map(|(name, protocol, target)| {
+        format!("config rule {name}\noption proto {protocol}\noption target {target}\n")
+    });
+    let all =
+        ["ssh", "wg", "drop"].map(|name| format!("- uci: {{name: firewall.{name}, kind: rule}}"));
+    site(&all.join("\n"))
+        .file("/etc/config/firewall", &file.concat())
+        .fails("above firewall.ssh");
 }

@@ -176,6 +176,7 @@ impl<'a> Renderer<'a> {
             (Some(reads), Val::Text(Bytes::Lent(text))) => reads.note_text(text),
             (Some(reads), Val::Text(Bytes::Own(text))) => reads.note_copy(text),
             (Some(reads), Val::Int(number)) => reads.note(&(*number).into()),
+            (Some(reads), Val::Float(number)) => reads.note(&(*number).into()),
             _ => {}
         }
         value

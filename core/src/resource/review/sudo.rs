@@ -30,8 +30,11 @@ pub(super) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
     }
     host.stat_target(MAIN).ok()??;
     // A file of comments, such as a README, need not be read.
-    let is_comment =
-        |line: &[u8]| matches!(line.trim_ascii(), [] | [b'#'] | [b'#', b' ' | b'#', ..]);
+    let is_comment = |line: &[u8]| match line.trim_ascii() {
+        // `#1000` is the number of a user.
+        [b'#', b'0'..=b'9', ..] | [b'#', b'-', b'0'..=b'9', ..] => false,
+        line => line.is_empty() || (line.starts_with(b"#") && !line.starts_with(b"#include")),
+    };
     if text_file::read(file, host).is_ok_and(|text| lines::split(&text).all(is_comment)) {
         return None;
     }

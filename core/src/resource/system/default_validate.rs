@@ -58,13 +58,8 @@ const CHECKERS: [Checker; 3] = [
         program: "dnsmasq",
         arguments: &["--test", "-C"],
         reads: is_of_dnsmasq,
-        // A later resource may bring the feature, the interface or the name server.
-        warnings: &[
-            "recompile with",
-            "compiled with",
-            "bad interface name",
-            "Cannot resolve server name",
-        ],
+        // A later resource may bring the feature or the interface.
+        warnings: &["recompile with", "compiled with", "bad interface name"],
         without_path: &[],
     },
 ];

@@ -77,7 +77,9 @@ impl Mount {
             new.options = options::universal(&old.options);
         }
         // fsck checks only disks.
-        let is_disk = new.device.starts_with("/dev/") || new.device.contains('=');
+        let is_disk = ["/dev/", "UUID=", "LABEL=", "PARTUUID=", "PARTLABEL="]
+            .iter()
+            .any(|start| new.device.starts_with(start));
         if !common.gives("pass") && (is_same || is_disk) {
             new.pass = old.pass;
         }

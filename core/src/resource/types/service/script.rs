@@ -174,7 +174,7 @@ fn knows_status(text: &str) -> bool {
     };
     let has_label = |action| code().flat_map(labels).any(|label| label == action);
     let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
-    let passes_action_on = !has_label("start") || has(&["\"$@\""]);
+    let passes_action_on = !has_label("start") || default_branch_passes_on(text);
     // A Debian script may delegate all actions to `init-d-script`.
     text.contains("init-d-script")
         || has_label("status")
@@ -186,6 +186,24 @@ fn knows_status(text: &str) -> bool {
             "= 'status'",
         ])
         || (passes_action_on && has(&["status()", "status ()", "|status", "status|"]))
+}
+
+/// Whether the branch `*)` gives the script's action to a command other than a message.
+fn default_branch_passes_on(text: &str) -> bool {
+    let branches = text
+        .split("*)")
+        .skip(1)
+        .filter_map(|rest| rest.split(";;").next()?.split("esac").next());
+    branches
+        .flat_map(|branch| branch.split(['\n', ';']))
+        .any(|command| {
+            ["$@", "$*", "$1"]
+                .iter()
+                .any(|action| command.contains(action))
+                && !["echo", "printf", "log"]
+                    .iter()
+                    .any(|word| command.trim_start().starts_with(word))
+        })
 }
 
 /// The labels of `case` in a line, as in `start | "stop") …`.
@@ -292,6 +310,11 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             (
                 "echo 'start|status'\nstart) up ;;\n*) exec ctl \"$@\" ;;",
                 true,
+            ),
+            ("echo 'start|status'\nstart) up ;;\n*) exec ctl $1 ;;", true),
+            (
+                "status() { echo \"$@\"; }\nstart) up ;;\n*) echo no $1 ;;",
+                false,
             ),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),

@@ -62,7 +62,15 @@ pub(super) fn note(name: &Text, cache: &RunCache, host: &dyn Host) -> bool {
         Some((earlier.clone(), rule))
     };
     let traffic = traffic(own, config);
-    let groups = [own.kind.clone(), [&*traffic, &target(own, config)].concat()];
+    let groups = [
+        own.kind.clone(),
+        [
+            &*traffic,
+            &target(own, config),
+            protocol(own, config).unwrap_or(""),
+        ]
+        .concat(),
+    ];
     let [of_kind, of_target] = [&groups[0], &groups[1]].map(|group| below(group));
     let is_lowest = [of_kind.is_none(), of_target.is_none()];
     let mut same_traffic = lowest
@@ -118,23 +126,17 @@ fn contradict(one: &Section, other: &Section, config: &Config) -> bool {
         && target(one, config) != target(other, config)
         && is_enabled(one)
         && is_enabled(other)
-        && !are_disjoint(one, other, config)
+        && protocol(one, config)
+            .zip(protocol(other, config))
+            .is_none_or(|(one, other)| one == other)
 }
 
-/// Whether no packet can match both rules, since each has its own protocol or port.
-fn are_disjoint(one: &Section, other: &Section, config: &Config) -> bool {
-    let differ = |option, is_single: fn(&str) -> bool| match (
-        &config.values(one, option)[..],
-        &config.values(other, option)[..],
-    ) {
-        ([one], [other]) => one != other && is_single(one) && is_single(other),
-        _ => false,
-    };
-    let is_port = |port: &str| port.parse::<u16>().is_ok();
-    differ("proto", |name| matches!(name, "tcp" | "udp" | "icmp" | "esp" | "igmp"))
-        // Other protocols ignore the port.
-        || (differ(if one.kind == "redirect" { "src_dport" } else { "dest_port" }, is_port)
-            && [one, other].iter().all(|rule| matches!(config.values(rule, "proto")[..], [] | ["tcp" | "udp" | "tcpudp"])))
+/// The protocol of a rule, if it has exactly one.
+fn protocol<'c>(rule: &Section, config: &'c Config) -> Option<&'c str> {
+    match config.values(rule, "proto")[..] {
+        [name @ ("tcp" | "udp" | "icmp" | "esp" | "igmp")] => Some(name),
+        _ => None,
+    }
 }
 
 /// The type and the zones of a rule, each in a line.
