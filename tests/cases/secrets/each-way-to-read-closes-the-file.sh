@@ -10,7 +10,7 @@ for code in '.Data.password | b64enc' 'index .Data "password"' 'get .Data "passw
     'range $k, $v := .Data.db }}{{ $v }}{{ end' 'range .Data.tokens }}{{ . }}{{ end' '(pick .Data "password").password' \
     'index (merge (dict) .Data.db) "login"' 'join "," (toStrings .Data.users)' 'join "," (sortAlpha .Data.pins)' '.Data.float'; do n=$((n + 1)); echo "{{ $code }}" >go/closed$n; done
 for code in '.Data.user' 'index .Data "user"' 'get .Data.db "host"' 'hasKey .Data "password"' 'get .Data "missing"' \
-    'index (merge (dict) .Data.db) "host"' 'join "," (keys .Data.db)' 'splitList "," .Data.user'; do n=$((n + 1)); echo "{{ $code }}" >go/open$n; done
+    'index (merge (dict) .Data.db) "host"' 'join "," (keys .Data.db)' 'join "-" (splitList "," .Data.user)'; do n=$((n + 1)); echo "{{ $code }}" >go/open$n; done
 echo '{{ Data.password }}' >one.templ
 manifest role/manifest.yaml <<'END'
 - file:
