@@ -8,7 +8,7 @@ for code in 'Data.user' 'Data.db.host' 'len(Data.tokens)' 'render("_partials/hea
 mkdir jet/_partials; echo '[[ Data.user ]]' >jet/_partials/head
 for code in '.Data.password | b64enc' 'index .Data "password"' 'get .Data "password"' '.Data.pin' 'toJson .Data.db' 'join "," .Data.tokens' 'print .Data.db' \
     'range $k, $v := .Data.db }}{{ $v }}{{ end' 'range .Data.tokens }}{{ . }}{{ end' '(pick .Data "password").password' \
-    'index (merge (dict) .Data.db) "login"' 'join "," (toStrings .Data.users)' 'join "," (sortAlpha .Data.pins)' '.Data.float'; do n=$((n + 1)); echo "{{ $code }}" >go/closed$n; done
+    'index (merge (dict) .Data.db) "login"' 'join "," (toStrings .Data.users)' 'join "," (sortAlpha .Data.pins)' '.Data.float' '.Data.pins'; do n=$((n + 1)); echo "{{ $code }}" >go/closed$n; done
 for code in '.Data.user' 'index .Data "user"' 'get .Data.db "host"' 'hasKey .Data "password"' 'get .Data "missing"' \
     'index (merge (dict) .Data.db) "host"' 'join "," (keys .Data.db)' 'join "-" (splitList "," .Data.user)'; do n=$((n + 1)); echo "{{ $code }}" >go/open$n; done
 echo '{{ Data.password }}' >one.templ
@@ -59,7 +59,7 @@ grep -q 'mode 0600, since it holds a secret' out.txt || fail "no reason: $(head 
 grep -q CORRECT out.txt && fail "the diff shows the secret"
 applies
 wrong=$(find /srv -type f \( -path '*closed*' ! -perm 600 -o -path '*open*' ! -perm 644 \)); [ -z "$wrong" ] || fail "wrong modes: $wrong"
-[ "$(find /srv -type f -perm 600 | wc -l)" = 42 ] || fail "$(find /srv -type f -perm 600 | wc -l) files are closed"
+[ "$(find /srv -type f -perm 600 | wc -l)" = 43 ] || fail "$(find /srv -type f -perm 600 | wc -l) files are closed"
 stable
 echo '- file: [/srv/printed: {content: "[[ Data.password ]]"}, /srv/plain: {content: x}]' >list.jet
 echo 'ccm: {secrets: [secrets.yaml], resources_jet_file: list.jet}' >m.yaml

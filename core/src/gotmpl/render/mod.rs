@@ -252,6 +252,11 @@ impl<'a> Renderer<'a> {
             other => {
                 let text = printf::sprint(slice::from_ref(other), self.fuel)
                     .map_err(|error| self.place(error, span))?;
+                if let Some(reads) = self.functions.secret_reads()
+                    && let Some(value) = other.to_value()
+                {
+                    reads.note_all(&value);
+                }
                 if let Val::List(list) = other {
                     self.notice(Notice::List(list.items()), span)?;
                 } else if matches!(other, Val::Map(_)) {

@@ -174,7 +174,7 @@ fn knows_status(text: &str) -> bool {
     };
     let has_label = |action| code().flat_map(labels).any(|label| label == action);
     let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
-    let passes_action_on = !has_label("start") || default_branch_passes_on(text);
+    let is_in_usage = has(&["|status", "status|"]);
     // A Debian script may delegate all actions to `init-d-script`.
     text.contains("init-d-script")
         || has_label("status")
@@ -185,25 +185,20 @@ fn knows_status(text: &str) -> bool {
             "= \"status\"",
             "= 'status'",
         ])
-        || (passes_action_on && has(&["status()", "status ()", "|status", "status|"]))
+        || (!has_label("start") && (is_in_usage || has(&["status()", "status ()"])))
+        || (is_in_usage && code().any(passes_action_on))
 }
 
-/// Whether the branch `*)` gives the script's action to a command other than a message.
-fn default_branch_passes_on(text: &str) -> bool {
-    let branches = text
-        .split("*)")
-        .skip(1)
-        .filter_map(|rest| rest.split(";;").next()?.split("esac").next());
-    branches
-        .flat_map(|branch| branch.split(['\n', ';']))
-        .any(|command| {
-            ["$@", "$*", "$1"]
-                .iter()
-                .any(|action| command.contains(action))
-                && !["echo", "printf", "log"]
-                    .iter()
-                    .any(|word| command.trim_start().starts_with(word))
-        })
+/// Whether a line gives the script's action to another program, as `exec ctl "$@"` does.
+fn passes_action_on(line: &str) -> bool {
+    line.split([';', ')']).any(|command| {
+        let mut words = command
+            .split_whitespace()
+            .map(|word| word.trim_matches('"'));
+        let program = words.next().unwrap_or_default();
+        (program == "exec" || (program.starts_with(['/', '$']) && !program.ends_with("/echo")))
+            && words.any(|word| matches!(word, "$@" | "$*" | "$1"))
+    })
 }
 
 /// The labels of `case` in a line, as in `start | "stop") …`.
@@ -314,6 +309,15 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("echo 'start|status'\nstart) up ;;\n*) exec ctl $1 ;;", true),
             (
                 "status() { echo \"$@\"; }\nstart) up ;;\n*) echo no $1 ;;",
+                false,
+            ),
+            (
+                "echo 'start|status'\nstart) up ;;\nesac\n/opt/ctl \"$1\"",
+                true,
+            ),
+            ("status() { :; }\nstart) up ;;\n*) usage \"$1\" ;;", false),
+            (
+                "echo 'start|status'\nstart) up ;;\n*) /bin/echo no $1 ;;",
                 false,
             ),
             ("start) up; status=$?; exit $status ;;", false),
