@@ -447,8 +447,10 @@ fn contents_differ(event: &Event) -> Option<bool> {
     };
     contents::name(event.kind, common)?;
     // A dry run lists no differences for a source that is yet to be created.
-    let deltas = Some(&event.deltas).filter(|deltas| !deltas.0.is_empty());
-    Some(deltas.map_or(event.outcome.changed, contents::differ))
+    if event.deltas.0.is_empty() {
+        return Some(event.outcome.changed);
+    }
+    Some(contents::differ(&event.deltas))
 }
 
 fn read(path: &str, files: &dyn Files) -> Result<(Record, Value)> {
