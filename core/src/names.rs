@@ -394,7 +394,7 @@ impl Fuel {
         Ok(())
     }
 
-    /// Gives back bytes that were consumed, but not used.
+    /// Refunds bytes that were reserved and never used.
     pub(crate) fn refund(&self, bytes: usize) {
         self.bytes.set(self.bytes.get() + bytes as u64);
     }

@@ -69,7 +69,7 @@ properties! {
     /// address, or the content of a local file. No old file is removed, and existing
     /// directories keep their owner and mode.
     ///
-    /// With `cleanup`, put the version into `creates`. Otherwise only ccm's state tells which
+    /// With `cleanup`, put the version into `creates`. Otherwise only ccm's state records which
     /// version is unpacked, and an A/B update can lose that state.
     ///
     /// Without `creates`, a stored archive is unpacked again if none of its files exists.

@@ -10,7 +10,7 @@
 //! - `decide` chooses an action, and `act` carries it out.
 //! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
 //! - `owners` sets the owner and group recursively.
-//! - `backup` keeps the old content. `desired_state` tells other resources what this one enforces.
+//! - `backup` keeps the old content. `desired_state` lists what the resource enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
 //!   and `formats` lists the editors `ini`, `json` and `words`.
 //! - `shared` caches a file that several resources edit, with an `index` for each format.
