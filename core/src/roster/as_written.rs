@@ -9,7 +9,8 @@ use crate::text::path;
 use crate::value::Value;
 use crate::yaml::Node;
 
-/// Writes a node as it was read: keys keep their order, and a mode its octal digits.
+/// Writes a node as it was read: keys keep their order, a mode its octal digits, and a text the
+/// tag `!unsafe`.
 #[derive(Clone, Copy)]
 pub(super) struct AsWritten<'a> {
     node: &'a Node,
@@ -106,8 +107,13 @@ impl Serialize for AsWritten<'_> {
         }
         match (self.key, self.node.text(), self.node.to_value()) {
             ("mode", Some(text), Value::Int(_)) => serializer.serialize_str(text),
-            (_, _, Value::Text(text)) if self.names_file() => {
-                serializer.serialize_str(self.rebased(&text).as_deref().unwrap_or(&text))
+            (_, _, Value::Text(text)) => {
+                let rebased = self.names_file().then(|| self.rebased(&text)).flatten();
+                let text = rebased.as_deref().unwrap_or(&text);
+                if self.node.is_result() {
+                    return serializer.serialize_newtype_variant("Tag", 0, "unsafe", text);
+                }
+                serializer.serialize_str(text)
             }
             (_, _, value) => value.serialize(serializer),
         }

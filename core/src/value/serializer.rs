@@ -12,7 +12,7 @@ impl serde::ser::Error for Error {
     }
 }
 
-/// The error for types that ccm never serializes: tuples, and enum variants with data.
+/// The error for the types that a format lacks, such as tuples.
 #[cold]
 pub(crate) fn unsupported<T>() -> Result<T> {
     Err(Error::invalid(
@@ -21,7 +21,7 @@ pub(crate) fn unsupported<T>() -> Result<T> {
 }
 
 /// The methods of a `serde::Serializer` that do not depend on the format. Wrappers are written as
-/// their content, and tuples and enums with content are refused.
+/// their content, and tuples and variants with several fields are refused.
 macro_rules! common_methods {
     () => {
         type Ok = ();
@@ -70,16 +70,6 @@ macro_rules! common_methods {
             value: &T,
         ) -> Result<(), Error> {
             value.serialize(self)
-        }
-
-        fn serialize_newtype_variant<T: serde::Serialize + ?Sized>(
-            self,
-            _: &'static str,
-            _: u32,
-            _: &'static str,
-            _: &T,
-        ) -> Result<(), Error> {
-            $crate::value::serializer::unsupported()
         }
 
         fn serialize_tuple(self, _: usize) -> Result<Self::SerializeTuple, Error> {

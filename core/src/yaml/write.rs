@@ -356,6 +356,20 @@ impl<'a> ser::Serializer for Node<'a> {
         self.text(text)
     }
 
+    /// Writes the variant's name as the tag of a scalar.
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        mut self,
+        _: &'static str,
+        _: u32,
+        tag: &'static str,
+        scalar: &T,
+    ) -> Outcome {
+        self.gap();
+        self.out.push('!');
+        self.out.push_str(tag);
+        scalar.serialize(self)
+    }
+
     fn serialize_unit(self) -> Outcome {
         self.word("null")
     }

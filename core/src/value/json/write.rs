@@ -219,6 +219,16 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
     type SerializeStruct = Members<'w, 'a>;
 
     common_methods!();
+
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        self,
+        _: &'static str,
+        _: u32,
+        _: &'static str,
+        _: &T,
+    ) -> Result<(), Error> {
+        crate::value::serializer::unsupported()
+    }
     integers!(serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64);
     integers!(serialize_u8: u8, serialize_u16: u16, serialize_u32: u32, serialize_u64: u64);
 
