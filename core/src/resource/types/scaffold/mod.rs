@@ -502,7 +502,8 @@ impl Scaffold {
     ) -> impl Iterator<Item = (String, &'a Privacy)> {
         names.filter_map(move |name| {
             let privacy = &self.source.origins().get(name)?.privacy;
-            (privacy.is_secret && !post::matching(&self.post, name).any(Post::gives_mode))
+            let decides = |post: &Post| post.gives_mode() || post.closes();
+            (privacy.is_secret && !post::matching(&self.post, name).any(decides))
                 .then(|| (path::join(&[target, name]), privacy))
         })
     }

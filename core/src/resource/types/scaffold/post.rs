@@ -128,6 +128,19 @@ impl Post {
         self.is_chmod() && words.any(|word| Mode::parse(word).is_some())
     }
 
+    /// Whether the command stops others from reading the file, as `chmod go-rwx` does.
+    pub(super) fn closes(&self) -> bool {
+        let consists_of = |text: &str, letters: &str| text.chars().all(|one| letters.contains(one));
+        let closes = |clause: &str| {
+            clause.split_once(['-', '=']).is_some_and(|(who, rights)| {
+                (consists_of(who, "ugoa") && who.contains(['o', 'a']))
+                    && consists_of(rights, "rwxX")
+                    && rights.contains('r') == clause.contains('-')
+            })
+        };
+        self.is_chmod() && self.command.split([' ', ',']).any(closes)
+    }
+
     fn run(&self, path: &str, host: &mut dyn Host) -> Result<()> {
         let mut words = words::split(&self.command)?;
         let has_place = words.iter().skip(1).any(|word| word.contains("{}"));

@@ -1,0 +1,21 @@
+# A template with a secret replaces a file that everybody can read, and `post` has a chmod.
+# Right: the secret is written only if that command closes the file.
+mkdir templates /srv/app; echo '{{ .data.token }}' >templates/app.conf
+echo 'data: {token: hunter2hunter2}' >secrets.yaml; chmod 600 secrets.yaml
+site() {
+    echo old >/srv/app/app.conf; chmod 644 /srv/app/app.conf
+    cat >m.yaml <<EOF
+ccm:
+  secrets: [secrets.yaml]
+  resources:
+    - scaffold: [/srv/app: {source: templates, engine: go, post: ['*': 'chmod $1 {}']}]
+EOF
+}
+for change in +x go-w g-r o=r o=g; do
+    site "$change"
+    ends 4 ccm apply m.yaml; has_text /srv/app/app.conf old
+done
+for pair in go-rwx:600 o-r:640 u=rw,go=:600; do
+    site "${pair%:*}"
+    applies; has_text /srv/app/app.conf hunter2hunter2; has_modes "${pair#*:}" /srv/app/app.conf; stable
+done
