@@ -102,7 +102,7 @@ fn a_job_without_cron_fails_on_a_booted_system() {
 }
 
 #[test]
-fn staged_changes_fail_if_they_name_a_managed_section() {
+fn staged_changes_fail_if_they_name_a_managed_option() {
     let with = |staged: &str| {
         site("- uci: {name: dhcp.lan.limit, value: '50'}")
             .file("/etc/config/dhcp", "config dhcp 'lan'\n")
@@ -112,7 +112,13 @@ fn staged_changes_fail_if_they_name_a_managed_section() {
     with("dhcp.lan.limit='9'\n")
         .allowing("staged-changes")
         .runs();
+    with("-dhcp.lan\n").fails("not committed");
     with("dhcp.guest.limit='9'\n").warns("not committed");
+    with("dhcp.lan.start='9.limit'\n").warns("not committed");
+    site("- uci: {name: dhcp.lan, options: {start: 5, limit: 50}}")
+        .file("/etc/config/dhcp", "config dhcp 'lan'\n")
+        .file("/tmp/.uci/dhcp", "-dhcp.lan.limit\n")
+        .fails("not committed");
 }
 
 #[test]
@@ -135,6 +141,30 @@ fn the_order_of_two_rules_fails_if_they_contradict_each_other() {
     with("option src wan\noption target ACCEPT").warns("first match");
     with(&format!("{rejects}\noption dest lan")).warns("first match");
     with(&format!("{rejects}\noption enabled 0")).warns("first match");
+}
+
+#[test]
+fn rules_for_different_ports_do_not_contradict_each_other() {
+    // The manifest has the order a, b, c, and the file c, a, b.
+    let with = |ports: [&str; 3]| {
+        let rule = |name, target, port| {
+            format!("config rule {name}\noption target {target}\noption dest_port '{port}'\n")
+        };
+        let [a, b, c] = ports;
+        let file = [
+            rule("c", "DROP", c),
+            rule("a", "ACCEPT", a),
+            rule("b", "ACCEPT", b),
+        ];
+        let all =
+            ["a", "b", "c"].map(|name| format!("- uci: {{name: firewall.{name}, kind: rule}}"));
+        site(&all.join("\n")).file("/etc/config/firewall", &file.concat())
+    };
+    with(["22", "80", "23"]).warns("first match");
+    with(["22", "80", "22"]).fails("above firewall.a");
+    with(["20-25", "80", "23"]).fails("above firewall.a");
+    with(["22 23", "80", "23"]).fails("above firewall.a");
+    with(["22", "80", "1-1024"]).fails("above firewall.b");
 }
 
 #[test]

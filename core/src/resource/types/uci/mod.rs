@@ -306,9 +306,10 @@ impl Resource for Uci {
     fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let (file, path) = (file_of(cx.common), Path::parse(&cx.common.name));
         let mut warnings = Vec::new();
-        // Changes that name the section itself are a finding, if the section stays.
+        // Changes of what this resource sets are a finding, if the section stays.
         let is_finding = || {
-            self.ensure == Ensure::Present && staged::examine(cx.common, cx.cache, host).is_some()
+            self.ensure == Ensure::Present
+                && staged::examine(self, cx.common, cx.cache, host).is_some()
         };
         if seen.is_wrong && !is_finding() {
             warnings.extend(staged::warning(cx.common, cx.cache, host));
@@ -377,11 +378,11 @@ impl Interaction for Uci {
 
     fn is_watched(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         let is_misplaced = self.ensure == Ensure::Present && order::note(&common.name, cache, host);
-        is_misplaced || staged::examine(common, cache, host).is_some()
+        is_misplaced || staged::examine(self, common, cache, host).is_some()
     }
 
     fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
-        let mut findings = Vec::from_iter(staged::examine(common, cache, host));
+        let mut findings = Vec::from_iter(staged::examine(self, common, cache, host));
         findings.extend(order::examine(&common.name, cache, host));
         findings
     }

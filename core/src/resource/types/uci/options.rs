@@ -30,6 +30,10 @@ struct Entry {
 }
 
 impl Options {
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|entry| &*entry.name)
+    }
+
     /// The name and the wanted value of each option.
     pub(super) fn settings(&self) -> Vec<(&str, Setting)> {
         let settings = self.0.iter().map(|entry| (&*entry.name, entry.setting()));

@@ -61,28 +61,29 @@ pub(super) fn note(name: &Text, cache: &RunCache, host: &dyn Host) -> bool {
         let rule = rule_of(earlier, config).filter(|rule| rule.index > own.index)?;
         Some((earlier.clone(), rule))
     };
-    let traffic = traffic(own, config);
+    // Only the lowest rule of a group is compared, so that the time stays linear. Each rule is in
+    // the group of all ports, and in that of its one port or of the rules without one.
+    let group = |ports: &str| format!("{}{ports}\n", traffic(own, config));
+    let (own_ports, rival_ports) = match port(own, config) {
+        Some(port) => (port, &[port, "several"][..]),
+        None => ("several", &["all"][..]),
+    };
+    let rival = rival_ports.iter().find_map(|ports| {
+        let start = group(ports);
+        let mut rules = lowest
+            .starting_with(&start)
+            .filter_map(|group| below(group));
+        rules.find(|(_, rule)| contradict(own, rule, config))
+    });
+    let of_kind = below(&own.kind);
+    let verdict = target(own, config) + protocol(own, config).unwrap_or("");
     let groups = [
         own.kind.clone(),
-        [
-            &*traffic,
-            &target(own, config),
-            protocol(own, config).unwrap_or(""),
-        ]
-        .concat(),
+        group(own_ports) + &verdict,
+        group("all") + &verdict,
     ];
-    let [of_kind, of_target] = [&groups[0], &groups[1]].map(|group| below(group));
-    let is_lowest = [of_kind.is_none(), of_target.is_none()];
-    let mut same_traffic = lowest
-        .starting_with(&traffic)
-        .filter_map(|group| below(group));
-    let rival = same_traffic.find(|(_, rule)| contradict(own, rule, config));
-    drop(same_traffic);
-    for (group, _) in groups
-        .into_iter()
-        .zip(is_lowest)
-        .filter(|(_, is_lowest)| *is_lowest)
-    {
+    let groups = groups.map(|group| below(&group).is_none().then_some(group));
+    for group in groups.into_iter().flatten() {
         lowest.insert(group.into(), name.clone());
     }
     let Some((earlier, _)) = rival.or(of_kind) else {
@@ -122,13 +123,22 @@ fn rule_of<'c>(name: &str, config: &'c Config) -> Option<&'c Section> {
 /// Whether two rules decide differently about the traffic between the same zones.
 fn contradict(one: &Section, other: &Section, config: &Config) -> bool {
     let is_enabled = |rule| config.flag(rule, "enabled") != Some(false);
+    let may_overlap =
+        |one: Option<&str>, other: Option<&str>| one.is_none() || other.is_none() || one == other;
     traffic(one, config) == traffic(other, config)
         && target(one, config) != target(other, config)
         && is_enabled(one)
         && is_enabled(other)
-        && protocol(one, config)
-            .zip(protocol(other, config))
-            .is_none_or(|(one, other)| one == other)
+        && may_overlap(protocol(one, config), protocol(other, config))
+        && may_overlap(port(one, config), port(other, config))
+}
+
+/// The destination port that a rule matches, if it has exactly one. A redirect rewrites that port.
+fn port<'c>(rule: &Section, config: &'c Config) -> Option<&'c str> {
+    match config.values(rule, "dest_port")[..] {
+        [port] if rule.kind == "rule" && port.parse::<u16>().is_ok() => Some(port),
+        _ => None,
+    }
 }
 
 /// The protocol of a rule, if it has exactly one.

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 
-use super::{Path, file_of};
+use super::{Path, Uci, file_of};
 use crate::error::{Error, Lint};
 use crate::host::Host;
 use crate::resource::review::finding;
@@ -12,11 +12,17 @@ use crate::resource::system::uci::{Selector, UciFile};
 use crate::resource::{Common, RunCache};
 use crate::value::{NameSet, Text};
 
-/// The finding that staged changes name the section of a resource.
-pub(super) fn examine(common: &Common, cache: &RunCache, host: &dyn Host) -> Option<Error> {
+/// The finding that staged changes name an option of a resource, or its whole section.
+pub(super) fn examine(
+    uci: &Uci,
+    common: &Common,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Option<Error> {
     let file = file_of(common);
     let staged = read(file, cache, host)?;
-    let name = match Path::parse(&common.name)?.section {
+    let path = Path::parse(&common.name)?;
+    let section = match path.section {
         Selector::Named(name) => name.into(),
         selector => UciFile::read(file, cache, host)
             .ok()?
@@ -24,7 +30,10 @@ pub(super) fn examine(common: &Common, cache: &RunCache, host: &dyn Host) -> Opt
             .find(selector)?
             .name(),
     };
-    (staged.contains(&name)).then(|| finding(Lint::StagedChanges, text(file), true))
+    let mut options = uci.options.names().chain(path.option);
+    let is_staged = staged.contains(&section)
+        || options.any(|option| staged.contains(&format!("{section}.{option}")));
+    is_staged.then(|| finding(Lint::StagedChanges, text(file), true))
 }
 
 /// The warning for a resource that is about to write a file with any staged changes. They identify
@@ -35,12 +44,10 @@ pub(super) fn warning(common: &Common, cache: &RunCache, host: &dyn Host) -> Opt
     common.allowed.warning(Lint::StagedChanges, &text(file))
 }
 
-/// The sections that have staged changes. `None` if there are none.
+/// The sections and options that have staged changes. `None` if there are none.
 fn read(file: &str, cache: &RunCache, host: &dyn Host) -> Option<Rc<NameSet>> {
-    let staged = cache.parsed(&format!("/tmp/.uci/{file}"), host, &|text| {
-        Ok(sections(text))
-    });
-    staged.ok().filter(|sections| !sections.is_empty())
+    let staged = cache.parsed(&format!("/tmp/.uci/{file}"), host, &|text| Ok(names(text)));
+    staged.ok().filter(|names| !names.is_empty())
 }
 
 fn text(file: &str) -> String {
@@ -50,11 +57,10 @@ fn text(file: &str) -> String {
     )
 }
 
-/// Collects the section names from lines such as `network.lan.mtu='1400'` and `-network.guest`.
-fn sections(text: &[u8]) -> NameSet {
+/// Collects `lan.mtu` from the line `network.lan.mtu='1400'`, and `guest` from `-network.guest`.
+fn names(text: &[u8]) -> NameSet {
     let text = String::from_utf8_lossy(text);
-    let names = text
-        .lines()
-        .filter_map(|line| line.split(['.', '=']).nth(1));
+    let paths = text.lines().filter_map(|line| line.split('=').next());
+    let names = paths.filter_map(|path| Some(path.split_once('.')?.1));
     names.map(Text::from).collect()
 }
