@@ -111,6 +111,22 @@ fn a_due_reboot_must_be_marked() {
 }
 
 #[test]
+fn a_label_of_case_is_no_reboot() {
+    let shell = |script: &str| exec(&format!("provider: shell, command: \"{script}\""));
+    for label in ["reboot)", "reboot|halt)", "halt|reboot)"] {
+        let script = format!("case $(cat /a) in\\n {label} echo a;;\\n esac");
+        shell(&script).runs().has("/ran", "x");
+    }
+    for script in [
+        "(sleep 2; reboot) &",
+        "(reboot)",
+        "case a in\\n a)\\n reboot;;\\n esac",
+    ] {
+        shell(script).fails("reboots: true").lacks("/ran");
+    }
+}
+
+#[test]
 fn dash_gets_no_syntax_of_bash() {
     for properties in ["command: 'a &>b'", "command: a, onlyif: '[[ -d /a ]]'"] {
         let site = exec(&format!("provider: shell, {properties}"));

@@ -152,9 +152,25 @@ fn has_reboot(line: &str, when: When) -> bool {
     if !line.contains("reboot") && !line.contains("shutdown") {
         return false;
     }
-    let mut is_piped = false;
-    words::commands(line).iter().any(|command| {
-        !core::mem::replace(&mut is_piped, command.is_piped) && is_reboot(command.text, when)
+    let mut open_parentheses = 0_usize;
+    let commands = words::commands(line);
+    let mut pipelines = commands.split_inclusive(|command| !command.is_piped);
+    pipelines.any(|pipeline| {
+        let (Some(first), Some(last)) = (pipeline.first(), pipeline.last()) else {
+            return false;
+        };
+        let count = |sign| {
+            pipeline
+                .iter()
+                .flat_map(|part| part.bare.matches(sign))
+                .count()
+        };
+        let opened = open_parentheses + count('(');
+        open_parentheses = opened.saturating_sub(count(')'));
+        // As in `reboot)` or `reboot|halt)`, which end no subshell.
+        let first_word = last.bare.split_whitespace().next().unwrap_or("");
+        let is_case_label = first_word.ends_with(')') && count(')') > opened;
+        !is_case_label && is_reboot(first.text, when)
     })
 }
 
