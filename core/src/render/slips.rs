@@ -526,13 +526,15 @@ impl Env<'_> {
         // Code such as `x == true || x == 'true'` allows for both types.
         let line = nearby(site.line(), 0);
         let is_quoted = line.split(['"', '\'', '`']).any(|part| part == text);
-        let bare = ["= ", &*crate::value::show::text(other)].concat();
+        let bare = crate::value::show::text(other);
+        let mut operands = line.split('=').skip(1).map(str::trim_start);
+        let is_bare = operands.any(|operand| find_word(operand, &bare) == Some(0));
         // As in `if x == true`, with an `else` that prints any other value.
         let is_printed = line.split("==").next().is_some_and(|before| {
             let operand = before.split_whitespace().next_back().unwrap_or("");
             line.contains(&format!("else ]][[ {operand} ]]"))
         });
-        if (is_quoted && find_word(line, &bare).is_some()) || is_printed {
+        if (is_quoted && is_bare) || is_printed {
             return;
         }
         let text = format!(

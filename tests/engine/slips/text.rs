@@ -373,9 +373,12 @@ fn text_as_a_boolean_counts_unless_the_code_allows_for_it() {
         site.with("data: {a: 'true', b: true, c: 'yes'}")
     };
     when("Data.a == true && Data.b == true").stops("never equal");
-    when("Data.c == true || Data.c == 'yes'")
-        .runs()
-        .has("/a", "x");
+    for both in [
+        "Data.c == true || Data.c == 'yes'",
+        "Data.a==true||Data.a=='true'",
+    ] {
+        when(both).runs().has("/a", "x");
+    }
     let jet = |text| {
         let site = site("- file: {name: /a, content: \"{{ jet('a.jet') }}\"}");
         site.with("data: {v: 'no', b: true}").file("a.jet", text)
