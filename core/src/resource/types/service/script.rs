@@ -7,7 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::Result;
-use crate::text::path;
+use crate::text::{path, words};
 use crate::value::NameMap;
 
 /// What an init script reveals about the process of its service.
@@ -175,6 +175,8 @@ fn knows_status(text: &str) -> bool {
     let has_label = |action| code().flat_map(labels).any(|label| label == action);
     let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
     let is_in_usage = has(&["|status", "status|"]);
+    let mut default_branches =
+        (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next());
     // A Debian script may delegate all actions to `init-d-script`.
     text.contains("init-d-script")
         || has_label("status")
@@ -185,19 +187,25 @@ fn knows_status(text: &str) -> bool {
             "= \"status\"",
             "= 'status'",
         ])
-        || (!has_label("start") && (is_in_usage || has(&["status()", "status ()"])))
-        || (is_in_usage && code().any(passes_action_on))
+        || (is_in_usage && (!has_label("start") || passes_action_on(text)))
+        // Outside the default branch, `$1` is more likely the argument of a function.
+        || (has(&["status()", "status ()"])
+            && (!has_label("start") || default_branches.any(passes_action_on)))
 }
 
-/// Whether a line gives the script's action to another program, as `exec ctl "$@"` does.
-fn passes_action_on(line: &str) -> bool {
-    line.split([';', ')']).any(|command| {
-        let mut words = command
-            .split_whitespace()
-            .map(|word| word.trim_matches('"'));
-        let program = words.next().unwrap_or_default();
-        (program == "exec" || (program.starts_with(['/', '$']) && !program.ends_with("/echo")))
-            && words.any(|word| matches!(word, "$@" | "$*" | "$1"))
+/// Whether a command gets the script's action, as in `exec ctl "$@"`. Tests and messages do not count.
+fn passes_action_on(code: &str) -> bool {
+    const NOT_ACTING: [&str; 9] = [
+        "[", "case", "echo", "elif", "if", "log", "printf", "test", "usage",
+    ];
+    words::commands(code).iter().any(|command| {
+        let after_label = command.bare.find(')').map_or(0, |at| at + 1);
+        let text = &command.text[after_label..];
+        let program = path::name(text.split_whitespace().next().unwrap_or_default());
+        ["$@", "$*", "$1", "${1"]
+            .iter()
+            .any(|action| text.contains(action))
+            && !NOT_ACTING.iter().any(|start| program.starts_with(start))
     })
 }
 
@@ -326,6 +334,25 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("prog_status=1\nstatus-all) ask ;;", false),
         ] {
             assert_eq!(knows_status(text), knows, "{text}");
+        }
+    }
+
+    #[test]
+    fn an_action_is_passed_on_in_any_way() {
+        for (branch, knows) in [
+            ("ctl \"$@\"", true),
+            ("\"$1\"", true),
+            ("A=1 $CTL \"${1}\"", true),
+            ("cd /opt && ./ctl $1", true),
+            ("su app -c \"ctl $1\"", true),
+            ("echo \"$1 is not start|stop\" >&2; exit 1", false),
+            ("log_failure_msg \"unknown: $1\"", false),
+        ] {
+            for mention in ["echo 'start|status'", "status() { ask; }"] {
+                let text =
+                    alloc::format!("{mention}\ncase $1 in\nstart) up ;;\n*) {branch} ;;\nesac");
+                assert_eq!(knows_status(&text), knows, "{text}");
+            }
         }
     }
 
