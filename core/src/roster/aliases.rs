@@ -193,7 +193,10 @@ fn rewrite(modules: &[&Module]) -> NameMap<Vec<Node>> {
     }
     let mut rewritten = NameMap::default();
     for module in modules.iter().filter(|_| !changes.values.is_empty()) {
-        let replace = |entry: &Entry| changes.values.get(&place(&module.name, entry)).cloned();
+        let replace = |entry: &Entry| {
+            let value = changes.values.get(&place(&module.name, entry))?;
+            Some(Node::result(value, entry.value.span).as_templates())
+        };
         let resources = module
             .resources
             .iter()

@@ -215,7 +215,7 @@ impl Node {
 
     /// A copy in which each entry has the value that `replace` gives for it, if any. The nesting
     /// limit of documents bounds the recursion.
-    pub(crate) fn with_values(&self, replace: &dyn Fn(&Entry) -> Option<Value>) -> Self {
+    pub(crate) fn with_values(&self, replace: &dyn Fn(&Entry) -> Option<Self>) -> Self {
         let content = match &self.content {
             Content::List(items) => {
                 let mut items = items.to_vec();
@@ -227,10 +227,8 @@ impl Node {
             Content::Map(entries) => {
                 let mut entries = entries.to_vec();
                 for entry in &mut entries {
-                    entry.value = match replace(entry) {
-                        Some(value) => Self::result(&value, entry.value.span),
-                        None => entry.value.with_values(replace),
-                    };
+                    entry.value =
+                        replace(entry).unwrap_or_else(|| entry.value.with_values(replace));
                 }
                 Content::Map(entries.into())
             }

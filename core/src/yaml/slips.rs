@@ -380,10 +380,11 @@ impl Document {
 }
 
 impl Node {
-    /// The nesting limit of documents bounds the recursion.
-    fn as_templates(&self) -> Self {
+    /// A copy whose literal texts are evaluated like all others. The nesting limit of documents
+    /// bounds the recursion.
+    pub(crate) fn as_templates(&self) -> Self {
         let content = match &self.content {
-            Content::Result(result) => result.node.content.clone(),
+            Content::Result(result) => return result.node.as_templates(),
             Content::List(items) => Content::List(items.iter().map(Self::as_templates).collect()),
             Content::Map(_) | Content::Scalar { .. } => {
                 return self.with_entries(&|entry| entry.value.as_templates());

@@ -10,7 +10,9 @@ use crate::yaml::{Entry, Node};
 /// A copy of `item` without the templates in properties that name nothing. In `data`, which may name
 /// things, only the templates that `is_unknown` become null.
 pub(crate) fn outline(item: &Item, detail: Detail, is_unknown: &dyn Fn(&str) -> bool) -> Item {
-    let null_if_unknown = |entry: &Entry| is_unknown(entry.value.text()?).then_some(Value::Null);
+    let null_if_unknown = |Entry { value, .. }: &Entry| {
+        is_unknown(value.text()?).then(|| Node::result(&Value::Null, value.span))
+    };
     let property = |Entry { key, value, .. }: &Entry| match (&*item.kind, &**key) {
         ("file", "values") | ("uci", "options") => value.with_values(&stand_in),
         ("apply" | "scaffold", "data") => value.with_values(&null_if_unknown),
@@ -36,11 +38,11 @@ fn is_left_out(kind: &str, key: &str, detail: Detail) -> bool {
 }
 
 /// A value for a setting with a template, which keeps its key.
-fn stand_in(Entry { value, .. }: &Entry) -> Option<Value> {
+fn stand_in(Entry { value, .. }: &Entry) -> Option<Node> {
     let text = Value::from("unknown");
     (value.entries().is_none() && has_template(value)).then(|| match value.items() {
-        Some(_) => Value::list([text].into()),
-        None => text,
+        Some(_) => Node::result(&Value::list([text].into()), value.span),
+        None => Node::result(&text, value.span),
     })
 }
 
