@@ -11,7 +11,7 @@ ccm:
     - scaffold: [/srv/app: {source: templates, engine: go, post: ['*': 'chmod $1 {}']}]
 EOF
 }
-for change in +x go-w g-r o=r o=g; do
+for change in +x go-w g-r o=r o=g a-rwx,u=rw,go=r; do
     site "$change"
     ends 4 ccm apply m.yaml; has_text /srv/app/app.conf old
 done
@@ -19,3 +19,5 @@ for pair in go-rwx:600 o-r:640 u=rw,go=:600; do
     site "${pair%:*}"
     applies; has_text /srv/app/app.conf hunter2hunter2; has_modes "${pair#*:}" /srv/app/app.conf; stable
 done
+site go-rwx; rm /srv/app/app.conf; applies
+chmod 644 /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf

@@ -181,7 +181,9 @@ impl Resource for Scaffold {
         let wrong = found.wrong.iter().map(String::as_str);
         let source = self.source.directory();
         ignored::refuse(cx.common, source, &mut wrong.clone(), cx.cache, host)?;
-        (self.secret_files(&cx.common.name, wrong))
+        // Whether `post` really closes its file shows only when it runs.
+        let open = wrong.filter(|name| !post::matching(&self.post, name).any(Post::closes));
+        (self.secret_files(&cx.common.name, open))
             .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.cache, host))
     }
 
@@ -461,6 +463,10 @@ impl Scaffold {
                 }
             };
             let processed = post::process(&self.post, name, text, start, host)?;
+            if processed.mode.unwrap_or(start) & 0o004 != 0 {
+                (self.secret_files(target, core::iter::once(&**name)))
+                    .try_for_each(|(path, privacy)| privacy.require_closed(&path, cache, host))?;
+            }
             changed.push((name, processed, attributes));
         }
         let mut record = Record::of(self, old);
@@ -502,8 +508,7 @@ impl Scaffold {
     ) -> impl Iterator<Item = (String, &'a Privacy)> {
         names.filter_map(move |name| {
             let privacy = &self.source.origins().get(name)?.privacy;
-            let decides = |post: &Post| post.gives_mode() || post.closes();
-            (privacy.is_secret && !post::matching(&self.post, name).any(decides))
+            (privacy.is_secret && !post::matching(&self.post, name).any(Post::gives_mode))
                 .then(|| (path::join(&[target, name]), privacy))
         })
     }
