@@ -41,7 +41,7 @@ pub(in crate::engine) struct Names {
 
 impl Names {
     pub(in crate::engine) fn add(&mut self, kind: &str, name: &str, alias: Option<&str>) {
-        self.names.add(&[kind, "#", name].concat());
+        self.names.insert([kind, "#", name].concat().into());
         for alias in aliases_of(alias) {
             self.aliases.add(&[kind, "#", alias].concat());
         }
