@@ -527,8 +527,8 @@ impl Env<'_> {
         let line = nearby(site.line(), 0);
         let is_quoted = line.split(['"', '\'', '`']).any(|part| part == text);
         let bare = crate::value::show::text(other);
-        let mut operands = line.split('=').skip(1).map(str::trim_start);
-        let is_bare = operands.any(|operand| find_word(operand, &bare) == Some(0));
+        let mut operands = line.split("==").skip(1).chain(line.split("!=").skip(1));
+        let is_bare = operands.any(|operand| find_word(operand.trim_start(), &bare) == Some(0));
         // As in `if x == true`, with an `else` that prints any other value.
         let is_printed = line.split("==").next().is_some_and(|before| {
             let operand = before.split_whitespace().next_back().unwrap_or("");

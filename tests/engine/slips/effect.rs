@@ -119,6 +119,10 @@ fn staged_changes_fail_if_they_name_a_managed_option() {
         .file("/etc/config/dhcp", "config dhcp 'lan'\n")
         .file("/tmp/.uci/dhcp", "-dhcp.lan.limit\n")
         .fails("not committed");
+    site("- uci: {name: 'dhcp.@host[name=pc]', options: {dns: true}}")
+        .file("/etc/config/dhcp", "config host 'h'\n\toption name 'pc'\n")
+        .file("/tmp/.uci/dhcp", "dhcp.h.name='other'\n")
+        .fails("not committed");
 }
 
 #[test]

@@ -383,6 +383,11 @@ fn text_as_a_boolean_counts_unless_the_code_allows_for_it() {
         let site = site("- file: {name: /a, content: \"{{ jet('a.jet') }}\"}");
         site.with("data: {v: 'no', b: true}").file("a.jet", text)
     };
+    for wrong in ["ssl=true", "ssl = true"] {
+        let site = site("- file: {name: /a, content: \"{{ jet('a.jet') }}\"}");
+        let text = format!("[[ if Data.b == \"true\" ]]{wrong}[[ end ]]");
+        (site.with("data: {b: true}").file("a.jet", &text)).stops("never equal");
+    }
     jet("[[ if Data.v == false ]]off[[ else ]][[ Data.v ]][[ end ]]").runs();
     jet("[[ if Data.v ]][[ if Data.b ]]-[[ end ]][[ Data.v ]][[ end ]]").warns("are strings");
     for code in [r#"not "no""#, r#"and "no" true"#] {

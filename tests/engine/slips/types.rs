@@ -120,6 +120,7 @@ fn a_label_of_case_is_no_reboot() {
     for script in [
         "(sleep 2; reboot) &",
         "(reboot)",
+        "case a in\\n reboot) reboot;;\\n esac",
         "case a in\\n a)\\n reboot;;\\n esac",
     ] {
         shell(script).fails("reboots: true").lacks("/ran");

@@ -168,9 +168,9 @@ fn has_reboot(line: &str, when: When) -> bool {
         let opened = open_parentheses + count('(');
         open_parentheses = opened.saturating_sub(count(')'));
         // As in `reboot)` or `reboot|halt)`, which end no subshell.
-        let first_word = last.bare.split_whitespace().next().unwrap_or("");
-        let is_case_label = first_word.ends_with(')') && count(')') > opened;
-        !is_case_label && is_reboot(first.text, when)
+        let label = last.text.split_inclusive(')').next().unwrap_or("");
+        let is_label = count(')') > opened && label.ends_with(')');
+        is_reboot(first.text, when) && (!is_label || is_reboot(&last.text[label.len()..], when))
     })
 }
 

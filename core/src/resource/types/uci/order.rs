@@ -136,7 +136,9 @@ fn contradict(one: &Section, other: &Section, config: &Config) -> bool {
 /// The destination port that a rule matches, if it has exactly one. A redirect rewrites that port.
 fn port<'c>(rule: &Section, config: &'c Config) -> Option<&'c str> {
     match config.values(rule, "dest_port")[..] {
-        [port] if rule.kind == "rule" && port.parse::<u16>().is_ok() => Some(port),
+        [port] if rule.kind == "rule" && port.parse::<u16>().is_ok() => {
+            Some(port.trim_start_matches('0'))
+        }
         _ => None,
     }
 }

@@ -30,7 +30,12 @@ pub(super) fn examine(
             .find(selector)?
             .name(),
     };
-    let mut options = uci.options.names().chain(path.option);
+    let selecting = path
+        .section
+        .conditions()
+        .into_iter()
+        .map(|(option, _)| option);
+    let mut options = uci.options.names().chain(path.option).chain(selecting);
     let is_staged = staged.contains(&section)
         || options.any(|option| staged.contains(&format!("{section}.{option}")));
     is_staged.then(|| finding(Lint::StagedChanges, text(file), true))
