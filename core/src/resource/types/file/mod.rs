@@ -132,8 +132,8 @@ properties! {
     ///   `group`. If a daemon of another user reads the file, give it that `group` or `owner`.
     /// - Such a value is not written into an existing file that everybody can read: the resource
     ///   fails until a `file` gives that path a `mode`. If the file has the value already, ccm warns.
-    /// - These two rules do not apply on FAT, and below a directory that other users cannot
-    ///   enter.
+    /// - These two rules do not apply to `uci`, on FAT, or below a directory that other users
+    ///   cannot enter.
     /// - If fewer users may read a source or template than its manifest, the new file gets that
     ///   source's mode.
     /// - A file that replaces a symlink is as private as the target of that symlink.
