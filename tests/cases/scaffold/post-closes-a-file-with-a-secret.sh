@@ -19,5 +19,6 @@ for pair in go-rwx:600 o-r:640 u=rw,go=:600; do
     site "${pair%:*}"
     applies; has_text /srv/app/app.conf hunter2hunter2; has_modes "${pair#*:}" /srv/app/app.conf; stable
 done
-site go-rwx; rm /srv/app/app.conf; applies
-chmod 644 /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf
+# A script that is closed already stays executable.
+site go-rwx; chmod 700 /srv/app/app.conf
+applies; has_text /srv/app/app.conf hunter2hunter2; has_modes 700 /srv/app/app.conf

@@ -114,7 +114,7 @@ fn a_due_reboot_must_be_marked() {
 fn a_label_of_case_is_no_reboot() {
     let shell = |script: &str| exec(&format!("provider: shell, command: \"{script}\""));
     for label in ["reboot)", "reboot|halt)", "halt|reboot)"] {
-        let script = format!("case $(cat /a) in\\n {label} echo a;;\\n esac");
+        let script = format!("case $(cat /a) in\\n {label} echo a | logger;;\\n esac");
         shell(&script).runs().has("/ran", "x");
     }
     for script in [

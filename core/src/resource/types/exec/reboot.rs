@@ -156,9 +156,6 @@ fn has_reboot(line: &str, when: When) -> bool {
     let commands = words::commands(line);
     let mut pipelines = commands.split_inclusive(|command| !command.is_piped);
     pipelines.any(|pipeline| {
-        let (Some(first), Some(last)) = (pipeline.first(), pipeline.last()) else {
-            return false;
-        };
         let count = |sign| {
             pipeline
                 .iter()
@@ -167,10 +164,14 @@ fn has_reboot(line: &str, when: When) -> bool {
         };
         let opened = open_parentheses + count('(');
         open_parentheses = opened.saturating_sub(count(')'));
-        // As in `reboot)` or `reboot|halt)`, which end no subshell.
-        let label = last.text.split_inclusive(')').next().unwrap_or("");
-        let is_label = count(')') > opened && label.ends_with(')');
-        is_reboot(first.text, when) && (!is_label || is_reboot(&last.text[label.len()..], when))
+        // A `)` that ends no subshell ends a label of `case`, as in `reboot|halt)`.
+        let has_label = count(')') > opened;
+        let mut parts = pipeline.iter().filter(|_| has_label);
+        let after_label = parts.find_map(|part| Some(&part.text[part.bare.find(')')? + 1..]));
+        pipeline
+            .first()
+            .is_some_and(|first| is_reboot(first.text, when))
+            && after_label.is_none_or(|command| is_reboot(command, when))
     })
 }
 

@@ -111,8 +111,7 @@ pub(super) fn process<'t>(
     let text = host.process(base, text, &run).map(Cow::Owned)?;
     // A command that replaces the file gives it the usual mode without meaning to.
     let is_meant = mode.get() != USUAL || matching(all, name).any(Post::is_chmod);
-    let is_set = (mode.get() != start && is_meant)
-        || matching(all, name).any(|post| post.gives_mode() || post.closes());
+    let is_set = (mode.get() != start && is_meant) || matching(all, name).any(Post::gives_mode);
     let mode = is_set.then(|| mode.get());
     Ok(Processed { text, mode })
 }

@@ -195,9 +195,15 @@ fn knows_status(text: &str) -> bool {
 
 /// Whether a command gets the script's action, as in `exec ctl "$@"`. Tests and messages do not count.
 fn passes_action_on(code: &str) -> bool {
-    const NOT_ACTING: [&str; 9] = [
-        "[", "case", "echo", "elif", "if", "log", "printf", "test", "usage",
-    ];
+    let acts = |program: &str| {
+        let others = [
+            "[", "[[", "case", "die", "echo", "elif", "if", "log", "logger", "test",
+        ];
+        !others.contains(&program)
+            && !["log_", "print", "usage"]
+                .iter()
+                .any(|start| program.starts_with(start))
+    };
     words::commands(code).iter().any(|command| {
         let after_label = command.bare.find(')').map_or(0, |at| at + 1);
         let text = &command.text[after_label..];
@@ -205,7 +211,7 @@ fn passes_action_on(code: &str) -> bool {
         ["$@", "$*", "$1", "${1"]
             .iter()
             .any(|action| text.contains(action))
-            && !NOT_ACTING.iter().any(|start| program.starts_with(start))
+            && acts(program)
     })
 }
 
@@ -343,7 +349,8 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("ctl \"$@\"", true),
             ("\"$1\"", true),
             ("A=1 $CTL \"${1}\"", true),
-            ("cd /opt && ./ctl $1", true),
+            ("cd /opt && ./loggerctl $1", true),
+            ("die \"unknown action $1\"", false),
             ("su app -c \"ctl $1\"", true),
             ("echo \"$1 is not start|stop\" >&2; exit 1", false),
             ("log_failure_msg \"unknown: $1\"", false),
