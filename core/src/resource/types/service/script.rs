@@ -196,9 +196,7 @@ fn knows_status(text: &str) -> bool {
 /// Whether a command gets the script's action, as in `exec ctl "$@"`. Tests and messages do not count.
 fn passes_action_on(code: &str) -> bool {
     let acts = |program: &str| {
-        let others = [
-            "[", "[[", "case", "die", "echo", "elif", "if", "log", "logger", "test",
-        ];
+        let others = ["[", "[[", "case", "die", "echo", "log", "logger", "test"];
         !others.contains(&program)
             && !["log_", "print", "usage"]
                 .iter()
@@ -207,11 +205,13 @@ fn passes_action_on(code: &str) -> bool {
     words::commands(code).iter().any(|command| {
         let after_label = command.bare.find(')').map_or(0, |at| at + 1);
         let text = &command.text[after_label..];
-        let program = path::name(text.split_whitespace().next().unwrap_or_default());
+        let is_syntax =
+            |word: &&str| ["!", ">&2", "elif", "else", "if", "then", "{"].contains(word);
+        let program = text.split_whitespace().find(|word| !is_syntax(word));
         ["$@", "$*", "$1", "${1"]
             .iter()
             .any(|action| text.contains(action))
-            && acts(program)
+            && program.map(path::name).is_some_and(acts)
     })
 }
 
@@ -350,6 +350,8 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("\"$1\"", true),
             ("A=1 $CTL \"${1}\"", true),
             ("cd /opt && ./loggerctl $1", true),
+            ("if $CTL $1; then exit 0; fi", true),
+            ("if [ -n \"$1\" ]; then >&2 echo no $1; fi", false),
             ("die \"unknown action $1\"", false),
             ("su app -c \"ctl $1\"", true),
             ("echo \"$1 is not start|stop\" >&2; exit 1", false),
