@@ -206,12 +206,8 @@ impl Precheck<'_, '_> {
             }
         };
         let is_clean = is_clean && questions == (world.early.questions(), world.commands.calls());
-        let keys = plan
-            .world
-            .data()
-            .as_map()
-            .map_or(0, |data| data.outline().len());
-        let size = ROLE + plan.resources.len() * READ_RESOURCE + keys * KEY;
+        // The role's data does not count, since the run keeps it until its end anyway.
+        let size = ROLE + plan.resources.len() * READ_RESOURCE;
         let is_kept = is_clean && self.reserve(size.saturating_add(world.early.take_bytes()));
         let room = self.room;
         self.manifest(&plan, &run);
@@ -346,9 +342,8 @@ const MOST_ERRORS: usize = 20;
 /// The bytes that kept results may take. The others are evaluated again at their turns.
 const ROOM: usize = 4 << 20;
 
-/// The estimated bytes of an evaluated resource without its text, of a resource that was read, of a
-/// role, and of a key in its data.
+/// The estimated bytes of an evaluated resource without its text, of a resource that was read, and
+/// of a role.
 const RESOURCE: usize = 400;
 const READ_RESOURCE: usize = 2000;
 const ROLE: usize = 4000;
-const KEY: usize = 48;
