@@ -14,6 +14,7 @@ EOF
 for change in +x go-w g-r o=r o=g a-rwx,u=rw,go=r; do
     site "$change"
     ends 4 ccm apply m.yaml; has_text /srv/app/app.conf old
+    grep -q 'everybody can read' out.txt || fail "$change: $(cat out.txt)"
 done
 for pair in go-rwx:600 o-r:640 u=rw,go=:600; do
     site "${pair%:*}"
