@@ -23,3 +23,6 @@ done
 # A script that is closed already stays executable.
 site go-rwx; chmod 700 /srv/app/app.conf
 applies; has_text /srv/app/app.conf hunter2hunter2; has_modes 700 /srv/app/app.conf
+# The next run closes a file that somebody has opened.
+rm /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf
+chmod 644 /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf; stable
