@@ -132,6 +132,28 @@ pub(crate) fn commands(line: &str) -> Vec<SimpleCommand<'_>> {
     commands
 }
 
+/// A script with `;` in place of each label of `case`, so that only commands are left.
+pub(crate) fn without_labels(script: &str) -> String {
+    let bare = mask(script, true).replace(['\n', '\t'], " ");
+    let (mut commands, mut start) = (String::new(), 0);
+    let branches = bare.split_inclusive(";;");
+    for branch in branches.flat_map(|part| part.split_inclusive(" in ")) {
+        let label = label_length(branch).filter(|_| start > 0).unwrap_or(0);
+        commands.push_str(if label > 0 { ";" } else { "" });
+        commands.push_str(&script[start + label..start + branch.len()]);
+        start += branch.len();
+    }
+    commands
+}
+
+/// The length of the label at the start of a masked text, such as `a | b)` or `(a)`.
+fn label_length(branch: &str) -> Option<usize> {
+    let (label, _) = branch.split_once(')')?;
+    let mut patterns = label.trim_start_matches([' ', '(']).split('|');
+    let is_word = |pattern: &str| !pattern.trim_ascii().contains([' ', ';', '(']);
+    patterns.all(is_word).then_some(label.len() + 1)
+}
+
 /// Whether the word at `at` follows a flag such as `-c` or `-ec`, as the script of a shell does.
 pub(crate) fn follows_script_flag(words: &[String], at: usize) -> bool {
     let flag = words[..at].last().and_then(|word| word.strip_prefix('-'));

@@ -113,17 +113,36 @@ fn a_due_reboot_must_be_marked() {
 #[test]
 fn a_label_of_case_is_no_reboot() {
     let shell = |script: &str| exec(&format!("provider: shell, command: \"{script}\""));
-    for label in ["reboot)", "reboot|halt)", "halt|reboot)"] {
-        let script = format!("case $(cat /a) in\\n {label} echo a | logger;;\\n esac");
+    for label in ["reboot)", "(reboot)", "reboot | halt)", "halt|reboot)"] {
+        let script = format!("case $(cat /a) in\\n {label} echo $(a || b) | logger;;\\n esac");
         shell(&script).runs().has("/ran", "x");
+        shell(&format!("({script}) >/b")).runs().has("/ran", "x");
     }
     for script in [
         "(sleep 2; reboot) &",
         "(reboot)",
         "case a in\\n reboot) reboot;;\\n esac",
         "case a in\\n a)\\n reboot;;\\n esac",
+        "case a in a) b;; c) reboot;; esac",
+        "(case a in a) b;; esac; reboot) &",
+        "if a; then b; else reboot; fi",
+        "a && { reboot; }",
+        "A=1 reboot",
     ] {
         shell(script).fails("reboots: true").lacks("/ran");
+    }
+}
+
+#[test]
+fn a_text_a_function_or_a_rehearsal_is_no_reboot() {
+    for script in [
+        "text='updated; reboot required'; echo $text",
+        "reboot() { echo a; }",
+        "systemctl reboot --dry-run",
+        "shutdown -k -r now",
+    ] {
+        let site = exec(&format!("provider: shell, command: \"{script}\""));
+        site.runs().has("/ran", "x");
     }
 }
 

@@ -152,44 +152,18 @@ fn has_reboot(line: &str, when: When) -> bool {
     if !line.contains("reboot") && !line.contains("shutdown") {
         return false;
     }
-    let mut open_parentheses = 0_usize;
-    let commands = words::commands(line);
-    let mut pipelines = commands.split_inclusive(|command| !command.is_piped);
-    pipelines.any(|pipeline| {
-        let count = |sign| {
-            pipeline
-                .iter()
-                .flat_map(|part| part.bare.matches(sign))
-                .count()
-        };
-        let opened = open_parentheses + count('(');
-        open_parentheses = opened.saturating_sub(count(')'));
-        // A `)` that ends no subshell ends a label of `case`, as in `reboot|halt)`.
-        let has_label = count(')') > opened;
-        let mut parts = pipeline.iter().filter(|_| has_label);
-        let after_label = parts.find_map(|part| Some(&part.text[part.bare.find(')')? + 1..]));
-        pipeline
-            .first()
-            .is_some_and(|first| is_reboot(first.text, when))
-            && after_label.is_none_or(|command| is_reboot(command, when))
-    })
+    let line = words::without_labels(line);
+    let commands = words::commands(&line);
+    let pipelines = commands.split_inclusive(|command| !command.is_piped);
+    (pipelines.filter_map(<[_]>::first)).any(|first| is_reboot(first.text, when))
 }
 
 /// Whether a simple command is `reboot`, `systemctl reboot` or `shutdown -r`, or passes a script
 /// with one of them to a shell. Each level of quotes at least doubles the quotes or backslashes of
 /// the next, which bounds the recursion.
 fn is_reboot(command: &str, when: When) -> bool {
-    const PREFIXES: [&str; 9] = [
-        "",
-        "bash",
-        "busybox",
-        "exec",
-        "nohup",
-        "sh",
-        "sudo",
-        "systemctl",
-        "then",
-    ];
+    const PREFIXES: &str = "bash busybox do else exec nohup sh sudo systemctl then {";
+    const HARMLESS: [&str; 4] = ["--dry-run", "--help", "-k", "-w"];
     let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
     let Ok(words) = words::split(command) else {
         return has_reboot(&words::without_quotes(command), when);
@@ -206,18 +180,24 @@ fn is_reboot(command: &str, when: When) -> bool {
     if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at], when)) {
         return true;
     }
-    let mut words = words
-        .iter()
+    let defines_function = words.iter().take(2).any(|word| word.contains("()"));
+    let is_prefix = |word: &str| {
+        let is_listed = PREFIXES.split(' ').any(|name| name == path::name(word));
+        let is_assignment = word
+            .split_once('=')
+            .is_some_and(|(name, _)| !is_script(name));
+        word.is_empty() || word.starts_with('-') || (is_listed && !is_script(word)) || is_assignment
+    };
+    let mut words = (words.iter())
         .map(|word| word.trim_matches(['(', ')']))
-        .skip_while(|word| {
-            word.starts_with('-') || (!is_script(word) && PREFIXES.contains(&path::name(word)))
-        });
+        .skip_while(|word| is_prefix(word));
     let Some(first) = words.next() else {
         return false;
     };
     let has = |test: fn(&str) -> bool| words.clone().any(test);
     match path::name(first) {
         _ if is_script(first) => has_reboot(first, when),
+        _ if defines_function || has(|word| HARMLESS.contains(&word)) => false,
         "reboot" => when == When::Ever || !has(|word| word.starts_with("--when")),
         "shutdown" => {
             has(|word| word.starts_with("-r") || word == "--reboot")
