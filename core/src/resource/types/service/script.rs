@@ -168,50 +168,74 @@ impl Script {
 
 /// Whether `status` is an action of a script, and not only the name of a variable or a function.
 fn knows_status(text: &str) -> bool {
+    const COMPARISONS: [&str; 7] = [
+        "= status",
+        "= \"status\"",
+        "= 'status'",
+        "= xstatus",
+        "= \"xstatus\"",
+        "[ status =",
+        "[ \"status\" =",
+    ];
     let code = || {
         text.lines()
             .filter(|line| !line.trim_start().starts_with('#'))
     };
     let has_label = |action| code().flat_map(labels).any(|label| label == action);
     let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
-    let is_in_usage = has(&["|status", "status|"]);
-    let mut default_branches =
-        (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next());
+    let is_in_usage = has(&["|status", "| status", "status|"]);
+    let default_branches = || {
+        (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next())
+    };
     // A Debian script may delegate all actions to `init-d-script`.
-    text.contains("init-d-script")
+    if text.contains("init-d-script")
         || has_label("status")
-        || has(&[
-            "status_of_proc",
-            "*) status",
-            "= status",
-            "= \"status\"",
-            "= 'status'",
-        ])
-        || (is_in_usage && (!has_label("start") || passes_action_on(text)))
+        || has(&["status_of_proc", "stat*)", "status|\\"])
+        || has(&COMPARISONS)
+        || default_branches().any(|branch| acts(branch, |command| has_word(command, "status")))
+    {
+        return true;
+    }
+    let has_function = has(&["status()", "status ()"]);
+    if has_label("start") {
         // Outside the default branch, `$1` is more likely the argument of a function.
-        || (has(&["status()", "status ()"])
-            && (!has_label("start") || default_branches.any(passes_action_on)))
+        return (is_in_usage && passes_action_on(text))
+            || (has_function && default_branches().any(passes_action_on));
+    }
+    let last_line = code().rfind(|line| !line.trim().is_empty());
+    is_in_usage
+        || has_function
+        || (text.contains("status") && last_line.is_some_and(passes_action_on))
 }
 
-/// Whether a command gets the script's action, as in `exec ctl "$@"`. Tests and messages do not count.
+/// Whether a command gets the script's action, as in `exec ctl "$@"`, or is that action.
 fn passes_action_on(code: &str) -> bool {
-    let acts = |program: &str| {
-        let others = ["[", "[[", "case", "die", "echo", "log", "logger", "test"];
-        !others.contains(&program)
-            && !["log_", "print", "usage"]
-                .iter()
-                .any(|start| program.starts_with(start))
+    acts(code, |command| {
+        let variable = command.trim_matches('"').strip_prefix('$');
+        let mut actions = ["$@", "$*", "$1", "${1"].into_iter();
+        variable.is_some_and(is_name) || actions.any(|action| command.contains(action))
+    })
+}
+
+fn has_word(command: &str, word: &str) -> bool {
+    command.split_whitespace().any(|found| found == word)
+}
+
+/// Whether the code has a command that passes `test`. Comparisons and messages do not count.
+fn acts(code: &str, test: impl Fn(&str) -> bool) -> bool {
+    const OTHERS: &str = "[ [[ case die echo log logger print printf test";
+    let is_other = |program: &str| {
+        let mut starts = ["log_", "print_", "usage"].into_iter();
+        has_word(OTHERS, program) || starts.any(|start| program.starts_with(start))
     };
-    words::commands(code).iter().any(|command| {
-        let after_label = command.bare.find(')').map_or(0, |at| at + 1);
-        let text = &command.text[after_label..];
-        let is_syntax =
-            |word: &&str| ["!", ">&2", "elif", "else", "if", "then", "{"].contains(word);
+    let code = words::without_labels(code);
+    words::commands(&code).iter().any(|command| {
+        // What follows `name()` is the body of a function.
+        let body = command.bare.find("()").map_or(0, |at| at + 2);
+        let text = command.text[body..].trim_start();
+        let is_syntax = |word: &&str| has_word("! >&2 elif else if then {", word);
         let program = text.split_whitespace().find(|word| !is_syntax(word));
-        ["$@", "$*", "$1", "${1"]
-            .iter()
-            .any(|action| text.contains(action))
-            && program.map(path::name).is_some_and(acts)
+        test(text) && program.is_some_and(|program| !is_other(path::name(program)))
     })
 }
 
@@ -334,6 +358,15 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
                 "echo 'start|status'\nstart) up ;;\n*) /bin/echo no $1 ;;",
                 false,
             ),
+            ("# start, stop or status\nexec ctl \"$1\"\n", true),
+            ("echo 'start | stop | status'\nctl $1\nexit", true),
+            ("if [ \"x$1\" = \"xstatus\" ]; then ask; fi", true),
+            ("start) up ;;\n*) ctl status ;;", true),
+            ("[ status = $1 ] && ask", true),
+            ("start) up ;;\nstatus|\\\ncheck) ask ;;", true),
+            ("start) up ;;\nstat*) ask ;;", true),
+            ("start) up ;;\n*) echo status is unknown ;;", false),
+            ("# exit status\nload() { modprobe $1; }\nload a", false),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),
@@ -353,6 +386,11 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("if $CTL $1; then exit 0; fi", true),
             ("if [ -n \"$1\" ]; then >&2 echo no $1; fi", false),
             ("die \"unknown action $1\"", false),
+            ("(cd /opt && ctl $1)", true),
+            ("ctl $1 $(cat /opt/flags)", true),
+            ("printerctl $1", true),
+            ("$action", true),
+            ("$ECHO no", false),
             ("su app -c \"ctl $1\"", true),
             ("echo \"$1 is not start|stop\" >&2; exit 1", false),
             ("log_failure_msg \"unknown: $1\"", false),
