@@ -136,7 +136,7 @@ pub(crate) fn commands(line: &str) -> Vec<SimpleCommand<'_>> {
 pub(crate) fn without_labels(script: &str) -> String {
     let bare = mask(script, true).replace(['\n', '\t'], " ");
     let (mut commands, mut start) = (String::new(), 0);
-    let branches = bare.split_inclusive(";;");
+    let branches = (bare.split_inclusive(";;")).flat_map(|part| part.split_inclusive(";&"));
     for branch in branches.flat_map(|part| part.split_inclusive(" in ")) {
         let label = label_length(branch).filter(|_| start > 0).unwrap_or(0);
         commands.push_str(if label > 0 { ";" } else { "" });
@@ -149,7 +149,7 @@ pub(crate) fn without_labels(script: &str) -> String {
 /// The length of the label at the start of a masked text, such as `a | b)` or `(a)`.
 fn label_length(branch: &str) -> Option<usize> {
     let (label, _) = branch.split_once(')')?;
-    let mut patterns = label.trim_start_matches([' ', '(']).split('|');
+    let mut patterns = label.trim_start_matches([' ', '&', '(']).split('|');
     let is_word = |pattern: &str| !pattern.trim_ascii().contains([' ', ';', '(']);
     patterns.all(is_word).then_some(label.len() + 1)
 }

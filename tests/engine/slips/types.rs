@@ -127,7 +127,7 @@ fn a_label_of_case_is_no_reboot() {
         "(case a in a) b;; esac; reboot) &",
         "if a; then b; else reboot; fi",
         "a && { reboot; }",
-        "A=1 reboot",
+        "reboot -k",
     ] {
         shell(script).fails("reboots: true").lacks("/ran");
     }
@@ -137,6 +137,8 @@ fn a_label_of_case_is_no_reboot() {
 fn a_text_a_function_or_a_rehearsal_is_no_reboot() {
     for script in [
         "text='updated; reboot required'; echo $text",
+        "count=$(last reboot | wc -l)",
+        "case a in a) b;& c) d;;& reboot) e;; esac",
         "reboot() { echo a; }",
         "systemctl reboot --dry-run",
         "shutdown -k -r now",

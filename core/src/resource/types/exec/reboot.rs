@@ -163,7 +163,7 @@ fn has_reboot(line: &str, when: When) -> bool {
 /// the next, which bounds the recursion.
 fn is_reboot(command: &str, when: When) -> bool {
     const PREFIXES: &str = "bash busybox do else exec nohup sh sudo systemctl then {";
-    const HARMLESS: [&str; 4] = ["--dry-run", "--help", "-k", "-w"];
+    const REHEARSALS: [&str; 3] = ["--dry-run", "--help", "-w"];
     let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
     let Ok(words) = words::split(command) else {
         return has_reboot(&words::without_quotes(command), when);
@@ -183,10 +183,7 @@ fn is_reboot(command: &str, when: When) -> bool {
     let defines_function = words.iter().take(2).any(|word| word.contains("()"));
     let is_prefix = |word: &str| {
         let is_listed = PREFIXES.split(' ').any(|name| name == path::name(word));
-        let is_assignment = word
-            .split_once('=')
-            .is_some_and(|(name, _)| !is_script(name));
-        word.is_empty() || word.starts_with('-') || (is_listed && !is_script(word)) || is_assignment
+        word.is_empty() || word.starts_with('-') || (is_listed && !is_script(word))
     };
     let mut words = (words.iter())
         .map(|word| word.trim_matches(['(', ')']))
@@ -195,12 +192,17 @@ fn is_reboot(command: &str, when: When) -> bool {
         return false;
     };
     let has = |test: fn(&str) -> bool| words.clone().any(test);
+    let assigns = first
+        .split_once('=')
+        .is_some_and(|(name, _)| !is_script(name));
     match path::name(first) {
+        _ if assigns => false,
         _ if is_script(first) => has_reboot(first, when),
-        _ if defines_function || has(|word| HARMLESS.contains(&word)) => false,
+        _ if defines_function || has(|word| REHEARSALS.contains(&word)) => false,
         "reboot" => when == When::Ever || !has(|word| word.starts_with("--when")),
         "shutdown" => {
             has(|word| word.starts_with("-r") || word == "--reboot")
+                && !has(|word| word == "-k")
                 && (when == When::Ever || has(|word| matches!(word, "now" | "+0" | "0")))
         }
         _ => false,

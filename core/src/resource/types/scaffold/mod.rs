@@ -182,7 +182,7 @@ impl Resource for Scaffold {
         let source = self.source.directory();
         ignored::refuse(cx.common, source, &mut wrong.clone(), cx.cache, host)?;
         // Whether `post` really closes its file shows only when it runs.
-        let open = wrong.filter(|name| !post::matching(&self.post, name).any(Post::closes));
+        let open = wrong.filter(|name| !post::closes(&self.post, name));
         (self.secret_files(&cx.common.name, open))
             .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.cache, host))
     }

@@ -72,6 +72,23 @@ pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = 
         .filter(move |post| glob::matches(&post.pattern, path::name(name)))
 }
 
+/// Whether the commands for the file `name` stop others from reading it, as `chmod go-rwx` does.
+pub(super) fn closes(all: &[Post], name: &str) -> bool {
+    let commands = matching(all, name).filter(|post| post.is_chmod());
+    let clauses = commands.flat_map(|post| post.command.split([' ', ',']));
+    clauses.filter_map(lets_others_read).last() == Some(false)
+}
+
+/// Whether others can read a file after a clause of chmod, if that clause decides it.
+fn lets_others_read(clause: &str) -> Option<bool> {
+    let consists_of = |text: &str, letters: &str| text.chars().all(|one| letters.contains(one));
+    let (who, rights) = clause.split_once(['+', '-', '='])?;
+    let decides = (consists_of(who, "ugoa") && consists_of(rights, "rwxX"))
+        && (who.contains(['o', 'a']) || clause.starts_with('+'))
+        && clause.contains(['r', '=']);
+    decides.then(|| rights.contains('r') && !clause.contains('-'))
+}
+
 /// A file after its `post` commands have run.
 pub(super) struct Processed<'t> {
     /// The content; borrowed if no command is given for this file.
@@ -126,19 +143,6 @@ impl Post {
     pub(super) fn gives_mode(&self) -> bool {
         let mut words = self.command.split_whitespace();
         self.is_chmod() && words.any(|word| Mode::parse(word).is_some())
-    }
-
-    /// Whether the command stops others from reading the file, as `chmod go-rwx` does.
-    pub(super) fn closes(&self) -> bool {
-        let consists_of = |text: &str, letters: &str| text.chars().all(|one| letters.contains(one));
-        let closes = |clause: &str| {
-            clause.split_once(['-', '=']).is_some_and(|(who, rights)| {
-                (consists_of(who, "ugoa") && who.contains(['o', 'a']))
-                    && consists_of(rights, "rwxX")
-                    && rights.contains('r') == clause.contains('-')
-            })
-        };
-        self.is_chmod() && self.command.split([' ', ',']).any(closes)
     }
 
     fn run(&self, path: &str, host: &mut dyn Host) -> Result<()> {

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
-use super::post::{Post, Processed};
+use super::post::Processed;
 use super::{Scaffold, post};
 use crate::error::Result;
 use crate::host::{Files, Host};
@@ -120,8 +120,7 @@ impl Record {
     ) -> bool {
         let known = self.files.get(name).and_then(Option::as_ref);
         // `chmod go-rwx` records no mode for a file that was private already.
-        let is_reopened =
-            mode & 0o004 != 0 && post::matching(&scaffold.post, name).any(Post::closes);
+        let is_reopened = mode & 0o004 != 0 && post::closes(&scaffold.post, name);
         known.is_some_and(|known| {
             known.rendered == input(scaffold, name)
                 && known.processed == digest

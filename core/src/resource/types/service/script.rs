@@ -183,16 +183,17 @@ fn knows_status(text: &str) -> bool {
     };
     let has_label = |action| code().flat_map(labels).any(|label| label == action);
     let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
-    let is_in_usage = has(&["|status", "| status", "status|"]);
+    let is_in_usage = has(&["|status", "status|"]);
     let default_branches = || {
         (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next())
     };
+    let calls_status = |command: &str| command.split(' ').take(2).any(|word| word == "status");
     // A Debian script may delegate all actions to `init-d-script`.
     if text.contains("init-d-script")
         || has_label("status")
         || has(&["status_of_proc", "stat*)", "status|\\"])
         || has(&COMPARISONS)
-        || default_branches().any(|branch| acts(branch, |command| has_word(command, "status")))
+        || default_branches().any(|branch| acts(branch, calls_status))
     {
         return true;
     }
@@ -202,10 +203,12 @@ fn knows_status(text: &str) -> bool {
         return (is_in_usage && passes_action_on(text))
             || (has_function && default_branches().any(passes_action_on));
     }
-    let last_line = code().rfind(|line| !line.trim().is_empty());
-    is_in_usage
-        || has_function
-        || (text.contains("status") && last_line.is_some_and(passes_action_on))
+    let lists_actions = |line: &str| {
+        ["start", "stop", "status"]
+            .iter()
+            .all(|it| line.contains(it))
+    };
+    is_in_usage || has_function || (text.lines().any(lists_actions) && passes_action_on(text))
 }
 
 /// Whether a command gets the script's action, as in `exec ctl "$@"`, or is that action.
@@ -217,23 +220,21 @@ fn passes_action_on(code: &str) -> bool {
     })
 }
 
-fn has_word(command: &str, word: &str) -> bool {
-    command.split_whitespace().any(|found| found == word)
-}
-
 /// Whether the code has a command that passes `test`. Comparisons and messages do not count.
 fn acts(code: &str, test: impl Fn(&str) -> bool) -> bool {
-    const OTHERS: &str = "[ [[ case die echo log logger print printf test";
     let is_other = |program: &str| {
-        let mut starts = ["log_", "print_", "usage"].into_iter();
-        has_word(OTHERS, program) || starts.any(|start| program.starts_with(start))
+        ["[", "[[", "case", "die", "echo", "log", "logger", "test"].contains(&program)
+            || program.starts_with("log_")
+            || program.starts_with("print")
+            || program.contains("usage")
     };
     let code = words::without_labels(code);
     words::commands(&code).iter().any(|command| {
         // What follows `name()` is the body of a function.
         let body = command.bare.find("()").map_or(0, |at| at + 2);
         let text = command.text[body..].trim_start();
-        let is_syntax = |word: &&str| has_word("! >&2 elif else if then {", word);
+        let is_syntax =
+            |word: &&str| ["!", ">&2", "elif", "else", "if", "then", "{"].contains(word);
         let program = text.split_whitespace().find(|word| !is_syntax(word));
         test(text) && program.is_some_and(|program| !is_other(path::name(program)))
     })
@@ -367,6 +368,8 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("start) up ;;\nstat*) ask ;;", true),
             ("start) up ;;\n*) echo status is unknown ;;", false),
             ("# exit status\nload() { modprobe $1; }\nload a", false),
+            ("# Lights the status LED\nexec led \"$@\"", false),
+            ("job $1 || status=1", false),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),
@@ -388,7 +391,8 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("die \"unknown action $1\"", false),
             ("(cd /opt && ctl $1)", true),
             ("ctl $1 $(cat /opt/flags)", true),
-            ("printerctl $1", true),
+            ("show_usage $1", false),
+            ("eerror \"no status here\"", false),
             ("$action", true),
             ("$ECHO no", false),
             ("su app -c \"ctl $1\"", true),
