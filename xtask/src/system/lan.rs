@@ -7,6 +7,7 @@
 use std::ffi::OsStr;
 use std::fs;
 use std::io::{Read, Write};
+use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -203,9 +204,10 @@ impl Process {
         Ok(Self(command.spawn()?))
     }
 
-    /// The exit code, once it has one.
+    /// The exit code, once it has ended. A signal gives 128 plus its number, as in a shell.
     pub fn code(&mut self) -> Option<i32> {
-        self.0.try_wait().ok()??.code()
+        let status = self.0.try_wait().ok()??;
+        status.code().or(status.signal().map(|signal| 128 + signal))
     }
 }
 
@@ -241,3 +243,15 @@ const SSH_OPTIONS: &[&str] = &[
     // The default takes seconds on an emulated processor.
     "KexAlgorithms=curve25519-sha256",
 ];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_process_that_a_signal_has_ended_has_a_code() {
+        let mut process = Process::start(Command::new("sh").args(["-c", "kill -9 $$"])).unwrap();
+        wait_until(Duration::from_secs(20), || process.code().is_some());
+        assert_eq!(process.code(), Some(137));
+    }
+}
