@@ -166,18 +166,15 @@ fn a_user_logs_in_by_a_credentials_file_of_another_tool() -> Test {
         )?,
     ))?;
     let user_jwt = jwt(&account, &user, &format!(r#""type":"user",{limits}"#))?;
-    let file = format!(
-        "-----BEGIN NATS USER JWT-----\n{user_jwt}\n------END NATS USER JWT------\n\n\
-         -----BEGIN USER NKEY SEED-----\n{}\n------END USER NKEY SEED------\n",
-        user.seed()?
-    );
-    login(&server, Credentials::parse(&file)?)?;
-    // The key of somebody else.
-    let seed = Seed::parse(&KeyPair::new_user().seed()?)?;
-    assert!(is_refused(&login(
-        &server,
-        Credentials::jwt(&user_jwt, Some(seed))
-    )));
+    let credentials = |seed: String| {
+        Credentials::parse(&format!(
+            "-----BEGIN NATS USER JWT-----\n{user_jwt}\n------END NATS USER JWT------\n\n\
+             -----BEGIN USER NKEY SEED-----\n{seed}\n------END USER NKEY SEED------\n"
+        ))
+    };
+    login(&server, credentials(user.seed()?)?)?;
+    let stranger = credentials(KeyPair::new_user().seed()?)?;
+    assert!(is_refused(&login(&server, stranger)));
     Ok(())
 }
 
