@@ -24,7 +24,7 @@ check:
     paths: [target/cargo/registry, target/tools]
   before_script:
     # Debian's Go is too old for nats-server.
-    - curl -fsSL "https://go.dev/dl/go1.26.8.linux-$(dpkg --print-architecture).tar.gz" | tar -xz -C /usr/local
+    - curl -fsSL "https://go.dev/dl/go1.27.5.linux-$(dpkg --print-architecture).tar.gz" | tar -xz -C /usr/local
     - export PATH="/usr/local/go/bin:$PATH"
   script:
     - .ci/without-overlay .ci/run "$JOB"

@@ -254,7 +254,7 @@ fn each_rule_of_the_reference_holds_for_its_example() {
             continue;
         }
         let mut site = Site::default().allowing("earlier-value");
-        for source in Vec::from_iter(example.split('`')).chunks_exact(2) {
+        for source in Vec::from_iter(example.split('`')).as_chunks::<2>().0 {
             let text = format!("data: {}", source[1]);
             match source[0].trim_matches([',', ' ']) {
                 "m" => site.top = text,

@@ -61,7 +61,7 @@ fn message_for(resource: &str) -> String {
 fn check_sentence(sentence: &str, own: &[&'static Type]) {
     let parts: Vec<&str> = sentence.split('`').collect();
     let mut named = Vec::new();
-    for pair in parts.chunks_exact(2) {
+    for pair in parts.as_chunks::<2>().0 {
         if pair[0].ends_with("the type ") {
             named.extend(types(pair[1]));
             continue;

@@ -64,14 +64,20 @@ fn theirs(text: &str) -> Result<Vec<Seen>, String> {
         let (event, span) = next.map_err(|error| error.info())?;
         let range = span.byte_range().unwrap();
         let (what, content) = match event {
-            Event::Scalar(content, style, anchor, _) => {
-                let is_absent = style == ScalarStyle::Plain && range.is_empty();
+            Event::Scalar {
+                value: content,
+                style,
+                anchor_id: anchor,
+                ..
+            } => {
+                let is_absent = matches!(style, ScalarStyle::Plain { .. }) && range.is_empty();
                 let style = match style {
-                    ScalarStyle::Plain => Style::Plain,
-                    ScalarStyle::SingleQuoted => Style::SingleQuoted,
-                    ScalarStyle::DoubleQuoted => Style::DoubleQuoted,
-                    ScalarStyle::Literal => Style::Literal,
-                    ScalarStyle::Folded => Style::Folded,
+                    ScalarStyle::Plain { .. } => Style::Plain,
+                    ScalarStyle::SingleQuoted { .. } => Style::SingleQuoted,
+                    ScalarStyle::DoubleQuoted { .. } => Style::DoubleQuoted,
+                    ScalarStyle::Literal { .. } => Style::Literal,
+                    ScalarStyle::Folded { .. } => Style::Folded,
+                    other => panic!("unknown style {other:?}"),
                 };
                 // `granit-parser` adds a line feed to a block scalar without one.
                 let is_cut_off = matches!(style, Style::Literal | Style::Folded)
@@ -85,16 +91,16 @@ fn theirs(text: &str) -> Result<Vec<Seen>, String> {
                 let content = if is_absent { "" } else { content };
                 (format!("scalar {style:?} {anchor}"), content.to_owned())
             }
-            Event::Alias(anchor) => (format!("alias {anchor}"), String::new()),
-            Event::SequenceStart(_, anchor, _) => (format!("list {anchor}"), String::new()),
-            Event::MappingStart(_, anchor, _) => (format!("map {anchor}"), String::new()),
-            Event::Comment(_, placement) => (
+            Event::Alias { anchor_id, .. } => (format!("alias {anchor_id}"), String::new()),
+            Event::SequenceStart { anchor_id, .. } => (format!("list {anchor_id}"), String::new()),
+            Event::MappingStart { anchor_id, .. } => (format!("map {anchor_id}"), String::new()),
+            Event::Comment { placement, .. } => (
                 format!("comment {}", placement == Placement::Right),
                 String::new(),
             ),
-            Event::DocumentEnd => ("DocumentEnd".to_owned(), String::new()),
-            Event::SequenceEnd => ("ListEnd".to_owned(), String::new()),
-            Event::MappingEnd => ("MapEnd".to_owned(), String::new()),
+            Event::DocumentEnd { .. } => ("DocumentEnd".to_owned(), String::new()),
+            Event::SequenceEnd { .. } => ("ListEnd".to_owned(), String::new()),
+            Event::MappingEnd { .. } => ("MapEnd".to_owned(), String::new()),
             _ => continue,
         };
         seen.push(Seen {

@@ -40,7 +40,7 @@ pub(crate) fn show(console: &Console, error: &Error) -> u8 {
 
 /// Prints an error to standard output, prefixed with `start` and followed by its source excerpts.
 pub(crate) fn list(console: &Console, start: &str, error: &Error) {
-    let screen = Some(console.out.screen).filter(|_| console.out.is_terminal());
+    let screen = console.out.is_terminal().then_some(console.out.screen);
     let text = text(error, &console.private, screen);
     print(console, &[start, &text].concat());
 }

@@ -202,7 +202,7 @@ impl<'a> Display<'a> {
     fn output(&self, name: &str, line: &str) {
         let out = &self.console.out;
         if !self.is_json {
-            let screen = Some(out.screen).filter(|_| out.is_terminal());
+            let screen = out.is_terminal().then_some(out.screen);
             out.text(&self.named(name, &printable(line, self.has_colours()), screen));
         } else if let Some(event) = with_host(line, name) {
             out.text(&(event + "\n"));

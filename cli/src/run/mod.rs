@@ -485,7 +485,7 @@ impl<'a> Setup<'a> {
         } else {
             checks
         };
-        let checking = Some(loader).filter(|_| checks != Checks::None);
+        let checking = (checks != Checks::None).then_some(loader);
         let plan = self.plan(loaded, &run, session, checking)?;
         let lock = lock::take(&self.options, &self.host, self.console)?;
         if self.options.changes()

@@ -466,22 +466,20 @@ impl Printer<'_> {
 
     fn map(&mut self, pairs: Children) {
         self.push("{");
-        for (at, pair) in self.ast.list(pairs).chunks_exact(2).enumerate() {
+        for (at, &[key, value]) in self.ast.list(pairs).as_chunks().0.iter().enumerate() {
             if at > 0 {
                 self.push(", ");
             }
-            if let &[key, value] = pair {
-                match self.ast.node(key) {
-                    Node::Text(text) => self.quoted(text),
-                    _ => {
-                        self.push("(");
-                        self.node(key);
-                        self.push(")");
-                    }
+            match self.ast.node(key) {
+                Node::Text(text) => self.quoted(text),
+                _ => {
+                    self.push("(");
+                    self.node(key);
+                    self.push(")");
                 }
-                self.push(": ");
-                self.argument(value);
             }
+            self.push(": ");
+            self.argument(value);
         }
         self.push("}");
     }

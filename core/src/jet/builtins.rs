@@ -590,14 +590,14 @@ fn map(given: &[Val]) -> Result<Val> {
         return Err(bad("map takes keys and values in pairs"));
     }
     let mut entries = NameMap::default();
-    for pair in given.chunks_exact(2) {
-        let Val::Plain(Value::Text(key)) = &pair[0] else {
+    for [key, value] in given.as_chunks().0 {
+        let Val::Plain(Value::Text(key)) = key else {
             return Err(bad(format!(
                 "a key of a map must be text, not {}",
-                pair[0].kind()
+                key.kind()
             )));
         };
-        entries.insert(key.clone(), pair[1].data());
+        entries.insert(key.clone(), value.data());
     }
     // Drop the keys whose value is not data, such as a function or `nil`.
     let entries = entries

@@ -81,7 +81,7 @@ fn a_greeting_skips_the_banner_and_keeps_line_ends_in_the_header() {
 
 #[test]
 fn an_endless_banner_is_refused_with_and_without_line_ends() {
-    for byte in [b'x', b'\n'] {
+    for byte in *b"x\n" {
         let (mut greeting, mut input) = (Greeting::default(), Input::default());
         let is_refused = (0..40).any(|_| {
             input.add(&vec![byte; PIECE]);

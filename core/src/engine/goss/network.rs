@@ -182,8 +182,8 @@ fn ip(digits: &str) -> Option<String> {
         8 => Some(Ipv4Addr::from(word(0)?).to_string()),
         32 => {
             let mut bytes = [0; 16];
-            for (index, four) in bytes.chunks_exact_mut(4).enumerate() {
-                four.copy_from_slice(&word(index)?);
+            for (index, four) in bytes.as_chunks_mut().0.iter_mut().enumerate() {
+                *four = word(index)?;
             }
             Some(Ipv6Addr::from(bytes).to_string())
         }

@@ -103,7 +103,7 @@ impl Due {
 
     pub(super) fn to_value(&self) -> Value {
         let mut map = Map::new();
-        let origins = Some(&self.origins).filter(|_| !self.is_old());
+        let origins = (!self.is_old()).then_some(&self.origins);
         let done = Some(&self.done).filter(|it| !it.is_empty() || self.only.is_none());
         let owed = Some(&self.owed).filter(|owed| !owed.is_empty());
         for (key, names) in [

@@ -365,7 +365,7 @@ fn decoded(text: &str) -> Option<Vec<u8>> {
     }
     let mut bytes = Vec::with_capacity(digits.len() / 4 * 3);
     let groups = digits.len() / 4;
-    for (at, group) in digits.chunks_exact(4).enumerate() {
+    for (at, group) in digits.as_chunks::<4>().0.iter().enumerate() {
         let padding = group.iter().rev().take_while(|byte| **byte == b'=').count();
         if padding > 2 || (padding > 0 && at + 1 < groups) {
             return None;

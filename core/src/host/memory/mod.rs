@@ -446,13 +446,13 @@ impl Clock for Memory {
     /// Returns pseudo-random bytes. Every new machine produces the same sequence.
     fn random(&self) -> [u8; 16] {
         let mut bytes = [0; 16];
-        for half in bytes.chunks_exact_mut(8) {
+        for half in bytes.as_chunks_mut().0 {
             let mut state = self.dice.get();
             state ^= state << 13;
             state ^= state >> 7;
             state ^= state << 17;
             self.dice.set(state);
-            half.copy_from_slice(&state.to_le_bytes());
+            *half = state.to_le_bytes();
         }
         bytes
     }

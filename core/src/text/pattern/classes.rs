@@ -29,11 +29,10 @@ impl Set {
     /// Creates a set from ASCII ranges, each written as its first and last character: `azAZ` means
     /// `[a-zA-Z]`.
     fn ascii(pairs: &str) -> Self {
-        let bytes = pairs.as_bytes().chunks_exact(2);
-        let ranges = bytes.filter_map(|pair| match pair {
-            [low, high] => Some((char::from(*low), char::from(*high))),
-            _ => None,
-        });
+        let (pairs, _) = pairs.as_bytes().as_chunks();
+        let ranges = pairs
+            .iter()
+            .map(|&[low, high]| (char::from(low), char::from(high)));
         Self {
             ranges: ranges.collect(),
             folded: Vec::new(),

@@ -46,11 +46,12 @@ impl Groups {
         let mut slots = alloc::vec![None; 2 * self.len()];
         let mut starts = (0..=text.len()).filter(|at| text.is_char_boundary(*at));
         starts.find(|start| self.matches_at(text, *start, &mut tried, &mut slots))?;
-        let group = |ends: &[Option<usize>]| text.get(ends[0]?..ends[1]?);
+        let group = |[start, end]: [Option<usize>; 2]| text.get(start?..end?);
+        let (pairs, _) = slots.as_chunks();
         Some(
-            slots
-                .chunks_exact(2)
-                .map(|ends| group(ends).unwrap_or(""))
+            pairs
+                .iter()
+                .map(|ends| group(*ends).unwrap_or(""))
                 .collect(),
         )
     }

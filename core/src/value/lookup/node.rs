@@ -279,15 +279,13 @@ fn from_json(json: &Json, budget: &Budget) -> Result<Value> {
         Kind::Map => {
             let tokens = json.tokens();
             let mut members = Vec::with_capacity(tokens.len() / 2);
-            for pair in tokens.chunks_exact(2) {
-                if let [key, value] = pair {
-                    let key = if key.kind() == Kind::Text {
-                        key.string()
-                    } else {
-                        Cow::Borrowed("")
-                    };
-                    members.push((Text::from(&*key), token_value(value, budget)?));
-                }
+            for [key, value] in tokens.as_chunks().0 {
+                let key = if key.kind() == Kind::Text {
+                    key.string()
+                } else {
+                    Cow::Borrowed("")
+                };
+                members.push((Text::from(&*key), token_value(value, budget)?));
             }
             Value::Map(map_of_first(members))
         }

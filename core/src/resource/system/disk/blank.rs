@@ -84,9 +84,9 @@ fn is_erased(real: &str, disks: &dyn Disks) -> Result<bool> {
     for (offset, length) in chunks(size) {
         let part = &mut buffer[..length];
         disks.read_at(real, offset, part)?;
-        let is_filled = |sector: &[u8]| sector == [0; 512] || sector == [0xff; 512];
-        let sectors = part.chunks_exact(512);
-        if sectors.remainder().iter().any(|it| *it != 0) || !sectors.into_iter().all(is_filled) {
+        let is_filled = |sector: &[u8; 512]| *sector == [0; 512] || *sector == [0xff; 512];
+        let (sectors, rest) = part.as_chunks();
+        if rest.iter().any(|it| *it != 0) || !sectors.iter().all(is_filled) {
             return Ok(false);
         }
     }

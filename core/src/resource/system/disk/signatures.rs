@@ -71,9 +71,9 @@ pub(super) fn is_wiped(path: &str, disks: &dyn Disks) -> Result<bool> {
 /// Whether the first sector has a partition, and not only the code of a boot loader.
 fn has_partitions(head: &Part) -> bool {
     // A valid MBR entry has a boot flag of 0 or 0x80, a nonzero type and a nonzero start sector.
-    let is_entry = |it: &[u8]| it[0] & 0x7f == 0 && it[4] != 0 && it[8..12] != [0; 4];
+    let is_entry = |it: &[u8; 16]| it[0] & 0x7f == 0 && it[4] != 0 && it[8..12] != [0; 4];
     let entries = head.bytes.get(0x1be..0x1fe).unwrap_or_default();
-    head.has(0x1fe, b"\x55\xaa") && entries.chunks_exact(16).any(is_entry)
+    head.has(0x1fe, b"\x55\xaa") && entries.as_chunks().0.iter().any(is_entry)
 }
 
 /// Tells ext2, ext3 and ext4 apart. The three versions share a magic number, and differ in their
