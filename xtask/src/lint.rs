@@ -12,8 +12,9 @@ use crate::{Outcome, tidy};
 /// A target without std. `ccm-core` must compile for it.
 const BARE: &str = "x86_64-unknown-none";
 
-/// The linter of Python, and the library whose types mypy needs for the translator of Jinja.
-const PYTHON_PACKAGES: &[(&str, &str)] = &[("ruff", "0.17.8"), ("Jinja2", "3.1.6")];
+/// The checkers of Python, and the library whose types mypy needs for the translator of Jinja.
+const PYTHON_PACKAGES: &[(&str, &str)] =
+    &[("ruff", "0.17.8"), ("mypy", "2.5.0"), ("Jinja2", "3.1.6")];
 
 pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
@@ -90,7 +91,7 @@ fn scripts() -> Outcome {
 
 /// Checks the Python of the examples and the cases with ruff, and all but the tests with mypy.
 fn python() -> Outcome {
-    if !left_out::can_run("the lint of Python", &["pip3", "mypy"]) {
+    if !left_out::can_run("the lint of Python", &["pip3"]) {
         return Ok(());
     }
     let python = venv::install(&shell::target().join("lint"), PYTHON_PACKAGES)?;
@@ -105,9 +106,10 @@ fn python() -> Outcome {
     ruff(&["format", "--check"], "examples/from-ansible")?;
     let mut scripts = shell::files(&shell::root().join("examples/roles"), "py")?;
     scripts.push(shell::root().join("examples/from-ansible/j2jet.py"));
-    let mut mypy = Command::new("mypy");
-    mypy.args(["--strict", "--cache-dir=/dev/null", "--python-executable"]);
-    shell::run(mypy.arg(&python).args(scripts))
+    let mut mypy = Command::new(&python);
+    mypy.args(["-m", "mypy", "--strict", "--cache-dir=/dev/null"]);
+    // The examples run with the Python of a distribution, such as that of ufw.
+    shell::run(mypy.arg("--python-version=3.10").args(scripts))
 }
 
 /// A task of cargo in the profile of xtask itself, whose macros are compiled already.

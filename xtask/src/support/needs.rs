@@ -106,7 +106,6 @@ const NEEDS: &[(&str, Source)] = &[
     ("mkfs.ext4", Package("e2fsprogs")),
     ("mkswap", Package("util-linux")),
     ("mmdebstrap", Package("mmdebstrap")),
-    ("mypy", Package("mypy")),
     ("pip3", Package("python3-pip")),
     ("shellcheck", Package("shellcheck")),
     ("strace", Package("strace")),
