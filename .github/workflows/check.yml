@@ -29,9 +29,7 @@ jobs:
           key: ${{ matrix.job }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'cross/versions', 'xtask/src/support/tools.rs') }}
           path: |
             /usr/local/cargo/registry
-            target/*/.fingerprint
             target/*/build
-            target/*/deps/lib*
             target/tools
       # git distrusts a folder of another user.
       - run: chown -R root:root . "$HOME"

@@ -50,17 +50,25 @@ impl Probe {
     fn build(&self, source: &Path, target: &Path) -> Outcome {
         let mut cargo = shell::cargo();
         cargo.args(["build", "--quiet", "--profile", "tasks"]);
+        cargo.arg("--message-format=json-render-diagnostics");
         cargo.args(["--package", "ccm-core", "--target-dir"]);
-        shell::run(cargo.arg(target).current_dir(source))?;
+        let messages = shell::output(cargo.arg(target).current_dir(source))?;
         let mut rustc = Command::new("rustc");
         rustc.args([
             "--edition=2024",
             "-Cstrip=debuginfo",
             "tests/judge/probe.rs",
         ]);
-        let target = target.display();
-        rustc.arg(format!("--extern=ccm_core={target}/tasks/libccm_core.rlib"));
-        rustc.arg(format!("-Ldependency={target}/tasks/deps"));
+        // The layout of the target folder is cargo's own, so cargo says where each library is.
+        for message in messages.lines() {
+            for file in serde_json::from_str::<Message>(message)?.filenames {
+                if file.ends_with("libccm_core.rlib") {
+                    rustc.arg(format!("--extern=ccm_core={}", file.display()));
+                } else if let Some(folder) = file.parent() {
+                    rustc.arg(format!("-Ldependency={}", folder.display()));
+                }
+            }
+        }
         rustc.arg("-o").arg(self.program());
         shell::output(rustc.current_dir(source)).map(drop)
     }
@@ -105,6 +113,13 @@ impl Probe {
         }
         Ok(answers)
     }
+}
+
+/// A line of cargo's JSON output.
+#[derive(serde::Deserialize)]
+struct Message {
+    #[serde(default)]
+    filenames: Vec<PathBuf>,
 }
 
 fn json_lines(inputs: &[Input]) -> Result<String> {
