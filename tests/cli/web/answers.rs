@@ -114,7 +114,7 @@ fn a_proxy_gets_the_whole_address_and_its_own_credentials() {
         "\nproxy-authorization: basic bwu6cebzcw==\r\n",
         "\ncache-control: max-age=0\r\n",
     ] {
-        assert!(head.contains(line), "{head}");
+        assert_eq!(head.matches(line).count(), 1, "{head}");
     }
 }
 

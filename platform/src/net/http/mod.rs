@@ -22,7 +22,6 @@ use crate::source::Answer;
 use crate::unpack::Compression;
 
 mod connector;
-mod forward;
 mod headers;
 mod names;
 mod proxy;
@@ -121,8 +120,7 @@ fn agent(limits: Limits, files: &tls::Files) -> Agent {
         .build();
     let tls = connector::TlsConnector(files.config().map_err(|error| error.to_string()));
     let connector =
-        ().chain(forward::ForwardConnector)
-            .chain(ConnectProxyConnector::default())
+        ().chain(ConnectProxyConnector::default())
             .chain(TcpConnector::default())
             .chain(tls)
             .chain(names::NamesConnector);
@@ -264,8 +262,9 @@ impl Transfer<'_> {
             Wanted::Content => self.agent.get(&url.address),
             Wanted::Headers => self.agent.head(&url.address),
         };
+        let cache = proxy::cache_header(proxy.as_ref(), url);
         let mut request = request.config().proxy(proxy).build();
-        for (name, value) in url.all_headers() {
+        for (name, value) in cache.into_iter().chain(url.all_headers()) {
             request = request.header(name, value);
         }
         if self.done > 0 {

@@ -7,8 +7,6 @@
 use ureq::Error;
 use ureq::unversioned::transport::{Buffers, ConnectionDetails, Connector, NextTimeout, Transport};
 
-use super::forward::Forward;
-
 /// Wraps the connections of other connectors.
 #[derive(Debug)]
 pub(super) struct NamesConnector;
@@ -19,8 +17,6 @@ pub(super) struct Names<T> {
     inner: T,
     /// Whether the request head has been sent, so that further output is the body.
     has_head: bool,
-    /// The proxy rewrite that has yet to be applied to the request head.
-    forward: Option<Forward>,
 }
 
 impl<In: Transport> Connector<In> for NamesConnector {
@@ -28,13 +24,12 @@ impl<In: Transport> Connector<In> for NamesConnector {
 
     fn connect(
         &self,
-        details: &ConnectionDetails<'_>,
+        _: &ConnectionDetails<'_>,
         chained: Option<In>,
     ) -> Result<Option<Names<In>>, Error> {
         Ok(chained.map(|inner| Names {
             inner,
             has_head: false,
-            forward: Forward::of(details),
         }))
     }
 }
@@ -44,17 +39,12 @@ impl<T: Transport> Transport for Names<T> {
         self.inner.buffers()
     }
 
-    fn transmit_output(&mut self, mut amount: usize, timeout: NextTimeout) -> Result<(), Error> {
+    fn transmit_output(&mut self, amount: usize, timeout: NextTimeout) -> Result<(), Error> {
         let output = self.inner.buffers().output();
         if let Some(sent) = output.get_mut(..amount).filter(|_| !self.has_head) {
             let end = sent.windows(4).position(|bytes| bytes == b"\r\n\r\n");
             self.has_head = end.is_some();
             capitalize(&mut sent[..end.unwrap_or(amount)]);
-            if let Some(head) = self.forward.take().and_then(|it| it.rewrite(sent)) {
-                amount = head.len();
-                let room = output.get_mut(..amount).ok_or(Error::ConnectionFailed)?;
-                room.copy_from_slice(&head);
-            }
         }
         self.inner.transmit_output(amount, timeout)
     }

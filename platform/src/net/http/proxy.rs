@@ -11,6 +11,7 @@ use ccm_core::{Error, Result};
 use ureq::http::Uri;
 use ureq::{Proxy, ProxyProtocol};
 
+use super::Url;
 use crate::environment;
 
 /// The proxy that the environment names for an address; `None` for a direct connection.
@@ -68,6 +69,11 @@ pub(super) fn parse(name: &str, address: &str) -> Result<Proxy> {
         ProxyProtocol::Http | ProxyProtocol::Https => Ok(proxy),
         _ => Err(wrong()),
     }
+}
+
+/// The header that makes a caching proxy revalidate its copy. A tunnel for `https` needs none.
+pub(super) fn cache_header<'a>(proxy: Option<&Proxy>, url: &'a Url) -> Option<(&'a str, &'a str)> {
+    (proxy.is_some() && !url.is_secure()).then_some(("Cache-Control", "max-age=0"))
 }
 
 /// The host of an address.

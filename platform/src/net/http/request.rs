@@ -117,7 +117,8 @@ impl Query {
         let mut head = Request::builder()
             .method(&self.method)
             .uri(&self.url.address);
-        for (name, value) in self.url.all_headers() {
+        let cache = proxy::cache_header(proxy.as_ref(), &self.url);
+        for (name, value) in cache.into_iter().chain(self.url.all_headers()) {
             head = head.header(name, value);
         }
         let sent = if self.body.is_empty() {
