@@ -187,7 +187,8 @@ fn knows_status(text: &str) -> bool {
     let default_branches = || {
         (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next())
     };
-    let calls_status = |command: &str| command.split(' ').take(2).any(|word| word == "status");
+    let calls_status =
+        |command: &str| words::split(command).is_ok_and(|all| all.iter().any(|it| it == "status"));
     // A Debian script may delegate all actions to `init-d-script`.
     if text.contains("init-d-script")
         || has_label("status")
@@ -197,18 +198,16 @@ fn knows_status(text: &str) -> bool {
     {
         return true;
     }
-    let has_function = has(&["status()", "status ()"]);
+    // A comment counts too, since a script that forwards its action needs no code for it.
+    let lowercase = text.to_ascii_lowercase();
+    let mentions = |action| lowercase.contains(action);
     if has_label("start") {
         // Outside the default branch, `$1` is more likely the argument of a function.
         return (is_in_usage && passes_action_on(text))
-            || (has_function && default_branches().any(passes_action_on));
+            || (mentions("status") && default_branches().any(passes_action_on));
     }
-    let lists_actions = |line: &str| {
-        ["start", "stop", "status"]
-            .iter()
-            .all(|it| line.contains(it))
-    };
-    is_in_usage || has_function || (text.lines().any(lists_actions) && passes_action_on(text))
+    let lists_actions = ["start", "stop", "status"].into_iter().all(mentions);
+    is_in_usage || has(&["status()", "status ()"]) || (lists_actions && passes_action_on(text))
 }
 
 /// Whether a command gets the script's action, as in `exec ctl "$@"`, or is that action.
@@ -362,7 +361,10 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("# start, stop or status\nexec ctl \"$1\"\n", true),
             ("echo 'start | stop | status'\nctl $1\nexit", true),
             ("if [ \"x$1\" = \"xstatus\" ]; then ask; fi", true),
+            ("# Start, stop and show the status\nexec ctl \"$@\"", true),
+            ("# start\n# stop\n# status\nexec ctl \"$@\"", true),
             ("start) up ;;\n*) ctl status ;;", true),
+            ("start) up ;;\n*) exec ctl -c /etc/a status ;;", true),
             ("[ status = $1 ] && ask", true),
             ("start) up ;;\nstatus|\\\ncheck) ask ;;", true),
             ("start) up ;;\nstat*) ask ;;", true),
@@ -399,7 +401,12 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("echo \"$1 is not start|stop\" >&2; exit 1", false),
             ("log_failure_msg \"unknown: $1\"", false),
         ] {
-            for mention in ["echo 'start|status'", "status() { ask; }"] {
+            for mention in [
+                "echo 'start|status'",
+                "echo 'start | status'",
+                "# start|status",
+                "status() { ask; }",
+            ] {
                 let text =
                     alloc::format!("{mention}\ncase $1 in\nstart) up ;;\n*) {branch} ;;\nesac");
                 assert_eq!(knows_status(&text), knows, "{text}");
