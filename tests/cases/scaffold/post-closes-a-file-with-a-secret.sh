@@ -16,7 +16,7 @@ for change in +x go-w g-r o=r o=g a-rwx,u=rw,go=r; do
     ends 4 ccm apply m.yaml; has_text /srv/app/app.conf old
     grep -q 'everybody can read' out.txt || fail "$change: $(cat out.txt)"
 done
-for pair in go-rwx:600 o-r:640 u=rw,go=:600; do
+for pair in go-rwx:600 go-r+x:611 o-r:640 u=rw,go=:600; do
     site "${pair%:*}"
     applies; has_text /srv/app/app.conf hunter2hunter2; has_modes "${pair#*:}" /srv/app/app.conf; stable
 done
@@ -28,6 +28,6 @@ rm /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf
 chmod 644 /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf; stable
 # A later clause may open a file without a secret.
 echo public >templates/app.conf
-for change in a-rwx,u=rw,go=r go=,+r; do
+for change in a-rwx,u=rw,go=r go=,+r go=,go=u-w go=,=rw go-rwx,go+r-w; do
     site "$change"; applies; has_modes 644 /srv/app/app.conf; stable
 done

@@ -75,18 +75,29 @@ pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = 
 /// Whether the commands for the file `name` stop others from reading it, as `chmod go-rwx` does.
 pub(super) fn closes(all: &[Post], name: &str) -> bool {
     let commands = matching(all, name).filter(|post| post.is_chmod());
-    let clauses = commands.flat_map(|post| post.command.split([' ', ',']));
-    clauses.filter_map(lets_others_read).last() == Some(false)
+    let words = commands.flat_map(|post| words::split(&post.command).unwrap_or_default());
+    let decisions = words.filter_map(|word| word.rsplit(',').find_map(lets_others_read));
+    decisions.last() == Some(false)
 }
 
-/// Whether others can read a file after a clause of chmod, if that clause decides it.
+/// Whether others may be able to read a file after a clause of chmod, if that clause decides it.
 fn lets_others_read(clause: &str) -> Option<bool> {
-    let consists_of = |text: &str, letters: &str| text.chars().all(|one| letters.contains(one));
-    let (who, rights) = clause.split_once(['+', '-', '='])?;
-    let decides = (consists_of(who, "ugoa") && consists_of(rights, "rwxX"))
-        && (who.contains(['o', 'a']) || clause.starts_with('+'))
-        && clause.contains(['r', '=']);
-    decides.then(|| rights.contains('r') && !clause.contains('-'))
+    const SIGNS: [char; 3] = ['+', '-', '='];
+    let (who, _) = clause.split_once(SIGNS)?;
+    let is_mode = clause.chars().all(|one| "ugoa+-=rwxXst".contains(one));
+    if !is_mode || !(who.is_empty() || who.contains(['o', 'a'])) {
+        return None;
+    }
+    let mut actions = clause.rmatches(SIGNS).zip(clause.rsplit(SIGNS));
+    actions.find_map(|(sign, rights)| {
+        let may_read = rights.contains(['r', 'u', 'g', 'o']);
+        match sign {
+            "=" => Some(may_read),
+            "+" => may_read.then_some(true),
+            // A bare `-r` depends on the umask.
+            _ => (rights.contains('r') && !who.is_empty()).then_some(false),
+        }
+    })
 }
 
 /// A file after its `post` commands have run.
