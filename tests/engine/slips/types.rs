@@ -121,6 +121,7 @@ fn a_label_of_case_is_no_reboot() {
     for script in [
         "(sleep 2; reboot) &",
         "(reboot)",
+        "((sleep 2; reboot) &)",
         "case a in\\n reboot) reboot;;\\n esac",
         "case a in\\n a)\\n reboot;;\\n esac",
         "case a in a) b;; c) reboot;; esac",
@@ -140,6 +141,9 @@ fn a_text_a_function_or_a_rehearsal_is_no_reboot() {
         "count=$(last reboot | wc -l)",
         "case a in a) b;& c) d;;& reboot) e;; esac",
         "reboot() { echo a; }",
+        "bash -c 'reboot=1; (( reboot )) && echo due'",
+        "python3 -c 'import os; reboot = 1; print(reboot)'",
+        "reboot --wtmp-only",
         "systemctl reboot --dry-run",
         "shutdown -k -r now",
     ] {

@@ -163,7 +163,7 @@ fn has_reboot(line: &str, when: When) -> bool {
 /// the next, which bounds the recursion.
 fn is_reboot(command: &str, when: When) -> bool {
     const PREFIXES: &str = "bash busybox do else exec nohup sh sudo systemctl then {";
-    const REHEARSALS: [&str; 3] = ["--dry-run", "--help", "-w"];
+    const REHEARSALS: [&str; 4] = ["--dry-run", "--help", "--wtmp-only", "-w"];
     let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
     let Ok(words) = words::split(command) else {
         return has_reboot(&words::without_quotes(command), when);
@@ -195,8 +195,9 @@ fn is_reboot(command: &str, when: When) -> bool {
     let assigns = first
         .split_once('=')
         .is_some_and(|(name, _)| !is_script(name));
+    let is_arithmetic = command.trim_start().starts_with("((") && command.contains("))");
     match path::name(first) {
-        _ if assigns => false,
+        _ if assigns || is_arithmetic || words.clone().next() == Some("=") => false,
         _ if is_script(first) => has_reboot(first, when),
         _ if defines_function || has(|word| REHEARSALS.contains(&word)) => false,
         "reboot" => when == When::Ever || !has(|word| word.starts_with("--when")),
