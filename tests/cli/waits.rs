@@ -109,11 +109,13 @@ fn commands_succeed_if_ccm_was_started_with_chld_ignored() {
 fn a_program_without_open_streams_and_dev_null_starts() {
     let folder = Folder::new();
     let program = env!("CARGO_BIN_EXE_ccm");
+    let copy = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../tests/cases/lib/copy-libraries.sh"
+    );
     // Only root may change the root directory, and it needs the libraries of the program there.
     let script = format!(
-        "for file in {program} $(ldd {program} | grep -o '/[^ ]*'); do
-            mkdir -p .${{file%/*}} && cp -L $file .$file || exit 1
-        done
+        "install -D {program} .{program} && {copy} {program} . || exit 1
         exec chroot . {program} --version <&- >&- 2>&-"
     );
     let run = Command::new("sh")

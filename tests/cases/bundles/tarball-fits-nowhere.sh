@@ -8,7 +8,7 @@ manifest site/manifest.yaml <<<'- file: [/large: {ensure: present, source: large
 tar cf site.tar site; tar czf site.tgz site
 
 busybox_system board; cp site.t* board/; mkdir -p board/{tmp,var/tmp,proc}
-cp "$(command -v ccm)" board/bin/; ldd board/bin/ccm 2>/dev/null | grep -o '/[^ ]*' | xargs -r cp -L --parents -t board
+cp "$(command -v ccm)" board/bin/; "$LIB/copy-libraries.sh" board/bin/ccm board
 quietly mount -o bind,ro board board; quietly mount -t proc proc board/proc
 ram_disk board/tmp size=2m; ram_disk board/var/tmp size=2m
 for name in site.tar site.tgz; do

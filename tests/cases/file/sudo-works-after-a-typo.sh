@@ -19,7 +19,7 @@ echo 'deploy ALL=(ALL) NOPASSWD: ID' >rules/deploy; applies; sudo_works
 # An image is judged only by its own visudo.
 mkdir -p image/etc/sudoers.d; cp /etc/{passwd,group} image/etc; echo 'deploy ALL=id' >rules/deploy
 applies --root image m.yaml; rm image$own
-for file in /usr/sbin/visudo $(ldd /usr/sbin/visudo | grep -o '/[^ ]*'); do install -D "$file" "image$file"; done
+install -D /usr/sbin/visudo image/usr/sbin/visudo; "$LIB/copy-libraries.sh" /usr/sbin/visudo image
 refuses 4 'visudo rejects line' --root image m.yaml
 echo 'for another processor' >image/usr/sbin/visudo; applies --root image m.yaml; cmp rules/deploy image$own || fail "not copied"
 

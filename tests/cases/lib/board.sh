@@ -7,7 +7,7 @@ board() {
     need pgrep
     target board 2201
     busybox_system /opt/firmware
-    for library in $(ldd /opt/laptop/ccm 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "/opt/firmware$library"; done
+    "$LIB/copy-libraries.sh" /opt/laptop/ccm /opt/firmware
     mkdir /opt/{disk,board} && mount -t tmpfs -o size=1m none /opt/disk && mkdir /opt/disk/{upper,work}
     quietly mount -t overlay -o lowerdir=/opt/firmware,upperdir=/opt/disk/upper,workdir=/opt/disk/work none $BOARD
     mkdir -p $BOARD/{dev,proc,run,tmp,old,root,srv,usr/sbin,var/lib,etc/init.d}

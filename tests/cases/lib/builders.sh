@@ -17,7 +17,7 @@ small_system() {
     busybox_system "$1"; mkdir -p "$1"/{proc,sys,dev,run,tmp,etc/init.d}
     for program in ccm nft "${@:2}"; do
         install "$(command -v "$program")" "$1/bin"
-        for library in $(ldd "$1/bin/$program" 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "$1$library"; done
+        "$LIB/copy-libraries.sh" "$1/bin/$program" "$1"
     done
     install /dev/null "$1/etc/init.d/rcS"
     printf '#!/bin/sh\n[ "$1" != start ] || touch /started\ntest -e /started\n' | install /dev/stdin "$1/etc/init.d/S50pump"

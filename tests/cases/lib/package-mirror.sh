@@ -65,7 +65,7 @@ image() {
     mkdir disk; quietly mount -t tmpfs -o mode=755 none disk
     busybox_system disk
     mkdir -p disk/{usr/bin,dev,proc,sys,run,opt}; mkdir -m 1777 disk/tmp
-    { echo "/usr/bin/$manager"; echo /etc/os-release; ldd "/usr/bin/$manager" 2>/dev/null | grep -o '/[^ ]*'; } | xargs cp -L --parents -t disk
+    cp -L --parents -t disk "/usr/bin/$manager" /etc/os-release; "$LIB/copy-libraries.sh" "/usr/bin/$manager" disk
     case $manager in
         apk) mkdir -p disk/{lib/apk,var/cache/apk}; cp -r /etc/apk disk/etc/; cp -r /lib/apk/db disk/lib/apk/ ;;
         opkg) cp -r --parents /etc/opkg{,.conf} /usr/lib/opkg disk/; ln -s tmp disk/var ;;

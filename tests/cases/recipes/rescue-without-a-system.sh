@@ -7,7 +7,7 @@ quietly mount -t tmpfs none /tmp
 mkdir site; section offline 'A tarball' | block yaml >site/manifest.yaml; echo Welcome >site/motd
 # A build for tests may be dynamic.
 mkdir /srv/bare
-for library in $(ldd /usr/local/bin/ccm 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "/srv/bare$library"; done
+"$LIB/copy-libraries.sh" /usr/local/bin/ccm /srv/bare
 
 recipe rescue 'With only ccm and a tarball'
 ln -s /usr/local/bin/ccm .; tar czf site.tgz -C /case site

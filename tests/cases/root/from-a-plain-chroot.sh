@@ -5,7 +5,7 @@ need busybox
 busybox_system /srv/rescue && busybox_system /srv/rescue/disk
 program=$(command -v ccm)
 install "$program" /srv/rescue/bin/ccm
-for library in $(ldd "$program" 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "/srv/rescue$library"; done
+"$LIB/copy-libraries.sh" "$program" /srv/rescue
 mkdir /srv/rescue/proc && mount -t proc proc /srv/rescue/proc
 ends 1 chroot /srv/rescue /bin/ccm history --root /disk
 grep -q 'chroot whose folder is not a mount point' out.txt || fail "the error: $(cat out.txt)"

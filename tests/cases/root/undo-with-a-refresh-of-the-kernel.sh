@@ -14,7 +14,7 @@ manifest <<'END'
 END
 mkdir -p disk/{proc,dev,run}; mount --bind /proc disk/proc; mount --bind /dev disk/dev
 cp "$(command -v ccm)" m.yaml disk/
-for library in $(ldd disk/ccm 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "disk$library"; done
+"$LIB/copy-libraries.sh" disk/ccm disk
 echo 'ip link set lo mtu 9000' >disk/etc/loader
 ends 0 chroot disk /ccm apply --undoable /m.yaml
 ends 0 ccm undo --root disk

@@ -30,7 +30,7 @@ ln -s ../bin/busybox sbin/init
 ln -s tmp var
 ln -s tmp/run run
 install "$2" usr/bin/ccm
-for library in $(ldd "$2" 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" ".$library"; done
+"$here/../../cases/lib/copy-libraries.sh" "$2" .
 install "$here"/{full,fat}.sh .
 echo ID=buildroot >etc/os-release
 echo root:x:0:0::/root:/bin/sh >etc/passwd

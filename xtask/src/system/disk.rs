@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
 use crate::Outcome;
 use crate::support::shell;
@@ -74,16 +74,6 @@ pub fn empty_initramfs(folder: &Path) -> Result<PathBuf> {
 /// Gives a system the loader and the libraries of a program, unless it has them. A static program
 /// has none.
 pub fn add_libraries(program: &Path, root: &Path) -> Outcome {
-    let listed = Command::new("ldd").arg(program).output().context("ldd")?;
-    let listed = String::from_utf8_lossy(&listed.stdout);
-    for path in listed.split_whitespace() {
-        let Some(inside) = path.strip_prefix('/').map(|it| root.join(it)) else {
-            continue;
-        };
-        if inside.symlink_metadata().is_err() {
-            fs::create_dir_all(inside.parent().unwrap_or(root))?;
-            fs::copy(path, inside).with_context(|| path.to_owned())?;
-        }
-    }
-    Ok(())
+    let script = shell::root().join("tests/cases/lib/copy-libraries.sh");
+    shell::output(Command::new(script).args([program, root])).map(drop)
 }
