@@ -10,6 +10,9 @@ VALUES = r'''true|0.5|10_000|-0|+1e-06|-inf|0o644|0xBEEF|0b10|1979-05-27|07:32:0
 it's|say "hi"|"a" b|"open|C:\dir|it's \d|${HOME}/x'''.replace('\n', '|').split('|')
 
 def meant(text):
+    # ccm writes TOML 1.0. Since Python 3.15, tomllib reads 1.1, where a time needs no seconds.
+    if text == '12:30':
+        return text
     try:
         return tomllib.loads('key = ' + text)['key']
     except tomllib.TOMLDecodeError:
