@@ -11,7 +11,7 @@ use std::io::Read;
 
 use base64ct::{Base64UrlUnpadded, Encoding};
 use ccm_nats::jetstream::{Consumer, Start, StreamConfig, key_value_stream, object_stream};
-use ccm_nats::{Client, ConnectError, Credentials, Error, Headers, Seed};
+use ccm_nats::{Client, ConnectError, Credentials, Error, Headers};
 use nkeys::KeyPair;
 
 use server::{PATIENCE, Server, Test, load, noise, soon};
