@@ -124,10 +124,10 @@ impl Script {
             _ => None,
         };
         Ok(Self {
+            knows_status: knows_status(text) || (pid_files.is_empty() && forwards_status(text)),
             pid_files,
             processes,
             status: only,
-            knows_status: knows_status(text),
             programs,
             words: all_words,
             variables,
@@ -177,37 +177,51 @@ fn knows_status(text: &str) -> bool {
         "[ status =",
         "[ \"status\" =",
     ];
-    let code = || {
-        text.lines()
-            .filter(|line| !line.trim_start().starts_with('#'))
-    };
-    let has_label = |action| code().flat_map(labels).any(|label| label == action);
-    let has = |parts: &[&str]| code().any(|line| parts.iter().any(|part| line.contains(part)));
+    let has = |parts: &[&str]| code(text).any(|line| parts.iter().any(|part| line.contains(part)));
     let is_in_usage = has(&["|status", "status|"]);
-    let default_branches = || {
-        (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next())
-    };
-    let calls_status =
-        |command: &str| words::split(command).is_ok_and(|all| all.iter().any(|it| it == "status"));
     // A Debian script may delegate all actions to `init-d-script`.
     if text.contains("init-d-script")
-        || has_label("status")
+        || has_label(text, "status")
         || has(&["status_of_proc", "stat*)", "status|\\"])
         || has(&COMPARISONS)
-        || default_branches().any(|branch| acts(branch, calls_status))
     {
         return true;
     }
-    // A comment counts too, since a script that forwards its action needs no code for it.
-    let lowercase = text.to_ascii_lowercase();
-    let mentions = |action| lowercase.contains(action);
-    if has_label("start") {
+    let has_function = has(&["status()", "status ()"]);
+    if has_label(text, "start") {
         // Outside the default branch, `$1` is more likely the argument of a function.
         return (is_in_usage && passes_action_on(text))
-            || (mentions("status") && default_branches().any(passes_action_on));
+            || (has_function && default_branches(text).any(passes_action_on));
     }
-    let lists_actions = ["start", "stop", "status"].into_iter().all(mentions);
-    is_in_usage || has(&["status()", "status ()"]) || (lists_actions && passes_action_on(text))
+    is_in_usage || has_function
+}
+
+/// Whether a script seems to leave `status` to another program. Even a comment counts, so a pid
+/// file is the better evidence.
+fn forwards_status(text: &str) -> bool {
+    let lowercase = text.to_ascii_lowercase();
+    let mentions = |action| lowercase.contains(action);
+    let calls_status =
+        |command: &str| words::split(command).is_ok_and(|all| all.iter().any(|it| it == "status"));
+    let forwards = if has_label(text, "start") {
+        default_branches(text).any(|branch| passes_action_on(branch) || acts(branch, calls_status))
+    } else {
+        mentions("start") && mentions("stop") && passes_action_on(text)
+    };
+    mentions("status") && forwards
+}
+
+/// The lines that are not comments.
+fn code(text: &str) -> impl Iterator<Item = &str> {
+    (text.lines()).filter(|line| !line.trim_start().starts_with('#'))
+}
+
+fn has_label(text: &str, action: &str) -> bool {
+    code(text).flat_map(labels).any(|label| label == action)
+}
+
+fn default_branches(text: &str) -> impl Iterator<Item = &str> {
+    (text.split("*)").skip(1)).filter_map(|rest| rest.split(";;").next()?.split("esac").next())
 }
 
 /// Whether a command gets the script's action, as in `exec ctl "$@"`, or is that action.
@@ -311,6 +325,11 @@ fn expand(word: &str, variables: &Variables) -> String {
 mod tests {
     use super::*;
 
+    fn is_asked(text: &str) -> bool {
+        let script = Script::read(text, "web", &|_| Ok(String::new()));
+        script.unwrap().knows_status
+    }
+
     #[test]
     fn a_script_names_its_pid_file_and_its_process() {
         let text = r#"#!/bin/sh
@@ -377,7 +396,7 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("start) x=$(prog status) ;;\n# status)", false),
             ("prog_status=1\nstatus-all) ask ;;", false),
         ] {
-            assert_eq!(knows_status(text), knows, "{text}");
+            assert_eq!(is_asked(text), knows, "{text}");
         }
     }
 
@@ -409,8 +428,22 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ] {
                 let text =
                     alloc::format!("{mention}\ncase $1 in\nstart) up ;;\n*) {branch} ;;\nesac");
-                assert_eq!(knows_status(&text), knows, "{text}");
+                assert_eq!(is_asked(&text), knows, "{text}");
             }
+        }
+    }
+
+    #[test]
+    fn a_pid_file_counts_more_than_a_comment() {
+        for code in [
+            "ACTION=$1\nif [ $ACTION = stop ]; then down; else up; fi",
+            "start() { up; }\nstop() { down; }\n$1",
+            "start) up ;;\n*) warn \"unknown action $1\"; exit 1 ;;",
+            "start|*) up; led set status on ;;",
+        ] {
+            let text =
+                alloc::format!("# status LED\nPIDFILE=/run/web.pid\nkill $(cat $PIDFILE)\n{code}");
+            assert!(!is_asked(&text), "{text}");
         }
     }
 
