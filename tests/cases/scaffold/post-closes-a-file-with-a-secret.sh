@@ -26,6 +26,10 @@ applies; has_text /srv/app/app.conf hunter2hunter2; has_modes 700 /srv/app/app.c
 # The next run closes a file that somebody has opened.
 rm /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf
 chmod 644 /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf; stable
+# So does a chmod in a script.
+site go-rwx; sed -i 's/chmod go-rwx {}/sh -c "true \&\& &"/' m.yaml; grep -q 'sh -c "true && chmod' m.yaml || fail "setup: $(cat m.yaml)"
+applies; has_modes 600 /srv/app/app.conf
+chmod 644 /srv/app/app.conf; applies; has_modes 600 /srv/app/app.conf; stable
 # A later clause may open a file without a secret.
 echo public >templates/app.conf
 for change in a-rwx,u=rw,go=r go=,+r go=,go=u-w go=,=rw go-rwx,go+r-w; do

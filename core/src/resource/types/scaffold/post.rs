@@ -76,7 +76,8 @@ pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = 
 pub(super) fn closes(all: &[Post], name: &str) -> bool {
     let commands = matching(all, name).filter(|post| post.is_chmod());
     let words = commands.flat_map(|post| words::split(&post.command).unwrap_or_default());
-    let decisions = words.filter_map(|word| word.rsplit(',').find_map(lets_others_read));
+    // A word may be the script of `sh -c`.
+    let decisions = words.filter_map(|word| word.rsplit([' ', ',']).find_map(lets_others_read));
     decisions.last() == Some(false)
 }
 
