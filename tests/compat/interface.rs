@@ -10,12 +10,7 @@ use super::{HERE, RELEASES, bash, ccm, on, recorded, tried};
 #[test]
 fn commands_flags_properties_and_keys_stay() {
     let new = lines(&bash(&[&format!("{HERE}/names.sh"), &ccm()]));
-    for release in RELEASES {
-        let mut old = lines(&fs::read_to_string(recorded(release, "names.txt")).unwrap());
-        // Which names share a row of the reference may change. Each also has a line of its own.
-        old.retain(|line| !line.contains(", "));
-        assert_all_stay(&old, &new);
-    }
+    assert_all_stay(&lines(include_str!("names.txt")), &new);
 }
 
 #[test]

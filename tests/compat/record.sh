@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # record.sh CCM VERSION [COMMIT]: records what a released binary stores and prints, in the folder VERSION.
+# It adds the names of the binary's interface to names.txt.
 # The examples that keep records come from COMMIT, by default the tag of the version.
 # Needs root, age, busybox, debconf, git, nats-server, openssl and strace. Run it once for each release, and add the version to main.rs.
 set -euo pipefail
@@ -17,7 +18,9 @@ mkdir -p "$packed"/{machine,states}
 on() { mkdir -p "$top/$1" && chmod 755 "$top/$1" && bash "$here/machine.sh" "$top/$1" "$ccm" "$2"; }
 
 git -C "$here/../.." archive "$commit:examples" roles/{compose,git,ufw} stick/ccm-stick | tar -x --no-same-permissions -C "$to"
-bash "$here/names.sh" "$ccm" >"$to/names.txt"
+# Which names share a row of the reference may change. Each also has a line of its own.
+bash "$here/names.sh" "$ccm" | grep -v ', ' >"$top/names"
+LC_ALL=C sort -u -o "$here/names.txt" "$here/names.txt" "$top/names"
 on machine '. /compat/store.sh'
 cp -R "$top"/machine/{etc,srv,var} "$packed/machine"
 on machine '. /compat/print.sh'
