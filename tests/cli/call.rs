@@ -154,3 +154,12 @@ fn the_tests_are_isolated_from_the_ccm_of_this_machine() {
     );
     assert!(!Path::new("/etc/choria/ccm").exists());
 }
+
+/// `tests/cases/isolation` shows what the bare system hides.
+#[test]
+#[ignore = "needs mounts"]
+fn the_tests_run_on_the_bare_system() {
+    let accounts = std::fs::read_to_string("/etc/passwd").unwrap();
+    assert_eq!(accounts, include_str!("../support/bare/etc/passwd"));
+    assert!(!Path::new("/usr/bin/su").exists());
+}

@@ -71,6 +71,8 @@ fn scripts() -> Outcome {
         ".ci/run",
         ".ci/rust.sh",
         ".ci/without-overlay",
+        "tests/support/bare/layer",
+        "tests/support/isolate",
         "tests/support/smoke",
     ];
     scripts.extend(shell::files(&shell::root().join("examples/roles"), "sh")?);

@@ -1,7 +1,7 @@
 //! A machine in miniature to run `ccm` on: its own root directory, mounts and host name, which end
 //! with the thread that made them.
 //!
-//! Its disk is a file system in memory. Programs come from this machine's own `/usr`; `/run` and
+//! Its disk is a file system in memory. Programs come from the bare system; `/run` and
 //! `/tmp` are file systems of their own, which a power cut empties.
 
 use std::cell::Cell;
@@ -18,6 +18,7 @@ use nix::unistd::{gethostname, sethostname};
 
 use super::disk::{Disk, empty};
 use crate::Outcome;
+use crate::support::isolation;
 
 /// Directories with programs and what they need, as far as a system has them.
 const PROGRAMS: &[&str] = &["bin", "lib", "lib32", "lib64", "libx32", "sbin", "usr"];
@@ -45,7 +46,7 @@ impl Machine {
         Ok(machine)
     }
 
-    fn mount_all(&self, ccm: &Path) -> io::Result<()> {
+    fn mount_all(&self, ccm: &Path) -> Outcome {
         fs::create_dir_all(&self.root)?;
         let private = MsFlags::MS_REC | MsFlags::MS_PRIVATE;
         mount(None::<&str>, "/", None::<&str>, private, None::<&str>)?;
@@ -55,17 +56,7 @@ impl Machine {
             fs::create_dir(self.path(name))?;
             memory(&self.path(name))?;
         }
-        for name in PROGRAMS.iter().chain(&["dev", "proc"]) {
-            let own = Path::new("/").join(name);
-            match fs::read_link(&own) {
-                Ok(target) => symlink(target, self.path(name))?,
-                Err(_) if own.is_dir() => {
-                    fs::create_dir(self.path(name))?;
-                    bind(&own, &self.path(name))?;
-                }
-                Err(_) => {}
-            }
-        }
+        self.mount_system()?;
         fs::create_dir(self.path("ccm"))?;
         fs::write(self.path("ccm/ccm"), "")?;
         bind(ccm, &self.path("ccm/ccm"))?;
@@ -80,7 +71,26 @@ impl Machine {
             self.path("etc/passwd"),
             "root:x:0:0::/:/bin/sh\ndaemon:x:1:1::/:/bin/sh\n",
         )?;
-        fs::write(self.path("etc/group"), "root:x:0:\ndaemon:x:1:\n")
+        self.write("etc/group", "root:x:0:\ndaemon:x:1:\n")
+    }
+
+    /// Adds the programs of the bare system, `/dev` and `/proc`.
+    fn mount_system(&self) -> Outcome {
+        let layer = isolation::bare_layer("powercut")?;
+        for name in PROGRAMS.iter().chain(&["dev", "proc"]) {
+            let (own, hiding) = (Path::new("/").join(name), layer.join(name));
+            if let Ok(target) = fs::read_link(&own) {
+                symlink(target, self.path(name))?;
+            } else if hiding.is_dir() {
+                fs::create_dir(self.path(name))?;
+                let options = format!("lowerdir={}:{}", hiding.display(), own.display());
+                overlay(&self.path(name), &options)?;
+            } else if own.is_dir() {
+                fs::create_dir(self.path(name))?;
+                bind(&own, &self.path(name))?;
+            }
+        }
+        Ok(())
     }
 
     /// Puts an overlay over the disk, since ccm refuses a trial whose journal would be in RAM.
@@ -90,14 +100,7 @@ impl Machine {
             DirBuilder::new().mode(0o755).create(self.path(layer))?;
             options.push(format!("{layer}={}", self.path(layer).display()));
         }
-        let (kind, options) = (Some("overlay"), options.join(","));
-        Ok(mount(
-            kind,
-            &self.root,
-            kind,
-            MsFlags::empty(),
-            Some(&*options),
-        )?)
+        overlay(&self.root, &options.join(","))
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -220,6 +223,11 @@ fn memory(path: &Path) -> io::Result<()> {
         None::<&str>,
     )?;
     fs::set_permissions(path, Permissions::from_mode(0o755))
+}
+
+fn overlay(path: &Path, options: &str) -> io::Result<()> {
+    let kind = Some("overlay");
+    Ok(mount(kind, path, kind, MsFlags::empty(), Some(options))?)
 }
 
 fn bind(from: &Path, to: &Path) -> io::Result<()> {

@@ -1,4 +1,5 @@
-//! Plays scenarios in an isolated process, so that none reaches the files of this machine's ccm.
+//! Plays scenarios in an isolated process, so that none reaches the files of this machine's ccm,
+//! or what else the machine has installed.
 //!
 //! The task chooses the scenarios and gets what they need. It then starts itself as [`TASK`], which
 //! reads a [`Job`] from standard input, and writes the verdicts to standard output, both as JSON.
@@ -33,7 +34,9 @@ pub struct Job {
 
 /// The verdicts of a job, in the order of its lines.
 pub fn verdicts(job: &Job) -> Result<Vec<Verdict>> {
-    let mut player = isolation::command(std::env::current_exe()?);
+    let mut player = isolation::bare_command("scenarios", std::env::current_exe()?);
+    // This keeps a binary such as /usr/bin/ccm visible.
+    player.env("CCM_BINARY", &job.ccm);
     player.arg(TASK).stdin(Stdio::piped());
     let mut player = player.stdout(Stdio::piped()).spawn()?;
     let input = player.stdin.take().context("the player has no input")?;

@@ -1,4 +1,4 @@
-//! Applies a site to throw-away overlays of this machine, and lists what has changed.
+//! Applies a site to throw-away overlays of the bare system, and lists what has changed.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,11 +14,13 @@ use nix::sched::{CloneFlags, unshare};
 use super::edits::Slip;
 use super::paths_below;
 use crate::Outcome;
-use crate::support::shell;
+use crate::support::{isolation, shell};
 
 /// A machine with the site's files, after its script `prepare`.
 pub struct Prepared {
     overlay: Overlay,
+    /// The layers of the bare system, as overlayfs takes them.
+    system: String,
     arguments: String,
 }
 
@@ -45,7 +47,8 @@ impl Prepared {
             "",
         )?;
         let folder = tempfile::TempDir::with_prefix("ccm-slips-")?.keep();
-        let overlay = Overlay::new(folder, "/")?;
+        let system = format!("{}:/", isolation::bare_layer("slips")?.display());
+        let overlay = Overlay::new(folder, &system)?;
         let copy =
             |from: &Path, to: &Path| shell::output(Command::new("cp").arg("-aT").args([from, to]));
         for (from, to) in [
@@ -74,7 +77,11 @@ impl Prepared {
             &overlay.folder.join("upper"),
             &overlay.folder.join("prepared"),
         )?;
-        Ok(Self { overlay, arguments })
+        Ok(Self {
+            overlay,
+            system,
+            arguments,
+        })
     }
 
     /// The site as it was prepared, without a slip.
@@ -84,7 +91,7 @@ impl Prepared {
 
     /// Runs the site with a slip. Runs at the same time need different numbers.
     pub fn run(&self, number: usize, slip: Option<&Slip>) -> Result<Run> {
-        let lower = format!("{}/prepared:/", self.overlay.folder.display());
+        let lower = format!("{}/prepared:{}", self.overlay.folder.display(), self.system);
         let overlay = Overlay::new(self.overlay.folder.join(number.to_string()), &lower)?;
         if let Some(slip) = slip {
             plant(slip, &overlay.place(&slip.path))?;

@@ -2,6 +2,9 @@
 //!
 //! `tests/support/isolate` does the work, also for the tests that cargo runs. What a task installs
 //! must be installed before, since the changes to `/etc` and `/var/lib` end with the isolation.
+//!
+//! Tests also run on the bare system, which hides what else the machine has installed. A suite is a
+//! name for the lines of `tests/support/bare/visible.txt` that a kind of tests gets.
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -9,6 +12,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::{Result, ensure};
+use nix::mount::{MsFlags, mount};
 
 use super::shell;
 use crate::Outcome;
@@ -31,6 +35,24 @@ pub fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(script());
     command.arg(program);
     command
+}
+
+/// An isolated call of a program on the bare system.
+pub fn bare_command(suite: &str, program: impl AsRef<OsStr>) -> Command {
+    let mut command = Command::new(script());
+    command.args(["--bare", suite]).arg(program);
+    command
+}
+
+/// Makes the layer of overlayfs that turns `/` into the bare system, and returns its path. The
+/// calling thread must have its own mount namespace, with which the layer ends.
+pub fn bare_layer(suite: &str) -> Result<PathBuf> {
+    let (folder, kind) = (shell::target().join("bare"), Some("tmpfs"));
+    std::fs::create_dir_all(&folder)?;
+    mount(kind, &folder, kind, MsFlags::empty(), Some("mode=755"))?;
+    let mut make = Command::new(shell::root().join("tests/support/bare/layer"));
+    shell::output(make.arg(suite).arg(&folder))?;
+    Ok(folder.join("layer"))
 }
 
 /// Runs a task in an isolated process.
