@@ -42,7 +42,7 @@ pub struct Flags {
     jobs: usize,
     #[argh(option, default = "1.0")]
     slow: f64,
-    #[argh(option, default = "std::env::temp_dir()")]
+    #[argh(option, default = "process::temporary()")]
     tmp: PathBuf,
     #[argh(switch)]
     keep: bool,

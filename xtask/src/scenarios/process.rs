@@ -13,6 +13,8 @@ use nix::unistd::{Pid, getpgid, getsid};
 const TOOLS: &str = "sh bash dash cat echo true false test [ sleep touch ls env id mkdir rmdir rm printf sed grep egrep cp mv ln \
     chmod chown stat head tail wc sort tr date kill ps cut uname readlink sha256sum mkfifo dd basename dirname mount umount \
     setsid nohup seq tee expr awk find mktemp tar unzip gzip gunzip";
+/// The folders that scenarios replace, and in which `TMPDIR` may be.
+const MOUNTED_OVER: [&str; 3] = ["/home", "/run", "/var"];
 
 /// Folders of links to common small tools: package managers and init tools of the machine are never
 /// on a scenario's path, nor is what it hides.
@@ -70,6 +72,20 @@ impl Drop for Tools {
     fn drop(&mut self) {
         // What cannot be removed stays.
         let _ = fs::remove_dir_all(&self.top);
+    }
+}
+
+/// The default parent of the scenarios' directories, and of their copy of ccm.
+pub fn temporary() -> PathBuf {
+    let named = std::env::temp_dir();
+    outside_of_mounts(named.canonicalize().unwrap_or(named))
+}
+
+/// Replaces a folder by `/tmp` if a mount of a scenario would hide it.
+fn outside_of_mounts(folder: PathBuf) -> PathBuf {
+    match MOUNTED_OVER.iter().any(|top| folder.starts_with(top)) {
+        true => "/tmp".into(),
+        false => folder,
     }
 }
 
@@ -150,4 +166,15 @@ pub fn signal(pid: u32, name: &str, group: bool) {
     } else {
         kill(pid, signal)
     };
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_temporary_folder_that_a_scenario_would_hide_is_not_used() {
+        assert_eq!(outside_of_mounts("/var/tmp".into()), Path::new("/tmp"));
+        assert_eq!(outside_of_mounts("/various".into()), Path::new("/various"));
+    }
 }

@@ -98,7 +98,7 @@ fn machine(
         cells.push(format!("{passed} passed, {failed} failed"));
     }
     if chosen("scenarios") {
-        let folder = scenarios::process::Tools::new(&std::env::temp_dir())?;
+        let folder = scenarios::process::Tools::new(&scenarios::process::temporary())?;
         let ccm = wrapper(target, &folder.reachable(build(target, edition)?)?)?;
         let mut arguments = vec!["--slow", SLOW, "--jobs", "3"];
         arguments.extend(filter.into_iter().flat_map(|filter| ["--filter", filter]));
@@ -152,7 +152,7 @@ fn crates(target: &Target, tests: &[&str]) -> Result<(u64, u64)> {
     if !RUNS_NATIVELY.contains(&target.triple) {
         let name = target.triple.to_uppercase().replace('-', "_");
         let runner = format!(
-            "{} {}",
+            "{} --bare platform {}",
             isolation::script().display(),
             target.find_emulator()?
         );
