@@ -1,12 +1,12 @@
 # A device has the ccm, the script, the units and the store of 0.9.0. A stick brings today's example.
 # Right: the device keeps its name and its stored site, runs nothing twice, and takes later sticks, with either ccm.
 # Tier: system
-need ccm-released
+need ccm-0.9.0
 . "$LIB/stick-device.sh"
 STICK=/srv/sticks/sda1
 # Today's ccm makes the bundles.
 mv /usr/local/bin/ccm ccm-today; ccm() { /case/ccm-today "$@"; }
-cp "$(command -v ccm-released)" /usr/local/bin/ccm
+cp "$(command -v ccm-0.9.0)" /usr/local/bin/ccm
 install /checkout/tests/compat/0.9.0/stick/ccm-stick /usr/local/sbin
 unit ccm-stick.service '[Unit]' After=multi-user.target RefuseManualStop=yes '[Service]' Type=oneshot ExecStart=/usr/local/sbin/ccm-stick KillMode=process
 unit ccm-stick@.service '[Unit]' 'After=multi-user.target ccm-stick.service' RefuseManualStop=yes \

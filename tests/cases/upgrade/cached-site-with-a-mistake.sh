@@ -1,7 +1,7 @@
 # An agent of 0.9.0 has cached a site with a mistake, of which it only warns. Then ccm is upgraded.
 # Right: only that resource fails, the others are still repaired, and a corrected revision arrives.
 # Tier: system
-need ccm-released busybox
+need ccm-0.9.0 busybox
 mkdir -p www /etc/choria/ccm
 publish() {
     manifest new.yaml <<END
@@ -15,7 +15,7 @@ END
 publish force prot
 quietly busybox httpd -p 127.0.0.1:8000 -h www; listens 8000
 echo 'manifests: [http://127.0.0.1:8000/m.yaml]' >/etc/choria/ccm/agent.yaml
-ccm-released agent 2>old.log & old=$!
+ccm-0.9.0 agent 2>old.log & old=$!
 within 30 test -e /srv/after || fail "setup: $(tail -n 2 old.log)"
 kill $old; wait $old
 rm /srv/before /srv/after; echo edited >/srv/notes; echo 8081 >/srv/port

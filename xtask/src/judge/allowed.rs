@@ -23,10 +23,7 @@ pub enum Verdict {
 
 type Rule = (&'static str, fn(&Case) -> bool);
 
-const RULES: &[Rule] = &[
-    ("reworded-refusal", is_reworded_refusal),
-    ("more-slips-of-jet", has_more_slips),
-];
+const RULES: &[Rule] = &[("reworded-refusal", is_reworded_refusal)];
 
 impl Case<'_> {
     pub fn verdict(&self) -> Verdict {
@@ -64,28 +61,6 @@ fn is_reworded_refusal(case: &Case) -> bool {
     matches!(lines, [Some(old), Some(new)] if old == new || old == "0")
 }
 
-/// jet gives the same text, and also reports a test of bash, `includeIfExists`, or each variable in
-/// braces.
-fn has_more_slips(case: &Case) -> bool {
-    let [old, new] = [case.old, case.new].map(|answer| answer.rsplit_once(", warnings {"));
-    let (Some((old_text, old)), Some((new_text, new))) = (old, new) else {
-        return false;
-    };
-    let starts = [
-        "jet evaluates this test",
-        "includeIfExists never",
-        "a variable of jet between",
-    ];
-    let [old, new] = [old, new].map(|list| {
-        let slips = SLIP.find_iter(list).map(|slip| slip.as_str());
-        slips.collect::<Vec<_>>()
-    });
-    let is_added = |slip: &&str| starts.iter().any(|start| slip.contains(start));
-    old_text == new_text
-        && old.iter().all(|slip| new.contains(slip))
-        && new.iter().all(|slip| old.contains(slip) || is_added(slip))
-}
-
 /// Whether a path or a document leaves a bracket or a quote open.
 fn is_unclosed(text: &str) -> bool {
     let (mut closers, mut bytes) = (Vec::new(), text.bytes());
@@ -108,7 +83,6 @@ fn pattern(text: &str) -> Regex {
     Regex::new(text).expect("a valid pattern")
 }
 
-static SLIP: LazyLock<Regex> = LazyLock::new(|| pattern(r#"\(\d+, "([^"\\]|\\.)*"\)"#));
 static VERSION: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"^(\d+:)?\d[[:alnum:].+~^_]*(-[[:alnum:].+~^_]+)*$"));
 static APK_VERSION: LazyLock<Regex> = LazyLock::new(|| {
@@ -128,9 +102,6 @@ mod tests {
             ("expr (", "refused 1 a", "refused 0 a", Wrong),
             ("expr (", "refused 1 a", "ok 1", Wrong),
             ("expr (", "panic", "panic", Wrong),
-            ("jet", "ok a, warnings {}", r#"ok a, warnings {(1, "includeIfExists never")}"#, Allowed("more-slips-of-jet")),
-            ("jet", "ok a, warnings {}", r#"ok b, warnings {(1, "includeIfExists never")}"#, Wrong),
-            ("jet", "ok a, warnings {}", r#"ok a, warnings {(1, "other")}"#, Wrong),
             ("pow 4 1.5", "ok 8.0", "ok 7.999999999999999", Wrong),
         ];
         for (words, old, new, verdict) in rows {

@@ -86,13 +86,19 @@ pub struct Release {
 }
 
 /// All releases, the oldest first.
-pub const RELEASES: [Release; 9] = [
-    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, RELEASED,
+pub const RELEASES: [Release; 10] = [
+    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, RELEASED,
 ];
 
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "d98a081f730d127903946bd44edba9bb034ed96c",
+};
+
+/// The ninth release.
+pub const NINTH: Release = Release {
+    program: "ccm-0.9.0",
     commit: "a8581274bf2eabc0ecb349c7fb1e352a61a0859c",
 };
 

@@ -1,0 +1,4 @@
+# As large-bundle.sh, with the ninth release.
+# Tier: system
+released=ccm-0.9.0
+. "$DATA/large-bundle.sh"

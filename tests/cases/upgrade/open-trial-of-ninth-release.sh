@@ -1,0 +1,4 @@
+# As open-trial.sh, with the ninth release.
+# Tier: system
+released=ccm-0.9.0
+. "$DATA/open-trial.sh"

@@ -1,0 +1,4 @@
+# As records-of-the-ufw-role.sh, with the ninth release.
+# Tier: system
+released=ccm-0.9.0
+. "$DATA/records-of-the-ufw-role.sh"

@@ -1,0 +1,4 @@
+# As saved-firewall.sh, with the ninth release.
+# Tier: system
+released=ccm-0.9.0
+. "$DATA/saved-firewall.sh"
