@@ -289,6 +289,7 @@ pub const FEATURES: &[Feature] = &[
         Resource("file: [/srv/fleet/app: {ensure: directory, source: app, recurse: true}]"),
     ]),
     feature("a copy has an ignored path", &[
+        Allows("ignored-file"),
         File(".ccmignore", "*.map"),
         File("assets/app.js.map", "{}"),
         Resource("file: [/srv/fleet/assets: {ensure: directory, source: assets, recurse: true}]"),
@@ -385,7 +386,7 @@ pub const FEATURES: &[Feature] = &[
     ]),
     feature("keys of data are meant as they are read, and an address may be empty", &[
         Allows("changed-key, expression-in-key, empty-address"),
-        Own("by_number: {010: eight, 'for {{ Facts.other }}': program}"),
+        All("by_number: {010: eight, 'for {{ Facts.other }}': program}"),
         Writes("numbers", "{{ toJSON(Data.by_number) }} {{ Facts.network.default_ipv6 }}"),
     ]),
 ];

@@ -156,9 +156,10 @@ impl Machine {
     fn write_facts(&self, site: &mut Site) {
         let Self { name, facts, .. } = self;
         let host = format!(r#""host": {{"info": {{"hostname": "{name}"}}}}"#);
+        let network = r#""network": {"default_ipv6": ""}"#;
         site.add(
             &format!("facts/{name}.json"),
-            format!("{{{host}, {facts}}}"),
+            format!("{{{host}, {network}, {facts}}}"),
         );
     }
 
