@@ -74,3 +74,13 @@ at_uptime() { unshare --time --boottime=$(($1 - $(cut -d. -f1 /proc/uptime))) --
 read_only_state() { mkdir -p /var/lib && mount --bind -o ro /var/lib /var/lib; }
 # chunked_list: prints 140 KB, in which no two chunks are equal.
 chunked_list() { seq -f %099g 1400; }
+# etc_in_ram: from now on, the changes to /etc go to an overlay on RAM.
+etc_in_ram() {
+    mkdir /tmp/ram && mount -t tmpfs none /tmp/ram && mkdir /tmp/ram/{upper,work}
+    mount -t overlay -o lowerdir=/etc,upperdir=/tmp/ram/upper,workdir=/tmp/ram/work overlay /etc
+}
+# diskless: from now on, /etc and an empty /opt are RAM, as on a diskless Alpine.
+diskless() {
+    mkdir -p /etc/lbu /opt /tmp/ram && mount -t tmpfs -o mode=755 none /opt
+    mount -t tmpfs none /tmp/ram && cp -a /etc /tmp/ram && mount --bind /tmp/ram/etc /etc
+}

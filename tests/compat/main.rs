@@ -10,6 +10,7 @@
 mod support;
 
 mod interface;
+mod since_0_10;
 mod since_0_3;
 mod since_0_4;
 mod since_0_5;
@@ -28,8 +29,8 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 9] = [
-    "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0",
+const RELEASES: [&str; 10] = [
+    "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0",
 ];
 
 /// Those of some releases that need a machine each. The quick tier tries only the latest.

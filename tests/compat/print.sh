@@ -88,6 +88,7 @@ kill $! && wait $!
 
 # Runs, their journals, and checks.
 ccm ensure --undoable file /srv/f --content other
+ccm bundle status --json >/printed/bundle-status.json
 ccm history --json >/printed/history.json
 for state in undone kept; do
     ccm history "$(ccm history | grep -E "^[0-9].* $state " | tail -1 | cut -d' ' -f1)" --json >/printed/history-$state.json

@@ -29,7 +29,7 @@ secrets() {
     mkdir closed && echo old-private >closed/key
     echo 'data: {word: new-test-only}' >secrets.yaml
     manifest m.yaml <<'M'
-- file: {name: /srv/conf, ensure: present, content: "word {{ Data.word }}\nuser ann\nport 1\n"}
+- file: {name: /srv/conf, ensure: present, content: "word {{ Data.word }}\nuser ann\nport 1\n", mode: "0644"}
 - file: {name: /srv/closed/key, ensure: present, content: "new-private\n"}
 - file: {name: /srv/closed, ensure: directory, mode: "0700"}
 M
