@@ -1,5 +1,8 @@
 //! `cargo xtask cases`: scripts in which real programs judge ccm. `tests/cases/run` runs them; this
 //! module gets what they need, and notes those that were skipped.
+//!
+//! The cases run in copies of a new Debian, so that they cannot see what else this machine has
+//! installed. Only a case that needs a program which was installed by hand copies the machine.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -13,8 +16,10 @@ use crate::support::{debian, left_out, machine, needs, passed, shell, tools};
 pub const NEEDS: &[&str] = &["root", "overlay", "apt-get", "ip"];
 /// The exit code of the runner if cases were skipped and none failed.
 const SKIPPED: i32 = 77;
-/// The folders of programs in a tree of `--on`.
-const SYSTEM_PATH: [&str; 2] = ["/usr/sbin", "/usr/bin"];
+/// The folders of programs in a tree of Debian.
+const SYSTEM_PATH: [&str; 3] = ["/usr/local/sbin", "/usr/sbin", "/usr/bin"];
+/// The value of `--on` for copies of this machine.
+const MACHINE: &str = "machine";
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -28,7 +33,7 @@ pub struct Flags {
     /// also the cases of `test --slow` and `test --system`
     #[argh(switch)]
     system: bool,
-    /// a suite of Debian, such as trixie, to run on instead of this machine's system
+    /// a suite of Debian, such as trixie, or `machine`; by default the suite of this machine
     #[argh(option)]
     on: Option<String>,
     #[argh(positional)]
@@ -37,16 +42,60 @@ pub struct Flags {
 
 pub fn run(flags: Flags) -> Outcome {
     let cases = select(&flags)?;
+    let suite = flags.on.clone().unwrap_or_else(own_suite);
     if !left_out::can_run("all cases", NEEDS)
-        || (flags.on.is_some() && !left_out::can_run("all cases", &["mmdebstrap"]))
+        || (suite != MACHINE && !left_out::can_run("all cases", &["mmdebstrap"]))
     {
         return Ok(());
     }
-    let system = flags.on.as_deref().map(debian_system).transpose()?;
     let wants_all = flags.system || !flags.paths.is_empty();
-    let mut runner = runner(&cases, wants_all, system.as_deref())?;
-    runner.args(flags.verbose.then_some("-v"));
-    follow(runner.arg(shell::ccm(flags.ccm)?).args(cases), wants_all)
+    let ccm = shell::ccm(flags.ccm)?;
+    let play = |cases: Vec<PathBuf>, suite: &str| {
+        if cases.is_empty() {
+            return Ok(());
+        }
+        let system = (suite != MACHINE).then(|| debian_system(suite));
+        let mut runner = runner(&cases, wants_all, system.transpose()?.as_deref())?;
+        runner.args(flags.verbose.then_some("-v"));
+        follow(runner.arg(&ccm).args(cases), wants_all)
+    };
+    let (mut usual, mut on_machine) = (Vec::new(), Vec::new());
+    for case in cases {
+        let text = with_sourced(&case)?;
+        match flags.on.is_none() && needs_by_hand(&text).any(shell::have) {
+            true => on_machine.push(case),
+            false => usual.push(case),
+        }
+    }
+    play(usual, &suite).and(play(on_machine, MACHINE))
+}
+
+/// The suite of Debian whose libraries fit a ccm that was built here.
+fn own_suite() -> String {
+    let release = std::fs::read_to_string("/etc/os-release").unwrap_or_default();
+    let suite = debian_suite(&release).unwrap_or_else(|| {
+        eprintln!("warning: this is not Debian, so the cases see what this machine has installed");
+        MACHINE
+    });
+    suite.to_owned()
+}
+
+/// The suite that the text of an `os-release` names, if it is that of Debian.
+fn debian_suite(release: &str) -> Option<&str> {
+    let value = |key: &str| release.lines().find_map(|line| line.strip_prefix(key));
+    value("VERSION_CODENAME=").filter(|_| value("ID=") == Some("debian"))
+}
+
+/// The needs of a case that neither apt nor the git history provides.
+fn needs_by_hand(text: &str) -> impl Iterator<Item = &str> {
+    let lists = ["need ", "command -v "].map(|start| text.split(start).skip(1));
+    let lists = lists.into_iter().flatten();
+    let lists = lists.filter_map(|rest| rest.split(['\n', ';', ')']).next());
+    lists.flat_map(str::split_whitespace).filter(|need| {
+        let packages = || needs::missing_packages(&format!("need {need}"), &|name| name != *need);
+        let is_release = tools::RELEASES.iter().any(|old| old.program == *need);
+        needs::is_for_system(need) && packages().is_empty() && !is_release
+    })
 }
 
 /// Runs the cases of a folder. They find the folder `files` at `/files`.
@@ -129,6 +178,10 @@ fn debian_system(suite: &str) -> Result<PathBuf> {
         "--on needs a suite of Debian, such as trixie"
     );
     let tree = shell::target().join("cases").join(suite);
+    std::fs::create_dir_all(tree.with_file_name(""))?;
+    // A second call waits for the first, and then finds its tree.
+    let lock = std::fs::File::create(tree.with_extension("lock"))?;
+    lock.lock()?;
     if !tree.exists() {
         let tarball = tree.with_extension("tar");
         let partial = tree.with_extension("partial");
@@ -167,12 +220,12 @@ fn runner(cases: &[PathBuf], wants_all: bool, system: Option<&Path>) -> Result<C
     };
     for (name, tool) in [("nats", tools::NATS), ("nats-server", tools::NATS_SERVER)] {
         if text.contains(name) && needs::get(name) {
-            path.extend(tool.get()?.parent().map(Path::to_owned));
+            path.push(folder_for_copies(&tool.get()?, name)?);
         }
     }
     // sops takes minutes to build, so mentioning it is not enough.
     if text.contains("\nneed sops") && needs::get("sops") {
-        path.extend(tools::SOPS.get()?.parent().map(Path::to_owned));
+        path.push(folder_for_copies(&tools::SOPS.get()?, "sops")?);
     }
     let mut runner = Command::new(shell::root().join("tests/cases/run"));
     runner.env("PATH", std::env::join_paths(path)?);
@@ -184,6 +237,21 @@ fn runner(cases: &[PathBuf], wants_all: bool, system: Option<&Path>) -> Result<C
         runner.args(["-i", package]);
     }
     Ok(runner)
+}
+
+/// A folder with a tool, for the `PATH` of cases. A tool from elsewhere is copied, since its own
+/// folder would bring other programs along.
+fn folder_for_copies(tool: &Path, name: &str) -> Result<PathBuf> {
+    if tool.starts_with(shell::tools()) {
+        return Ok(shell::tools());
+    }
+    let folder = shell::target().join("cases/tools");
+    std::fs::create_dir_all(&folder)?;
+    // A case of another call may be running the earlier copy.
+    let copy = tempfile::NamedTempFile::new_in(&folder)?.into_temp_path();
+    std::fs::copy(tool, &copy).with_context(|| tool.display().to_string())?;
+    copy.persist(folder.join(name))?;
+    Ok(folder)
 }
 
 /// Passes on what the runner prints, and notes the cases that it skips. Those of `test --system`
@@ -229,6 +297,20 @@ mod tests {
         assert_eq!(chosen(&[]), [true, false, false]);
         assert_eq!(chosen(&["--slow"]), [true, true, false]);
         assert_eq!(chosen(&["--system"]), [true, true, true]);
+    }
+
+    #[test]
+    fn only_debian_has_a_suite_of_its_own() {
+        let debian = "VERSION_ID=\"12\"\nVERSION_CODENAME=bookworm\nID=debian\n";
+        assert_eq!(debian_suite(debian), Some("bookworm"));
+        let ubuntu = "VERSION_CODENAME=noble\nID=ubuntu\nID_LIKE=debian\n";
+        assert_eq!(debian_suite(ubuntu), None);
+    }
+
+    #[test]
+    fn a_need_is_by_hand_if_no_package_or_release_provides_it() {
+        let text = "need sshd zip haproxy ccm-released useradd\nsetup; need uci; opkg";
+        assert_eq!(Vec::from_iter(needs_by_hand(text)), ["uci"]);
     }
 
     #[test]

@@ -43,7 +43,7 @@ every day:
   test [--slow | --system] [--only PART]…
                            the usual tests; with --slow all that a plain .ci/run runs;
                            with --system also those that need rare programs or virtual machines
-  cases [--ccm BIN] [-v] [--slow | --system] [--on SUITE] [PATH…]
+  cases [--ccm BIN] [-v] [--slow | --system] [--on SUITE|machine] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
   scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--no-network] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
                            black-box scenarios (default tests/scenarios)
