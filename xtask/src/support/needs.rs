@@ -55,6 +55,7 @@ const NEEDS: &[(&str, Source)] = &[
         Permission("unshare -rm mount -t binfmt_misc none /mnt"),
     ),
     ("fuse", Permission(": </dev/fuse")),
+    ("loop-device", Permission(": </dev/loop-control")),
     (
         "kernel-settings",
         Permission("test -w /proc/sys/kernel/hostname"),
@@ -71,6 +72,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::SIXTH.program, History(&tools::SIXTH)),
     (tools::SEVENTH.program, History(&tools::SEVENTH)),
     (tools::EIGHTH.program, History(&tools::EIGHTH)),
+    (tools::NINTH.program, History(&tools::NINTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("i686-unknown-linux-gnu", RustTarget),
     ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),
@@ -178,6 +180,10 @@ const NEEDS: &[(&str, Source)] = &[
     ("wg-quick", ForCases("wireguard-tools")),
     ("wget", ForCases("wget")),
     ("wireguard-go", ForCases("wireguard-go")),
+    (
+        "/var/cache/cases/libnss-systemd",
+        ForSlowCases("libnss-systemd.deb"),
+    ),
     ("/var/cache/cases/nslcd", ForSlowCases("nslcd.deb")),
     (
         "/var/cache/cases/nullmailer",
