@@ -45,6 +45,8 @@ pub struct Kept {
     pub digest: String,
     /// The identity of the signed bundle that contained this version, if any.
     pub seal: Option<KeptSeal>,
+    /// The symlinks that came with this version. Its commands may have added others to the folder.
+    pub links: Vec<String>,
 }
 
 /// What was verified when a bundle was fetched.
@@ -142,6 +144,7 @@ impl Cache {
             manifest: manifest.to_string_lossy().into_owned(),
             version,
             digest,
+            links: tree.link_names(),
             seal: loaded.seal.map(|seal| KeptSeal {
                 name: seal.name,
                 machine: seal.machine,
@@ -150,7 +153,12 @@ impl Cache {
                 digest: Some(seal.digest),
             }),
         };
-        write(&tree.folder().join(ABOUT), &kept.to_json()?).map_err(|error| fail(&error))?;
+        let note = tree.folder().join(ABOUT);
+        // A member of this name may be a symlink, which must not be followed.
+        if note.is_symlink() {
+            fs::remove_file(&note).map_err(|error| fail(&error))?;
+        }
+        write(&note, &kept.to_json()?).map_err(|error| fail(&error))?;
         let directory = File::open(&self.0).map_err(|error| fail(&error))?;
         // Flush the whole version before it becomes visible. Not every system supports this call.
         let _ = syncfs(&directory);
@@ -321,6 +329,13 @@ fn about(folder: &Path) -> Option<Kept> {
         folder: folder.to_string(),
         version: text("version"),
         digest: text("digest")?,
+        links: (map
+            .get("links")
+            .and_then(Value::as_list)
+            .into_iter()
+            .flatten())
+        .filter_map(|link| Some(link.as_text()?.to_owned()))
+        .collect(),
         seal: match text("bundle") {
             Some(name) => Some(KeptSeal {
                 name,
@@ -335,7 +350,7 @@ fn about(folder: &Path) -> Option<Kept> {
 }
 
 fn description(folder: &str) -> Option<Value> {
-    json::parse(&trusted::text(folder, ABOUT, 64 << 10).ok()??).ok()
+    json::parse(&trusted::text(folder, ABOUT, crate::source::LARGEST).ok()??).ok()
 }
 
 impl Kept {
@@ -343,6 +358,10 @@ impl Kept {
         let mut map = Map::new();
         map.insert("manifest", &*self.manifest);
         map.insert("digest", &*self.digest);
+        if !self.links.is_empty() {
+            let links = self.links.iter().map(|link| Value::from(&**link));
+            map.insert("links", Value::list(links.collect()));
+        }
         if let Some(version) = &self.version {
             map.insert("version", &**version);
         }

@@ -110,6 +110,7 @@ pub struct Linux {
     accounts: accounts::Accounts,
     signals: Rc<os::signals::Signals>,
     mounts: files::mounts::Mounts,
+    confined: Rc<files::Confined>,
     dice: RefCell<os::clock::Dice>,
     started: Instant,
     /// How many commands were started that may have changed the machine.
@@ -159,6 +160,7 @@ impl Linux {
             accounts: accounts::Accounts::default(),
             signals: Rc::default(),
             mounts: files::mounts::Mounts::default(),
+            confined: Rc::default(),
             dice: RefCell::default(),
             started: Instant::now(),
             runs: 0,
@@ -185,6 +187,7 @@ impl Linux {
         Self {
             sync: self.sync,
             signals: self.signals.clone(),
+            confined: self.confined.clone(),
             servers: self.servers.clone(),
             private: self.private.clone(),
             #[cfg(feature = "nats")]

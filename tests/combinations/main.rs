@@ -20,6 +20,7 @@ mod lockout;
 mod machine;
 mod memory;
 mod output;
+mod overlays;
 mod planted;
 mod real;
 mod reboots;
@@ -131,6 +132,12 @@ fn a_tarball_a_repository_and_another_root_give_the_same_machine() {
         holds(machine, laws::is_the_same_when_moved, 40);
         holds_for(homes::site, machine, laws::is_the_same_when_moved, 5);
     });
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_tree_with_links_and_odd_modes_is_the_same_on_each_road() {
+    real::enter(|_| seeds(40).for_each(overlays::arrives_on_each_road));
 }
 
 #[test]

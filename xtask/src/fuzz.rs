@@ -1,12 +1,15 @@
 //! `cargo xtask fuzz`: a million damaged inputs for each parser and language, on a stack of 256
-//! KiB, and more seeds for the test of combinations.
+//! KiB, and more seeds for the test of combinations and for archives with hostile links.
 
 use crate::Outcome;
 use crate::support::shell;
 use crate::test::crates;
 
-/// The target that is not a parser.
-const COMBINATIONS: &str = "combinations";
+/// The targets that are not parsers, each with the arguments of cargo that select its tests.
+const SEEDED: [(&str, &[&str]); 2] = [
+    ("combinations", &["--test", "combinations", "--"]),
+    ("archives", &["--lib", "--", "bundle::hostile"]),
+];
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -14,7 +17,7 @@ pub struct Flags {
     inputs: u64,
     #[argh(option, default = "256 << 10")]
     stack: u64,
-    /// the number of seeds for each law of `combinations`
+    /// the number of seeds for each law of `combinations`, and for `archives`
     #[argh(option, default = "2_000")]
     seeds: u64,
     #[argh(option)]
@@ -27,20 +30,22 @@ pub struct Flags {
 
 pub fn run(mut flags: Flags) -> Outcome {
     let is_all = flags.targets.is_empty();
-    if is_all || flags.targets.iter().any(|it| it == COMBINATIONS) {
-        combinations(&flags)?;
+    for (name, tests) in SEEDED {
+        if is_all || flags.targets.iter().any(|target| target == name) {
+            seeded(tests, &flags)?;
+        }
+        flags.targets.retain(|target| target != name);
     }
-    flags.targets.retain(|it| it != COMBINATIONS);
     if is_all || !flags.targets.is_empty() {
         parsers(flags)?;
     }
     Ok(())
 }
 
-fn combinations(flags: &Flags) -> Outcome {
+fn seeded(tests: &[&str], flags: &Flags) -> Outcome {
     let from: u64 = flags.from.as_deref().map_or(Ok(0), str::parse)?;
     let mut command = shell::cargo_for_tests("test");
-    command.args(["--test", COMBINATIONS, "--"]);
+    command.args(tests);
     command.args(crates::selection(false)?);
     command.env("PATH", std::env::join_paths(shell::search_path())?);
     let seeds = format!("{from}..{}", from.saturating_add(flags.seeds));

@@ -163,6 +163,7 @@ fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Cont
     let top = top_of(&manifest, &folder, host, console)?;
     let unsent = collection.add_files(&manifest, &new.left_out(), host)?;
     unsent.require_usable(&|file| collection.has(file))?;
+    collection.require_copyable(&unsent)?;
     // The secrets stay encrypted: creating a bundle must not ask for a passphrase.
     let given = new
         .machine

@@ -274,6 +274,12 @@ impl Loader {
         } else {
             root::outside(|| absolute(&reference))?
         };
+        if is_named
+            && received::site().is_some()
+            && let Some((private, _)) = loaded.folder.split_once(SENT)
+        {
+            host.confine_all(&[private, SENT].concat())?;
+        }
         let sent = rename_if_sent(&mut loaded, &mut identity);
         // Name a manifest of a bundle by its path in the repository.
         if let Some((_, name)) = loaded.name.split_once(SENT) {
@@ -355,6 +361,7 @@ impl Loader {
         identity: &str,
     ) -> Result<Loaded> {
         self.kept.replace(Some(path::clean(&kept.folder)));
+        host.confine(&path::clean(&kept.folder), &kept.links);
         if let Some(seal) = &kept.seal {
             let keys = self.guard.trust(false).keys(host)?;
             self.guard.warn_of_keys(host, console);

@@ -8,10 +8,11 @@ use ccm_core::error::Lint;
 use ccm_core::host::{FileKind, Files};
 use ccm_core::manifest::{SecretFile, Unsent, add_named_files, allowed_by};
 use ccm_core::remote::Origin;
+use ccm_core::resource::setuid;
 use ccm_core::span::Source;
 use ccm_core::text::address::SENT_PATTERNS;
 use ccm_core::text::path;
-use ccm_core::value::NameSet;
+use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::bundle::{Contents, LeftOut, looks_private};
@@ -67,20 +68,40 @@ impl Collection {
         } = self;
         if !origin.is_alone {
             *site = Site::of_folder(host, &path::clean(&origin.shown), left_out)?;
+            // The manifest may be a symlink.
+            let manifest = path::join(&[folder, &origin.file]);
+            site.add_named(host, (folder, origin), &manifest, left_out)?;
         }
         let add = &mut |path: &str| site.add_named(host, (folder, origin), path, left_out);
         let unsent = add_named_files(manifest.clone(), (folder, !origin.is_alone), host, add)?;
+        let mut lists = NameMap::<String>::default();
         for (listed, patterns) in unsent.patterns.iter() {
-            let name = path::relative(folder, listed);
+            let name = site.follow(folder, &path::relative(folder, listed))?;
+            lists.or_default(&name).push_str(patterns);
+        }
+        for (name, patterns) in lists.iter() {
             // A whole folder needs no list, and a copy of that folder would include it.
-            if !site.has(&name) {
-                site.add_bytes(path::join(&[&name, SENT_PATTERNS]), patterns.clone().into());
+            if !site.has(name) {
+                site.add_bytes(path::join(&[name, SENT_PATTERNS]), patterns.clone().into());
             }
         }
         site.add_missing_submodules(host, folder);
+        site.add_setuid_list(folder);
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);
         Ok(unsent)
+    }
+
+    /// Refuses a setuid program of root whose copy would fail on every machine. The target judges
+    /// all other copies.
+    pub(crate) fn require_copyable(&self, unsent: &Unsent) -> Result<()> {
+        for (name, _) in self.site.setuid_files().filter(|(_, ids)| *ids == (0, 0)) {
+            if let Some(site) = unsent.plain_copy_of(&path::join(&[&self.folder, name])) {
+                let file = path::join(&[&self.origin.shown, name]);
+                return Err(setuid::refusal(&file).at(site.clone()));
+            }
+        }
+        Ok(())
     }
 
     /// Returns an error for each secret key among the files.
@@ -102,12 +123,21 @@ impl Collection {
             Ok(Some(_)) => top.source.name(),
             Ok(None) | Err(_) => &self.folder,
         };
-        data.filter(|name| looks_private(host, &path::join(&[&self.folder, name]), usual))
+        let is_private =
+            |name: &str| looks_private(host, &path::join(&[&self.folder, name]), usual);
+        // A symlink discloses only a target that travels too.
+        let leaking = data.filter_map(|name| {
+            let end = self.site.follow(&self.folder, name).ok()?;
+            let leaks =
+                self.site.has(&end) && (is_private(name) || (end != name && is_private(&end)));
+            leaks.then_some(end)
+        });
+        leaking
             .map(|name| {
                 Error::invalid(format!(
                     "{} is private or ignored by git, but whoever gets the bundle can read it: list \
                      it in .ccmignore",
-                    path::join(&[&self.origin.shown, name])
+                    path::join(&[&self.origin.shown, &name])
                 ))
             })
             .collect()
@@ -201,6 +231,7 @@ impl Collection {
     /// Whether the site has a local file or folder. A part of a folder does not count.
     pub(crate) fn has(&self, file: &str) -> bool {
         self.name_of(file)
+            .and_then(|name| self.site.follow(&self.folder, &name))
             .is_ok_and(|name| self.site.has(&name) || (name == "." && !self.origin.is_alone))
     }
 

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use crate::error::{Allowed, Error, Result};
 use crate::span::Location;
+use crate::text::folder::is_in;
 use crate::value::{NameMap, NameSet};
 
 /// The files that are not sent, although a run may need them.
@@ -27,6 +28,8 @@ pub struct Unsent {
     pub(super) needed: Vec<Needed>,
     /// Whether a command starts in the site's folder, where it may create files.
     pub(super) has_command: bool,
+    /// The folders that every run copies for root without `mode`, each with its resource.
+    pub(super) plain_copies: Vec<(String, Location)>,
 }
 
 #[derive(Debug)]
@@ -43,6 +46,14 @@ impl Unsent {
     #[must_use]
     pub fn is_literal(&self, path: &str) -> bool {
         self.literal.contains(path)
+    }
+
+    /// The place of a resource that copies `file` in every run, as root's and with its own mode.
+    #[must_use]
+    pub fn plain_copy_of(&self, file: &str) -> Option<&Location> {
+        let mut copies = self.plain_copies.iter();
+        let (_, site) = copies.find(|(folder, _)| is_in(file, folder))?;
+        Some(site)
     }
 
     /// Checks a site that is packed to be run later. `has` checks whether a path is in the site.

@@ -29,6 +29,8 @@ pub enum Message<'a> {
     Folder(u64, &'a [u8]),
     /// To the target: a file of the site, with its mode and path.
     File(u64, &'a [u8]),
+    /// To the target: a symlink of the site. The text is its path, NUL, and its target.
+    Link(&'a [u8]),
     /// To the target: a part of the latest file.
     Content(&'a [u8]),
     /// To the target: everything was sent. Nothing is run without this message.
@@ -106,6 +108,7 @@ impl<'a> Message<'a> {
             Self::Site(size) => (b's', size, &[]),
             Self::Folder(mode, path) => (b'd', mode, path),
             Self::File(mode, path) => (b'f', mode, path),
+            Self::Link(text) => (b'l', 0, text),
             Self::Content(bytes) => (b'c', 0, bytes),
             Self::Run => (b'r', 0, &[]),
             Self::Resume(id) => (b'm', id, &[]),
@@ -140,6 +143,7 @@ impl<'a> Message<'a> {
             b's' => Self::Site(number),
             b'd' => Self::Folder(number, bytes),
             b'f' => Self::File(number, bytes),
+            b'l' => Self::Link(bytes),
             b'c' => Self::Content(bytes),
             b'r' => Self::Run,
             b'm' => Self::Resume(number),

@@ -252,8 +252,8 @@ impl Env<'_> {
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.
         if !exists && full.contains(SENT) && path.contains("..") {
-            let folder = files.stat(&path::parent(&full))?;
-            if folder.is_none_or(|it| it.mode & PARTLY_SENT == PARTLY_SENT) {
+            let folder = files.stat_target(&path::parent(&full))?;
+            if folder.is_none_or(|it| it.mode == PARTLY_SENT) {
                 let text = format!("fileExists: {path} is missing, or was not sent");
                 self.world.warnings.borrow_mut().push(text);
             }

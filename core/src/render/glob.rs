@@ -38,7 +38,7 @@ impl Env<'_> {
         let mut paths = Vec::new();
         match files.stat_target(&folder)? {
             None if pattern.folder.starts_with(['/', '~']) => return Ok(Value::list(paths)),
-            Some(found) if folder.contains(SENT) && found.mode & PARTLY_SENT == PARTLY_SENT => {
+            Some(found) if folder.contains(SENT) && found.mode == PARTLY_SENT => {
                 require_sent(&folder, pattern.name, files, fuel)?;
             }
             _ => {}

@@ -16,8 +16,8 @@ pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 /// it holds the files of a site that is more than one folder.
 pub const SENT: &str = "/.ccm-sent";
 
-/// The mode that marks a directory below [`SENT`] as only partly sent. No other directory there has
-/// the sticky bit.
+/// The mode that marks a directory below [`SENT`] as only partly sent. A directory that has
+/// this very mode on the sender looks the same, so it cannot be a source itself.
 pub const PARTLY_SENT: u32 = 0o1700;
 
 /// The file in a partly sent directory that lists the patterns of `glob()` whose matches are there.

@@ -2,7 +2,7 @@
 //!
 //! A manifest from a tarball, a bundle or a server is stored in a temporary directory. Files
 //! outside that directory did not come with the manifest, and any user may have created them, so a
-//! relative path must not escape it. Archives contain no links, so a lexical check is enough.
+//! relative path must not escape it. This check is lexical: `site_links` does the same for symlinks.
 
 use alloc::format;
 use alloc::string::String;

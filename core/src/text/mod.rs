@@ -21,7 +21,7 @@
 //! Paths:
 //!
 //! - [`path`] cleans and joins paths; [`address`] distinguishes paths from URLs
-//! - `folder` keeps a manifest's relative paths inside its archive
+//! - `folder` keeps a manifest's relative paths inside its archive, and [`site_links`] its symlinks
 //! - `walk` resolves a path one component at a time, while the caller reads the symlinks
 //!
 //! Editing files:
@@ -86,6 +86,7 @@ pub mod region;
 pub(crate) mod scan;
 pub mod secret;
 pub mod shell;
+pub mod site_links;
 pub(crate) mod ssh_config;
 pub(crate) mod ssh_key;
 pub(crate) mod stand_in;

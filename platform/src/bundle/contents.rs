@@ -6,7 +6,7 @@
 use std::io::Write;
 
 use ccm_core::manifest::Handover;
-use ccm_core::text::address::{PARTLY_SENT, SENT};
+use ccm_core::text::address::SENT;
 use ccm_core::text::path;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
@@ -14,15 +14,18 @@ use sha2::{Digest, Sha256};
 
 use super::index::{Entry, Index, MANIFEST};
 use super::modes::{self, Modes};
-use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, header};
+use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, headers};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::site::{Content, Site};
+use crate::unpack::STICKY;
 
 /// The members of a bundle. Files are read once for their digests, and again when they are written.
 #[derive(Default)]
 pub struct Contents {
     pub(super) files: Vec<Entry>,
+    /// See [`Index::is_second_format`].
+    pub(super) is_second_format: bool,
     /// The content of each file, by its path in the bundle.
     sources: NameMap<Content>,
 }
@@ -44,21 +47,24 @@ impl Contents {
     /// # Errors
     /// If a file cannot be read.
     pub fn of_site(site: Site, folder: &str, top: &str, main: &str) -> Result<Self> {
-        let is_plain = top == MANIFEST && site.levels_above() == 0;
+        let is_plain = top == MANIFEST && site.levels_above == 0;
         // Keep only the names that the site needs, so that the place of a checkout does not matter.
-        let root = path::join(&[folder, &"../".repeat(site.levels_above())]);
+        let root = site.top(folder);
         let (mut contents, mut start) = (Self::default(), String::new());
         if !is_plain {
             start = path::join(&[".", SENT, &path::relative(&root, folder)]);
             contents = Self::of_manifest(&Handover::manifest(&path::join(&[&start, top])))?;
         }
+        let main = site.follow(folder, main)?;
         let main = site
             .entries
             .iter()
             .find(|entry| entry.name == main && matches!(entry.content, Content::File(_)));
         let mut modes = Modes::new(main.map_or(0o644, |entry| entry.mode));
-        if !is_plain {
-            modes.add_folder(&start, if top == MANIFEST { 0o755 } else { PARTLY_SENT });
+        if top == MANIFEST && !is_plain {
+            modes.add_folder(&start, 0o755);
+        } else if !is_plain {
+            modes.add_part(&start);
         }
         for entry in site.entries {
             let path = path::join(&[&start, &entry.name]);
@@ -69,8 +75,17 @@ impl Contents {
             }
             match entry.content {
                 Content::Bytes(_) => contents.add(&path, 0, entry.content)?,
-                Content::Folder => modes.add_folder(&path, entry.mode),
-                content => {
+                Content::Folder => {
+                    contents.is_second_format |= entry.mode & STICKY != 0;
+                    modes.add_folder(&path, entry.mode);
+                }
+                Content::Part => modes.add_part(&path),
+                Content::Link(target) => {
+                    contents.is_second_format = true;
+                    modes.add_parents(&path);
+                    contents.files.push(Entry::of_link(&path, &target));
+                }
+                content @ Content::File(_) => {
                     modes.add_file(&path, entry.mode);
                     contents.add(&path, entry.mode, content)?;
                 }
@@ -93,6 +108,7 @@ impl Contents {
             size,
             executable: mode & 0o111 != 0,
             path: path.into(),
+            link: None,
         });
         self.sources.insert(path.into(), content);
         Ok(())
@@ -113,6 +129,7 @@ impl Contents {
             name: machine.to_owned(),
             version,
             machine: Some(machine.to_owned()),
+            is_second_format: self.is_second_format,
             files: self.files.clone(),
         }
     }
@@ -136,17 +153,16 @@ impl Contents {
         let comment = format!("{} version {}", index.name, index.version);
         let signature = key.sign(text.as_bytes(), &comment);
         for (name, text) in [(INDEX, text), (SIGNATURE, signature)] {
-            write_member(
-                out,
-                name,
-                text.len() as u64,
-                0o644,
-                &Content::Bytes(text.into()),
-            )?;
+            let entry = Entry {
+                path: name.into(),
+                size: text.len() as u64,
+                ..Entry::default()
+            };
+            write_member(out, &entry, &Content::Bytes(text.into()))?;
         }
         for entry in &index.files {
             let content = self.sources.get(&entry.path).unwrap_or(&Content::Folder);
-            if write_member(out, &entry.path, entry.size, entry.mode(), content)? != entry.digest {
+            if write_member(out, entry, content)? != entry.digest && entry.link.is_none() {
                 return Err(Error::invalid(format!(
                     "{} changed while it was read",
                     entry.path
@@ -158,17 +174,10 @@ impl Contents {
 }
 
 /// Writes a member with its header and padding, and returns its SHA-256.
-fn write_member(
-    out: &mut dyn Write,
-    path: &str,
-    size: u64,
-    mode: u32,
-    content: &Content,
-) -> Result<[u8; 32]> {
-    // `Index::check` has made sure that the path fits into a header.
-    put(out, &header(path, size, mode).unwrap_or([0; BLOCK]))?;
+fn write_member(out: &mut dyn Write, entry: &Entry, content: &Content) -> Result<[u8; 32]> {
+    put(out, &headers(entry))?;
     let (_, digest) = copy(content, out)?;
-    let padding = size.next_multiple_of(BLOCK as u64) - size;
+    let padding = entry.size.next_multiple_of(BLOCK as u64) - entry.size;
     put(out, &[0; BLOCK][..padding as usize]).map(|()| digest)
 }
 
@@ -184,7 +193,7 @@ fn copy(content: &Content, to: &mut dyn Write) -> Result<(u64, [u8; 32])> {
         sum: Sha256::new(),
     };
     let size = match content {
-        Content::Folder => 0,
+        Content::Folder | Content::Part | Content::Link(_) => 0,
         Content::Bytes(bytes) => put(&mut summing, bytes).map(|()| bytes.len() as u64)?,
         Content::File(path) => std::io::copy(&mut open_regular(path)?.0, &mut summing)
             .map_err(|error| io_fault("copy", &**path, &error))?,

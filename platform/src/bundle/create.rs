@@ -59,6 +59,7 @@ pub fn create(
             None => next_version(machine, new.output, key)?.max(time_as_version()?),
         },
         machine: new.machine.clone(),
+        is_second_format: contents.is_second_format,
         files: contents.files.clone(),
     };
     index

@@ -10,6 +10,9 @@
 //! ```
 //!
 //! Only bundles for one machine have the line `machine`.
+//!
+//! A bundle with a symlink or a sticky folder begins with `ccm bundle 2`, which ccm 0.10.0 refuses.
+//! The line of a symlink has `link`, a space, its path, a tab, and its target.
 
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -23,37 +26,54 @@ pub(super) struct Index {
     pub(super) version: u64,
     /// The only machine that may apply the bundle, if it is restricted to one.
     pub(super) machine: Option<String>,
-    /// The files: the manifest first, then the rest sorted by path.
+    /// Whether the bundle has a symlink or a sticky folder.
+    pub(super) is_second_format: bool,
+    /// The files and symlinks: the manifest first, then the rest sorted by path.
     pub(super) files: Vec<Entry>,
 }
 
-/// A file in a bundle.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// A file or symlink in a bundle.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Entry {
     /// SHA-256.
     pub(super) digest: [u8; 32],
     pub(super) size: u64,
     pub(super) executable: bool,
     pub(super) path: String,
+    /// The target of a symlink, which has no digest and no size.
+    pub(super) link: Option<String>,
 }
 
 impl Entry {
+    pub(super) fn of_link(path: &str, target: &str) -> Self {
+        Self {
+            path: path.into(),
+            link: Some(target.into()),
+            ..Self::default()
+        }
+    }
+
     pub(super) fn mode(&self) -> u32 {
         if self.executable { 0o755 } else { 0o644 }
     }
 }
 
-const HEAD: &str = "ccm bundle 1";
+const HEADS: [&str; 2] = ["ccm bundle 1", "ccm bundle 2"];
 /// The file that every bundle has. It comes first.
 pub(super) const MANIFEST: &str = "manifest.yaml";
 
 impl Index {
     pub(super) fn text(&self) -> String {
-        let mut text = format!("{HEAD}\nname {}\nversion {}\n", self.name, self.version);
+        let head = HEADS[usize::from(self.is_second_format)];
+        let mut text = format!("{head}\nname {}\nversion {}\n", self.name, self.version);
         if let Some(machine) = &self.machine {
             text += &format!("machine {machine}\n");
         }
         for entry in &self.files {
+            if let Some(target) = &entry.link {
+                text += &format!("link {}\t{target}\n", entry.path);
+                continue;
+            }
             let digest = hex(&entry.digest);
             text += &format!(
                 "file {digest} {} {:04o} {}\n",
@@ -78,11 +98,15 @@ impl Index {
 
     fn read(text: &str) -> Option<Self> {
         let mut lines = text.lines().peekable();
-        lines.next().filter(|head| *head == HEAD)?;
+        let is_second_format = lines.next().filter(|head| HEADS.contains(head))? == HEADS[1];
         let name = lines.next()?.strip_prefix("name ")?.to_owned();
         let version = lines.next()?.strip_prefix("version ")?.parse().ok()?;
         let machine = lines.next_if(|line| line.starts_with("machine "));
         let entry = |line: &str| {
+            if let Some(link) = line.strip_prefix("link ").filter(|_| is_second_format) {
+                let (path, target) = link.split_once('\t')?;
+                return Some(Entry::of_link(path, target));
+            }
             let mut words = line.strip_prefix("file ")?.splitn(4, ' ');
             let digest = digest(words.next()?)?;
             let size = words.next()?.parse().ok()?;
@@ -92,12 +116,14 @@ impl Index {
                 size,
                 executable,
                 path: words.next()?.to_owned(),
+                link: None,
             })
         };
         Some(Self {
             name,
             version,
             machine: machine.and_then(|line| Some(line.strip_prefix("machine ")?.to_owned())),
+            is_second_format,
             files: lines.map(entry).collect::<Option<_>>()?,
         })
     }
@@ -132,6 +158,17 @@ impl Index {
                 "{:?} cannot be the path of a file in a bundle: it is too long or has invalid parts",
                 odd.path
             )));
+        }
+        for Entry { path, link, .. } in &self.files {
+            if let Some(target) = link.as_ref().filter(|to| to.contains(char::is_control)) {
+                return Err(Error::invalid(format!(
+                    "{target:?} cannot be the target of the symlink {path} in a bundle: it has \
+                     control characters"
+                )));
+            }
+        }
+        if self.is_second_format && self.text().len() as u64 > super::LARGEST {
+            return Err(Error::limit("it has too many symlinks with long targets"));
         }
         let most = Limits::default().members;
         if self.files.len() > most as usize {
@@ -194,11 +231,13 @@ mod tests {
             size: 3,
             executable: path.ends_with(".sh"),
             path: (*path).into(),
+            link: None,
         };
         Index {
             name: "site".into(),
             version: 7,
             machine: None,
+            is_second_format: false,
             files: paths.iter().map(entry).collect(),
         }
     }
@@ -211,6 +250,18 @@ mod tests {
         assert_eq!(Index::parse(&whole.text()).unwrap(), whole);
         whole.machine = Some("na s".into());
         assert!(Index::parse(&whole.text()).is_err());
+    }
+
+    #[test]
+    fn only_the_second_format_has_links() {
+        let mut whole = index(&["manifest.yaml"]);
+        whole.files.push(Entry::of_link("a b", "../c d"));
+        assert!(Index::parse(&whole.text()).is_err());
+        whole.is_second_format = true;
+        assert!(whole.text().starts_with("ccm bundle 2\n"));
+        assert_eq!(Index::parse(&whole.text()).unwrap(), whole);
+        whole.files.push(Entry::of_link("b", "c\nfile"));
+        assert!(whole.check().is_err());
     }
 
     #[test]

@@ -14,7 +14,7 @@ use crate::Linux;
 use crate::environment::{HOME, XDG_CONFIG_HOME};
 use crate::os::errno::{io_fault, is_missing};
 
-/// A callback for each file or folder. It gets the path on disk, the path in the site, and the
+/// A callback for each file, folder or symlink. It gets the path on disk, the path in the site, and the
 /// metadata.
 type Take<'a> = dyn FnMut(&str, String, &Metadata) -> Result<()> + 'a;
 
@@ -90,7 +90,7 @@ fn git_ignores(machine: &Linux, file: &str) -> Option<bool> {
     (code < 2).then_some(code == 0)
 }
 
-/// Calls `take` for each file and folder that is in neither `.ccmignore` nor `left_out`. A folder
+/// Calls `take` for each file, folder and symlink that is in neither `.ccmignore` nor `left_out`. A folder
 /// comes before the files in it.
 pub(crate) fn members(
     machine: &Linux,
@@ -103,7 +103,7 @@ pub(crate) fn members(
     filter.walk(folder, "", take)
 }
 
-/// Like [`members`], but for one file or folder below `top`.
+/// Like [`members`], but for one path below `top`. No symlink is followed.
 ///
 /// # Errors
 /// If the file cannot be read, is missing, or is excluded.
@@ -124,8 +124,8 @@ pub(crate) fn named_members(
             let text = format!("{from} is listed in .ccmignore, or is private data of this run");
             return Err(Error::invalid(text));
         }
-        if !meta.is_dir() && !meta.is_file() {
-            let text = format!("{from} is a link or a special file, not a regular file");
+        if is_special(&meta) || (meta.is_symlink() && count < names.len()) {
+            let text = format!("{from} is not a regular file or a folder");
             return Err(Error::invalid(text));
         }
         if count == names.len() {
@@ -138,6 +138,11 @@ pub(crate) fn named_members(
         filter.read_patterns(&from, &path)?;
     }
     filter.walk(&from, &path, take)
+}
+
+/// Whether a file is a FIFO, a socket or a device.
+fn is_special(meta: &Metadata) -> bool {
+    !meta.is_dir() && !meta.is_file() && !meta.is_symlink()
 }
 
 /// See [`Files::list_ignored`].
@@ -274,7 +279,7 @@ impl<'a> Filter<'a> {
             if self.leaves_out(&path, &meta) {
                 continue;
             }
-            if !meta.is_dir() && !meta.is_file() {
+            if is_special(&meta) {
                 return Err(Error::invalid(format!(
                     "{from} is not a regular file and cannot be in a bundle: list it in {} to leave it out",
                     ignore::FILE

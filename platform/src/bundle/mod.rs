@@ -8,6 +8,7 @@
 
 mod contents;
 mod create;
+mod headers;
 mod ignore;
 mod index;
 mod members;
@@ -21,8 +22,8 @@ use ccm_core::error::Kind;
 use ccm_core::host::{Files, Processes};
 use ccm_core::{Error, Result};
 use sha2::{Digest, Sha256};
-use tar::Header;
 
+use self::headers::{header, headers};
 use self::index::{Entry, Index};
 use self::minisign::Signature;
 use crate::os::errno::io_fault;
@@ -176,6 +177,9 @@ pub(crate) fn unpack_into(
             return content.copy(entry, &mut modes);
         }
         tree.reserve(entry.size, 0)?;
+        if let Some(target) = &entry.link {
+            return tree.symlink(&entry.path, target);
+        }
         tree.file(&entry.path, entry.mode(), &mut |file| {
             content.copy(entry, file)
         })
@@ -230,7 +234,7 @@ fn read(
             if machine.stop_requested().is_some() {
                 return Err(Error::invalid("interrupted"));
             }
-            stream.header(&entry.path, entry.size, entry.mode())?;
+            stream.headers(entry)?;
             take(entry, &mut stream)?;
         }
         stream.end()?;
@@ -302,14 +306,17 @@ impl Stream<'_> {
         String::from_utf8(bytes).map_err(|_| Error::invalid(format!("{name} is not text")))
     }
 
-    /// Reads a header and compares it with the expected one.
-    fn header(&mut self, path: &str, size: u64, mode: u32) -> Result<()> {
-        let block = self.block()?;
-        if header(path, size, mode).is_some_and(|wanted| wanted == block) {
+    /// Reads the headers of a member, and compares them with the expected ones.
+    fn headers(&mut self, entry: &Entry) -> Result<()> {
+        let wanted = headers(entry);
+        let mut found = vec![0; wanted.len()];
+        self.exactly(&mut found)?;
+        if found == wanted {
             return Ok(());
         }
         Err(Error::invalid(format!(
-            "expected {path}, but found something that the index does not list"
+            "expected {}, but found something that the index does not list",
+            entry.path
         )))
     }
 
@@ -330,7 +337,7 @@ impl Stream<'_> {
                 .map_err(|error| io_fault("write", &*entry.path, &error))?;
             left -= piece.len() as u64;
         }
-        if sum.finalize()[..] != entry.digest {
+        if entry.link.is_none() && sum.finalize()[..] != entry.digest {
             return Err(Error::invalid(format!(
                 "{} differs from what was signed",
                 entry.path
@@ -401,19 +408,7 @@ fn truncated() -> Error {
     Error::invalid("it is truncated")
 }
 
-/// The only valid header for a member with this path, size and mode; `None` if the path does not
-/// fit into one.
-fn header(path: &str, size: u64, mode: u32) -> Option<[u8; BLOCK]> {
-    let mut header = Header::new_ustar();
-    header.set_path(path).ok()?;
-    header.set_size(size);
-    header.set_mode(mode);
-    header.set_uid(0);
-    header.set_gid(0);
-    header.set_mtime(0);
-    header.set_cksum();
-    Some(*header.as_bytes())
-}
-
+#[cfg(test)]
+mod hostile;
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,4 @@
-//! The member `.ccm-modes`: private modes, empty folders, and folders that are only partly packed.
+//! The member `.ccm-modes`: private modes, and folders that are empty, sticky or only partly packed.
 //!
 //! ccm 0.4.0 accepts only files with the modes 0644 and 0755 in an index, and takes this member for
 //! an ordinary file. Each line has a mode and a path, which ends with a slash for a folder:
@@ -17,7 +17,7 @@ use ccm_core::{Error, Result};
 
 use super::index::is_path;
 use crate::os::errno::io_fault;
-use crate::unpack::Unpacked;
+use crate::unpack::{STICKY, Unpacked};
 
 pub(super) const FILE: &str = ".ccm-modes";
 
@@ -53,19 +53,25 @@ impl Modes {
             return;
         }
         self.add_parents(path);
-        let name = format!("{path}/");
-        if mode == PARTLY_SENT {
-            return self.add_partial(&name);
-        }
-        let mode = if self.usual & !mode == 0 {
+        let mode = if mode & STICKY != 0 {
+            mode
+        } else if self.usual & !mode == 0 {
             0o755
         } else {
             mode & 0o755
         };
-        self.modes.insert(name.into(), mode);
+        self.modes.insert(format!("{path}/").into(), mode);
     }
 
-    fn add_parents(&mut self, path: &str) {
+    /// Adds a folder of which the bundle has only a part.
+    pub(super) fn add_part(&mut self, path: &str) {
+        if path != "." {
+            self.add_parents(path);
+            self.add_partial(&format!("{path}/"));
+        }
+    }
+
+    pub(super) fn add_parents(&mut self, path: &str) {
         for (end, _) in path.match_indices('/') {
             self.filled.add(&path[..=end]);
             self.add_partial(&path[..=end]);
@@ -93,7 +99,7 @@ impl Modes {
     }
 }
 
-/// Gives the files of a verified bundle the modes in `text`.
+/// Gives the files of a verified bundle the modes in `text`, before its symlinks are created.
 pub(super) fn restore(text: &str, tree: &mut Unpacked) -> Result<()> {
     for line in text.lines() {
         let (mode, name) = parse(line)?;
@@ -103,7 +109,8 @@ pub(super) fn restore(text: &str, tree: &mut Unpacked) -> Result<()> {
             tree.directory(name)?;
             needed = 0o700;
         }
-        let mode = Permissions::from_mode(mode & 0o1755 | needed);
+        let kept = if mode & STICKY == 0 { 0o755 } else { 0o1777 };
+        let mode = Permissions::from_mode(mode & kept | needed);
         fs::set_permissions(tree.folder().join(name), mode)
             .map_err(|error| io_fault("chmod", name, &error))?;
     }

@@ -15,8 +15,10 @@ pub fn unverified_outline(mut bundle: &[u8]) -> Option<String> {
     stream.small(SIGNATURE, KEY).ok()?;
     let (mut manifest, mut modes, mut files) = (Vec::new(), Vec::new(), String::new());
     for entry in &index.files {
-        stream.block().ok()?;
-        if entry.path == MANIFEST || path::name(&entry.path).starts_with("mesh:") {
+        stream.headers(entry).ok()?;
+        if let Some(target) = &entry.link {
+            files += &format!("link {} {target}\n", entry.path);
+        } else if entry.path == MANIFEST || path::name(&entry.path).starts_with("mesh:") {
             manifest.clear();
             stream.copy(entry, &mut manifest).ok()?;
         } else if entry.path == modes::FILE {

@@ -5,6 +5,7 @@
 //!
 //! - [`crate::open`] decides which links may be followed. Everything that reads content goes
 //!   through it.
+//! - [`confined`] keeps the symlinks of a site that has travelled inside that site.
 //! - [`target`] holds the directory of a path open, so that a change cannot be redirected.
 //! - [`replace`] makes files and directories under a [`temporary`] name and renames them when they
 //!   are complete.
@@ -46,6 +47,7 @@ use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
 mod attributes;
+mod confined;
 mod disks;
 mod extended;
 mod flock;
@@ -68,6 +70,7 @@ mod unfinished;
 use replace::NewContent;
 use target::Target;
 
+pub(crate) use confined::Confined;
 pub(crate) use labels::Labels;
 pub(crate) use learned::Learned;
 pub(crate) use remove::{directory as remove_directory, empty as empty_directory};
@@ -84,17 +87,17 @@ impl Files for Linux {
     }
 
     fn stat_target(&self, path: &str) -> Result<Option<Stat>> {
-        self.reach(path)?;
+        self.reach_target(path)?;
         found(path, stat(path))
     }
 
     fn read(&self, path: &str, limit: u64) -> Result<Vec<u8>> {
-        self.reach(path)?;
+        self.reach_target(path)?;
         contents(open::open_regular(path)?, path, limit)
     }
 
     fn read_start(&self, path: &str, count: usize) -> Result<Vec<u8>> {
-        self.reach(path)?;
+        self.reach_target(path)?;
         let (mut file, _) = open::open_regular(path)?;
         let mut bytes = Vec::with_capacity(count);
         read_up_to(count as u64, &mut file, &mut bytes)
@@ -132,7 +135,7 @@ impl Files for Linux {
     }
 
     fn digest(&self, path: &str) -> Result<String> {
-        self.reach(path)?;
+        self.reach_target(path)?;
         let (mut file, _) = open::open_regular(path)?;
         let mut scratch = self.scratch.borrow_mut();
         let mut hasher = Sha256::new();
@@ -149,12 +152,12 @@ impl Files for Linux {
 
     fn same(&self, path: &str, other: &str) -> Result<bool> {
         self.reach(path)?;
-        self.reach(other)?;
+        self.reach_target(other)?;
         self.has_content_of(&open_to_compare(path)?, path, other)
     }
 
     fn version(&self, path: &str) -> Option<FileVersion> {
-        self.reach(path).ok()?;
+        self.reach_target(path).ok()?;
         // Kernel files get no version: they have the size 0, and change without a new timestamp.
         let file = std::fs::metadata(path)
             .ok()
@@ -177,14 +180,14 @@ impl Files for Linux {
 
     fn is_same_inode(&self, path: &str, other: &str) -> bool {
         let inode = |path: &str| {
-            self.reach(path).ok()?;
+            self.reach_target(path).ok()?;
             stat(path).ok().map(|found| (found.st_dev, found.st_ino))
         };
         inode(path).is_some_and(|found| Some(found) == inode(other))
     }
 
     fn list(&self, path: &str) -> Result<Vec<String>> {
-        self.reach(path)?;
+        self.reach_target(path)?;
         let fail = |error: std::io::Error| io_fault("list", path, &error);
         let mut names = Vec::new();
         for entry in std::fs::read_dir(path).map_err(fail)? {
@@ -225,7 +228,7 @@ impl Files for Linux {
     ) -> Result<Written> {
         self.reach(path)?;
         if let Content::CopyOf(source) = content {
-            self.reach(source)?;
+            self.reach_target(source)?;
         }
         self.note_write(path);
         let target = self.target(path)?;
@@ -244,7 +247,7 @@ impl Files for Linux {
         self.reach(how.into)?;
         let file = match archive {
             Archive::File(path) => {
-                self.reach(path)?;
+                self.reach_target(path)?;
                 open::open_regular(path)?.0
             }
             Archive::Download { download, beside } => {
@@ -257,7 +260,7 @@ impl Files for Linux {
 
     fn is_never_unpacked(&self, archive: &str, how: &Unpack<'_>) -> Result<bool> {
         ccm_core::need!("archive");
-        self.reach(archive)?;
+        self.reach_target(archive)?;
         open::open_regular(archive).map_or(Ok(false), |(file, _)| {
             unpack::is_never_unpacked(self, file, how)
         })
@@ -265,7 +268,7 @@ impl Files for Linux {
 
     fn list_members(&self, archive: &str, how: &Unpack<'_>) -> Result<Vec<String>> {
         ccm_core::need!("archive");
-        self.reach(archive)?;
+        self.reach_target(archive)?;
         unpack::list_members(self, open::open_regular(archive)?.0, how)
     }
 

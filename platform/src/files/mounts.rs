@@ -45,8 +45,10 @@ impl Linux {
     /// Checks that the file system containing `path` is responsive.
     ///
     /// # Errors
-    /// The file system does not answer, or this process was asked to stop meanwhile.
+    /// The file system does not answer, or this process was asked to stop meanwhile. A symlink
+    /// above the path leads out of its site: see [`Linux::confine`].
     pub(crate) fn reach(&self, path: &str) -> Result<()> {
+        self.confined.check_above(path)?;
         let remote = self.mounts.remote.get_or_init(remote);
         if remote.is_empty() {
             return Ok(());

@@ -54,7 +54,13 @@ pub fn site() -> Option<(&'static str, &'static Origin)> {
 
 /// See [`Files::list_unsent`](ccm_core::host::Files::list_unsent).
 pub(crate) fn left_out_of(directory: &str) -> Vec<String> {
-    let Some(((_, origin), (_, original))) = site().zip(directory.split_once(SENT)) else {
+    let Some((_, origin)) = site() else {
+        return Vec::new();
+    };
+    // The sender has listed the paths without symlinks.
+    let real = std::fs::canonicalize(directory).unwrap_or_else(|_| directory.into());
+    let real = real.to_string_lossy();
+    let Some((_, original)) = real.split_once(SENT) else {
         return Vec::new();
     };
     let top = [path::join(&["/", original]).trim_end_matches('/'), "/"].concat();

@@ -22,7 +22,7 @@ use super::relay::{self, HEARTBEAT};
 use crate::os::errno::io_fault;
 use crate::os::kernel::unnamed_file;
 use crate::os::signals::Signals;
-use crate::unpack::PrivateFolder;
+use crate::unpack::{Links, PrivateFolder};
 
 /// How long the sender may be silent before the call has started.
 const PATIENCE: Duration = Duration::from_secs(300);
@@ -43,6 +43,8 @@ pub(super) struct Call {
     file: Option<(File, String)>,
     /// The bytes of the site's files so far.
     arrived: u64,
+    /// The symlinks of the site, by their absolute paths.
+    links: Links,
 }
 
 /// Runs `ccm --receive` if this process was started with that flag, and returns whether it was.
@@ -80,6 +82,7 @@ fn receive(link: &mut Pipe) -> Result<()> {
                 (Message::Resume(id), None) => return resume(id, link),
                 (Message::Run, Some(call)) => {
                     call.file = None;
+                    call.links.create(Path::new("/"))?;
                     return relay::run(call, link, &signals);
                 }
                 (Message::Receipt, Some(_)) => link.send(Message::Receipt),
@@ -150,6 +153,7 @@ impl Call {
             patience: PATIENCE,
             file: None,
             arrived: 0,
+            links: Links::default(),
         })
     }
 
@@ -175,7 +179,7 @@ impl Call {
             (Message::Folder(mode, name), _) => {
                 let (name, path) = self.place(name)?;
                 let made = create_folders(&path);
-                let mode = permissions(mode | 0o700);
+                let mode = permissions(mode & 0o1777 | 0o700);
                 let made = made.and_then(|()| std::fs::set_permissions(path, mode));
                 (name, made)
             }
@@ -184,11 +188,20 @@ impl Call {
                 let file = path.parent().map_or(Ok(()), create_folders);
                 let file = file.and_then(|()| File::create_new(path));
                 let made = file.and_then(|file| {
-                    file.set_permissions(permissions(mode | 0o400))?;
+                    file.set_permissions(permissions(mode & 0o777 | 0o400))?;
                     self.file = Some((file, name.to_owned()));
                     Ok(())
                 });
                 (name, made)
+            }
+            (Message::Link(text), _) => {
+                let link = str::from_utf8(text)
+                    .ok()
+                    .and_then(|text| text.split_once('\0'));
+                let (name, target) = link.ok_or_else(unexpected)?;
+                let (name, path) = self.place(name.as_bytes())?;
+                self.links.add(&path.to_string_lossy(), target)?;
+                (name, path.parent().map_or(Ok(()), create_folders))
             }
             _ => return Err(unexpected()),
         };
@@ -234,5 +247,5 @@ fn create_folders(path: &Path) -> std::io::Result<()> {
 }
 
 fn permissions(mode: u64) -> Permissions {
-    Permissions::from_mode((mode & 0o777) as u32)
+    Permissions::from_mode(mode as u32)
 }

@@ -92,6 +92,7 @@ impl<'a> Input<'a> {
     ) -> ccm_core::Result<Self> {
         match Address::parse(wanted.address)? {
             Address::Path(path) => {
+                machine.confined.check(&path)?;
                 let (file, _) = open_regular(&path)?;
                 Ok(Self::of_file(machine, path, file))
             }
@@ -108,7 +109,10 @@ impl<'a> Input<'a> {
                 .try_clone_to_owned()
                 .map(File::from)
                 .map_err(|error| io_fault("read", "standard input", &error))?,
-            _ => open_named(&path)?,
+            _ => machine
+                .confined
+                .check(&path)
+                .and_then(|()| open_named(&path))?,
         };
         Ok(Self::of_file(machine, path, file))
     }

@@ -181,6 +181,8 @@ fn load_rest(
     drop(reader);
     let digest = whole.finish(Limits::default().bytes);
     let digest = digest.map_err(|error| input.fault(&error))?;
+    tree.finish(machine)
+        .map_err(|error| error.doing(format!("unpacking {path}")))?;
     let loaded = manifest(machine, &path, tree, chosen)?;
     // A bundle has only files that its author's folder had.
     if let (None, Some(tree)) = (&seal, &loaded.unpacked) {
@@ -301,7 +303,7 @@ fn manifest(machine: &Linux, name: &str, tree: Unpacked, chosen: Option<&str>) -
         Some(chosen) => tree.chosen(machine, name, chosen)?,
         None => tree.nearest(machine, name)?,
     };
-    tree.keep_narrow_modes(&inner)?;
+    tree.restore_modes(&inner)?;
     let path = tree.path_of(&inner);
     let name = format!("{name}:{inner}");
     let text = decode(&name, ccm_core::host::Files::read(machine, &path, LARGEST)?)?;

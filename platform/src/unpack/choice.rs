@@ -61,6 +61,7 @@ impl Unpacked {
                 && !name.split('/').any(is_stray)
         };
         let members = self.modes.iter().map(|(name, _)| &**name);
+        let members = members.chain(self.links.names());
         let rivals: Vec<&str> = members.filter(is_rival).collect();
         rivals.first()?;
         let top = self.path_of("");

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{ErrorKind, Read, Write};
 
 use ccm_core::host::{Processes, Timestamp};
+use ccm_core::resource::setuid::Ids;
 use ccm_core::{Error, Result};
 
 use crate::Linux;
@@ -64,6 +65,12 @@ pub(crate) trait Tree {
         mode: u32,
         fill: &mut dyn FnMut(&mut File) -> Result<()>,
     ) -> Result<()>;
+    /// Notes the owner and group of the latest file, if it is setuid or setgid.
+    fn note_setuid(&mut self, _name: &str, _ids: Ids) {}
+    /// The bytes that a hard link to the member `target` adds.
+    fn size_of_hard_link(&self, _target: &str) -> u64 {
+        0
+    }
     /// Adds a link.
     fn add_link(&mut self, name: &str, link: Link<'_>) -> Result<()>;
     /// Whether the tree never calls `fill`, so that the reader must verify the content itself.

@@ -5,14 +5,16 @@
 //! `tarball` and `zip` read the members, `member` checks names and sizes. What the members become
 //! is decided by a `member::Tree`: `Unpacked` or `crate::files::Staging`. If anything is
 //! wrong, nothing of the archive is used. `choice` decides which manifest of a tarball is applied.
-//! `room` and `space` decide where its files go, and `apple` drops the metadata of macOS.
+//! `room` and `space` decide where its files go, `links` creates its symlinks, and `apple` drops the
+//! metadata of macOS.
 
 use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::Read;
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::io::{Read, Write};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use ccm_core::error::{Cause, Kind};
+use ccm_core::resource::setuid::{self, Ids};
 use ccm_core::text::path;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
@@ -26,6 +28,7 @@ mod choice;
 mod compression;
 mod extended;
 mod folder;
+mod links;
 pub(crate) mod member;
 mod placed;
 mod probe;
@@ -39,13 +42,14 @@ mod zstd;
 
 pub(crate) use archive::into_directory;
 pub(crate) use compression::Compression;
+pub(crate) use links::Links;
 pub(crate) use member::Limits;
 pub(crate) use probe::{is_never_unpacked, list_members};
 pub(crate) use tarball::{BLOCK, begins as begins_tar};
 
 pub use folder::remove_abandoned;
 pub(crate) use folder::{PrivateFolder, discard, has_room};
-use member::{Link, Tree, member_name};
+use member::{Link, Tree, keep_time, member_name};
 use space::Space;
 
 /// The files of a tarball or bundle. Dropping this value removes them.
@@ -57,9 +61,14 @@ pub struct Unpacked {
     nearest: Option<String>,
     /// The path of that member.
     manifest: Option<PathBuf>,
-    /// The modes of the members that matter later: documents, metadata of macOS, and those that
-    /// lack a permission of [`USUAL`]. Other members take no memory.
+    /// The modes of the members that matter later: documents, metadata of macOS, sticky folders,
+    /// and those that lack a permission of [`USUAL`]. Other members take no memory.
+    ///
+    /// Each name is a real file or folder below real folders, since a symlink replaces nothing.
     modes: NameMap<u32>,
+    links: Links,
+    /// The files that were setuid or setgid. `None` if a later member has replaced the file.
+    setuid: NameMap<Option<Ids>>,
 }
 
 impl Unpacked {
@@ -86,6 +95,8 @@ impl Unpacked {
             nearest: None,
             manifest: None,
             modes: NameMap::default(),
+            links: Links::default(),
+            setuid: NameMap::default(),
         }
     }
 
@@ -116,7 +127,8 @@ impl Unpacked {
     }
 
     fn note_mode(&mut self, name: &str, mode: u32) {
-        let matters = USUAL & !mode != 0 || is_document(name) || apple::has_name(name);
+        let matters =
+            USUAL & !mode != 0 || mode & STICKY != 0 || is_document(name) || apple::has_name(name);
         // A later member of the same name replaces an earlier one.
         if matters || self.modes.get(name).is_some() {
             self.modes.insert(name.into(), mode);
@@ -129,14 +141,17 @@ impl Unpacked {
         if path.is_dir() {
             return Ok(());
         }
-        if let Some((parent, _)) = name.rsplit_once('/') {
-            self.directory(parent)?;
-        }
+        self.directories_above(name)?;
         self.directories += 1;
         // Ignore the umask, since `recurse` copies the mode.
         fs::create_dir(&path)
             .and_then(|()| fs::set_permissions(&path, Permissions::from_mode(0o755)))
             .map_err(|error| io_fault("mkdir", name, &error))
+    }
+
+    fn directories_above(&mut self, name: &str) -> Result<()> {
+        name.rsplit_once('/')
+            .map_or(Ok(()), |(parent, _)| self.directory(parent))
     }
 
     /// Creates a file and lets `fill` write its content. The name must have been checked.
@@ -146,9 +161,7 @@ impl Unpacked {
         mode: u32,
         fill: &mut dyn FnMut(&mut File) -> Result<()>,
     ) -> Result<()> {
-        if let Some((parent, _)) = name.rsplit_once('/') {
-            self.directory(parent)?;
-        }
+        self.directories_above(name)?;
         let path = self.folder().join(name);
         let fail = |error: std::io::Error| io_fault("write", name, &error);
         let mut file = OpenOptions::new()
@@ -159,29 +172,102 @@ impl Unpacked {
             .open(&path)
             .map_err(fail)?;
         fill(&mut file)?;
-        self.note_mode(name, mode);
+        self.note_mode(name, mode & !STICKY);
+        if let Some(ids) = self.setuid.get_mut(name) {
+            *ids = None;
+        }
+        self.note_manifest(name);
         file.set_permissions(Permissions::from_mode(mode & 0o755 | 0o600))
-            .map_err(fail)?;
-        // Prefer the shallowest manifest. `tar` stores files in any order, so a role's nested
-        // manifest can come before the site's.
+            .map_err(fail)
+    }
+
+    /// Prefers the shallowest manifest. `tar` stores files in any order, so a role's nested manifest
+    /// can come before the site's.
+    fn note_manifest(&mut self, name: &str) {
         let is_deeper = |earlier: &String| earlier.split('/').count() > name.split('/').count();
         if path::name(name) == "manifest.yaml" && self.nearest.as_ref().is_none_or(is_deeper) {
             self.nearest = Some(name.into());
-            self.manifest = Some(path);
+            self.manifest = Some(self.folder().join(name));
+        }
+    }
+
+    /// Notes a symlink, which [`Unpacked::finish`] creates. The name must have been checked.
+    pub(crate) fn symlink(&mut self, name: &str, target: &str) -> Result<()> {
+        self.directories_above(name)?;
+        self.note_manifest(name);
+        self.links.add(name, target)
+    }
+
+    /// Copies the earlier member `written`, of which `name` is a hard link.
+    fn copy_member(&mut self, name: &str, written: &str) -> Result<()> {
+        let earlier = member_name(written.as_bytes()).unwrap_or_default();
+        if let Some(target) = self.links.target_of(&earlier).map(String::from) {
+            return self.symlink(name, &target);
+        }
+        let Some((mut source, meta)) = self.open_member(&earlier) else {
+            return Err(Error::invalid(format!(
+                "member {name} is a hard link to {written}, which is not an earlier file"
+            )));
+        };
+        // `tar` stores such a link if it is given a file twice.
+        if earlier == name {
+            return Ok(());
+        }
+        let mode = self.modes.get(&earlier).copied().unwrap_or(meta.mode());
+        self.file(name, mode, &mut |file| {
+            std::io::copy(&mut source, file).map_err(|error| io_fault("write", name, &error))?;
+            keep_time(file, meta.mtime().try_into().ok());
+            Ok(())
+        })?;
+        if let Some(&Some(ids)) = self.setuid.get(&earlier) {
+            self.note_setuid(name, ids);
         }
         Ok(())
     }
 
-    /// Restores the mode of each member that lacks a permission which `manifest` has. Other
-    /// differences may come from the umask of whoever packed the archive.
-    pub(crate) fn keep_narrow_modes(&self, manifest: &str) -> Result<()> {
-        let usual = self.modes.get(manifest).map_or(USUAL, |mode| mode & USUAL);
-        for (name, mode) in self.modes.iter() {
-            if usual & !mode != 0 && !name.is_empty() {
+    /// Opens a member that is a regular file.
+    fn open_member(&self, name: &str) -> Option<(File, fs::Metadata)> {
+        let file = File::open(self.folder().join(name)).ok()?;
+        let meta = file.metadata().ok().filter(fs::Metadata::is_file)?;
+        Some((file, meta))
+    }
+
+    /// Completes the site after its last member. No file or folder may be added afterwards.
+    pub(crate) fn finish(&mut self, machine: &Linux) -> Result<()> {
+        let entries = self.setuid.iter();
+        let list: String = entries
+            .filter_map(|(name, ids)| Some(setuid::entry((*ids)?, name)))
+            .collect();
+        if !list.is_empty() {
+            self.file(setuid::LIST, USUAL, &mut |file| {
+                file.write_all(list.as_bytes())
+                    .map_err(|error| io_fault("write", setuid::LIST, &error))
+            })?;
+        }
+        self.links.create(self.folder())?;
+        machine.confine(&self.path_of(""), &self.link_names());
+        Ok(())
+    }
+
+    /// The names of the members that are symlinks.
+    pub(crate) fn link_names(&self) -> Vec<String> {
+        self.links.names().map(String::from).collect()
+    }
+
+    /// Restores the mode of each sticky folder that is not above `manifest`, and of each member that
+    /// lacks a permission which `manifest` has. Other differences may come from the umask of whoever
+    /// packed the archive.
+    pub(crate) fn restore_modes(&self, manifest: &str) -> Result<()> {
+        let of_manifest = self.modes.get(&self.links.follow(manifest)?);
+        let usual = of_manifest.map_or(USUAL, |mode| mode & USUAL);
+        for (name, mode) in self.modes.iter().filter(|(name, _)| !name.is_empty()) {
+            let is_sticky = mode & STICKY != 0 && !Path::new(manifest).starts_with(&**name);
+            if is_sticky || usual & !mode != 0 {
                 let path = self.folder().join(&**name);
                 // The owner must still be able to read and remove everything.
                 let needed = if path.is_dir() { 0o700 } else { 0o400 };
-                fs::set_permissions(&path, Permissions::from_mode(mode & 0o755 | needed))
+                let kept = if is_sticky { 0o1777 } else { 0o755 };
+                fs::set_permissions(&path, Permissions::from_mode(mode & kept | needed))
                     .map_err(|error| io_fault("chmod", &**name, &error))?;
             }
         }
@@ -207,7 +293,7 @@ impl Unpacked {
     }
 }
 
-/// Links are rejected, so no member can be written outside the folder.
+/// No symlink exists before [`Unpacked::finish`], so no member can be written outside the folder.
 impl Tree for Unpacked {
     fn member_name(&self, name: &[u8]) -> Result<String> {
         member_name(name)
@@ -241,14 +327,21 @@ impl Tree for Unpacked {
         self.file(name, mode, fill)
     }
 
+    fn note_setuid(&mut self, name: &str, ids: Ids) {
+        self.setuid.insert(name.into(), Some(ids));
+    }
+
+    fn size_of_hard_link(&self, target: &str) -> u64 {
+        let member = member_name(target.as_bytes()).unwrap_or_default();
+        self.open_member(&member).map_or(0, |(_, meta)| meta.len())
+    }
+
     fn add_link(&mut self, name: &str, link: Link<'_>) -> Result<()> {
-        let kind = match link {
-            Link::Symbolic(_) => "symbolic",
-            Link::Hard(_) => "hard",
-        };
-        Err(Error::invalid(format!(
-            "member {name} is a {kind} link: only regular files and directories are supported"
-        )))
+        match link {
+            _ if name.is_empty() => Err(Error::invalid("it holds a link without a name")),
+            Link::Symbolic(target) => self.symlink(name, target),
+            Link::Hard(earlier) => self.copy_member(name, earlier),
+        }
     }
 }
 
@@ -262,6 +355,8 @@ fn is_document(name: &str) -> bool {
 
 /// The permissions that most files have.
 const USUAL: u32 = 0o644;
+/// The bit of a folder such as /tmp, in which users cannot remove each other's files.
+pub(crate) const STICKY: u32 = 0o1000;
 
 #[cfg(test)]
 pub(crate) mod tests;

@@ -5,6 +5,7 @@
 
 use std::io::Read;
 
+use ccm_core::resource::setuid;
 use ccm_core::{Error, Result};
 use tar::{EntryType, Header};
 
@@ -163,22 +164,36 @@ impl Members<'_> {
         let mode = header.mode();
         match kind {
             EntryType::Directory => self.tree.add_directory(&name, mode.unwrap_or(0o755)),
-            EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => self
-                .tree
-                .add_file(&name, mode.unwrap_or(0o644), &mut |file| {
+            EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
+                let mode = mode.unwrap_or(0o644);
+                self.tree.add_file(&name, mode, &mut |file| {
                     match &mut extended.sparse {
                         Some(sparse) => sparse.copy(content, file, &name)?,
                         None => copy(content, size, file, &name)?,
                     }
                     keep_time(file, header.mtime().ok());
                     Ok(())
-                }),
+                })?;
+                if mode & setuid::BITS != 0 {
+                    // A number that cannot be read counts as root's, which errs towards a refusal.
+                    let id = |id: std::io::Result<u64>| id.ok().and_then(|id| id.try_into().ok());
+                    let ids = [header.uid(), header.gid()].map(|read| id(read).unwrap_or(0));
+                    self.tree.note_setuid(&name, ids.into());
+                }
+                Ok(())
+            }
             EntryType::Symlink => self
                 .tree
                 .add_link(&name, Link::Symbolic(&target(header, extended)?)),
-            EntryType::Link => self
-                .tree
-                .add_link(&name, Link::Hard(&target(header, extended)?)),
+            EntryType::Link => {
+                let target = target(header, extended)?;
+                let size = self.tree.size_of_hard_link(&target);
+                if size > 0 {
+                    self.budget.take_bytes(size)?;
+                    self.tree.reserve(size, 0)?;
+                }
+                self.tree.add_link(&name, Link::Hard(&target))
+            }
             other => Err(Error::invalid(format!(
                 "member {name} is {}, which is not allowed",
                 kind_name(other)

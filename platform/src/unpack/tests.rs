@@ -82,19 +82,19 @@ fn the_first_of_the_manifests_nearest_to_the_top_is_used() {
 }
 
 #[test]
-fn links_and_special_files_are_refused() {
-    for kind in [
-        EntryType::Symlink,
-        EntryType::Link,
-        EntryType::Char,
-        EntryType::Block,
-        EntryType::Fifo,
-    ] {
+fn special_files_are_refused() {
+    for kind in [EntryType::Char, EntryType::Block, EntryType::Fifo] {
         assert!(
             refusal(&[("odd", kind, "")]).contains("member odd is a"),
             "{kind:?}"
         );
     }
+}
+
+#[test]
+fn links_without_a_target_are_refused() {
+    assert!(refusal(&[("odd", EntryType::Symlink, "")]).contains("symlink odd has an empty"));
+    assert!(refusal(&[("odd", EntryType::Link, "")]).contains("not an earlier file"));
 }
 
 #[test]
@@ -458,5 +458,6 @@ fn a_zip_file_is_unpacked_or_refused_like_a_tarball() {
 fn unpack(machine: &Linux, name: &str, tar: &mut dyn Read, limits: &Limits) -> Result<Unpacked> {
     let mut tree = Unpacked::empty()?;
     tree.add_tar(machine, name, tar, limits)?;
+    tree.finish(machine)?;
     Ok(tree)
 }

@@ -41,7 +41,7 @@ pack 'package: [x: {ensure: present, source: ../x.deb}]'; ends 1 ccm check www/s
 for up in .. ../..; do pack "exec: [sh $up/x.sh: {}]"; refuses 4 'x.sh' www/site.tgz; unused; done
 for line in 'PREFIX=../../opt true' 'web/x||A=../../../../b'; do pack "exec: [x: {provider: shell, command: '$line'}]"; applies www/site.tgz; done
 ln -s /tmp/x site/link; pack 'file: [/srv/a: {ensure: present, source: link}]'; rm site/link
-refuses 1 'is a symbolic link' www/site.tgz; unused
+refuses 4 'leads out of the site' www/site.tgz; unused
 
 # A child manifest, in each wrapping.
 manifest site/web/manifest.yaml <<<"- file: [/srv/own: {ensure: present, source: ../own}, /srv/a: {ensure: present, source: $far/x}]"

@@ -64,6 +64,7 @@ impl Sites<'_> {
             if form != Form::Unchecked || mesh.manifest(node).is_some() {
                 let unsent = collection.add_files(&manifest, &self.left_out, host)?;
                 unsent.require_usable(&|_| true)?;
+                collection.require_copyable(&unsent)?;
                 warnings = unsent.warnings;
             }
             let contents = match collection.site.first_named() {

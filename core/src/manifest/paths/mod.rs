@@ -275,6 +275,10 @@ impl<'a, 'b> Walk<'a, 'b> {
 
     fn item(&mut self, item: &Item, at: &Mention<'_>) -> Result<()> {
         let name = item.name.as_deref().unwrap_or(text(item, "name"));
+        if at.always_runs && is_plain_copy(item) {
+            let folder = path::join(&[at.directory, text(item, "source")]);
+            self.unsent.plain_copies.push((folder, at.site.clone()));
+        }
         match &*item.kind {
             "apply" => self.child(name, at),
             "exec" => self.commands(item, name, at),
@@ -390,6 +394,15 @@ impl<'a, 'b> Walk<'a, 'b> {
         if folder.is_none() {
             self.unsent.literal.insert(full.as_str().into());
         }
+        // A symlink may lead out of the folder, or to a file that is left out.
+        if self.is_in_top_folder(&full) && is_required && self.has_link(&full) {
+            match (self.add)(&full) {
+                Err(error) if error.missing().is_none() => {
+                    self.refuse(error.doing(format!("cannot send {written}")), true, at)?;
+                }
+                Ok(()) | Err(_) => {}
+            }
+        }
         if self.is_in_top_folder(&full) {
             if is_required && at.always_runs && !at.follows_command {
                 let (site, may_be_built) = (at.site.clone(), at.is_source);
@@ -414,12 +427,23 @@ impl<'a, 'b> Walk<'a, 'b> {
             self.add_highest(written, at);
             return Ok(true);
         };
-        let is_missing = matches!(self.files.stat(&full), Ok(None));
+        let is_missing = if self.has_link(&full) {
+            error.missing().is_some()
+        } else {
+            matches!(self.files.stat(&full), Ok(None))
+        };
         if !is_missing || (is_required && at.always_runs && !at.follows_command) {
             let error = error.doing(format!("cannot send {written}"));
             self.refuse(error, is_required || folder.is_some(), at)?;
         }
         Ok(false)
+    }
+
+    /// Whether there is a symlink on the way from the top manifest's folder to `path`.
+    fn has_link(&self, path: &str) -> bool {
+        core::iter::successors(Some(path), |path| Some(path.rsplit_once('/')?.0))
+            .take_while(|path| !is_in(self.top, path))
+            .any(|path| matches!(self.files.stat(path), Ok(Some(found)) if found.kind == FileKind::Symlink))
     }
 
     /// Adds the highest folder that a path passes, since a bundle keeps no folder above its files.
@@ -526,6 +550,17 @@ pub(super) fn property<'a>(item: &'a Item, key: &str) -> Option<&'a Node> {
 
 pub(super) fn text<'a>(item: &'a Item, key: &str) -> &'a str {
     property(item, key).and_then(Node::text).unwrap_or("")
+}
+
+/// Whether a resource copies a folder of the site for root, with the modes of its files.
+fn is_plain_copy(item: &Item) -> bool {
+    let is_of_root = |key| matches!(text(item, key), "" | "root" | "0");
+    &*item.kind == "file"
+        && property(item, "recurse").map(Node::to_value) == Some(Value::Bool(true))
+        && property(item, "mode").is_none()
+        && is_of_root("owner")
+        && is_of_root("group")
+        && is_relative(text(item, "source"))
 }
 
 /// Whether `file` is named `manifest.yaml`. Such a manifest is a role, and is sent with its whole

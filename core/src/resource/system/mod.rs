@@ -21,7 +21,7 @@
 //!
 //! - `sources` validates them for `ccm check`; `download` has the settings of all downloads
 //! - `ignored` handles copies of what `.ccmignore` lists; [`submodule`] recognises a git submodule
-//!   that is not checked out
+//!   that is not checked out; [`setuid`] lists the files that have lost that bit on their way
 //!
 //! Files that other programs edit too:
 //!
@@ -73,6 +73,7 @@ pub(crate) mod related;
 pub(crate) mod relay;
 pub(crate) mod secret_files;
 pub(crate) mod settings;
+pub mod setuid;
 pub(crate) mod sources;
 pub mod submodule;
 pub(crate) mod sweep;

@@ -132,8 +132,8 @@ pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
         // Reject a partly sent folder, since copying it with `purge` would remove the files that
         // were not sent.
         if located.contains(address::SENT)
-            && let Some(Ok(Some(found))) = env.files().map(|files| files.stat(&located))
-            && found.mode & address::PARTLY_SENT == address::PARTLY_SENT
+            && let Some(Ok(Some(found))) = env.files().map(|files| files.stat_target(&located))
+            && found.mode == address::PARTLY_SENT
         {
             return Err(Error::invalid(format!(
                 "only a part of {source} was sent: write the folder's name without a template"

@@ -6,7 +6,7 @@
 //! the setgid that it inherits.
 //!
 //! A file keeps the setuid and setgid of its source only if the copy has the same owner and group,
-//! and no other user can replace the source.
+//! and no other user can replace the source. If those bits have not travelled, such a copy fails.
 
 use alloc::format;
 use alloc::string::String;
@@ -21,6 +21,7 @@ use crate::resource::system::default_validate::Target;
 use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::owner::{Inherited, SETGID};
+use crate::resource::system::setuid::{self, Dropped, Ids};
 use crate::resource::system::{ignored, privacy, purge, real_path, submodule};
 use crate::resource::{Common, RunCache};
 use crate::text::case::lower;
@@ -288,6 +289,7 @@ fn steps(
         lowered_keep: Keep::lowered(&wanted.keep, top),
         others: managed.others_in(top, host)?,
         is_from_archive: managed.is_in_archive(source),
+        dropped: Dropped::in_folder(source, managed, host)?,
         wanted,
         owner,
         host,
@@ -309,6 +311,7 @@ struct Walk<'a> {
     lowered_keep: Keep,
     others: Others<'a>,
     is_from_archive: bool,
+    dropped: Dropped,
     wanted: &'a File,
     owner: &'a Attributes,
     host: &'a dyn Host,
@@ -337,7 +340,9 @@ impl Walk<'_> {
         let directory = Text::from(source.unwrap_or_default());
         for name in &names {
             let below = format!("{below}{name}");
-            self.entry(&directory, top, &below, is_there, depth)?;
+            if !self.dropped.is_list(&below) {
+                self.entry(&directory, top, &below, is_there, depth)?;
+            }
         }
         if !self.wanted.purge || !is_there {
             return Ok(());
@@ -402,6 +407,12 @@ impl Walk<'_> {
             return Err(Error::invalid(text));
         }
         let attributes = self.attributes(from, &source, &path, found.as_ref())?;
+        if let Some(ids) = self.dropped.ids_of(below)
+            && self.wanted.mode.is_none()
+            && ids == self.ids_of_copy(found.as_ref(), &attributes)
+        {
+            return Err(setuid::refusal(from).about("source"));
+        }
         let operation = match (source.kind, &found) {
             (FileKind::Special(_), _) => {
                 let text = format!("{from} is a FIFO, socket or device, which is not copied");
@@ -467,7 +478,7 @@ impl Walk<'_> {
             _ => Inherited::default(),
         };
         let owner = inherited.owning(*self.owner);
-        let has_ids = self.wanted.mode.is_none() && source.mode & 0o6000 != 0;
+        let has_ids = self.wanted.mode.is_none() && source.mode & setuid::BITS != 0;
         let mut mode = match found.and_then(|found| self.mode_over_directory(source, found)) {
             Some(mode) => mode,
             None if has_ids && self.keeps_ids(from, source, found, &owner) => source.mode,
@@ -509,8 +520,12 @@ impl Walk<'_> {
         if self.wanted.mode.is_some() || found.kind != FileKind::Directory {
             return None;
         }
-        // Git, FAT and archives do not store a mode such as that of /tmp.
-        if found.mode & STICKY != 0 && (self.is_from_archive || source.mode & STICKY == 0) {
+        // Such a mode is never an accident.
+        if source.mode & STICKY != 0 {
+            return None;
+        }
+        // Git and FAT do not store a mode such as that of /tmp.
+        if found.mode & STICKY != 0 {
             return Some(found.mode);
         }
         // The mode of a directory in an archive may be an accident. So keep the existing permissions
@@ -527,9 +542,12 @@ impl Walk<'_> {
         found: Option<&Stat>,
         owner: &Attributes,
     ) -> bool {
+        self.ids_of_copy(found, owner) == (source.uid, source.gid) && is_protected(from, self.host)
+    }
+
+    fn ids_of_copy(&self, found: Option<&Stat>, owner: &Attributes) -> Ids {
         let (uid, gid) = found.map_or(self.host.current(), |found| (found.uid, found.gid));
-        let ids = (owner.uid.unwrap_or(uid), owner.gid.unwrap_or(gid));
-        ids == (source.uid, source.gid) && is_protected(from, self.host)
+        (owner.uid.unwrap_or(uid), owner.gid.unwrap_or(gid))
     }
 
     /// Plans the removal of an entry that is not in the source, sparing kept and managed paths

@@ -2,15 +2,15 @@
 //! so that their size does not matter.
 
 use std::fs::{File, Metadata};
-use std::hash::{DefaultHasher, Hasher};
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::host::Files;
-use ccm_core::remote::{Message, Origin, PIECE};
+use ccm_core::remote::Origin;
+use ccm_core::resource::setuid::{self, Ids};
 use ccm_core::resource::submodule;
-use ccm_core::text::address::PARTLY_SENT;
 use ccm_core::text::path::{self, relative};
+use ccm_core::text::site_links;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
@@ -21,12 +21,16 @@ use crate::source::encrypted::is_identity;
 use crate::unpack::{Limits, PrivateFolder};
 use crate::{Linux, read_up_to, source};
 
+mod stream;
+
+pub use stream::SiteStream;
+
 /// The files to send: a folder or single file, plus the files that its manifests refer to. Names
 /// are relative to the manifest's folder, and may begin with `..`.
 #[derive(Default)]
 pub struct Site {
     pub(crate) entries: Vec<Entry>,
-    /// The number of entries that are files.
+    /// The number of entries that are files or symlinks.
     count: usize,
     /// The space that the files need on the target, in bytes.
     pub size: u64,
@@ -36,6 +40,10 @@ pub struct Site {
     pub shown: String,
     /// The names of the entries. `true` means that everything below the entry was added too.
     added: NameMap<bool>,
+    /// The target of each entry that is a symlink.
+    links: NameMap<String>,
+    /// How many levels the site reaches above the manifest's folder.
+    pub(crate) levels_above: usize,
     /// The temporary folder for piped input that is too large to keep in memory.
     _spool: Option<PrivateFolder>,
 }
@@ -45,12 +53,34 @@ pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) mode: u32,
     size: u64,
+    /// The owner and group of a file that is setuid or setgid. `mode` lacks those bits.
+    setuid: Option<Ids>,
     pub(crate) content: Content,
+}
+
+impl Entry {
+    fn new(name: String, mode: u32, content: Content) -> Self {
+        Self {
+            name,
+            mode,
+            size: 0,
+            setuid: None,
+            content,
+        }
+    }
+
+    fn is_folder(&self) -> bool {
+        matches!(self.content, Content::Folder | Content::Part)
+    }
 }
 
 #[derive(Clone)]
 pub(crate) enum Content {
     Folder,
+    /// A folder that is sent without all of its files.
+    Part,
+    /// A symlink, with its target.
+    Link(String),
     File(String),
     Bytes(Vec<u8>),
 }
@@ -93,7 +123,7 @@ impl Site {
         if let Some(meta) = meta.filter(|it| it.is_file() && path != "-") {
             File::open(path).map_err(|error| io_fault("open", path, &error))?;
             let mut site = Self::default();
-            site.add(path, name.to_owned(), &meta);
+            site.add(path, name.to_owned(), &meta)?;
             return Ok(site);
         }
         let failed = |error| io_fault("read", path, &error);
@@ -127,10 +157,8 @@ impl Site {
     /// Adds a file that is not on the disk.
     pub fn add_bytes(&mut self, name: String, bytes: Vec<u8>) {
         self.push(Entry {
-            name,
-            mode: 0o600,
             size: bytes.len() as u64,
-            content: Content::Bytes(bytes),
+            ..Entry::new(name, 0o600, Content::Bytes(bytes))
         });
     }
 
@@ -139,18 +167,15 @@ impl Site {
     pub fn text(&self) -> Option<String> {
         let first = self.entries.first()?;
         match &first.content {
-            Content::Folder => None,
+            Content::Folder | Content::Part | Content::Link(_) => None,
             Content::File(path) => source::manifest_text(&mut File::open(path).ok()?, &first.name),
             Content::Bytes(bytes) => source::manifest_text(&mut &bytes[..], &first.name),
         }
     }
 
-    /// The names of the files.
+    /// The names of the files and symlinks.
     pub fn files(&self) -> impl Iterator<Item = &str> {
-        let files = self
-            .entries
-            .iter()
-            .filter(|it| !matches!(it.content, Content::Folder));
+        let files = self.entries.iter().filter(|entry| !entry.is_folder());
         files.map(|file| &*file.name)
     }
 
@@ -166,11 +191,12 @@ impl Site {
                     }
                     is_identity(path, &text).then_some((&**path, "decrypts secrets"))
                 }
-                Content::File(_) | Content::Folder | Content::Bytes(_) => None,
+                Content::File(_) | Content::Bytes(_) | Content::Link(_) => None,
+                Content::Folder | Content::Part => None,
             })
     }
 
-    /// Whether the site has a file or folder of this name.
+    /// Whether the site has a file, folder or symlink of this name.
     #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.added.get(name).is_some()
@@ -182,19 +208,60 @@ impl Site {
         Some(&self.entries.get(1)?.name)
     }
 
-    /// How many levels the site reaches above the manifest's folder.
-    #[must_use]
-    pub(crate) fn levels_above(&self) -> usize {
-        let levels = |entry: &Entry| entry.name.split('/').filter(|name| *name == "..").count();
-        self.entries.iter().map(levels).max().unwrap_or(0)
-    }
-
-    /// Adds a file or folder that a manifest refers to. `folder` is the top-level manifest's
-    /// folder. Both paths must be absolute and normalized.
+    /// The name that `name` leads to through the symlinks of the site. `folder` is the absolute
+    /// folder of the manifest.
     ///
     /// # Errors
-    /// As [`Site::of_folder`], and if the path is missing or left out. Nothing is added then: a
-    /// `purge` must not see half of a folder.
+    /// If one of these symlinks leads out of the site.
+    pub fn follow(&self, folder: &str, name: &str) -> Result<String> {
+        if self.links.is_empty() {
+            return Ok(name.into());
+        }
+        let top = self.top(folder);
+        let in_site = |below: &str| relative(folder, &path::join(&[&top, below]));
+        let below = relative(&top, &path::join(&[folder, name]));
+        let end = site_links::follow(&below, &mut |below| {
+            self.links.get(&in_site(below)).cloned()
+        });
+        Ok(in_site(&end?))
+    }
+
+    /// The highest folder of the site, relative to that of the manifest.
+    fn up(&self) -> String {
+        "../".repeat(self.levels_above)
+    }
+
+    /// The path of the highest folder of the site, if the manifest is in `folder`.
+    pub(crate) fn top(&self, folder: &str) -> String {
+        path::join(&[folder, &self.up()])
+    }
+
+    /// The files that are setuid or setgid, each with its owner and group.
+    pub fn setuid_files(&self) -> impl Iterator<Item = (&str, Ids)> {
+        let entries = self.entries.iter();
+        entries.filter_map(|entry| Some((&*entry.name, entry.setuid?)))
+    }
+
+    /// Adds the list of [`Site::setuid_files`], if there are any. `folder` is the absolute folder of
+    /// the manifest.
+    pub fn add_setuid_list(&mut self, folder: &str) {
+        let top = self.top(folder);
+        let entry = |(name, ids)| setuid::entry(ids, &relative(&top, &path::join(&[folder, name])));
+        let mut list: Vec<String> = self.setuid_files().map(entry).collect();
+        // The order of a folder's entries must not change a bundle.
+        list.sort_unstable();
+        if !list.is_empty() {
+            self.add_bytes(self.up() + setuid::LIST, list.concat().into());
+        }
+    }
+
+    /// Adds a file or folder that a manifest refers to, with the symlinks that lead to it. `folder`
+    /// is the top-level manifest's folder. Both paths must be absolute and normalized.
+    ///
+    /// # Errors
+    /// As [`Site::of_folder`], and if the path is missing or left out, or a symlink leads above the
+    /// folder that has both the manifest and the path. Nothing is added then: a `purge` must not
+    /// see half of a folder.
     pub fn add_named(
         &mut self,
         machine: &Linux,
@@ -212,44 +279,62 @@ impl Site {
                  directory",
             ));
         }
-        if named.ends_with('/') {
-            self.push(Entry {
-                name: whole + "/",
-                mode: PARTLY_SENT,
-                size: 0,
-                content: Content::Folder,
-            });
-            return Ok(());
-        }
-        if self.added.get(&whole) == Some(&true) {
-            return Ok(());
-        }
+        let mut links = Vec::new();
+        let end = site_links::follow(&below.join("/"), &mut |name| {
+            let target = std::fs::read_link(path::join(&[&top, name])).ok()?;
+            links.push(name.to_owned());
+            Some(target.to_string_lossy().into_owned())
+        })?;
         let mut found = Self::default();
-        if let ([], Ok(meta)) = (&*below, std::fs::metadata(named)) {
-            found.add(named, whole.clone(), &meta);
+        let mut find = |below: &str| found.add_below(machine, (folder, &top), below, left_out);
+        links.iter().try_for_each(|link| find(link))?;
+        let whole = relative(folder, &path::join(&[&top, &end]));
+        if named.ends_with('/') {
+            found.push(Entry::new(whole.clone() + "/", 0, Content::Part));
+        } else if self.added.get(&whole) != Some(&true) {
+            find(&end).map_err(|error| match links.last() {
+                Some(link) => error.doing(format!("following the symlink {link}")),
+                None => error,
+            })?;
+        }
+        found.entries.into_iter().for_each(|entry| self.push(entry));
+        if !named.ends_with('/') {
+            self.added.insert(whole.into(), true);
+        }
+        self.check_count("the site")
+    }
+
+    /// Adds the path `below` of the folder `top`, and all that is in it. No symlink is followed.
+    fn add_below(
+        &mut self,
+        machine: &Linux,
+        (folder, top): (&str, &str),
+        below: &str,
+        left_out: &LeftOut,
+    ) -> Result<()> {
+        let names: Vec<&str> = below.split_terminator('/').collect();
+        let named = path::join(&[top, below]);
+        if let ([], Ok(meta)) = (&*names, std::fs::metadata(top)) {
+            self.add(top, relative(folder, top), &meta)?;
         }
         named_members(
             machine,
-            (top.trim_end_matches('/'), &below),
+            (top.trim_end_matches('/'), &names),
             left_out,
-            &mut |from, _, meta| found.add_member(named, from, relative(folder, from), meta),
-        )?;
-        found.entries.into_iter().for_each(|entry| self.push(entry));
-        self.added.insert(whole.into(), true);
-        self.check_count("the site")
+            &mut |from, _, meta| self.add_member(&named, from, relative(folder, from), meta),
+        )
     }
 
     /// Adds a list of the submodules that are not checked out, unless the site has the
     /// `.gitmodules` that names them. The target needs one to refuse a `purge`. `folder` is the
     /// absolute folder of the manifest.
     pub fn add_missing_submodules(&mut self, machine: &Linux, folder: &str) {
-        let up = "../".repeat(self.levels_above());
-        let top = path::join(&[folder, &up]);
+        let top = self.top(folder);
         let real = std::fs::canonicalize(folder).unwrap_or_default();
         let mut text = String::new();
         for entry in &self.entries {
             let directory = path::join(&[folder, &entry.name]);
-            if matches!(entry.content, Content::Folder)
+            if entry.is_folder()
                 && let Some(listing) = submodule::listing_of_missing(&directory, machine)
                 && !self.has(&relative(&real.to_string_lossy(), &listing))
             {
@@ -258,7 +343,7 @@ impl Site {
             }
         }
         if !text.is_empty() {
-            self.add_bytes(up + submodule::SENT_LIST, text.into());
+            self.add_bytes(self.up() + submodule::SENT_LIST, text.into());
         }
     }
 
@@ -268,8 +353,7 @@ impl Site {
     /// # Errors
     /// If a folder cannot be read.
     pub fn left_out(&self, machine: &Linux, folder: &str, origin: &Origin) -> Result<Vec<String>> {
-        let is_whole =
-            |entry: &&Entry| matches!(entry.content, Content::Folder) && entry.mode != PARTLY_SENT;
+        let is_whole = |entry: &&Entry| matches!(entry.content, Content::Folder);
         let folders = self.entries.iter().filter(is_whole);
         let (names, mut paths) = (folders.map(|entry| &*entry.name), Vec::new());
         for sent in names.chain((!origin.is_alone).then_some(".")) {
@@ -292,10 +376,10 @@ impl Site {
         name: String,
         meta: &Metadata,
     ) -> Result<()> {
-        if !meta.is_dir() {
+        if meta.is_file() {
             open_regular(from)?;
         }
-        self.add(from, name, meta);
+        self.add(from, name, meta)?;
         self.check_count(folder)
     }
 
@@ -313,23 +397,31 @@ impl Site {
         if self.added.get(&entry.name).is_none() {
             self.added.insert(entry.name.as_str().into(), false);
             self.size += entry.size.next_multiple_of(PAGE);
-            self.count += usize::from(!matches!(entry.content, Content::Folder));
+            self.count += usize::from(!entry.is_folder());
+            let levels = entry.name.split('/').filter(|name| *name == "..").count();
+            self.levels_above = self.levels_above.max(levels);
+            if let Content::Link(target) = &entry.content {
+                self.links
+                    .insert(entry.name.as_str().into(), target.clone());
+            }
             self.entries.push(entry);
         }
     }
 
-    fn add(&mut self, from: &str, name: String, meta: &Metadata) {
-        let (content, size) = if meta.is_dir() {
-            (Content::Folder, 0)
+    fn add(&mut self, from: &str, name: String, meta: &Metadata) -> Result<()> {
+        let entry = if meta.is_dir() {
+            Entry::new(name, meta.mode() & 0o1777, Content::Folder)
+        } else if meta.is_symlink() {
+            Entry::new(name, 0o777, Content::Link(target_of(from)?))
         } else {
-            (Content::File(from.to_owned()), meta.len())
+            Entry {
+                size: meta.len(),
+                setuid: (meta.mode() & setuid::BITS != 0).then(|| (meta.uid(), meta.gid())),
+                ..Entry::new(name, meta.mode() & 0o777, Content::File(from.to_owned()))
+            }
         };
-        self.push(Entry {
-            name,
-            mode: meta.mode() & 0o777,
-            size,
-            content,
-        });
+        self.push(entry);
+        Ok(())
     }
 
     /// A copy for sending, whose small files no longer change with the disk.
@@ -362,67 +454,10 @@ impl Site {
     pub fn content_size(&self) -> u64 {
         self.entries.iter().map(|entry| entry.size).sum()
     }
-
-    /// Returns the stream of messages that sends the site over one connection.
-    #[must_use]
-    pub fn stream(&self) -> SiteStream<'_> {
-        SiteStream {
-            entries: self.entries.iter(),
-            open: None,
-            sent: 0,
-            hasher: DefaultHasher::new(),
-        }
-    }
 }
 
-/// The part of a site that was not sent yet.
-pub struct SiteStream<'a> {
-    entries: std::slice::Iter<'a, Entry>,
-    /// The name and the reader of the file that is being sent.
-    open: Option<(&'a str, Box<dyn Read + 'a>)>,
-    /// How many bytes of files were sent.
-    pub sent: u64,
-    hasher: DefaultHasher,
-}
-
-impl SiteStream<'_> {
-    /// A checksum of the content that was sent.
-    #[must_use]
-    pub fn checksum(&self) -> u64 {
-        self.hasher.finish()
-    }
-
-    /// Appends at most one message. Returns `false` at the end.
-    ///
-    /// # Errors
-    /// If a file cannot be read.
-    pub fn next(&mut self, out: &mut Vec<u8>) -> Result<bool> {
-        if let Some((name, reader)) = &mut self.open {
-            let mut bytes = [0; PIECE];
-            match (reader.read(&mut bytes)).map_err(|error| io_fault("read", *name, &error))? {
-                0 => self.open = None,
-                count => {
-                    Message::Content(&bytes[..count]).write(out);
-                    self.hasher.write(&bytes[..count]);
-                    self.sent += count as u64;
-                }
-            }
-            return Ok(true);
-        }
-        let Some(entry) = self.entries.next() else {
-            return Ok(false);
-        };
-        let (mode, name) = (entry.mode.into(), entry.name.as_bytes());
-        let reader: Box<dyn Read> = match &entry.content {
-            Content::Folder => {
-                Message::Folder(mode, name).write(out);
-                return Ok(true);
-            }
-            Content::File(path) => Box::new(crate::open::open_named(path)?),
-            Content::Bytes(bytes) => Box::new(&bytes[..]),
-        };
-        Message::File(mode, name).write(out);
-        self.open = Some((&entry.name, reader));
-        Ok(true)
-    }
+fn target_of(link: &str) -> Result<String> {
+    let target = std::fs::read_link(link).map_err(|error| io_fault("readlink", link, &error))?;
+    let target = target.into_os_string().into_string();
+    target.map_err(|_| Error::invalid(format!("the target of the symlink {link} is not UTF-8")))
 }

@@ -1,0 +1,90 @@
+//! The files of a site whose setuid or setgid has not travelled.
+//!
+//! Owners do not travel, so these bits cannot either: a user's program would become root's. Instead,
+//! the site gets a list of such files with the owners that they had. A copy is refused where a local
+//! run would keep the bits, since the program could not work without them.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::managed::{Managed, with_parents};
+use super::real_path;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::text::address::SENT;
+use crate::text::folder::is_in;
+use crate::text::path;
+use crate::value::NameMap;
+
+/// The file with the list. It is in a folder above the listed files.
+pub const LIST: &str = ".ccm-setuid";
+/// The bits of a mode that do not travel.
+pub const BITS: u32 = 0o6000;
+/// The maximum size of a list, in bytes.
+const LARGEST: u64 = 32 << 20;
+
+/// The numbers of an owner and a group.
+pub type Ids = (u32, u32);
+
+/// An entry of the list. `name` is relative to the folder of the list.
+#[must_use]
+pub fn entry((uid, gid): Ids, name: &str) -> String {
+    format!("{uid} {gid} {name}\0")
+}
+
+/// The error for a copy that would lose the bits of `file`.
+#[must_use]
+pub fn refusal(file: &str) -> Error {
+    Error::invalid(format!(
+        "{file} is setuid or setgid, which a tarball, a bundle or --host does not carry: move it \
+         out of the copied folder, and give it a resource of its own with `mode`"
+    ))
+}
+
+/// The listed files of a copied folder, by their paths relative to that folder.
+#[derive(Default)]
+pub(crate) struct Dropped {
+    files: NameMap<Ids>,
+    /// Whether the list itself is in the folder. It is not copied.
+    has_list: bool,
+}
+
+impl Dropped {
+    /// Reads the list for the folder `source`. A local folder has no list.
+    pub(crate) fn in_folder(source: &str, managed: &Managed, host: &dyn Host) -> Result<Self> {
+        let has_travelled = |folder: &&str| folder.contains(SENT) || managed.is_in_archive(folder);
+        let mut dropped = Self::default();
+        let Some(top) = with_parents(source).filter(has_travelled).last() else {
+            return Ok(dropped);
+        };
+        let (top, source) = (real_path::of(top, host)?, real_path::of(source, host)?);
+        for folder in with_parents(&source).filter(|folder| is_in(folder, &top)) {
+            let list = path::join(&[folder, LIST]);
+            if host.stat(&list)?.is_none() {
+                continue;
+            }
+            dropped.has_list |= folder == source;
+            let list = host.read(&list, LARGEST)?;
+            for (ids, name) in String::from_utf8_lossy(&list).split('\0').filter_map(parse) {
+                let below = path::relative(&source, &path::join(&[folder, name]));
+                dropped.files.insert(below.into(), ids);
+            }
+        }
+        Ok(dropped)
+    }
+
+    /// The owner and group that a listed file had on the sender.
+    pub(crate) fn ids_of(&self, below: &str) -> Option<Ids> {
+        self.files.get(below).copied()
+    }
+
+    pub(crate) fn is_list(&self, below: &str) -> bool {
+        self.has_list && below == LIST
+    }
+}
+
+fn parse(entry: &str) -> Option<(Ids, &str)> {
+    let mut words = entry.splitn(3, ' ');
+    let ids = (words.next()?.parse().ok()?, words.next()?.parse().ok()?);
+    Some((ids, words.next()?))
+}

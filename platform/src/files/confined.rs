@@ -1,0 +1,98 @@
+//! Keeps ccm from reading through a symlink that leads out of a site which has travelled.
+//!
+//! Every operation of `Files` asks here, so a new reader of a site's files needs no check of its
+//! own. Only the symlinks that came with the site count, and not those that its commands create.
+
+use std::cell::RefCell;
+use std::fs;
+use std::path::Path;
+
+use ccm_core::Result;
+use ccm_core::text::site_links;
+use ccm_core::value::NameSet;
+
+use crate::Linux;
+use crate::os::errno::io_fault;
+
+/// The sites that came with symlinks.
+#[derive(Default)]
+pub(crate) struct Confined(RefCell<Vec<LinkedSite>>);
+
+struct LinkedSite {
+    /// The folder, with a final slash.
+    top: String,
+    /// The names of the symlinks, relative to `top`.
+    links: NameSet,
+}
+
+impl Linux {
+    /// From now on, refuses to follow `links` out of the site in the folder `top`. Their names are
+    /// relative to that folder.
+    pub fn confine(&self, top: &str, links: &[String]) {
+        let top = [top.trim_end_matches('/'), "/"].concat();
+        let mut sites = self.confined.0.borrow_mut();
+        // The agent unpacks many sites during its life.
+        sites.retain(|site| site.top != top && Path::new(&site.top).exists());
+        if !links.is_empty() {
+            let mut names = NameSet::default();
+            links.iter().for_each(|link| names.add(link));
+            sites.push(LinkedSite { top, links: names });
+        }
+    }
+
+    /// As [`Linux::confine`], for all symlinks of a site in which no command has run yet.
+    ///
+    /// # Errors
+    /// If a folder of the site cannot be listed.
+    pub fn confine_all(&self, top: &str) -> Result<()> {
+        let links = links_in(top).map_err(|error| io_fault("list", top, &error))?;
+        self.confine(top, &links);
+        Ok(())
+    }
+
+    /// As [`Linux::reach`], for an operation that also follows a symlink at the end of the path.
+    pub(crate) fn reach_target(&self, path: &str) -> Result<()> {
+        self.confined.check(path)?;
+        self.reach(path)
+    }
+}
+
+impl Confined {
+    /// Fails if a symlink on `path`, or at its end, leads out of its site.
+    pub(crate) fn check(&self, path: &str) -> Result<()> {
+        for LinkedSite { top, links } in self.0.borrow().iter() {
+            let Some(name) = path.strip_prefix(top) else {
+                continue;
+            };
+            site_links::follow(name, &mut |name| {
+                let link = links.contains(name).then(|| [top, name].concat())?;
+                Some(fs::read_link(link).ok()?.to_string_lossy().into_owned())
+            })?;
+        }
+        Ok(())
+    }
+
+    /// As [`Confined::check`], for the folder above `path`.
+    pub(super) fn check_above(&self, path: &str) -> Result<()> {
+        if self.0.borrow().is_empty() {
+            return Ok(());
+        }
+        self.check(path.rsplit_once('/').map_or("", |(folder, _)| folder))
+    }
+}
+
+fn links_in(top: &str) -> std::io::Result<Vec<String>> {
+    let (mut links, mut folders) = (Vec::new(), vec![String::new()]);
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(Path::new(top).join(&folder))? {
+            let entry = entry?;
+            let name = || [&*folder, &entry.file_name().to_string_lossy()].concat();
+            match entry.file_type()? {
+                kind if kind.is_symlink() => links.push(name()),
+                kind if kind.is_dir() => folders.push(name() + "/"),
+                _ => {}
+            }
+        }
+    }
+    Ok(links)
+}
