@@ -16,9 +16,15 @@ pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 /// it holds the files of a site that is more than one folder.
 pub const SENT: &str = "/.ccm-sent";
 
-/// The mode that marks a directory below [`SENT`] as only partly sent. A directory that has
-/// this very mode on the sender looks the same, so it cannot be a source itself.
+/// The mode that marks a directory below [`SENT`] as only partly sent. A source that has this very
+/// mode on the sender is sent with 0700, which grants the same.
 pub const PARTLY_SENT: u32 = 0o1700;
+
+/// Whether a directory below [`SENT`] has the mode [`PARTLY_SENT`]. It may have inherited setgid.
+#[must_use]
+pub fn is_partly_sent(mode: u32) -> bool {
+    mode & 0o1777 == PARTLY_SENT
+}
 
 /// The file in a partly sent directory that lists the patterns of `glob()` whose matches are there.
 /// A slash follows each pattern.

@@ -48,8 +48,8 @@ pub fn follow(name: &str, target_of: &mut dyn FnMut(&str) -> Option<String>) -> 
 
 fn leads_out(link: String) -> Error {
     Error::invalid(format!(
-        "the symlink {link} leads out of the site, so it is not followed on another machine: name \
-         its target in the manifest, or put that file into the site"
+        "the symlink {link} leads out of the site, so it is not followed on another machine: make \
+         it a relative link to a file of the site, or name its target in the manifest"
     ))
 }
 

@@ -5,11 +5,13 @@
 
 use std::cell::RefCell;
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use ccm_core::Result;
+use ccm_core::text::address::{SENT, is_partly_sent};
 use ccm_core::text::site_links;
 use ccm_core::value::NameSet;
+use ccm_core::{Error, Result};
 
 use crate::Linux;
 use crate::os::errno::io_fault;
@@ -58,16 +60,28 @@ impl Linux {
 }
 
 impl Confined {
-    /// Fails if a symlink on `path`, or at its end, leads out of its site.
+    /// Fails if a symlink on `path`, or at its end, leads out of its site, or to a part of the
+    /// sender's files that the site lacks.
     pub(crate) fn check(&self, path: &str) -> Result<()> {
         for LinkedSite { top, links } in self.0.borrow().iter() {
             let Some(name) = path.strip_prefix(top) else {
                 continue;
             };
-            site_links::follow(name, &mut |name| {
+            let mut dangling = None;
+            let end = site_links::follow(name, &mut |name| {
                 let link = links.contains(name).then(|| [top, name].concat())?;
-                Some(fs::read_link(link).ok()?.to_string_lossy().into_owned())
+                let target = fs::read_link(&link).ok()?;
+                if link.contains(SENT) && !Path::new(&link).exists() {
+                    dangling = Some(name.to_owned());
+                }
+                Some(target.to_string_lossy().into_owned())
             })?;
+            if let Some(link) = dangling.filter(|_| is_unsent(&[top, &*end].concat())) {
+                return Err(Error::invalid(format!(
+                    "the symlink {link} leads to a file that was not sent: name its target in the \
+                     manifest, or move that file into the symlink's folder"
+                )));
+            }
         }
         Ok(())
     }
@@ -79,6 +93,14 @@ impl Confined {
         }
         self.check(path.rsplit_once('/').map_or("", |(folder, _)| folder))
     }
+}
+
+/// Whether a missing path would be in a folder that was only partly sent.
+fn is_unsent(path: &str) -> bool {
+    let nearest = Path::new(path)
+        .ancestors()
+        .find_map(|above| above.metadata().ok());
+    nearest.is_some_and(|folder| is_partly_sent(folder.mode()))
 }
 
 fn links_in(top: &str) -> std::io::Result<Vec<String>> {

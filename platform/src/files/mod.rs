@@ -33,6 +33,7 @@ use ccm_core::host::{
     Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
     Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, Written,
 };
+use ccm_core::resource::setuid;
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -199,6 +200,7 @@ impl Files for Linux {
                     .into_owned(),
             );
         }
+        names.retain(|name| name != setuid::LIST);
         names.sort_unstable();
         Ok(names)
     }

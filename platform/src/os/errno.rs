@@ -4,6 +4,7 @@ use ccm_core::Error;
 use ccm_core::error::{Cause, Kind, System};
 use nix::errno::Errno;
 
+use crate::root;
 use crate::writable::remount;
 
 /// Builds the error for a system call that failed on `object`.
@@ -15,16 +16,21 @@ pub(crate) fn fault(operation: &'static str, object: impl Into<String>, errno: E
 /// The non-generic body of [`fault`], separate to keep the binary small.
 #[inline(never)]
 fn fault_of(operation: &'static str, object: String, errno: Errno) -> Error {
+    let with_hint = |hint: Option<String>| match hint {
+        Some(hint) => format!("{}; {hint}", sentence(errno)),
+        None => sentence(errno),
+    };
     let text = match (operation, errno) {
         ("chown", Errno::EINVAL) => {
             "this user namespace does not map that user or group; `unshare -r --map-auto` maps \
              all of them"
                 .into()
         }
-        (_, Errno::EROFS) if operation != "remount" => match remount::hint(&object) {
-            Some(hint) => format!("{}; {hint}", sentence(errno)),
-            None => sentence(errno),
-        },
+        // Nothing can be created in /proc, which reports the new name as missing.
+        ("create a file beside", Errno::ENOENT) => with_hint(root::hint(&object)),
+        (_, Errno::EROFS) if operation != "remount" => {
+            with_hint(root::hint(&object).or_else(|| remount::hint(&object)))
+        }
         _ => sentence(errno),
     };
     refusal(operation, object, cause(errno), text)

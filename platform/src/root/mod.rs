@@ -129,6 +129,16 @@ pub fn is_entered() -> bool {
     ENTERED.get().is_some()
 }
 
+/// Explains a failed write to a path that is below one of the kernel's mounts in the image.
+pub(crate) fn hint(path: &str) -> Option<String> {
+    let is_above = |point: &&str| is_entered() && std::path::Path::new(path).starts_with(point);
+    let point = ["/dev", "/proc", "/sys"].into_iter().find(is_above)?;
+    Some(format!(
+        "--root mounts its own {point} over that of the image: to fill the image's folder, copy to \
+         its path without --root"
+    ))
+}
+
 /// The time of a reproducible build; `None` on a running system.
 pub(crate) fn build_time() -> Option<i64> {
     OFFLINE.get()?.build_time

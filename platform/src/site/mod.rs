@@ -5,10 +5,12 @@ use std::fs::{File, Metadata};
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
 
+use ccm_core::error::LackKind;
 use ccm_core::host::Files;
 use ccm_core::remote::Origin;
 use ccm_core::resource::setuid::{self, Ids};
 use ccm_core::resource::submodule;
+use ccm_core::text::address::is_partly_sent;
 use ccm_core::text::path::{self, relative};
 use ccm_core::text::site_links;
 use ccm_core::value::NameMap;
@@ -18,7 +20,7 @@ use crate::bundle::{LeftOut, SecretKey, members, named_members};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::source::encrypted::is_identity;
-use crate::unpack::{Limits, PrivateFolder};
+use crate::unpack::{Limits, PrivateFolder, STICKY};
 use crate::{Linux, read_up_to, source};
 
 mod stream;
@@ -279,29 +281,74 @@ impl Site {
                  directory",
             ));
         }
-        let mut links = Vec::new();
-        let end = site_links::follow(&below.join("/"), &mut |name| {
-            let target = std::fs::read_link(path::join(&[&top, name])).ok()?;
-            links.push(name.to_owned());
-            Some(target.to_string_lossy().into_owned())
-        })?;
         let mut found = Self::default();
-        let mut find = |below: &str| found.add_below(machine, (folder, &top), below, left_out);
-        links.iter().try_for_each(|link| find(link))?;
-        let whole = relative(folder, &path::join(&[&top, &end]));
+        let end = found.add_links(machine, (folder, &top), &below.join("/"), left_out);
         if named.ends_with('/') {
-            found.push(Entry::new(whole.clone() + "/", 0, Content::Part));
-        } else if self.added.get(&whole) != Some(&true) {
-            find(&end).map_err(|error| match links.last() {
+            // If the symlinks cannot travel, a folder takes the place of the first.
+            match end {
+                Ok(end) => {
+                    let name = relative(folder, &path::join(&[&top, &end])) + "/";
+                    found.push(Entry::new(name, 0, Content::Part));
+                    self.append(found);
+                }
+                Err(_) if found.files().any(|link| self.has(link)) => {}
+                Err(_) => self.push(Entry::new(whole + "/", 0, Content::Part)),
+            }
+            return Ok(());
+        }
+        let end = end?;
+        let name = relative(folder, &path::join(&[&top, &end]));
+        if self.added.get(&name) != Some(&true) {
+            let link = found.files().last().map(String::from);
+            let added = found.add_below(machine, (folder, &top), &end, left_out);
+            added.map_err(|error| match link {
                 Some(link) => error.doing(format!("following the symlink {link}")),
                 None => error,
             })?;
         }
-        found.entries.into_iter().for_each(|entry| self.push(entry));
-        if !named.ends_with('/') {
-            self.added.insert(whole.into(), true);
-        }
+        self.append(found);
+        self.added.insert(name.into(), true);
         self.check_count("the site")
+    }
+
+    fn append(&mut self, other: Self) {
+        other.entries.into_iter().for_each(|entry| self.push(entry));
+    }
+
+    /// Adds the symlinks on the path `below` of the folder `top`, and returns where that path ends.
+    fn add_links(
+        &mut self,
+        machine: &Linux,
+        (folder, top): (&str, &str),
+        below: &str,
+        left_out: &LeftOut,
+    ) -> Result<String> {
+        let mut links = Vec::new();
+        let end = site_links::follow(below, &mut |name| {
+            let target = std::fs::read_link(path::join(&[top, name])).ok()?;
+            links.push(name.to_owned());
+            Some(target.to_string_lossy().into_owned())
+        });
+        for (count, link) in links.iter().enumerate() {
+            let added = self.add_below(machine, (folder, top), link, left_out);
+            // Without its first symlink, the path is missing on the target, where a command may
+            // create it.
+            added.map_err(|error| match count {
+                0 => error.lacking(LackKind::Path, link),
+                _ => error,
+            })?;
+        }
+        end
+    }
+
+    /// Gives 0700 to each folder that would look partly sent, if `is_source` accepts its name.
+    pub fn unmark_sources(&mut self, is_source: &dyn Fn(&str) -> bool) {
+        for entry in &mut self.entries {
+            let is_whole = matches!(entry.content, Content::Folder);
+            if is_whole && is_partly_sent(entry.mode | 0o700) && is_source(&entry.name) {
+                entry.mode = 0o700;
+            }
+        }
     }
 
     /// Adds the path `below` of the folder `top`, and all that is in it. No symlink is followed.
@@ -315,7 +362,14 @@ impl Site {
         let names: Vec<&str> = below.split_terminator('/').collect();
         let named = path::join(&[top, below]);
         if let ([], Ok(meta)) = (&*names, std::fs::metadata(top)) {
-            self.add(top, relative(folder, top), &meta)?;
+            // The manifest's folder, or one above it, is sticky only by accident, as /tmp is.
+            let kept = if meta.mode() & STICKY == 0 {
+                0o777
+            } else {
+                0o755
+            };
+            let mode = meta.mode() & kept;
+            self.push(Entry::new(relative(folder, top), mode, Content::Folder));
         }
         named_members(
             machine,
@@ -416,7 +470,7 @@ impl Site {
         } else {
             Entry {
                 size: meta.len(),
-                setuid: (meta.mode() & setuid::BITS != 0).then(|| (meta.uid(), meta.gid())),
+                setuid: setuid::is_meant(meta.mode()).then(|| (meta.uid(), meta.gid())),
                 ..Entry::new(name, meta.mode() & 0o777, Content::File(from.to_owned()))
             }
         };

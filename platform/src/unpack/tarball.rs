@@ -174,7 +174,7 @@ impl Members<'_> {
                     keep_time(file, header.mtime().ok());
                     Ok(())
                 })?;
-                if mode & setuid::BITS != 0 {
+                if setuid::is_meant(mode) {
                     // A number that cannot be read counts as root's, which errs towards a refusal.
                     let id = |id: std::io::Result<u64>| id.ok().and_then(|id| id.try_into().ok());
                     let ids = [header.uid(), header.gid()].map(|read| id(read).unwrap_or(0));

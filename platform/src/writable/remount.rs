@@ -161,19 +161,10 @@ pub fn repair() -> Result<()> {
     Writable::join().end()
 }
 
-/// Suggests `--remount` for a path on a read-only file system, if remounting can help. The
-/// mounts that `--root` has made get other advice.
+/// Suggests `--remount` for a path on a read-only file system, if remounting can help.
 pub(crate) fn hint(path: &str) -> Option<String> {
     let line = line_above(&mounts(), &nearest_existing(path)?)?;
     let entry = Info::parse(&line).filter(is_read_only)?.entry;
-    let is_in = |point: &str| Path::new(&*entry.point).starts_with(point);
-    if crate::root::is_entered() && ["/dev", "/sys", "/proc", "/run"].into_iter().any(is_in) {
-        return Some(format!(
-            "--root mounts its own {} over that of the image: to fill the image's folder, copy to \
-             its path without --root",
-            entry.point
-        ));
-    }
     let is_image = ["squashfs", "erofs", "iso9660", "cramfs", "romfs"].contains(&&*entry.fstype);
     (!is_image).then(|| format!("`--remount {}` makes it writable for a run", entry.point))
 }

@@ -15,7 +15,7 @@ for resource in 'file: [/srv/a: {source: door/file}]' 'file: [/srv/a: {source: c
     manifest site/manifest.yaml <<<"- $resource"
     refused tarball 4; refused bundle 1; refused ssh 1
 done
-for line in 'resources_jet_file: door/list.jet' 'resources: [], shared_data: [door/data.yaml]'; do
+for line in 'resources_jet_file: door/list.jet' 'resources: [file: [/srv/a: {content: x}]], shared_data: [door/data.yaml]'; do
     echo "ccm: {$line}" >site/manifest.yaml; refused tarball 1; refused bundle 1; refused ssh 1
 done
 manifest site/manifest.yaml <<<'- file: [/srv/a: {source: up/file}]'; refused bundle 1; refused ssh 1

@@ -5,6 +5,7 @@
 //! included, regardless of its `control`. `reads` searches the expressions and templates. A new
 //! property that reads from the site needs a row in [`PROPERTIES`].
 
+mod links;
 mod matches;
 
 use alloc::format;
@@ -24,7 +25,8 @@ use crate::value::{NameMap, NameSet, Value};
 use crate::yaml::{self, Limits, Node};
 
 /// A callback that adds a file or folder, by absolute path, to the upload. The error says why it
-/// cannot be sent. A trailing slash adds a folder without its files.
+/// cannot be sent. A trailing slash adds a folder without its files. A symlink that is left out is
+/// reported as [missing](Error::missing).
 type Add<'a> = dyn FnMut(&str) -> Result<()> + 'a;
 
 /// Calls `add` for each file and folder that a manifest refers to. `directory` is absolute, and
@@ -261,6 +263,9 @@ impl<'a, 'b> Walk<'a, 'b> {
                 (self.add)(&(path::join(&[at.directory, &written]) + "/"))?;
                 continue;
             }
+            if is_test && literal_start(&written).is_none() {
+                self.check_links(&written, &path::join(&[at.directory, &written]), at)?;
+            }
             let before = self.unsent.computed;
             let is_sent = self.path(&written, usage == Use::Read, at)?;
             if is_test && !is_sent && self.unsent.computed > before {
@@ -394,14 +399,8 @@ impl<'a, 'b> Walk<'a, 'b> {
         if folder.is_none() {
             self.unsent.literal.insert(full.as_str().into());
         }
-        // A symlink may lead out of the folder, or to a file that is left out.
-        if self.is_in_top_folder(&full) && is_required && self.has_link(&full) {
-            match (self.add)(&full) {
-                Err(error) if error.missing().is_none() => {
-                    self.refuse(error.doing(format!("cannot send {written}")), true, at)?;
-                }
-                Ok(()) | Err(_) => {}
-            }
+        if is_required {
+            self.check_links(written, &full, at)?;
         }
         if self.is_in_top_folder(&full) {
             if is_required && at.always_runs && !at.follows_command {
@@ -427,23 +426,12 @@ impl<'a, 'b> Walk<'a, 'b> {
             self.add_highest(written, at);
             return Ok(true);
         };
-        let is_missing = if self.has_link(&full) {
-            error.missing().is_some()
-        } else {
-            matches!(self.files.stat(&full), Ok(None))
-        };
+        let is_missing = matches!(self.files.stat(&full), Ok(None));
         if !is_missing || (is_required && at.always_runs && !at.follows_command) {
             let error = error.doing(format!("cannot send {written}"));
             self.refuse(error, is_required || folder.is_some(), at)?;
         }
         Ok(false)
-    }
-
-    /// Whether there is a symlink on the way from the top manifest's folder to `path`.
-    fn has_link(&self, path: &str) -> bool {
-        core::iter::successors(Some(path), |path| Some(path.rsplit_once('/')?.0))
-            .take_while(|path| !is_in(self.top, path))
-            .any(|path| matches!(self.files.stat(path), Ok(Some(found)) if found.kind == FileKind::Symlink))
     }
 
     /// Adds the highest folder that a path passes, since a bundle keeps no folder above its files.

@@ -133,7 +133,7 @@ pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
         // were not sent.
         if located.contains(address::SENT)
             && let Some(Ok(Some(found))) = env.files().map(|files| files.stat_target(&located))
-            && found.mode == address::PARTLY_SENT
+            && address::is_partly_sent(found.mode)
         {
             return Err(Error::invalid(format!(
                 "only a part of {source} was sent: write the folder's name without a template"

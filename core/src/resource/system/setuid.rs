@@ -1,4 +1,4 @@
-//! The files of a site whose setuid or setgid has not travelled.
+//! Setuid and setgid in a copied folder, above all in a site that has travelled.
 //!
 //! Owners do not travel, so these bits cannot either: a user's program would become root's. Instead,
 //! the site gets a list of such files with the owners that they had. A copy is refused where a local
@@ -10,21 +10,29 @@ use alloc::string::String;
 use super::managed::{Managed, with_parents};
 use super::real_path;
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{Host, Stat};
+use crate::resource::conflicts::STICKY;
 use crate::text::address::SENT;
 use crate::text::folder::is_in;
 use crate::text::path;
 use crate::value::NameMap;
 
-/// The file with the list. It is in a folder above the listed files.
+/// The file with the list. It is in a folder above the listed files, and no listing shows it.
 pub const LIST: &str = ".ccm-setuid";
 /// The bits of a mode that do not travel.
-pub const BITS: u32 = 0o6000;
+pub(crate) const BITS: u32 = 0o6000;
 /// The maximum size of a list, in bytes.
 const LARGEST: u64 = 32 << 20;
 
 /// The numbers of an owner and a group.
 pub type Ids = (u32, u32);
+
+/// Whether a file with this mode is listed. `chmod -R g+ws` of a shared checkout also gives setgid
+/// to files that are no programs, or that the group can write. Nobody relies on that bit.
+#[must_use]
+pub fn is_meant(mode: u32) -> bool {
+    mode & 0o4000 != 0 || mode & 0o2030 == 0o2010
+}
 
 /// An entry of the list. `name` is relative to the folder of the list.
 #[must_use]
@@ -43,11 +51,7 @@ pub fn refusal(file: &str) -> Error {
 
 /// The listed files of a copied folder, by their paths relative to that folder.
 #[derive(Default)]
-pub(crate) struct Dropped {
-    files: NameMap<Ids>,
-    /// Whether the list itself is in the folder. It is not copied.
-    has_list: bool,
-}
+pub(crate) struct Dropped(NameMap<Ids>);
 
 impl Dropped {
     /// Reads the list for the folder `source`. A local folder has no list.
@@ -63,11 +67,10 @@ impl Dropped {
             if host.stat(&list)?.is_none() {
                 continue;
             }
-            dropped.has_list |= folder == source;
             let list = host.read(&list, LARGEST)?;
             for (ids, name) in String::from_utf8_lossy(&list).split('\0').filter_map(parse) {
                 let below = path::relative(&source, &path::join(&[folder, name]));
-                dropped.files.insert(below.into(), ids);
+                dropped.0.insert(below.into(), ids);
             }
         }
         Ok(dropped)
@@ -75,12 +78,24 @@ impl Dropped {
 
     /// The owner and group that a listed file had on the sender.
     pub(crate) fn ids_of(&self, below: &str) -> Option<Ids> {
-        self.files.get(below).copied()
+        self.0.get(below).copied()
     }
+}
 
-    pub(crate) fn is_list(&self, below: &str) -> bool {
-        self.has_list && below == LIST
-    }
+/// Whether only root and the caller can replace what is at a path. False if that is not known, which
+/// is the safe answer.
+pub(crate) fn is_protected(path: &str, host: &dyn Host) -> bool {
+    let is_safe = |stat: Stat| {
+        let is_shared = stat.mode & 0o022 != 0 && stat.mode & STICKY == 0;
+        !is_shared && [0, host.current().0].contains(&stat.uid)
+    };
+    let path = if path::is_absolute(path) {
+        path.into()
+    } else {
+        format!("./{path}")
+    };
+    let mut above = with_parents(&path).skip(1).filter(|it| !it.is_empty());
+    above.all(|directory| host.stat(directory).ok().flatten().is_some_and(is_safe))
 }
 
 fn parse(entry: &str) -> Option<(Ids, &str)> {

@@ -340,9 +340,7 @@ impl Walk<'_> {
         let directory = Text::from(source.unwrap_or_default());
         for name in &names {
             let below = format!("{below}{name}");
-            if !self.dropped.is_list(&below) {
-                self.entry(&directory, top, &below, is_there, depth)?;
-            }
+            self.entry(&directory, top, &below, is_there, depth)?;
         }
         if !self.wanted.purge || !is_there {
             return Ok(());
@@ -403,7 +401,10 @@ impl Walk<'_> {
             .as_ref()
             .is_some_and(|found| is_directory(found) != is_directory(&source))
         {
-            let text = format!("{path} and {from}: one is a directory, the other is not");
+            let text = format!(
+                "{path} and {from}: one is a directory, the other is not: if {path} is a symlink, \
+                 copy to its target, or else replace it with an earlier resource"
+            );
             return Err(Error::invalid(text));
         }
         let attributes = self.attributes(from, &source, &path, found.as_ref())?;
@@ -542,7 +543,8 @@ impl Walk<'_> {
         found: Option<&Stat>,
         owner: &Attributes,
     ) -> bool {
-        self.ids_of_copy(found, owner) == (source.uid, source.gid) && is_protected(from, self.host)
+        self.ids_of_copy(found, owner) == (source.uid, source.gid)
+            && setuid::is_protected(from, self.host)
     }
 
     fn ids_of_copy(&self, found: Option<&Stat>, owner: &Attributes) -> Ids {
@@ -598,20 +600,4 @@ pub(super) fn mode_of_copy(wanted: &File, source: &Stat) -> u32 {
         (Some(mode), _) if source.mode & 0o111 != 0 => mode.bits() | (mode.bits() & 0o444) >> 2,
         (Some(mode), _) => mode.bits(),
     }
-}
-
-/// Whether only root and the caller can replace what is at a path. False if that is not known, which
-/// is the safe answer.
-fn is_protected(path: &str, host: &dyn Host) -> bool {
-    let is_safe = |stat: Stat| {
-        let is_shared = stat.mode & 0o022 != 0 && stat.mode & STICKY == 0;
-        !is_shared && [0, host.current().0].contains(&stat.uid)
-    };
-    let path = if path::is_absolute(path) {
-        path.into()
-    } else {
-        format!("./{path}")
-    };
-    let mut above = with_parents(&path).skip(1).filter(|it| !it.is_empty());
-    above.all(|directory| host.stat(directory).ok().flatten().is_some_and(is_safe))
 }
