@@ -53,7 +53,7 @@ every day:
   powercut [--ccm BIN] [--quick] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
-                           damaged input, a million of each kind; 2,000 seeds of the target `combinations`
+                           damaged input, a million of each kind; 2,000 seeds of `combinations` and `archives`
   reference                writes docs/reference and docs/schemas
   book [--source URL]      the manual as a site with search, in target/book/site; needs mdBook.
                            Links to files outside docs lead to URL
@@ -89,7 +89,7 @@ systems:
   ssh [--only processors|openwrt|router|alpine]… [--ccm BIN] [--binaries DIR] [--openwrt TAR] [--alpine TAR] [--cuts N] [--from SEED]
                            --host to emulated ARM and MIPS, and trials over it on real systems
   reduced [--only routers|refusals|initramfs|openwrt|examples]… [--ccm BIN] [--openwrt TAR] [--reuse]
-                           builds a ccm for each example, and tests its size, its results and its refusals
+                           builds a ccm for each example, prints its size, and tests its results and its refusals
   packages [--ccm BIN] [--only MANAGER]…
                            installs, upgrades and removes our packages with the real package managers
   packaging                follows docs/project/packaging.md: a vendored release build without a network
@@ -119,7 +119,7 @@ release:
                            a static ccm with only the parts that this site uses, in dist/sites
   release VERSION [--target T]… [--edition E]…
                            as `dist`, if version, changelog and checkout are ready for a release,
-                           and every binary applies examples/first under qemu
+                           every binary applies examples/first under qemu, and none is too large
   rust-src                 installs the source of the standard library, which dist compiles";
 
 fn main() -> ExitCode {

@@ -160,7 +160,12 @@ pub fn run(flags: Flags) -> Outcome {
     // A missing licence is reported before the long builds.
     let contents = materials::of_editions()?;
     let binaries = build_all(&targets, &editions)?;
-    pack_all(&binaries, contents, flags.record)
+    let sizes = pack_all(&binaries, contents)?;
+    // Users run this task, often with other compilers, so no size fails it.
+    for finding in sizes::findings(&sizes, flags.record)? {
+        eprintln!("note: {finding}");
+    }
+    Ok(())
 }
 
 /// A binary in the folder of the release.
@@ -193,8 +198,8 @@ fn build_all(targets: &[&'static Target], editions: &[&'static Edition]) -> Resu
     Ok(built)
 }
 
-/// Writes the other files of the release, and checks the sizes.
-fn pack_all(built: &[Binary], contents: Contents, record: bool) -> Outcome {
+/// Writes the other files of the release, and prints and returns the sizes.
+fn pack_all(built: &[Binary], contents: Contents) -> Result<sizes::Sizes> {
     let (release, out) = (release_by(&runnable_ccm(built)?, contents)?, folder()?);
     if release.maintainer == AUTHORS {
         eprintln!("the packages get no maintainer's address: set {MAINTAINER} to 'NAME <ADDRESS>'");
@@ -214,10 +219,10 @@ fn pack_all(built: &[Binary], contents: Contents, record: bool) -> Outcome {
             binary: &binary,
         };
         package.write_all(&out)?;
-        let size = binary.len() as u64;
+        let size = sizes::Size::of(&binary, target.triple);
         let packed = sizes::after_xz(path)?;
         println!(
-            "{:<9} {:<34} {size:>9} bytes, {packed:>9} after xz",
+            "{:<9} {:<34} {size}, {packed} after xz",
             edition.name, target.triple
         );
         sizes.insert((edition.name.to_owned(), target.triple.to_owned()), size);
@@ -229,7 +234,7 @@ fn pack_all(built: &[Binary], contents: Contents, record: bool) -> Outcome {
     fs::copy(shell::root().join("LICENSE"), out.join("LICENSE"))?;
     checksums(&out)?;
     println!("{}", out.display());
-    sizes::check(&sizes, record)
+    Ok(sizes)
 }
 
 /// The command line of a whole ccm, to print the manual pages. If no binary of the release runs

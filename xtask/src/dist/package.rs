@@ -206,16 +206,13 @@ impl Package<'_> {
 /// The bytes that a binary takes on OpenWrt. opkg refuses to install or upgrade a package if less is
 /// free.
 ///
-/// MIPS routers have JFFS2 or UBIFS, which compress each page by itself, at least as well as deflate
-/// does. Other processors often have a file system without compression.
+/// MIPS routers compress their flash. Other processors often have a file system without compression.
 fn size_on_flash(binary: &[u8], target: &Target) -> usize {
-    const PAGE: usize = 4096;
-    const NODE_HEADER: usize = 68;
-    if !target.triple.starts_with("mips") {
-        return binary.len();
+    if target.triple.starts_with("mips") {
+        super::sizes::on_flash(binary)
+    } else {
+        binary.len()
     }
-    let stored = |page| NODE_HEADER + miniz_oxide::deflate::compress_to_vec(page, 6).len();
-    binary.chunks(PAGE).map(stored).sum()
 }
 
 /// The installed size in KiB.

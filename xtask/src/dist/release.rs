@@ -1,13 +1,14 @@
 //! `cargo xtask release VERSION`: what [`super::run`] builds, after checking that the version, the
 //! changelog, the compilers and the checkout are those of a release. Workflows call it with the name
 //! of the tag, such as `v1.2.3`. Nothing is packed unless every binary passes the [`smoke`] test.
+//! Unlike `dist`, it fails for the findings of [`sizes`].
 
 use std::fs;
 use std::process::Command;
 
 use anyhow::{Context, Result, bail, ensure};
 
-use super::smoke;
+use super::{sizes, smoke};
 use crate::Outcome;
 use crate::support::{compilers, needs, shell};
 
@@ -52,7 +53,9 @@ pub fn run(flags: Flags) -> Outcome {
             .with_context(|| name.to_string())?;
         println!("{name} applies examples/first");
     }
-    super::pack_all(&built, contents, flags.record)
+    let findings = sizes::findings(&super::pack_all(&built, contents)?, flags.record)?;
+    ensure!(findings.is_empty(), "{}", findings.join("\n"));
+    Ok(())
 }
 
 /// Checks that this is the version of `Cargo.toml`, and that the changelog describes it.

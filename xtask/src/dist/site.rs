@@ -49,8 +49,9 @@ pub fn run(site: &Path, added: &[String], targets: &[&'static Target]) -> Outcom
             components: &components,
         };
         materials.write(&out, &file)?;
-        let (size, packed) = (binary.len(), sizes::after_xz(&path)?);
-        println!("{}: {size} bytes, {packed} after xz", path.display());
+        let size = sizes::Size::of(&binary, target.triple);
+        let packed = sizes::after_xz(&path)?;
+        println!("{}: {size}, {packed} after xz", path.display());
     }
     Ok(())
 }

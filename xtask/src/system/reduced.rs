@@ -11,7 +11,7 @@ use anyhow::{Context, Result, ensure};
 use super::tree::{self, Tree};
 use super::{initramfs, vm};
 use crate::dist::site::Parts;
-use crate::dist::sizes::{ARMV7, MIPSEL, PC, after_xz};
+use crate::dist::sizes::{ARMV7, MIPSEL, PC, Size, after_xz};
 use crate::support::flags::{choose, read};
 use crate::support::{left_out, shell};
 use crate::{Outcome, bench, cases, dist};
@@ -55,8 +55,6 @@ const OTHERS: [&str; 10] = [
     "site",
     "stick",
 ];
-/// The most bytes of the binary for [`GUEST`] on MIPS: as it is, and after xz.
-const MOST_BYTES: (u64, usize) = (3_170_000, 1_060_000);
 
 pub fn run(flags: Flags) -> Outcome {
     let tests = choose(TESTS, |test| test.0, &flags.only)?;
@@ -91,12 +89,8 @@ impl Rig {
     fn routers(&self) -> Outcome {
         for target in [MIPSEL, ARMV7] {
             let ccm = self.build_static(GUEST, target)?;
-            let (size, packed) = (fs::metadata(&ccm)?.len(), after_xz(&ccm)?);
-            println!("{GUEST} for {target}: {size} bytes, {packed} after xz");
-            ensure!(
-                target != MIPSEL || (size <= MOST_BYTES.0 && packed <= MOST_BYTES.1),
-                "the limits are {MOST_BYTES:?}"
-            );
+            let (size, packed) = (Size::of(&fs::read(&ccm)?, target), after_xz(&ccm)?);
+            println!("{GUEST} for {target}: {size}, {packed} after xz");
             self.script("system/reduced/emulated", &ccm)?;
         }
         Ok(())
