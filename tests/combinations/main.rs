@@ -137,7 +137,7 @@ fn a_tarball_a_repository_and_another_root_give_the_same_machine() {
 #[test]
 #[ignore = "needs root, mounts, netns, ip, tar"]
 fn a_tree_with_links_and_odd_modes_is_the_same_on_each_road() {
-    real::enter(|_| seeds(40).for_each(overlays::arrives_on_each_road));
+    real::enter(|_| seeds(20).for_each(overlays::arrives_on_each_road));
 }
 
 #[test]

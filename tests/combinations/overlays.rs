@@ -1,7 +1,7 @@
 //! The law that a copied tree is the same on each road.
 //!
 //! A seed gives a tree with symlinks, hard links, odd names and odd modes. A local run copies it
-//! first. Each other road must give that copy, apart from the modes that `Road::mode` changes as
+//! first. Each other road must give that copy, apart from the modes that `Road::arriving` changes as
 //! docs/reference/bundles.md describes.
 
 use std::collections::BTreeMap;
@@ -135,6 +135,8 @@ fn generate(dice: &mut Dice) {
         if path.symlink_metadata().is_ok() {
             continue;
         }
+        // A local run refuses a hard link in a folder that other users can write.
+        let may_be_linked = path.parent().unwrap().metadata().unwrap().mode() & 0o022 == 0;
         match dice.roll(8) {
             0 | 1 => {
                 fs::create_dir(&path).unwrap();
@@ -145,7 +147,7 @@ fn generate(dice: &mut Dice) {
             2 | 3 => symlink(dice.pick(&TARGETS), &path).unwrap(),
             // Around the limits of a tar header and of a block.
             4 => symlink("x".repeat(dice.pick(&[99, 100, 101, 511, 512])), &path).unwrap(),
-            5 if !others.is_empty() => {
+            5 if may_be_linked && !others.is_empty() => {
                 fs::hard_link(&others[dice.roll(others.len())], &path).unwrap()
             }
             _ => {
@@ -153,7 +155,7 @@ fn generate(dice: &mut Dice) {
                 set_mode(&path, dice.pick(&FILE_MODES));
             }
         }
-        others.push(path);
+        others.extend(may_be_linked.then_some(path));
     }
 }
 

@@ -86,8 +86,7 @@ impl Collection {
             }
         }
         site.add_missing_submodules(host, folder);
-        site.add_setuid_list(folder);
-        site.unmark_sources(&|name| unsent.is_literal(&path::join(&[folder, name])));
+        site.finish(host, folder);
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);
         Ok(unsent)

@@ -355,6 +355,7 @@ impl Files for Traced<'_> {
         fn free(&self, path: &str) -> Result<u64>;
         fn version(&self, path: &str) -> Option<FileVersion>;
         fn list_unsent(&self, directory: &str) -> Vec<String>;
+        fn is_partly_sent(&self, directory: &str, mode: u32) -> bool;
         fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn is_same_inode(&self, path: &str, other: &str) -> bool;

@@ -115,6 +115,12 @@ pub trait Files {
         Vec::new()
     }
 
+    /// Whether a directory belongs to a site that has travelled, and lacks files that it has on the
+    /// sender. `mode` is the directory's mode.
+    fn is_partly_sent(&self, _directory: &str, _mode: u32) -> bool {
+        false
+    }
+
     /// The target of a symlink, as written in it.
     ///
     /// # Errors

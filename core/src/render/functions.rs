@@ -17,7 +17,7 @@ use crate::host::Network;
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Location, Source, Span};
-use crate::text::address::{SENT, is_partly_sent};
+use crate::text::address::SENT;
 use crate::text::functions::{Access, FUNCTIONS, Function, Languages};
 use crate::text::path;
 use crate::text::secret::ENV_PLUGINS;
@@ -252,8 +252,9 @@ impl Env<'_> {
         // Warn if the file may only be missing because `--host` did not send it: the sender cannot
         // see a path that is passed to a role as a parameter.
         if !exists && full.contains(SENT) && path.contains("..") {
-            let folder = files.stat_target(&path::parent(&full))?;
-            if folder.is_none_or(|it| is_partly_sent(it.mode)) {
+            let folder = path::parent(&full);
+            let found = files.stat_target(&folder)?;
+            if found.is_none_or(|found| files.is_partly_sent(&folder, found.mode)) {
                 let text = format!("fileExists: {path} is missing, or was not sent");
                 self.world.warnings.borrow_mut().push(text);
             }

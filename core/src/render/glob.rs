@@ -11,7 +11,7 @@ use super::functions::{between, text};
 use crate::error::{Error, RenderFault, Result};
 use crate::host::Files;
 use crate::names::Fuel;
-use crate::text::address::{SENT, SENT_PATTERNS, is_partly_sent};
+use crate::text::address::SENT_PATTERNS;
 use crate::text::glob::PathPattern;
 use crate::text::path;
 use crate::value::Value;
@@ -38,7 +38,7 @@ impl Env<'_> {
         let mut paths = Vec::new();
         match files.stat_target(&folder)? {
             None if pattern.folder.starts_with(['/', '~']) => return Ok(Value::list(paths)),
-            Some(found) if folder.contains(SENT) && is_partly_sent(found.mode) => {
+            Some(found) if files.is_partly_sent(&folder, found.mode) => {
                 require_sent(&folder, pattern.name, files, fuel)?;
             }
             _ => {}

@@ -16,14 +16,18 @@ pub const NO_DIRECTORY: &str = "/nonexistent/beside-a-downloaded-manifest";
 /// it holds the files of a site that is more than one folder.
 pub const SENT: &str = "/.ccm-sent";
 
-/// The mode that marks a directory below [`SENT`] as only partly sent. A source that has this very
-/// mode on the sender is sent with 0700, which grants the same.
+/// The mode that marks a directory of a site as only partly sent, unless it has [`SENT_WHOLE`].
 pub const PARTLY_SENT: u32 = 0o1700;
 
-/// Whether a directory below [`SENT`] has the mode [`PARTLY_SENT`]. It may have inherited setgid.
+/// The empty file in a whole directory that has the mode [`PARTLY_SENT`] on the sender. No listing
+/// shows it.
+pub const SENT_WHOLE: &str = ".ccm-whole";
+
+/// Whether a directory's mode is [`PARTLY_SENT`] on a target. Its owner gets all permissions there,
+/// and it may inherit setgid.
 #[must_use]
-pub fn is_partly_sent(mode: u32) -> bool {
-    mode & 0o1777 == PARTLY_SENT
+pub fn looks_partly_sent(mode: u32) -> bool {
+    mode & 0o1777 | 0o700 == PARTLY_SENT
 }
 
 /// The file in a partly sent directory that lists the patterns of `glob()` whose matches are there.

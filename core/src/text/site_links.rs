@@ -55,6 +55,8 @@ fn leads_out(link: String) -> Error {
 
 #[cfg(test)]
 mod tests {
+    use alloc::string::ToString;
+
     use super::*;
 
     fn end_of(name: &str) -> Result<String> {

@@ -8,7 +8,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use ccm_core::text::address::{SENT, is_partly_sent};
+use ccm_core::text::address::{SENT, SENT_WHOLE, looks_partly_sent};
 use ccm_core::text::site_links;
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
@@ -16,11 +16,11 @@ use ccm_core::{Error, Result};
 use crate::Linux;
 use crate::os::errno::io_fault;
 
-/// The sites that came with symlinks.
+/// The sites that have travelled.
 #[derive(Default)]
-pub(crate) struct Confined(RefCell<Vec<LinkedSite>>);
+pub(crate) struct Confined(RefCell<Vec<Site>>);
 
-struct LinkedSite {
+struct Site {
     /// The folder, with a final slash.
     top: String,
     /// The names of the symlinks, relative to `top`.
@@ -35,11 +35,9 @@ impl Linux {
         let mut sites = self.confined.0.borrow_mut();
         // The agent unpacks many sites during its life.
         sites.retain(|site| site.top != top && Path::new(&site.top).exists());
-        if !links.is_empty() {
-            let mut names = NameSet::default();
-            links.iter().for_each(|link| names.add(link));
-            sites.push(LinkedSite { top, links: names });
-        }
+        let mut names = NameSet::default();
+        links.iter().for_each(|link| names.add(link));
+        sites.push(Site { top, links: names });
     }
 
     /// As [`Linux::confine`], for all symlinks of a site in which no command has run yet.
@@ -60,18 +58,27 @@ impl Linux {
 }
 
 impl Confined {
+    /// Whether a folder is one of the sites, or is below one.
+    pub(super) fn has(&self, folder: &str) -> bool {
+        let sites = self.0.borrow();
+        folder.contains(SENT)
+            || sites
+                .iter()
+                .any(|site| Path::new(folder).starts_with(&site.top))
+    }
+
     /// Fails if a symlink on `path`, or at its end, leads out of its site, or to a part of the
     /// sender's files that the site lacks.
     pub(crate) fn check(&self, path: &str) -> Result<()> {
-        for LinkedSite { top, links } in self.0.borrow().iter() {
-            let Some(name) = path.strip_prefix(top) else {
+        for Site { top, links } in self.0.borrow().iter() {
+            let Some(name) = path.strip_prefix(top).filter(|_| !links.is_empty()) else {
                 continue;
             };
             let mut dangling = None;
             let end = site_links::follow(name, &mut |name| {
                 let link = links.contains(name).then(|| [top, name].concat())?;
                 let target = fs::read_link(&link).ok()?;
-                if link.contains(SENT) && !Path::new(&link).exists() {
+                if !Path::new(&link).exists() {
                     dangling = Some(name.to_owned());
                 }
                 Some(target.to_string_lossy().into_owned())
@@ -97,10 +104,14 @@ impl Confined {
 
 /// Whether a missing path would be in a folder that was only partly sent.
 fn is_unsent(path: &str) -> bool {
-    let nearest = Path::new(path)
-        .ancestors()
-        .find_map(|above| above.metadata().ok());
-    nearest.is_some_and(|folder| is_partly_sent(folder.mode()))
+    let mut above = Path::new(path).ancestors();
+    let nearest = above.find_map(|folder| Some((folder, folder.metadata().ok()?)));
+    nearest.is_some_and(|(folder, meta)| is_marked(folder, meta.mode()))
+}
+
+/// Whether a folder of a site, which has this mode, is marked as partly sent.
+pub(super) fn is_marked(folder: &Path, mode: u32) -> bool {
+    looks_partly_sent(mode) && folder.join(SENT_WHOLE).symlink_metadata().is_err()
 }
 
 fn links_in(top: &str) -> std::io::Result<Vec<String>> {

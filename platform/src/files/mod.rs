@@ -34,6 +34,7 @@ use ccm_core::host::{
     Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, Written,
 };
 use ccm_core::resource::setuid;
+use ccm_core::text::address::SENT_WHOLE;
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
 use ccm_core::{Error, Result};
@@ -200,7 +201,9 @@ impl Files for Linux {
                     .into_owned(),
             );
         }
-        names.retain(|name| name != setuid::LIST);
+        if self.confined.has(path) {
+            names.retain(|name| ![setuid::LIST, SENT_WHOLE].contains(&&**name));
+        }
         names.sort_unstable();
         Ok(names)
     }
@@ -212,6 +215,10 @@ impl Files for Linux {
 
     fn list_unsent(&self, directory: &str) -> Vec<String> {
         crate::remote::received::left_out_of(directory)
+    }
+
+    fn is_partly_sent(&self, directory: &str, mode: u32) -> bool {
+        confined::is_marked(directory.as_ref(), mode) && self.confined.has(directory)
     }
 
     fn read_link(&self, path: &str) -> Result<String> {

@@ -10,7 +10,7 @@ use ccm_core::host::Files;
 use ccm_core::remote::Origin;
 use ccm_core::resource::setuid::{self, Ids};
 use ccm_core::resource::submodule;
-use ccm_core::text::address::is_partly_sent;
+use ccm_core::text::address::{SENT_WHOLE, looks_partly_sent};
 use ccm_core::text::path::{self, relative};
 use ccm_core::text::site_links;
 use ccm_core::value::NameMap;
@@ -238,15 +238,42 @@ impl Site {
         path::join(&[folder, &self.up()])
     }
 
-    /// The files that are setuid or setgid, each with its owner and group.
+    /// The files whose setuid or setgid a local run could keep, each with its owner and group.
     pub fn setuid_files(&self) -> impl Iterator<Item = (&str, Ids)> {
         let entries = self.entries.iter();
         entries.filter_map(|entry| Some((&*entry.name, entry.setuid?)))
     }
 
-    /// Adds the list of [`Site::setuid_files`], if there are any. `folder` is the absolute folder of
-    /// the manifest.
-    pub fn add_setuid_list(&mut self, folder: &str) {
+    /// Completes the site after its last folder. `folder` is the absolute folder of the manifest.
+    pub fn finish(&mut self, machine: &Linux, folder: &str) {
+        // A symlink that travels after all needs no folder in its place.
+        let links = &self.links;
+        let is_at_link = |name: &str| {
+            let mut ends = name.match_indices('/');
+            ends.any(|(end, _)| links.get(&name[..end]).is_some())
+        };
+        self.entries.retain(|entry| !is_at_link(&entry.name));
+        let mut marks = Vec::new();
+        for entry in &mut self.entries {
+            match &entry.content {
+                Content::Folder if looks_partly_sent(entry.mode) => {
+                    marks.push(path::join(&[&entry.name, SENT_WHOLE]));
+                }
+                Content::File(path) => {
+                    entry
+                        .setuid
+                        .take_if(|_| !setuid::is_protected(path, machine));
+                }
+                Content::Folder | Content::Part | Content::Link(_) | Content::Bytes(_) => {}
+            }
+        }
+        for mark in marks {
+            self.add_bytes(mark, Vec::new());
+        }
+        self.add_setuid_list(folder);
+    }
+
+    fn add_setuid_list(&mut self, folder: &str) {
         let top = self.top(folder);
         let entry = |(name, ids)| setuid::entry(ids, &relative(&top, &path::join(&[folder, name])));
         let mut list: Vec<String> = self.setuid_files().map(entry).collect();
@@ -291,7 +318,6 @@ impl Site {
                     found.push(Entry::new(name, 0, Content::Part));
                     self.append(found);
                 }
-                Err(_) if found.files().any(|link| self.has(link)) => {}
                 Err(_) => self.push(Entry::new(whole + "/", 0, Content::Part)),
             }
             return Ok(());
@@ -339,16 +365,6 @@ impl Site {
             })?;
         }
         end
-    }
-
-    /// Gives 0700 to each folder that would look partly sent, if `is_source` accepts its name.
-    pub fn unmark_sources(&mut self, is_source: &dyn Fn(&str) -> bool) {
-        for entry in &mut self.entries {
-            let is_whole = matches!(entry.content, Content::Folder);
-            if is_whole && is_partly_sent(entry.mode | 0o700) && is_source(&entry.name) {
-                entry.mode = 0o700;
-            }
-        }
     }
 
     /// Adds the path `below` of the folder `top`, and all that is in it. No symlink is followed.

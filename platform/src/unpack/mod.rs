@@ -15,8 +15,9 @@ use std::path::{Path, PathBuf};
 
 use ccm_core::error::{Cause, Kind};
 use ccm_core::resource::setuid::{self, Ids};
+use ccm_core::text::address::{SENT_WHOLE, looks_partly_sent};
 use ccm_core::text::path;
-use ccm_core::value::NameMap;
+use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 
 use crate::os::errno::io_fault;
@@ -69,6 +70,8 @@ pub struct Unpacked {
     links: Links,
     /// The files that were setuid or setgid. `None` if a later member has replaced the file.
     setuid: NameMap<Option<Ids>>,
+    /// The folders in which another user could have replaced a file. Its setuid does not count.
+    exposed: NameSet,
 }
 
 impl Unpacked {
@@ -97,6 +100,7 @@ impl Unpacked {
             modes: NameMap::default(),
             links: Links::default(),
             setuid: NameMap::default(),
+            exposed: NameSet::default(),
         }
     }
 
@@ -234,7 +238,18 @@ impl Unpacked {
 
     /// Completes the site after its last member. No file or folder may be added afterwards.
     pub(crate) fn finish(&mut self, machine: &Linux) -> Result<()> {
-        let entries = self.setuid.iter();
+        let marked = self
+            .modes
+            .iter()
+            .filter(|(_, mode)| looks_partly_sent(**mode));
+        for mark in Vec::from_iter(marked.map(|(name, _)| path::join(&[name, SENT_WHOLE]))) {
+            self.file(&mark, USUAL, &mut |_| Ok(()))?;
+        }
+        let is_exposed = |name: &str| {
+            let mut above = Path::new(name).ancestors().filter_map(Path::to_str);
+            above.any(|folder| self.exposed.contains(folder))
+        };
+        let entries = self.setuid.iter().filter(|(name, _)| !is_exposed(name));
         let list: String = entries
             .filter_map(|(name, ids)| Some(setuid::entry((*ids)?, name)))
             .collect();
@@ -329,6 +344,12 @@ impl Tree for Unpacked {
 
     fn note_setuid(&mut self, name: &str, ids: Ids) {
         self.setuid.insert(name.into(), Some(ids));
+    }
+
+    fn note_owner(&mut self, name: &str, mode: u32, owner: u32) {
+        if !setuid::is_closed(mode, owner, nix::unistd::geteuid().as_raw()) {
+            self.exposed.add(name);
+        }
     }
 
     fn size_of_hard_link(&self, target: &str) -> u64 {

@@ -163,7 +163,11 @@ impl Members<'_> {
         self.tree.reserve(size, holes)?;
         let mode = header.mode();
         match kind {
-            EntryType::Directory => self.tree.add_directory(&name, mode.unwrap_or(0o755)),
+            EntryType::Directory => {
+                let mode = mode.unwrap_or(0o755);
+                self.tree.note_owner(&name, mode, ids(header).0);
+                self.tree.add_directory(&name, mode)
+            }
             EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
                 let mode = mode.unwrap_or(0o644);
                 self.tree.add_file(&name, mode, &mut |file| {
@@ -175,10 +179,7 @@ impl Members<'_> {
                     Ok(())
                 })?;
                 if setuid::is_meant(mode) {
-                    // A number that cannot be read counts as root's, which errs towards a refusal.
-                    let id = |id: std::io::Result<u64>| id.ok().and_then(|id| id.try_into().ok());
-                    let ids = [header.uid(), header.gid()].map(|read| id(read).unwrap_or(0));
-                    self.tree.note_setuid(&name, ids.into());
+                    self.tree.note_setuid(&name, ids(header));
                 }
                 Ok(())
             }
@@ -200,6 +201,12 @@ impl Members<'_> {
             ))),
         }
     }
+}
+
+/// The owner and group of a member. A number that cannot be read counts as root's.
+fn ids(header: &Header) -> setuid::Ids {
+    let id = |read: std::io::Result<u64>| read.ok().and_then(|id| id.try_into().ok());
+    (id(header.uid()).unwrap_or(0), id(header.gid()).unwrap_or(0))
 }
 
 /// Where a link leads.

@@ -7,7 +7,7 @@ with_links; mkdir -m 1777 site/overlay/spool; ln -s /etc/passwd site/overlay/use
 also 'exec: [ln -s /etc/hostname name: {creates: name}]' 'file: [/srv/name: {source: name}]' "file: [/srv/a: {source: \"overlay/{{ 'users' }}\"}]"
 tar czf /srv/site.tgz site; quietly ccm bundle create site -o /srv/site.ccm --key site.key
 runs() {
-    rm -rf /out /srv/name; ccm agent --config agent.yaml >agent.log 2>&1 & local agent=$!
+    rm -rf /out /srv/name; : >agent.log; ccm agent --config agent.yaml >agent.log 2>&1 & local agent=$!
     within 20 grep -q 'leads out of the site' agent.log || fail "$road: the agent says: $(tail -n 1 agent.log)"
     kill $agent; wait $agent; same_tree; has_text /srv/name "$(cat /etc/hostname)"; [ ! -e /srv/a ] || fail "$road: read"
 }

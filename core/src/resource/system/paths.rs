@@ -131,12 +131,14 @@ pub(crate) fn locate_source(source: &str, env: &Env<'_>) -> Result<Text> {
         }
         // Reject a partly sent folder, since copying it with `purge` would remove the files that
         // were not sent.
-        if located.contains(address::SENT)
-            && let Some(Ok(Some(found))) = env.files().map(|files| files.stat_target(&located))
-            && address::is_partly_sent(found.mode)
+        if (located.contains(address::SENT) || env.world().folder().archive().is_some())
+            && let Some(files) = env.files()
+            && let Ok(Some(found)) = files.stat_target(&located)
+            && files.is_partly_sent(&located, found.mode)
         {
             return Err(Error::invalid(format!(
-                "only a part of {source} was sent: write the folder's name without a template"
+                "only a part of {source} was sent: write the folder's name without a template, and \
+                 do not list it in .ccmignore"
             )));
         }
         return Ok(located.into());

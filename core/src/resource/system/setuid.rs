@@ -27,11 +27,11 @@ const LARGEST: u64 = 32 << 20;
 /// The numbers of an owner and a group.
 pub type Ids = (u32, u32);
 
-/// Whether a file with this mode is listed. `chmod -R g+ws` of a shared checkout also gives setgid
-/// to files that are no programs, or that the group can write. Nobody relies on that bit.
+/// Whether a file with this mode runs as its owner or group. `chmod -R g+s` also gives setgid to
+/// files that are not programs.
 #[must_use]
 pub fn is_meant(mode: u32) -> bool {
-    mode & 0o4000 != 0 || mode & 0o2030 == 0o2010
+    mode & 0o4000 != 0 || mode & 0o2010 == 0o2010
 }
 
 /// An entry of the list. `name` is relative to the folder of the list.
@@ -84,11 +84,8 @@ impl Dropped {
 
 /// Whether only root and the caller can replace what is at a path. False if that is not known, which
 /// is the safe answer.
-pub(crate) fn is_protected(path: &str, host: &dyn Host) -> bool {
-    let is_safe = |stat: Stat| {
-        let is_shared = stat.mode & 0o022 != 0 && stat.mode & STICKY == 0;
-        !is_shared && [0, host.current().0].contains(&stat.uid)
-    };
+pub fn is_protected(path: &str, host: &dyn Host) -> bool {
+    let is_safe = |stat: Stat| is_closed(stat.mode, stat.uid, host.current().0);
     let path = if path::is_absolute(path) {
         path.into()
     } else {
@@ -96,6 +93,13 @@ pub(crate) fn is_protected(path: &str, host: &dyn Host) -> bool {
     };
     let mut above = with_parents(&path).skip(1).filter(|it| !it.is_empty());
     above.all(|directory| host.stat(directory).ok().flatten().is_some_and(is_safe))
+}
+
+/// Whether only root and `caller` can replace the files of a folder with this mode and owner.
+#[must_use]
+pub fn is_closed(mode: u32, owner: u32, caller: u32) -> bool {
+    let is_shared = mode & 0o022 != 0 && mode & STICKY == 0;
+    !is_shared && [0, caller].contains(&owner)
 }
 
 fn parse(entry: &str) -> Option<(Ids, &str)> {

@@ -147,6 +147,10 @@ impl Files for Preview<'_> {
         Ok(names)
     }
 
+    fn is_partly_sent(&self, directory: &str, mode: u32) -> bool {
+        self.host.is_partly_sent(directory, mode)
+    }
+
     forward_to_host! {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn storage(&self, directory: &str) -> Storage;

@@ -391,6 +391,10 @@ impl Walk<'_> {
         let Some(source) = purge::stat_listed(from, self.host)? else {
             return Ok(());
         };
+        // Such a folder was left out, and only answers `fileExists`.
+        if self.host.is_partly_sent(from, source.mode) {
+            return Ok(());
+        }
         let found = if may_exist {
             self.host.stat(&path)?
         } else {
