@@ -214,19 +214,13 @@ const MOST_FAILURES: usize = 5;
 /// The seeds of a law that asks for `count` seeds. The quick tier tries a fifth of them.
 fn seeds(count: u64) -> Range<u64> {
     let share = if support::is_quick() { 5 } else { 1 };
-    chosen_seeds().unwrap_or(0..count.div_ceil(share))
+    support::chosen_seeds().unwrap_or(0..count.div_ceil(share))
 }
 
 /// Whether enough seeds are tried to demand that they use every type.
 fn tries_all(count: u64) -> bool {
     let seeds = seeds(count);
     seeds.end - seeds.start >= count
-}
-
-fn chosen_seeds() -> Option<Range<u64>> {
-    let text = std::env::var("CCM_SEEDS").ok()?;
-    let (from, to) = text.split_once("..").expect("CCM_SEEDS=FROM..TO");
-    Some(from.parse().unwrap()..to.parse().unwrap())
 }
 
 /// Takes resources and files away for as long as the law still fails.

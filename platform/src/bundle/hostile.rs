@@ -14,7 +14,7 @@ use super::index::{Entry, Index, MANIFEST};
 use super::{BLOCK, INDEX, SIGNATURE, SecretKey, Trust, headers, modes};
 use crate::cache::Cache;
 use crate::dice::Dice;
-use crate::support::Folder;
+use crate::support::{Folder, chosen_seeds};
 use crate::{Linux, source};
 
 const NAMES: [&str; 11] = [
@@ -114,12 +114,6 @@ fn bundle(outside: &str, key: &SecretKey, dice: &mut Dice) -> Vec<u8> {
     [bytes, vec![0; 2 * BLOCK]].concat()
 }
 
-fn seeds() -> std::ops::Range<u64> {
-    let text = std::env::var("CCM_SEEDS").unwrap_or("0..400".into());
-    let (from, to) = text.split_once("..").expect("CCM_SEEDS=FROM..TO");
-    from.parse().unwrap()..to.parse().unwrap()
-}
-
 #[test]
 fn nothing_outside_of_a_site_is_read_written_or_given_a_mode() {
     let (folder, key) = (Folder::new(), SecretKey::new([1; 32], [1; 8]));
@@ -138,7 +132,8 @@ fn nothing_outside_of_a_site_is_read_written_or_given_a_mode() {
     }
     let (mut watch, mut with_links) = (std::fs::File::from(watch), [0, 0]);
     let cache = Cache::open(&folder.path("cache")).unwrap();
-    for seed in seeds() {
+    let seeds = chosen_seeds().unwrap_or(0..400);
+    for seed in seeds.clone() {
         let dice = &mut Dice(seed);
         let archives = [tarball(&outside, dice), bundle(&outside, &key, dice)];
         for (kind, bytes) in archives.iter().enumerate() {
@@ -165,7 +160,7 @@ fn nothing_outside_of_a_site_is_read_written_or_given_a_mode() {
             );
         }
     }
-    let least = seeds().count() / 20;
+    let least = seeds.count() / 20;
     assert!(
         with_links.iter().all(|count| *count >= least),
         "{with_links:?}"

@@ -5,6 +5,6 @@ install /dev/null site/overlay/script; chmod -R g+ws site; install -m 4755 /dev/
 also 'file: [/srv/ping: {source: ping, mode: "4755"}]' 'scaffold: [/srv/all: {source: .}]'
 for road in tarball bundle ssh; do
     rm -rf /out /srv/*; arrives $road; has_modes 4755 /srv/ping
-    [ "$(ls -A /srv/all | xargs)" = 'manifest.yaml overlay ping' ] || fail "$road renders $(ls -A /srv/all)"
+    [ "$(ls -A /srv/all)" = "$(ls -A site)" ] || fail "$road renders $(ls -A /srv/all)"
 done
 tar czf site.tgz site; applies site.tgz --manifest manifest.yaml
