@@ -17,7 +17,7 @@ pub const NEEDS: &[&str] = &["root", "overlay", "apt-get", "ip"];
 /// The exit code of the runner if cases were skipped and none failed.
 const SKIPPED: i32 = 77;
 /// The folders of programs in a tree of Debian.
-const SYSTEM_PATH: [&str; 3] = ["/usr/local/sbin", "/usr/sbin", "/usr/bin"];
+const SYSTEM_PATH: [&str; 5] = ["/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 /// The value of `--on` for copies of this machine.
 const MACHINE: &str = "machine";
 

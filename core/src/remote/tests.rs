@@ -34,7 +34,7 @@ fn every_kind_of_message_is_written_as_it_was_read() {
             kinds += 1;
         }
     }
-    assert_eq!(kinds, 29);
+    assert_eq!(kinds, 30);
 }
 
 #[test]

@@ -164,12 +164,12 @@ fn the_next_version_is_counted_from_the_bundle_that_is_replaced() {
         of_folder(&new, &key(2)).is_err(),
         "a bundle that is signed with another key"
     );
-    std::os::unix::fs::symlink("x", folder.path("site/link")).unwrap();
+    nix::unistd::mkfifo(&*folder.path("site/pipe"), nix::sys::stat::Mode::S_IRWXU).unwrap();
     assert!(
         of_folder(&new, &key(1))
             .unwrap_err()
             .to_string()
-            .contains("site/link")
+            .contains("site/pipe")
     );
 }
 

@@ -34,4 +34,4 @@ packs 0 "glob('files/' + '*.sh')"; says 'files/b.sh would not be sent'
 packs 0 "glob('files/' + output('echo b') + '.sh')"; says 'files/b.sh is listed in .ccmignore'
 
 packs 1 "glob('fiels/*')"; says 'cannot send fiels'
-ln -s a.sh site/files/c.sh; packs 1 "glob('files/*.sh')"; says 'c.sh is a link'
+ln -s /etc/profile site/files/c.sh; packs 1 "glob('files/*.sh')"; says 'c.sh -> /etc/profile leads out of the site'

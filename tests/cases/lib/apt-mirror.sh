@@ -14,5 +14,5 @@ offer() {
 }
 by_hand() { { apt-get update && apt-get -y install "$@"; } >/dev/null 2>&1 || fail "setup: apt-get install $*"; }
 # date_lists WHEN: the lists were fetched then, and the sources are older.
-date_lists() { find /etc/apt -exec touch -d '-900 days' {} +; find /var/lib/apt /var/cache/apt -exec touch -d "$1" {} +; }
+date_lists() { find /etc/apt -exec touch -cd '-900 days' /var/lib/dpkg/arch {} +; find /var/lib/apt /var/cache/apt -exec touch -d "$1" {} +; }
 version_of() { dpkg-query -W -f '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }

@@ -65,6 +65,8 @@ watch() {
     overlay machine; mount --bind $root $root; mount --make-unbindable $root
     for folder in /proc /sys /dev /checkout /case; do quietly mount --rbind $folder $root$folder; done
     mount -t tmpfs -o size=8m none $root/tmp; cp -a /tmp/. $root/tmp
+    # The runner mounts the tools that were built for the tests.
+    while read -r folder; do ! mountpoint -q "$folder" || quietly mount --bind "$folder" "$root$folder"; done <<<"${PATH//:/$'\n'}"
     mount -t tmpfs -o mode=755 none $root/run; mkdir -m 700 $root/run/outside
     quietly pivot_root $root $root/run/outside
     mount --make-private /; cd "$PWD" || exit

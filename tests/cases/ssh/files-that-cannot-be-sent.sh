@@ -1,10 +1,10 @@
-# A manifest names a file that is missing, ignored or a link, or needs a folder that is sent only in part.
+# A manifest names a file that is missing, ignored or behind a link out of the site, or needs a folder that is sent only in part.
 # Right: a literal path is refused before the login, and no purge or undo relies on files that the target lacks.
 # Tier: slow
 . "$LIB/ssh.sh"
 target gate 2201; installed
-mkdir files linked; touch files/{a,b,x.key}; ln -s files link; ln -s ../files/a linked/a; echo '*.key' >.ccmignore
-for path in files/gone files/x.key link/a linked 'linked/{{ Facts.x }}'; do
+mkdir files; touch files/{a,b,x.key}; ln -s "$PWD/files" link; ln -s files/x.key key; echo '*.key' >.ccmignore
+for path in files/gone files/x.key link/a key 'link/{{ Facts.x }}'; do
     manifest <<<"- file: [/srv/a: {ensure: present, source: '$path'}]"; refuses 1 "cannot send $path" --host gate m.yaml
 done
 manifest <<<"- file: [/srv/a: {ensure: present, content: \"{{ template('gone.templ') }}\"}]"; refuses 1 'cannot send gone.templ' --host gate m.yaml

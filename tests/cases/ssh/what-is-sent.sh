@@ -31,5 +31,5 @@ manifest site/manifest.yaml <<<'- file: [/srv/key: {ensure: present, source: tre
 tar czf site.tgz -C site manifest.yaml tree
 ends 2 ccm apply --host gate --detailed-exitcodes - <site.tgz
 [ "$(on gate cat /srv/key)" = s3cret ] || fail "the tarball was not applied"
-ln -s /etc/shadow site/link; one_line 1 'site/link is not a regular file' --host gate site
+mkfifo site/pipe; one_line 1 'site/pipe is not a regular file' --host gate site
 [ -z "$(copies gate)" ] || fail "ccm was sent although the target has the same version"
