@@ -5,6 +5,8 @@
 . "$LIB/nats-server.sh"
 need nats busybox
 rm ~/.config/nats/context/CCM.json; rm -f /etc/motd
+# The `nats` command creates this folder at its first start.
+mkdir -p ~/.local/share/nats/cli/plugins
 # `watch` copies /tmp.
 quietly mount -t tmpfs none /tmp
 mkdir site web; manifest site/manifest.yaml <<<'- file: [/etc/motd: {content: Welcome}]'; tar czf web/site.tgz site
