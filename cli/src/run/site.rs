@@ -86,9 +86,9 @@ impl Collection {
             }
         }
         site.add_missing_submodules(host, folder);
-        site.finish(host, folder);
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);
+        site.finish(host, folder);
         Ok(unsent)
     }
 

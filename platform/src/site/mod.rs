@@ -259,10 +259,12 @@ impl Site {
                 Content::Folder if looks_partly_sent(entry.mode) => {
                     marks.push(path::join(&[&entry.name, SENT_WHOLE]));
                 }
-                Content::File(path) => {
-                    entry
+                Content::File(_) => {
+                    // A local run judges the path as the user has named it.
+                    let path = || path::join(&[&self.shown, &entry.name]);
+                    entry.setuid = entry
                         .setuid
-                        .take_if(|_| !setuid::is_protected(path, machine));
+                        .filter(|_| setuid::is_protected(&path(), machine));
                 }
                 Content::Folder | Content::Part | Content::Link(_) | Content::Bytes(_) => {}
             }

@@ -8,3 +8,4 @@ for road in tarball bundle ssh; do
     [ "$(ls -A /srv/all)" = "$(ls -A site)" ] || fail "$road renders $(ls -A /srv/all)"
 done
 tar czf site.tgz site; applies site.tgz --manifest manifest.yaml
+find site -type f | tar czf site.tgz -T -; applies site.tgz

@@ -8,6 +8,9 @@ for tested in overlay/cache overlay/current; do for road in bundle ssh; do
     copy /out overlay; arrives $road; has_text /out/etc/motd hello; has_text /out/cache/file kept; has_modes 755 /out/cache
     copy /out/cache overlay/cache; ends 4 send $road; says 'only a part of overlay/cache was sent'; has_text /out/cache/file kept
 done; done
+rm site/overlay/current /out/current
+manifest site/manifest.yaml <<<"- scaffold: [/out: {source: overlay, purge: true, control: {if: \"fileExists('overlay/cache')\"}}]"
+arrives ssh; has_text /out/cache/file kept
 ln -s /elsewhere site/overlay/outside; TOP=site/lone.yaml
 manifest $TOP <<'END'
 - exec: [/bin/true: {control: {if: "false && fileExists('overlay/outside')"}}]

@@ -27,11 +27,11 @@ const LARGEST: u64 = 32 << 20;
 /// The numbers of an owner and a group.
 pub type Ids = (u32, u32);
 
-/// Whether a file with this mode runs as its owner or group. `chmod -R g+s` also gives setgid to
-/// files that are not programs.
+/// Whether a file with this mode runs as its owner or group. `chmod -R g+ws` also gives setgid to
+/// files that are not programs, or that the group can write. Nobody relies on that bit.
 #[must_use]
 pub fn is_meant(mode: u32) -> bool {
-    mode & 0o4000 != 0 || mode & 0o2010 == 0o2010
+    mode & 0o4000 != 0 || mode & 0o2030 == 0o2010
 }
 
 /// An entry of the list. `name` is relative to the folder of the list.

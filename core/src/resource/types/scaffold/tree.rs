@@ -229,6 +229,8 @@ impl Rendering<'_> {
                 .stat(&full)?
                 .map(|found| (found.kind, found.mode))
             {
+                // Such a folder was left out, and only answers `fileExists`.
+                Some((FileKind::Directory, mode)) if self.files.is_partly_sent(&full, mode) => {}
                 Some((FileKind::Directory, _)) => {
                     self.directory(&inner, levels - 1)?;
                     self.made.directories.insert(inner.into());
