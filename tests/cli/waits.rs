@@ -115,8 +115,8 @@ fn a_program_without_open_streams_and_dev_null_starts() {
     );
     // Only root may change the root directory, and it needs the libraries of the program there.
     let script = format!(
-        "install -D {program} .{program} && {copy} {program} . || exit 1
-        exec chroot . {program} --version <&- >&- 2>&-"
+        "install -D '{program}' '.{program}' && '{copy}' '{program}' . || exit 1
+        exec chroot . '{program}' --version <&- >&- 2>&-"
     );
     let run = Command::new("sh")
         .args(["-c", &script])
@@ -143,7 +143,7 @@ fn the_resources_after_a_dead_mount_still_run() {
         "set -e
         mkdir dead && ln -s dead link && exec 3<>/dev/fuse
         mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 none dead
-        exec {} apply m.yaml",
+        exec '{}' apply m.yaml",
         env!("CARGO_BIN_EXE_ccm")
     );
     let run = Command::new("unshare")
