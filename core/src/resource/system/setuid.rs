@@ -27,8 +27,8 @@ const LARGEST: u64 = 32 << 20;
 /// The numbers of an owner and a group.
 pub type Ids = (u32, u32);
 
-/// Whether a file with this mode runs as its owner or group. `chmod -R g+ws` also gives setgid to
-/// files that are not programs, or that the group can write. Nobody relies on that bit.
+/// Whether a file is setuid, or is a setgid program that its group cannot write. Other setgid files
+/// are taken for a side effect of `chmod -R g+ws`. This guess errs towards dropping the bit.
 #[must_use]
 pub fn is_meant(mode: u32) -> bool {
     mode & 0o4000 != 0 || mode & 0o2030 == 0o2010
