@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use base32ct::{Base32UpperUnpadded, Encoding as _};
 use base64ct::{Base64Url, Encoding};
-use data_encoding::BASE32_NOPAD;
 use ed25519_compact::KeyPair;
 
 use crate::error::{Error, Result};
@@ -73,12 +73,12 @@ impl fmt::Debug for Seed {
 fn encode(mut bytes: Vec<u8>) -> String {
     let sum = crc16(&bytes).to_le_bytes();
     bytes.extend_from_slice(&sum);
-    BASE32_NOPAD.encode(&bytes)
+    Base32UpperUnpadded::encode_string(&bytes)
 }
 
 /// Decodes base32, checks the checksum at the end and removes it.
 fn decode(text: &str) -> Result<Vec<u8>> {
-    let bytes = BASE32_NOPAD.decode(text.as_bytes());
+    let bytes = Base32UpperUnpadded::decode_vec(text);
     let mut bytes = bytes.map_err(|_| Error::Credentials("the key is not base32"))?;
     let sum = bytes.split_off(bytes.len().saturating_sub(2));
     if sum == crc16(&bytes).to_le_bytes() {
@@ -114,6 +114,16 @@ mod tests {
         assert_ne!(mistyped, seed.text());
         for text in [&mistyped, &seed.public_key(), "", "S", "SU"] {
             let result = Seed::parse(text);
+            assert!(matches!(result, Err(Error::Credentials(_))), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_seed_that_is_cut_or_too_long_is_refused() {
+        let text = Seed::from_bytes([7; 32]).text();
+        let longer = (1..9).map(|count| text.clone() + &"A".repeat(count));
+        for text in longer.chain((0..text.len()).map(|end| text[..end].to_owned())) {
+            let result = Seed::parse(&text);
             assert!(matches!(result, Err(Error::Credentials(_))), "{text}");
         }
     }
