@@ -67,7 +67,7 @@ pub(crate) trait Tree {
     ) -> Result<()>;
     /// Notes the owner and group of the latest file, if it is setuid or setgid.
     fn note_setuid(&mut self, _name: &str, _ids: Ids) {}
-    /// Notes the owner of the next directory.
+    /// Notes the mode and owner of a directory.
     fn note_owner(&mut self, _name: &str, _mode: u32, _owner: u32) {}
     /// The bytes that a hard link to the member `target` adds.
     fn size_of_hard_link(&self, _target: &str) -> u64 {

@@ -180,6 +180,11 @@ impl Members<'_> {
                 })?;
                 if setuid::is_meant(mode) {
                     self.tree.note_setuid(&name, ids(header));
+                } else if mode & setuid::BITS != 0 {
+                    // Only `chmod -R` gives setgid to a file that is not a program. So the folder
+                    // has that mode too, even if the tarball lists no folders.
+                    let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
+                    self.tree.note_owner(folder, mode, ids(header).0);
                 }
                 Ok(())
             }

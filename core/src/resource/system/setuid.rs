@@ -20,18 +20,17 @@ use crate::value::NameMap;
 /// The file with the list. It is in a folder above the listed files, and no listing shows it.
 pub const LIST: &str = ".ccm-setuid";
 /// The bits of a mode that do not travel.
-pub(crate) const BITS: u32 = 0o6000;
+pub const BITS: u32 = 0o6000;
 /// The maximum size of a list, in bytes.
 const LARGEST: u64 = 32 << 20;
 
 /// The numbers of an owner and a group.
 pub type Ids = (u32, u32);
 
-/// Whether a file is setuid, or is a setgid program that its group cannot write. Other setgid files
-/// are taken for a side effect of `chmod -R g+ws`. This guess errs towards dropping the bit.
+/// Whether a file is setuid, or is a setgid program.
 #[must_use]
 pub fn is_meant(mode: u32) -> bool {
-    mode & 0o4000 != 0 || mode & 0o2030 == 0o2010
+    mode & 0o4000 != 0 || mode & 0o2010 == 0o2010
 }
 
 /// An entry of the list. `name` is relative to the folder of the list.
