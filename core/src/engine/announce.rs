@@ -5,6 +5,7 @@
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
+use core::cell::{OnceCell, RefCell};
 
 use super::child::{file_kind, has_no_packages, is_mistyped, is_pipe, read_ahead};
 use super::control::is_managed;
@@ -98,7 +99,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
 
 /// Removes the innermost manifest from the stack of running manifests.
 pub(super) fn end(stage: &Stage<'_>) {
-    stage.session.cache.run.manifests.borrow_mut().running.pop();
+    stage.session.cache.run.manifests.borrow_mut().end();
 }
 
 /// Notes that the current `apply` cannot read its manifest.
@@ -255,6 +256,10 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         applies: plan.applies().map(|(at, it)| (at, it.clone())).collect(),
         size: plan.resources.len(),
         is_discarded: false.into(),
+        changes: run.mode.changes(),
+        is_over: false.into(),
+        results: RefCell::default(),
+        modes: OnceCell::new(),
     };
     for resource in &manifest.resources {
         (resource.kind.interaction.on_read)(

@@ -71,10 +71,9 @@ impl Reported {
 /// Updates the run's state after `resource` has finished, and queues any action that the resource
 /// deferred to the end of the run.
 pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
-    stage
-        .session
-        .cache
-        .end_resource(resource, event.outcome.skipped);
+    let (cache, outcome) = (&stage.session.cache, event.outcome);
+    cache.end_resource(resource, outcome.skipped);
+    (cache.run.manifests.borrow()).end_resource(resource, !outcome.skipped && !outcome.failed);
     if run.mode.changes()
         && let Some(Properties::Resolved(resource)) = &event.properties
     {

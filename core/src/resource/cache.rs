@@ -28,6 +28,7 @@ use super::system::manifests::Manifests;
 use super::system::optional::cached;
 use super::system::owner::EarlyHomes;
 use super::system::parsed::{ParsedFiles, Read};
+use super::system::privacy::NewFiles;
 use super::system::text_file;
 use super::types::service::later;
 use super::types::{cron, hostname, package, service, uci};
@@ -73,6 +74,7 @@ pub(crate) struct RunState {
     pub(crate) managed: Managed,
     pub(super) backups: Backups,
     pub(super) early_homes: EarlyHomes,
+    pub(super) new_files: NewFiles,
     pub(super) rename: hostname::Rename,
     pub(super) orphans: Orphans,
     /// The OpenWrt UCI sections that any resource declares.

@@ -148,7 +148,7 @@ impl Planned {
     }
 }
 
-fn get<'a>(fields: &'a Fields, key: &str) -> Option<&'a Value> {
+pub(super) fn get<'a>(fields: &'a Fields, key: &str) -> Option<&'a Value> {
     let found = fields.iter().find(|(name, _)| *name == key);
     found.map(|(_, value)| value)
 }

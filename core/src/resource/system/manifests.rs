@@ -4,14 +4,15 @@
 //! An `apply` is identified by its *place*: the path of resource indices that leads to it from the
 //! top manifest, such as `3/0/`.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::cell::Cell;
+use core::cell::{Cell, OnceCell, RefCell};
 
+use super::given_modes::{GivenModes, gives_mode};
 use super::managed::with_parents;
 use super::sweep::Sweep;
 use crate::host::Host;
@@ -67,6 +68,15 @@ pub(crate) struct Manifest {
     pub(crate) size: usize,
     /// Whether this is an early reading that the turn of its `apply` has replaced.
     pub(crate) is_discarded: Cell<bool>,
+    /// Whether the manifest may change the machine.
+    pub(crate) changes: bool,
+    /// Whether the manifest has run, to its end or to a failure.
+    pub(crate) is_over: Cell<bool>,
+    /// For each resource that [`gives_mode`] and has had its turn, whether it has succeeded. The key
+    /// is its [`address`].
+    pub(crate) results: RefCell<BTreeMap<usize, bool>>,
+    /// The modes that the resources give, once a resource has asked for them.
+    pub(crate) modes: OnceCell<GivenModes>,
 }
 
 /// An `apply`, with its manifest if that has been read.
@@ -153,6 +163,29 @@ impl Manifests {
         self.set(&manifest.place, Content::Read(manifest.clone()), true);
         self.running.push(manifest.clone());
         self.begun.push(manifest);
+    }
+
+    /// Ends the innermost manifest that is running.
+    pub(crate) fn end(&mut self) {
+        if let Some(manifest) = self.running.pop() {
+            manifest.is_over.set(true);
+        }
+    }
+
+    /// Notes the result of a resource of the innermost manifest. A skipped one has not succeeded.
+    pub(crate) fn end_resource(&self, resource: &Planned, has_succeeded: bool) {
+        if let Some(manifest) = self.running.last().filter(|_| gives_mode(resource)) {
+            let mut results = manifest.results.borrow_mut();
+            results.insert(address(resource), has_succeeded);
+        }
+    }
+
+    /// Whether a resource of `manifest` that [`gives_mode`] has succeeded, or still gets its turn.
+    pub(super) fn takes_effect(&self, manifest: &Manifest, resource: &Planned) -> bool {
+        let is_dry_now = self.running.last().is_some_and(|now| !now.changes);
+        let result = manifest.results.borrow().get(&address(resource)).copied();
+        (manifest.changes || is_dry_now)
+            && result.unwrap_or_else(|| manifest.will_run(resource) && !manifest.is_over.get())
     }
 
     /// Sets the content of the manifest at the index path `place`, discarding what was known about

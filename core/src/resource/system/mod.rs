@@ -10,7 +10,8 @@
 //!
 //! - `paths` has the rules for a resource's path; `real_path` resolves its symlinks
 //! - `optional` reads files that need not exist
-//! - `owner` finds the owner and group of a new file, and `privacy` its mode
+//! - `owner` finds the owner and group of a new file, and `privacy` its mode; `given_modes` has
+//!   the modes that the run gives
 //! - `validate` lets a command judge new content; `backup` keeps the old content
 //! - `default_validate` has the commands for the files of sshd, sudo and dnsmasq
 //! - [`diff`] describes a change for `--diff`
@@ -55,6 +56,7 @@ pub(crate) mod download;
 pub(crate) mod drafts;
 pub(crate) mod entries;
 pub(crate) mod fstab;
+pub(crate) mod given_modes;
 pub(crate) mod ignored;
 pub(crate) mod inittab;
 pub(crate) mod layout;

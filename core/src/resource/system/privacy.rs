@@ -2,25 +2,27 @@
 //!
 //! - A new file is closed if its template reads a secret, or if its source is private.
 //! - A secret is not written into an existing file that everybody can read. Closing that file could
-//!   stop the daemon that reads it.
+//!   stop the daemon that reads it. So it is closed only if this run has created it.
 //! - An existing private path is never opened.
 //!
-//! The rules for secrets hold neither on FAT nor below a directory that others cannot enter.
+//! The rules for secrets hold neither on FAT nor below a directory that others cannot enter, unless
+//! the run opens that directory.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::cell::RefCell;
 
 use super::diff::is_in_private_directory;
-use super::real_path;
+use super::managed::with_parents;
+use super::{given_modes, real_path};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::render::Env;
-use crate::resource::property::Mode;
-use crate::resource::{Deltas, Planned, RunCache};
+use crate::resource::{Deltas, RunCache};
 use crate::text::{folder, path};
-use crate::value::Text;
+use crate::value::{NameMap, Text};
 
 /// What the content of a file is made of, as far as that decides its mode.
 #[derive(Clone, Debug, Default)]
@@ -37,6 +39,18 @@ pub(crate) struct NewMode {
     pub(crate) bits: u32,
     /// Why not everybody can read the file.
     reason: Option<&'static str>,
+}
+
+/// The files that resources of this run have created without `mode`, by their last names.
+#[derive(Debug, Default)]
+pub(crate) struct NewFiles(RefCell<NameMap<Vec<NewFile>>>);
+
+#[derive(Debug)]
+struct NewFile {
+    path: Text,
+    mode: u32,
+    /// Whether the resource has named the group.
+    has_group: bool,
 }
 
 impl Privacy {
@@ -78,9 +92,8 @@ impl Privacy {
         if let Some(bits) = self.mode_of_private_source(cache, host) {
             (mode.bits, mode.reason) = (bits, Some("its source is private"));
         }
-        if self.is_secret && !is_exempt(path, host) {
-            mode.bits &= if has_group { 0o750 } else { 0o700 };
-            mode.reason = Some("it holds a secret");
+        if self.is_secret && !is_exempt(path, cache, host) {
+            return NewMode::of_secret(mode.bits, has_group);
         }
         mode
     }
@@ -112,15 +125,63 @@ impl Privacy {
     /// Whether the secret is, or would be, in an existing file that everybody can read, and no
     /// resource asks for that.
     pub(crate) fn is_exposed(&self, path: &str, cache: &RunCache, host: &dyn Host) -> bool {
-        let is_readable = |found: Stat| found.kind == FileKind::Regular && found.mode & 0o004 != 0;
-        self.is_secret
-            && host
-                .stat_target(path)
-                .ok()
-                .flatten()
-                .is_some_and(is_readable)
-            && !is_exempt(path, host)
-            && !is_decided(path, cache, host)
+        self.readable_mode(path, host).is_some_and(|mode| {
+            !is_exempt(path, cache, host)
+                && !given_modes::is_as_given(path, mode, cache, host)
+                && !given_modes::decides(path, cache, host)
+        })
+    }
+
+    /// Whether a later role decides what becomes of the secret. It may give the file a mode, or open
+    /// its directory.
+    pub(crate) fn needs_later(&self, path: &str, host: &dyn Host) -> bool {
+        self.readable_mode(path, host).is_some()
+            || (self.is_secret
+                && !matches!(host.stat(path), Ok(Some(found)) if found.kind == FileKind::Regular)
+                && is_in_private_directory(path, host))
+    }
+
+    /// The mode of the file, if the content is secret and that mode lets everybody read.
+    fn readable_mode(&self, path: &str, host: &dyn Host) -> Option<u32> {
+        let found = self.is_secret.then(|| host.stat_target(path).ok()?)??;
+        (found.kind == FileKind::Regular && found.mode & 0o004 != 0).then_some(found.mode)
+    }
+
+    /// The mode that closes a file which [`Privacy::is_exposed`], if this run has created it, and
+    /// nothing has changed its mode since.
+    pub(crate) fn closing_mode(
+        &self,
+        path: &str,
+        has_group: bool,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Option<NewMode> {
+        let (mode, real) = (
+            self.readable_mode(path, host)?,
+            real_path::of(path, host).ok()?,
+        );
+        let all = cache.run.new_files.0.borrow();
+        let namesakes = all.get(path::name(&real))?;
+        let find =
+            |is_same: &dyn Fn(&str) -> bool| namesakes.iter().rfind(|new| is_same(&new.path));
+        let new = find(&|other| other == path).or_else(|| {
+            find(&|other| real_path::of(other, host).is_ok_and(|other| other == real))
+        })?;
+        (new.mode == mode && self.is_exposed(path, cache, host))
+            .then(|| NewMode::of_secret(mode, has_group || new.has_group))
+    }
+
+    /// Refuses to write the secret into an exposed file that has no [`Privacy::closing_mode`].
+    pub(crate) fn require_closable(
+        &self,
+        path: &str,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Result<()> {
+        match self.closing_mode(path, false, cache, host) {
+            Some(_) => Ok(()),
+            None => self.require_closed(path, cache, host),
+        }
     }
 
     /// Refuses to write the secret into a file that [`Privacy::is_exposed`].
@@ -145,7 +206,26 @@ impl Privacy {
     }
 }
 
+impl NewFiles {
+    /// Notes that a resource without `mode` has created `path`.
+    pub(crate) fn note(&self, path: &str, mode: u32, has_group: bool) {
+        let new = NewFile {
+            path: path.into(),
+            mode,
+            has_group,
+        };
+        self.0.borrow_mut().or_default(path::name(path)).push(new);
+    }
+}
+
 impl NewMode {
+    fn of_secret(bits: u32, has_group: bool) -> Self {
+        Self {
+            bits: bits & if has_group { 0o750 } else { 0o700 },
+            reason: Some("it holds a secret"),
+        }
+    }
+
     /// Reports why the file is private. `name` identifies it if the resource has several files.
     pub(crate) fn explain(self, name: &str, deltas: &mut Deltas) {
         if let Some(reason) = self.reason {
@@ -226,31 +306,14 @@ fn is_far_from_site(file: &str, cache: &RunCache, host: &dyn Host) -> bool {
     path::is_absolute(file) && directories.peek().is_some() && !directories.any(is_near)
 }
 
-fn is_exempt(path: &str, host: &dyn Host) -> bool {
-    is_in_private_directory(path, host) || host.modeless(&path::parent(path)).is_some()
-}
-
-/// Whether a resource of the run gives `path` a mode, or closes a directory above it.
-fn is_decided(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
-    let real_of = |path: &str| real_path::of(path, host).unwrap_or_else(|_| path.into());
-    let real = real_of(path);
-    let decides = |resource: &Planned| {
-        let (common, name) = (&resource.common, &*resource.common.name);
-        let Some(mode) = common.node("mode").filter(|_| &*common.ensure != "absent") else {
-            return false;
-        };
-        let closes = |mode: Mode| mode.of_directory() & 0o001 == 0;
-        let is_above = || folder::is_in(&real, &real_of(name));
-        name == path
-            || name == real
-            || (common.gives("follow") && real_of(name) == real)
-            || (&*common.ensure == "directory"
-                && mode.text().and_then(Mode::parse).is_some_and(closes)
-                && is_above())
+fn is_exempt(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    let real = real_path::of(path, host).unwrap_or_else(|_| path.into());
+    let stays_private = |directory: &str| {
+        matches!(host.stat(directory), Ok(Some(found)) if found.mode & 0o001 == 0)
+            && !given_modes::may_open(directory, cache, host)
     };
-    let manifests = cache.run.manifests.borrow();
-    let mut all = manifests.all().flat_map(|manifest| &manifest.resources);
-    all.any(|resource| resource.kind.interaction.is_file && decides(resource))
+    let mut above = with_parents(&real).skip(1).filter(|up| !up.is_empty());
+    above.any(stays_private) || host.modeless(&path::parent(path)).is_some()
 }
 
 /// The mode of a new file that is not private.

@@ -83,7 +83,7 @@ pub(super) fn carry_out(
             let mode = (attributes.mode).or(Some(copied.unwrap_or(0o755) | inherited.setgid));
             host.make_directory(path, &inherited.owning(Attributes { mode, ..attributes }))?;
         }
-        Action::Write { .. } => {
+        Action::Write { change, .. } => {
             cache
                 .run
                 .early_homes
@@ -102,6 +102,11 @@ pub(super) fn carry_out(
             };
             if target.write(wanted.validate.as_ref(), &write, cache, host)? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
+            }
+            if let (Change::Create | Change::CreateEmpty, None, Some(mode)) =
+                (change, wanted.mode, attributes.mode)
+            {
+                (cache.run.new_files).note(path, mode, wanted.group.is_some());
             }
         }
         Action::Copy(_) => {}
@@ -198,7 +203,7 @@ pub(super) fn prepare(
         backup::require_no_file(path, host)?;
     }
     if let Action::Write { .. } = action {
-        wanted.privacy.require_closed(path, cache, host)?;
+        wanted.privacy.require_closable(path, cache, host)?;
     }
     let attributes = with_defaults(attributes, wanted, path, action, cache, host)?;
     if !matches!(action, Action::MakeDirectory | Action::Write { .. }) {
@@ -314,7 +319,7 @@ fn write_block(
 }
 
 /// Adds what a new file gets if the manifest does not say it, or a directory in the place of a
-/// symlink.
+/// symlink. A file that is new in this run is closed for a secret.
 fn with_defaults(
     mut given: Attributes,
     wanted: &File,
@@ -323,19 +328,24 @@ fn with_defaults(
     cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Attributes> {
+    let has_group = wanted.group.is_some();
     let inherited = match action {
         Action::ReplaceLink
         | Action::Write {
             change: Change::Create | Change::CreateEmpty | Change::ReplaceLink,
             ..
         } => Inherited::at(path, host)?,
+        Action::Write { .. } => {
+            let closing = wanted.privacy.closing_mode(path, has_group, cache, host);
+            given.mode = given.mode.or(closing.map(|mode| mode.bits));
+            return Ok(given);
+        }
         _ => return Ok(given),
     };
     if given.mode.is_none() {
         let mode = if *action == Action::ReplaceLink {
             0o755 | inherited.setgid
         } else {
-            let has_group = wanted.group.is_some();
             wanted.privacy.new_mode(path, has_group, cache, host).bits
         };
         given = privacy::in_place_of_link(path, mode, given, host);

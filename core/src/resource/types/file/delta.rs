@@ -19,6 +19,7 @@ pub(super) fn list(
     host: &dyn Host,
     deltas: &mut Deltas,
 ) {
+    let (path, has_group) = (&*cx.common.name, wanted.group.is_some());
     match action {
         Action::MakeDirectory => return deltas.act("create", ""),
         Action::ReplaceLink => return deltas.value("type", "link", "directory"),
@@ -28,7 +29,6 @@ pub(super) fn list(
         Action::Write { change, .. } => match change {
             Change::Create | Change::CreateEmpty => {
                 deltas.act("create", "");
-                let (path, has_group) = (&*cx.common.name, wanted.group.is_some());
                 let mode = wanted.privacy.new_mode(path, has_group, cx.cache, host);
                 return mode.explain("", deltas);
             }
@@ -45,6 +45,11 @@ pub(super) fn list(
             (None, true) => deltas.name("block"),
             (None, false) => deltas.name("content"),
         }
+    }
+    if let Action::Write { .. } = action
+        && let Some(mode) = wanted.privacy.closing_mode(path, has_group, cx.cache, host)
+    {
+        mode.explain("", deltas);
     }
     if let Some(found) = seen.met().filter(|_| seen.modeless.is_none()) {
         let names = (wanted.owner.as_deref(), wanted.group.as_deref());

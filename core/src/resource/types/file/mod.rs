@@ -131,9 +131,11 @@ properties! {
     /// - A new file whose template reads a value of `secrets` or `kvGet` gets 0600, or 0640 with
     ///   `group`. If a daemon of another user reads the file, give it that `group` or `owner`.
     /// - Such a value is not written into an existing file that everybody can read: the resource
-    ///   fails until a `file` gives that path a `mode`. If the file has the value already, ccm warns.
-    /// - These two rules do not apply to `uci`, on FAT, or below a directory that other users
-    ///   cannot enter.
+    ///   fails until a `file` gives that path a `mode`. If that `file` has failed or is left out,
+    ///   the path must have the mode already. If the file has the value already, ccm warns.
+    /// - If a `file` or `line` of the same run has created that file, it is closed instead.
+    /// - These rules do not apply to `uci`, on FAT, or below a directory that other users
+    ///   cannot enter, unless a `file` opens that directory for all.
     /// - If fewer users may read a source or template than its manifest, the new file gets that
     ///   source's mode.
     /// - A file that replaces a symlink is as private as the target of that symlink.
@@ -450,9 +452,8 @@ impl Interaction for File {
         self.purge
     }
 
-    // A later role may give the file a mode.
-    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
-        self.privacy.is_exposed(&common.name, cache, host)
+    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
+        self.privacy.needs_later(&common.name, host)
     }
 
     fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {

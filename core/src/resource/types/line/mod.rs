@@ -198,6 +198,9 @@ impl Resource for Line {
             file.change(&revision, check, cx.cache, host)
         };
         let warnings = target.write(self.validate.as_ref(), &write, cx.cache, host)?;
+        if let Some(mode) = file.attributes.mode.filter(|_| !file.exists) {
+            cx.cache.run.new_files.note(&file.path, mode, false);
+        }
         Ok(Done {
             warnings,
             ..Done::default()
@@ -224,7 +227,7 @@ impl Resource for Line {
                 return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
             }
         }
-        self.privacy.require_closed(path, cx.cache, host)?;
+        self.privacy.require_closable(path, cx.cache, host)?;
         if edit.backrefs {
             edit.tried(&*file.document(cx.cache, host)?)?;
         }
@@ -316,6 +319,9 @@ impl Resource for Line {
             };
             deltas.act(action, &format!("line {}", at + 1));
         }
+        if let Some(mode) = (self.privacy).closing_mode(self.path(cx), false, cx.cache, host) {
+            mode.explain("", deltas);
+        }
     }
 
     fn doubt(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Doubt> {
@@ -388,10 +394,8 @@ impl Interaction for Line {
         things::list(self, common, detail, to);
     }
 
-    // A later role may give the file a mode.
-    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
-        let path = self.path.as_deref().unwrap_or(&common.name);
-        self.privacy.is_exposed(path, cache, host)
+    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
+        (self.privacy).needs_later(self.path.as_deref().unwrap_or(&common.name), host)
     }
 
     fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, cache: &RunCache) {
@@ -462,13 +466,15 @@ impl Line {
         self.path.as_deref().unwrap_or(&cx.common.name)
     }
 
-    /// The file, with the attributes that it gets if it is new.
+    /// The file, with the attributes that it gets if it is new or must be closed.
     fn file(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<TextFile> {
         let mut file = TextFile::at(self.path(cx), host)?;
         if !file.exists {
             let mode = self.privacy.new_mode(&file.path, false, cx.cache, host);
             file.attributes.mode = Some(mode.bits);
             file.attributes = Inherited::at(&file.path, host)?.owning(file.attributes);
+        } else if let Some(mode) = self.privacy.closing_mode(&file.path, false, cx.cache, host) {
+            (file.attributes.mode, file.sets_attributes) = (Some(mode.bits), true);
         }
         Ok(file)
     }
