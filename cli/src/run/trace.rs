@@ -256,6 +256,11 @@ impl Files for Traced<'_> {
         self.host.process(name, text, &traced)
     }
 
+    fn is_replaced_by(&mut self, path: &str, change: &Check<'_>) -> Result<bool> {
+        let traced = traced(change, self.host.companion(), self.console);
+        self.host.is_replaced_by(path, &traced)
+    }
+
     fn usage(&self, path: &str) -> Result<u8> {
         let percent = |percent: &u8| format!("{percent} %");
         self.saw(

@@ -213,6 +213,13 @@ pub trait Files {
     /// When `change` or a file operation fails.
     fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>>;
 
+    /// Calls `change` with the path of a regular file, and returns whether it has put another file
+    /// in its place.
+    ///
+    /// # Errors
+    /// When `change` fails, or the file cannot be read.
+    fn is_replaced_by(&mut self, path: &str, change: &Check<'_>) -> Result<bool>;
+
     /// The directory for files that ccm keeps between runs; `None` for a user without one. It may
     /// not exist yet.
     fn state_directory(&self) -> Option<String>;

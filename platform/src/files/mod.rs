@@ -295,6 +295,13 @@ impl Files for Linux {
         self.read(&path, MAX_KEPT)
     }
 
+    fn is_replaced_by(&mut self, path: &str, change: &Check<'_>) -> Result<bool> {
+        // Keep the file open, or a new file could get the number of its inode.
+        let (_held, old) = open::open_unfollowed(path)?;
+        change(self, path)?;
+        Ok(!lstat(path).is_ok_and(|new| (new.st_dev, new.st_ino) == (old.st_dev, old.st_ino)))
+    }
+
     fn state_directory(&self) -> Option<String> {
         trusted::state()
     }

@@ -380,6 +380,11 @@ impl Files for Memory {
         changed.and(text)
     }
 
+    fn is_replaced_by(&mut self, path: &str, change: &Check<'_>) -> Result<bool> {
+        // A file in memory has no inode.
+        change(self, path).map(|()| false)
+    }
+
     fn state_directory(&self) -> Option<String> {
         Some(STATE.to_owned())
     }

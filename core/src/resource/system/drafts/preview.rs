@@ -180,6 +180,7 @@ impl Files for Preview<'_> {
             &mut self, archive: Archive<'_>, how: &Unpack<'_>
         ) -> Result<Option<String>>;
         fn process(&mut self, name: &str, text: &[u8], change: &Check<'_>) -> Result<Vec<u8>>;
+        fn is_replaced_by(&mut self, path: &str, change: &Check<'_>) -> Result<bool>;
         fn write_state(&mut self, path: &str, content: &[u8]) -> Result<()>;
         fn set_owners(&mut self, path: &str, owners: &Owners<'_>) -> Result<()>;
         fn make_directory(&mut self, path: &str, attributes: &Attributes) -> Result<()>;

@@ -2,6 +2,7 @@
 //!
 //! - `tree` renders all templates when the resource runs, before anything is compared.
 //! - `post` runs commands that change new files before they appear.
+//! - `write` judges the new files, and puts them in place.
 //! - `record` remembers the files, so that they can be removed when the templates are gone, and
 //!   the digest of each file after `post`.
 
@@ -12,7 +13,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Files, Host};
+use crate::host::{Files, Host};
 use crate::render::Env;
 use crate::resource::conflicts;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
@@ -20,7 +21,6 @@ use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, PropertyType, check_default_ensure, keywords, properties};
 use crate::resource::system::diff::{FileChange, Side};
-use crate::resource::system::owner::Inherited;
 use crate::resource::system::paths::is_anchored;
 use crate::resource::system::privacy::{self, NewMode, Privacy};
 use crate::resource::system::sweep::Sweep;
@@ -38,11 +38,11 @@ mod record;
 mod target;
 mod things;
 mod tree;
+mod write;
 
 pub(crate) use post::Post;
 pub(crate) use tree::Templates;
 
-use post::Processed;
 use record::Record;
 use target::Found;
 
@@ -62,11 +62,22 @@ properties! {
     /// others to use: `[[ render("_partials/head", .) ]]`. A template can write more files:
     /// `[[ write("b.conf", "text") ]]`.
     ///
+    /// ## Modes
+    ///
+    /// A new file has the mode 0644, or 0755 if its template is executable and the manifest is
+    /// not. Secrets make it private, as with `file`. To choose a mode, write
+    /// `post: [{"*.conf": "chmod 640 {}"}]`.
+    ///
+    /// `post` works on a copy with the mode that the file has, or would get. The file gets the
+    /// mode that the commands leave. They run again if that mode changes later.
+    ///
+    /// - If a command replaces the copy and leaves the mode of any new file, such as 0644, the
+    ///   copy gets its mode back. So write `chmod 644` as a command of its own.
+    /// - If a secret would stay readable for all, the commands run a second time, on a closed copy.
+    ///   The resource fails unless they open that copy. A dry run does not predict this.
+    ///
     /// ## Limits
     ///
-    /// - A new file has the mode 0644, or 0755 if its template is executable and the manifest
-    ///   is not. Secrets make it private, as with `file`. To choose a mode, write
-    ///   `post: [{"*.conf": "chmod 640 {}"}]`.
     /// - `post` does not look for its program beside the manifest: use an absolute path.
     /// - A file that is no longer rendered stays, unless `purge` is set.
     /// - With `purge`, an empty source is an error. If that can be right, add an empty `.gitkeep`
@@ -138,7 +149,7 @@ impl Resource for Scaffold {
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
         let target = &*cx.common.name;
         let record = Record::read(target, host)?;
-        target::find(self, target, &record, &cx.cache.run.managed, host).map(State)
+        target::find(self, target, &record, cx.cache, host).map(State)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -162,10 +173,15 @@ impl Resource for Scaffold {
     }
 
     fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
-        let stable = seen.0.stable.iter().map(String::as_str);
-        (self.secret_files(&cx.common.name, stable))
-            .filter_map(|(path, privacy)| privacy.warning(&path, cx.cache, host))
-            .collect()
+        let (target, mut record) = (&*cx.common.name, None);
+        let warning = |name: &String| {
+            let path = path::join(&[target, name]);
+            let warning = self.privacy(name).warning(&path, cx.cache, host)?;
+            let record =
+                record.get_or_insert_with(|| Record::read(target, host).unwrap_or_default());
+            (!post::applies(&self.post, name) || record.is_left_open(name)).then_some(warning)
+        };
+        seen.0.stable.iter().filter_map(warning).collect()
     }
 
     fn check_preconditions(
@@ -181,10 +197,12 @@ impl Resource for Scaffold {
         let wrong = found.wrong.iter().map(String::as_str);
         let source = self.source.directory();
         ignored::refuse(cx.common, source, &mut wrong.clone(), cx.cache, host)?;
-        // Whether `post` really closes its file shows only when it runs.
-        let open = wrong.filter(|name| !post::closes(&self.post, name));
-        (self.secret_files(&cx.common.name, open))
-            .try_for_each(|(path, privacy)| privacy.require_closed(&path, cx.cache, host))
+        // Whether `post` closes or opens its file shows only when it runs.
+        for name in wrong.filter(|name| !post::applies(&self.post, name)) {
+            let path = path::join(&[&cx.common.name, name]);
+            self.privacy(name).require_closable(&path, cx.cache, host)?;
+        }
+        Ok(())
     }
 
     fn carry_out(
@@ -196,11 +214,12 @@ impl Resource for Scaffold {
         let target = &*cx.common.name;
         // Read the state again, since the action holds only a file count.
         let record = Record::read(target, host)?;
-        let found = target::find(self, target, &record, &cx.cache.run.managed, host)?;
+        let found = target::find(self, target, &record, cx.cache, host)?;
+        let mut done = Done::default();
         match action {
             Action::Render(_) => {
                 self.check_preconditions(cx, action, host)?;
-                self.write(target, &found, record, cx.cache, host)?;
+                done = write::all(self, target, &found, record, cx.cache, host)?;
                 let (own, others) = (
                     self.directories(),
                     cx.cache.run.managed.others_in(target, host)?,
@@ -220,7 +239,7 @@ impl Resource for Scaffold {
                 Record::remove(target, host)?;
             }
         }
-        Ok(Done::default())
+        Ok(done)
     }
 
     fn difference(
@@ -231,7 +250,7 @@ impl Resource for Scaffold {
     ) -> Option<Difference> {
         let target = &*cx.common.name;
         let record = Record::read(target, host).ok()?;
-        let found = target::find(self, target, &record, &cx.cache.run.managed, host).ok()?;
+        let found = target::find(self, target, &record, cx.cache, host).ok()?;
         let (removed, written) = match action {
             Action::Render(_) => (found.foreign, found.wrong),
             Action::Remove(_) => (found.existing, Vec::new()),
@@ -250,8 +269,7 @@ impl Resource for Scaffold {
             }
             let rendered = self.source.files().get(name).cloned();
             let new = Side::Bytes(rendered.unwrap_or_default());
-            let origin = self.source.origins().get(name);
-            let is_private = origin.is_some_and(|origin| origin.privacy.is_private(cx.cache, host));
+            let is_private = self.privacy(name).is_private(cx.cache, host);
             FileChange::new(&path, old, new, is_private, host).into()
         };
         Some(Difference::in_directory(&removed, &written, show))
@@ -333,16 +351,16 @@ impl Interaction for Scaffold {
         things::list(self, &path_key(&common.name), to);
     }
 
-    // A later role may give a file a mode.
-    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
-        let mut files =
-            self.secret_files(&common.name, self.source.files().keys().map(|name| &**name));
-        files.any(|(path, privacy)| privacy.is_exposed(&path, cache, host))
+    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
+        let mut origins = self.source.origins().iter();
+        origins.any(|(name, origin)| {
+            (origin.privacy).needs_later(&path::join(&[&common.name, name]), host)
+        })
     }
 
     fn sweeps_nothing(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         Record::read(&common.name, host)
-            .and_then(|record| target::find(self, &common.name, &record, &cache.run.managed, host))
+            .and_then(|record| target::find(self, &common.name, &record, cache, host))
             .is_ok_and(|found| found.foreign.is_empty())
     }
 
@@ -430,65 +448,6 @@ pub(crate) enum Action {
 }
 
 impl Scaffold {
-    /// Creates missing directories, writes the files that are missing or wrong, and updates the
-    /// record.
-    fn write(
-        &self,
-        target: &str,
-        found: &Found,
-        old: Record,
-        cache: &RunCache,
-        host: &mut dyn Host,
-    ) -> Result<()> {
-        // Run the `post` commands first, so that nothing has changed if one fails.
-        let rendered = self.source.files();
-        let mut changed = Vec::new();
-        for name in &found.wrong {
-            let text = rendered.get(name).map_or(&b""[..], Vec::as_slice);
-            let path = path::join(&[target, name]);
-            let existing = host
-                .stat(&path)?
-                .filter(|old| old.kind == FileKind::Regular);
-            let (start, attributes) = match existing {
-                // The mode of an existing file stays as it is, unless a command changes it.
-                Some(old) => (
-                    privacy::unopened(privacy::USUAL, &old),
-                    Attributes::default(),
-                ),
-                None => {
-                    let mode = self.new_mode(name, &path, cache, host).bits;
-                    let new = privacy::in_place_of_link(&path, mode, Attributes::default(), host);
-                    let new = Inherited::at(&path, host)?.owning(new);
-                    (new.mode.unwrap_or(mode), new)
-                }
-            };
-            let processed = post::process(&self.post, name, text, start, host)?;
-            if processed.mode.unwrap_or(start) & 0o004 != 0 {
-                (self.secret_files(target, core::iter::once(&**name)))
-                    .try_for_each(|(path, privacy)| privacy.require_closed(&path, cache, host))?;
-            }
-            changed.push((name, processed, attributes));
-        }
-        let mut record = Record::of(self, old);
-        for (name, processed, _) in &changed {
-            if post::applies(&self.post, name) {
-                record.set_processed(self, name, processed);
-            }
-        }
-        record.write(target, host)?;
-        cache.run.early_homes.note(target, false, host);
-        for path in &found.missing_directories {
-            let directory = Inherited::at(path, host)?.directory(Attributes::default());
-            host.make_directory(path, &directory)?;
-        }
-        for (name, Processed { text, mode }, mut attributes) in changed {
-            let path = path::join(&[target, name]);
-            attributes.mode = mode.or(attributes.mode);
-            host.write(&path, Content::Bytes(&text), &attributes)?;
-        }
-        Ok(())
-    }
-
     /// The mode of the new file `name` at `path`, before any command of `post`.
     fn new_mode(&self, name: &str, path: &str, cache: &RunCache, host: &dyn Host) -> NewMode {
         let origin = self.source.origins().get(name).cloned().unwrap_or_default();
@@ -500,17 +459,10 @@ impl Scaffold {
         mode
     }
 
-    /// The paths of those files among `names` that hold a secret, and get no mode from `post`.
-    fn secret_files<'a>(
-        &'a self,
-        target: &'a str,
-        names: impl Iterator<Item = &'a str>,
-    ) -> impl Iterator<Item = (String, &'a Privacy)> {
-        names.filter_map(move |name| {
-            let privacy = &self.source.origins().get(name)?.privacy;
-            (privacy.is_secret && !post::matching(&self.post, name).any(Post::gives_mode))
-                .then(|| (path::join(&[target, name]), privacy))
-        })
+    /// What the content of the file `name` is made of.
+    fn privacy(&self, name: &str) -> Privacy {
+        let origin = self.source.origins().get(name);
+        origin.map_or_else(Privacy::default, |origin| origin.privacy.clone())
     }
 
     /// The names of all directories that the files need, outermost first.

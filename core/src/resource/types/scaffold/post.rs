@@ -10,7 +10,7 @@ use core::time::Duration;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Command, Host};
 use crate::resource::property::read::Input;
-use crate::resource::property::{Mode, PropertyType, Purpose, Schema, ready};
+use crate::resource::property::{PropertyType, Purpose, Schema, ready};
 use crate::resource::system::command::{environment, said};
 use crate::resource::system::privacy::USUAL;
 use crate::text::words;
@@ -19,6 +19,9 @@ use crate::value::{Map, Text, Value};
 
 /// Maximum time for a command.
 const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Runs the command that follows under the umask 077.
+const CLOSED_UMASK: [&str; 3] = ["/bin/sh", "-c", r#"umask 077 && exec "$0" "$@""#];
 
 /// A command for the files whose names match a pattern.
 #[derive(Clone, Debug)]
@@ -72,45 +75,15 @@ pub(super) fn matching<'a>(all: &'a [Post], name: &str) -> impl Iterator<Item = 
         .filter(move |post| glob::matches(&post.pattern, path::name(name)))
 }
 
-/// Whether the commands for the file `name` stop others from reading it, as `chmod go-rwx` does.
-pub(super) fn closes(all: &[Post], name: &str) -> bool {
-    let commands = matching(all, name).filter(|post| post.is_chmod());
-    let words = commands.flat_map(|post| words::split(&post.command).unwrap_or_default());
-    // A word may be the script of `sh -c`.
-    let decisions = words.filter_map(|word| word.rsplit([' ', ',']).find_map(lets_others_read));
-    decisions.last() == Some(false)
-}
-
-/// Whether others may be able to read a file after a clause of chmod, if that clause decides it.
-fn lets_others_read(clause: &str) -> Option<bool> {
-    const SIGNS: [char; 3] = ['+', '-', '='];
-    let (who, _) = clause.split_once(SIGNS)?;
-    let is_mode = clause.chars().all(|one| "ugoa+-=rwxXst".contains(one));
-    if !is_mode || !(who.is_empty() || who.contains(['o', 'a'])) {
-        return None;
-    }
-    let mut actions = clause.rmatches(SIGNS).zip(clause.rsplit(SIGNS));
-    actions.find_map(|(sign, rights)| {
-        let may_read = rights.contains(['r', 'u', 'g', 'o']);
-        match sign {
-            "=" => Some(may_read),
-            "+" => may_read.then_some(true),
-            // A bare `-r` depends on the umask.
-            _ => (rights.contains('r') && !who.is_empty()).then_some(false),
-        }
-    })
-}
-
 /// A file after its `post` commands have run.
 pub(super) struct Processed<'t> {
     /// The content; borrowed if no command is given for this file.
     pub(super) text: Cow<'t, [u8]>,
-    /// The mode, if a command such as `chmod +x` has changed it.
-    pub(super) mode: Option<u32>,
+    pub(super) mode: u32,
 }
 
-/// Runs the commands that match the file `name` on a private copy of its content, `text`. The copy
-/// has the mode `start`, so that `chmod +x` opens no private file.
+/// Runs the commands that match the file `name` on a private copy of its content, `text`. `start` is
+/// the mode that the file has, or would get.
 ///
 /// # Errors
 /// If a command fails.
@@ -123,47 +96,82 @@ pub(super) fn process<'t>(
 ) -> Result<Processed<'t>> {
     if !applies(all, name) {
         let text = Cow::Borrowed(text);
-        return Ok(Processed { text, mode: None });
+        return Ok(Processed { text, mode: start });
     }
-    let base = path::name(name);
-    let mode = Cell::new(start);
-    let run = |host: &mut dyn Host, path: &str| {
-        if start != USUAL {
-            host.set_attributes(path, &Attributes::of_mode(start))?;
+    // Only root can format a read-only file.
+    let writable = start | if host.current().0 == 0 { 0 } else { 0o600 };
+    let mut processed = on_copy(all, name, text, writable, host)?;
+    // A copy with another mode shows whether the commands set the mode, or leave it alone.
+    if writable != start
+        && processed.mode == writable
+        && on_copy(all, name, text, writable ^ 0o100, host)?.mode != writable
+    {
+        processed.mode = start;
+    }
+    Ok(processed)
+}
+
+/// Whether the commands for the file `name` let everybody read a closed copy of it.
+///
+/// # Errors
+/// If a command fails.
+pub(super) fn opens(all: &[Post], name: &str, text: &[u8], host: &mut dyn Host) -> Result<bool> {
+    Ok(applies(all, name) && on_copy(all, name, text, 0o600, host)?.mode & 0o004 != 0)
+}
+
+fn on_copy(
+    all: &[Post],
+    name: &str,
+    text: &[u8],
+    start: u32,
+    host: &mut dyn Host,
+) -> Result<Processed<'static>> {
+    let (mode, is_doubtful) = (Cell::new(start), Cell::new(false));
+    let run = |host: &mut dyn Host, path: &str, wrapper: &[&str]| {
+        host.set_attributes(path, &Attributes::of_mode(start))?;
+        mode.set(start);
+        for post in matching(all, name) {
+            let is_replaced = host
+                .is_replaced_by(path, &|host, path| post.run(wrapper, path, host))
+                .map_err(|error| error.doing(format!("in `post` for {name}")))?;
+            let before = mode.get();
+            let after = host.stat(path)?.map_or(before, |file| file.mode);
+            if is_replaced && is_of_new_file(after, host) {
+                host.set_attributes(path, &Attributes::of_mode(before))?;
+                continue;
+            }
+            if is_replaced && before & 0o004 == 0 && is_of_new_file(after & 0o666, host) {
+                is_doubtful.set(true);
+            }
+            mode.set(after);
         }
-        matching(all, name)
-            .try_for_each(|post| post.run(path, host))
-            .map_err(|error| error.doing(format!("in `post` for {name}")))?;
-        mode.set(host.stat(path)?.map_or(start, |file| file.mode));
         Ok(())
     };
-    let text = host.process(base, text, &run).map(Cow::Owned)?;
-    // A command that replaces the file gives it the usual mode without meaning to.
-    let is_meant = mode.get() != USUAL || matching(all, name).any(Post::is_chmod);
-    let is_set = (mode.get() != start && is_meant) || matching(all, name).any(Post::gives_mode);
-    let mode = is_set.then(|| mode.get());
+    let base = path::name(name);
+    let result = host.process(base, text, &|host, path| run(host, path, &[]))?;
+    // A replaced copy has 0755 after `chmod 755`, and after `chmod +x`. Only the first opens it
+    // under any umask.
+    if is_doubtful.get() {
+        host.process(base, text, &|host, path| run(host, path, &CLOSED_UMASK))?;
+    }
+    let (text, mode) = (Cow::Owned(result), mode.get());
     Ok(Processed { text, mode })
 }
 
+/// Whether `mode` is the readable mode that any new file gets. A closed mode may be meant.
+fn is_of_new_file(mode: u32, host: &dyn Host) -> bool {
+    mode == USUAL || (mode == 0o666 & !host.umask() && mode & 0o004 != 0)
+}
+
 impl Post {
-    /// Whether the command is meant to set a mode.
-    fn is_chmod(&self) -> bool {
-        self.command.contains("chmod")
-    }
-
-    /// Whether the command gives the file all of its mode, as `chmod 640` does.
-    pub(super) fn gives_mode(&self) -> bool {
-        let mut words = self.command.split_whitespace();
-        self.is_chmod() && words.any(|word| Mode::parse(word).is_some())
-    }
-
-    fn run(&self, path: &str, host: &mut dyn Host) -> Result<()> {
+    /// Runs the command for the file `path`, behind the words of `wrapper`.
+    fn run(&self, wrapper: &[&str], path: &str, host: &mut dyn Host) -> Result<()> {
         let mut words = words::split(&self.command)?;
         let has_place = words.iter().skip(1).any(|word| word.contains("{}"));
         if !has_place {
             words.push("{}".to_string());
         }
-        let mut words = words.into_iter();
+        let mut words = wrapper.iter().map(ToString::to_string).chain(words);
         let program = words.next().unwrap_or_default();
         let arguments: Vec<String> = words.map(|word| word.replace("{}", path)).collect();
         let output = host.run(&Command {

@@ -1,5 +1,5 @@
 //! The persistent record of a scaffold: its file names and, for files processed by `post`, the
-//! content digests before and after processing.
+//! content digests before and after processing, and the resulting mode.
 //!
 //! Without the digests, the next run would have to start the commands again to compare the files.
 
@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest, Sha256};
 
-use super::post::Processed;
+use super::write::Prepared;
 use super::{Scaffold, post};
 use crate::error::Result;
 use crate::host::{Files, Host};
@@ -30,8 +30,10 @@ pub(super) struct Digests {
     /// The digest of the rendered text and the commands.
     rendered: String,
     processed: String,
-    /// The mode, if a command has set one.
+    /// The resulting mode. ccm 0.10.0 and earlier stored it only if a command had set it.
     mode: Option<u64>,
+    /// Whether that mode lets everybody read a secret, although no command was seen to open the file.
+    is_left_open: bool,
 }
 
 /// The largest record that is read.
@@ -68,13 +70,19 @@ impl Record {
         let value = json::read(&Source::new(place.as_str(), text))?;
         let files = value.as_map().into_iter().flat_map(Map::iter);
         let digests = |value: &Value| match value.as_list()? {
-            [Value::Text(rendered), Value::Text(processed), mode] => Some(Digests {
+            [
+                Value::Text(rendered),
+                Value::Text(processed),
+                mode,
+                rest @ ..,
+            ] => Some(Digests {
                 rendered: (&**rendered).into(),
                 processed: (&**processed).into(),
                 mode: match mode {
                     Value::Int(mode) => mode.as_u64(),
                     _ => None,
                 },
+                is_left_open: !rest.is_empty(),
             }),
             _ => None,
         };
@@ -109,32 +117,36 @@ impl Record {
         self.files.iter().map(|(name, _)| &**name)
     }
 
-    /// Whether the file `name`, with the given digest and mode, matches the recorded output of the
-    /// current template and `post` commands.
-    pub(super) fn is_processed(
-        &self,
-        scaffold: &Scaffold,
-        name: &str,
-        digest: &str,
-        mode: u32,
-    ) -> bool {
-        let known = self.files.get(name).and_then(Option::as_ref);
-        // `chmod go-rwx` records no mode for a file that was private already.
-        let is_reopened = mode & 0o004 != 0 && post::closes(&scaffold.post, name);
-        known.is_some_and(|known| {
-            known.rendered == input(scaffold, name)
-                && known.processed == digest
-                && (known.mode).map_or(!is_reopened, |set| set == u64::from(mode))
+    /// Whether the file `name`, with the given digest, matches the recorded output of the current
+    /// template and `post` commands.
+    pub(super) fn is_processed(&self, scaffold: &Scaffold, name: &str, digest: &str) -> bool {
+        self.digests(name).is_some_and(|known| {
+            known.rendered == input(scaffold, name) && known.processed == digest
         })
     }
 
-    pub(super) fn set_processed(&mut self, scaffold: &Scaffold, name: &str, file: &Processed<'_>) {
+    /// The mode that `post` has left on the file `name`, if that is known.
+    pub(super) fn mode(&self, name: &str) -> Option<u64> {
+        self.digests(name)?.mode
+    }
+
+    /// Whether `post` has left the mode of a file with a secret readable, without asking for that.
+    pub(super) fn is_left_open(&self, name: &str) -> bool {
+        self.digests(name).is_some_and(|known| known.is_left_open)
+    }
+
+    fn digests(&self, name: &str) -> Option<&Digests> {
+        self.files.get(name)?.as_ref()
+    }
+
+    pub(super) fn set_processed(&mut self, scaffold: &Scaffold, file: &Prepared<'_>) {
         let digests = Digests {
-            rendered: input(scaffold, name),
-            processed: sha256(&file.text),
-            mode: file.mode.map(u64::from),
+            rendered: input(scaffold, file.name),
+            processed: sha256(&file.processed.text),
+            mode: Some(file.processed.mode.into()),
+            is_left_open: file.is_left_open,
         };
-        self.files.insert(name.into(), Some(digests));
+        self.files.insert(file.name.into(), Some(digests));
     }
 
     /// Stores the record, if it differs from the stored one.
@@ -153,11 +165,16 @@ impl Record {
                 rendered,
                 processed,
                 mode,
-            }) => Value::list(Vec::from([
-                rendered.as_str().into(),
-                processed.as_str().into(),
-                mode.map_or(Value::Null, Value::from),
-            ])),
+                is_left_open,
+            }) => {
+                let mut items = Vec::from([
+                    rendered.as_str().into(),
+                    processed.as_str().into(),
+                    mode.map_or(Value::Null, Value::from),
+                ]);
+                items.extend(is_left_open.then(|| "left open".into()));
+                Value::list(items)
+            }
             None => Value::Null,
         };
         let files = self.files.iter();

@@ -9,8 +9,9 @@ use super::record::Record;
 use super::{Ensure, Scaffold, not_a_directory, post};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files, Host};
-use crate::resource::system::managed::{Managed, Others};
-use crate::resource::system::{purge, submodule};
+use crate::resource::RunCache;
+use crate::resource::system::managed::Others;
+use crate::resource::system::{given_modes, purge, submodule};
 use crate::text::path;
 use crate::value::Text;
 
@@ -40,7 +41,7 @@ pub(super) fn find(
     scaffold: &Scaffold,
     target: &str,
     record: &Record,
-    managed: &Managed,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Found> {
     let mut found = Found::default();
@@ -71,7 +72,15 @@ pub(super) fn find(
             Some((FileKind::Regular, mode)) => {
                 found.existing.push(String::from(&**name));
                 if post::applies(&scaffold.post, name) && host.state_directory().is_some() {
-                    record.is_processed(scaffold, name, &host.digest(&path)?, mode)
+                    // An old record without a mode leaves open whether `post` closes the file.
+                    let has_mode = match record.mode(name) {
+                        Some(left) => left == u64::from(mode),
+                        None => !scaffold.privacy(name).is_exposed(&path, cache, host),
+                    };
+                    record.is_processed(scaffold, name, &host.digest(&path)?)
+                        && (has_mode
+                            || host.modeless(&path).is_some()
+                            || given_modes::is_as_given(&path, mode, cache, host))
                 } else {
                     host.holds(&path, rendered)?
                 }
@@ -92,7 +101,7 @@ pub(super) fn find(
     if scaffold.purge {
         let source = scaffold.source.directory();
         purge::require_outside(source, target, host)?;
-        let others = managed.others_in(target, host)?;
+        let others = cache.run.managed.others_in(target, host)?;
         foreign(target, "", scaffold, &mut found.foreign, &others, host)?;
         let mut removed = found.foreign.iter().map(|name| &**name);
         purge::require_spared(source, target, &mut removed, host)?;
