@@ -128,7 +128,9 @@ fn on_copy(
 ) -> Result<Processed<'static>> {
     let (mode, is_doubtful) = (Cell::new(start), Cell::new(false));
     let run = |host: &mut dyn Host, path: &str, wrapper: &[&str]| {
-        host.set_attributes(path, &Attributes::of_mode(start))?;
+        if start != USUAL {
+            host.set_attributes(path, &Attributes::of_mode(start))?;
+        }
         mode.set(start);
         for post in matching(all, name) {
             let is_replaced = host
