@@ -77,10 +77,24 @@ fn a_resource_that_is_not_valid_is_refused_without_its_secrets() {
         "environment: [A-B=canary]",
         "environment: canary",
         "environment: [P=canary], creates: [canary]",
-        "environment: [\"P={{ 'canary' 'canary' }}\"]",
+        "environment: [\"P=canary{{ 1 1 }}\"]",
         "environment: [\"P={{ int('can' + 'ary') }}\"]",
     ] {
         let shown = shown(&format!("exec: {{name: /bin/true, {property}}}"), machine());
+        assert!(!shown.contains("canary"), "{shown}");
+    }
+}
+
+#[test]
+fn the_error_of_a_template_names_its_own_literals() {
+    let template = "{{ lookup('nope') }}";
+    for resource in [
+        format!("file: {{name: /etc/a, mode: '0600', content: \"canary {template}\"}}"),
+        format!("line: {{name: /etc/a, create: true, line: \"{template}\"}}"),
+        format!("exec: {{name: /bin/true, environment: [\"P={template}\"]}}"),
+    ] {
+        let shown = shown(&resource, machine());
+        assert!(shown.contains("nope"), "{shown}");
         assert!(!shown.contains("canary"), "{shown}");
     }
 }
@@ -168,4 +182,77 @@ fn a_secret_number_is_hidden_and_what_is_typed_in_the_manifest_is_not() {
         "{shown}"
     );
     assert!(!shown.contains("\"owner\": \"REDACTED\""), "{shown}");
+}
+
+/// Runs a manifest in which `SECRET` reads a secret, and returns the number of failures.
+fn failures(resources: &str, role: &str, mode: Mode, host: &mut Memory) -> u64 {
+    let text = |resources: &str| {
+        let resources = resources.replace("SECRET", "\"{{ kvGet('S', 'key') }}\"");
+        format!("ccm: {{fail_on_error: false, resources: [{resources}]}}")
+    };
+    let role = text(role).replace("fail_on_error: false", "fail_on_error: true");
+    let case = Case::new(&[("m.yaml", &text(resources)), ("role.yaml", &role)]);
+    let mut session = Session::memory(host);
+    case.run_in(&mut session, mode, host).unwrap().0.failed
+}
+
+fn with_secret() -> Memory {
+    machine()
+        .with_key_value("S", "key", "canary")
+        .with_directory("/etc")
+}
+
+#[test]
+fn a_mode_that_is_not_given_in_this_run_lets_no_secret_in() {
+    let close = "name: /etc/a, ensure: present, mode: '0600'";
+    let fail = "file: {name: /etc/b, ensure: present, group: nobody-has-it}";
+    let role = format!("{fail}, file: {{{close}}}");
+    for (before, role) in [
+        (format!("file: {{{close}, group: nobody-has-it}}"), fail),
+        (
+            format!("{fail}, file: {{{close}, require: ['file#/etc/b']}}"),
+            fail,
+        ),
+        ("apply: {name: role.yaml}".into(), &role),
+        (
+            "apply: {name: role.yaml, noop: true}".into(),
+            &format!("file: {{{close}}}"),
+        ),
+    ] {
+        let mut host = with_secret().with_file("/etc/a", "old\n");
+        let resources = format!("{before}, line: {{name: /etc/a, line: SECRET}}");
+        assert!(failures(&resources, role, Mode::default(), &mut host) > 0);
+        assert_eq!(host.text("/etc/a"), Some("old\n"), "{before}");
+    }
+}
+
+#[test]
+fn a_file_that_the_run_has_created_is_closed_for_a_secret() {
+    let line = "line: {name: /etc/a, line: SECRET}";
+    let block = "file: {name: /etc/a, into: block, content: SECRET}";
+    let values = "file: {name: /etc/a, into: ini, values: {key: SECRET}}";
+    for (first, mode) in [
+        (
+            "line: {name: one, path: /etc/a, line: a=1, create: true}",
+            0o600,
+        ),
+        ("file: {name: /etc/a, ensure: present}", 0o600),
+        ("file: {name: /etc/a, ensure: present, group: root}", 0o640),
+        ("file: {name: /etc/a, ensure: present, mode: '0644'}", 0o644),
+        ("file: {name: /etc/a, content: a=1, replace: false}", 0o600),
+        ("file: {name: /etc/a, into: ini, values: {a: 1}}", 0o600),
+    ] {
+        for second in [line, block, values] {
+            let (mut host, both) = (with_secret(), format!("{first}, {second}"));
+            let dry = Mode {
+                noop: true,
+                ..Mode::default()
+            };
+            for run in [dry, Mode::default(), Mode::default()] {
+                assert_eq!(failures(&both, line, run, &mut host), 0, "{both}");
+            }
+            assert!(host.text("/etc/a").unwrap().contains("canary"), "{both}");
+            assert_eq!(host.attributes("/etc/a"), Some((0, 0, mode)), "{both}");
+        }
+    }
 }

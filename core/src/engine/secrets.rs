@@ -96,12 +96,7 @@ impl Event {
         let names = [&site, managed, &path::parent(managed)];
         let outputs = self.health.iter_mut().map(|checked| &mut checked.output);
         for text in self.errors.iter_mut().chain(outputs) {
-            // A template that is secret as a whole also holds the name of its bucket.
-            let address = text
-                .split_once("reading kv://")
-                .map_or("", |(_, rest)| rest);
-            let bucket = address.split('/').next().unwrap_or_default();
-            let shown = own.hide_except(text, &[&names[..], &[bucket]].concat());
+            let shown = own.hide_except(text, &names);
             *text = private.hide_except(&shown, &names).into_owned();
         }
     }

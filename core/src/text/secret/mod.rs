@@ -11,7 +11,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::functions::{FUNCTIONS, Function};
 use super::shell;
 
 mod table;
@@ -32,9 +31,6 @@ pub(crate) const ENV_PLUGINS: [&str; 4] = [
     "ansible.legacy.env",
 ];
 
-/// The keywords of `ipaddr`. Its errors use these words, so they are not redacted.
-const IPADDR_PARTS: [&str; 5] = ["address", "network", "netmask", "broadcast", "prefix"];
-
 /// Texts that must not be shown. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Secrets(Option<Arc<Table>>);
@@ -43,43 +39,13 @@ pub struct Secrets(Option<Arc<Table>>);
 type Give<'a> = dyn FnMut(&mut dyn FnMut(&str)) + 'a;
 
 impl Secrets {
-    /// Adds a secret and each of its lines, since programs print line by line. If it is an
-    /// unevaluated template, also adds its string literals, which an error may quote.
+    /// Adds a secret and each of its lines, since programs print line by line. The literals of a
+    /// template do not become secrets: its errors must name them.
     pub fn add(&mut self, text: &str) {
-        let mut texts = alloc::vec![text];
-        if text.contains("{{") || text.contains("${") {
-            let mut parts = text.split(['"', '\'', '`']);
-            let reads_file = text
-                .split_inclusive('(')
-                .any(|code| opens_call(code, Function::reads_file));
-            let calls_ipaddr = text.contains("ipaddr(");
-            let mut is_in_path = false;
-            let mut is_after_env = false;
-            while let (Some(before), Some(literal)) = (parts.next(), parts.next()) {
-                // The error for `lookup('env', 'NAME')` must name the variable.
-                let is_env = before.ends_with("lookup(") && ENV_PLUGINS.contains(&literal);
-                if core::mem::replace(&mut is_after_env, is_env) && before.trim() == "," {
-                    continue;
-                }
-                // The ending in `file('conf/' + name + '.txt')` belongs to the path too.
-                is_in_path &= !before.contains([')', '}', ',']) && before.trim_end().ends_with('+');
-                // A path may also reach the call through a pipe or a condition.
-                let has_folder = literal
-                    .rsplit_once('/')
-                    .is_some_and(|(_, name)| name.is_empty() || name.contains('.'));
-                is_in_path |= reads_file && has_folder && !literal.contains([':', ' ', '+']);
-                if is_path(before, literal, is_in_path) {
-                    is_in_path |= literal.contains('/');
-                } else if !(calls_ipaddr && IPADDR_PARTS.contains(&literal)) {
-                    texts.push(literal);
-                }
-            }
-        }
-        self.add_all(&texts);
+        self.add_all(&[text]);
     }
 
-    /// Adds secrets that are not templates, along with their lines and their `shellQuote`-escaped
-    /// forms.
+    /// Adds secrets, along with their lines and their `shellQuote`-escaped forms.
     pub fn add_all(&mut self, texts: &[&str]) {
         self.add_each(&mut |add| texts.iter().for_each(|text| add(text)));
     }
@@ -292,23 +258,6 @@ impl<'a> Filter<'a> {
     }
 }
 
-/// Whether `code` ends with the name of a function that `is_wanted`, and its opening parenthesis.
-fn opens_call(code: &str, is_wanted: fn(&Function) -> bool) -> bool {
-    code.strip_suffix('(').is_some_and(|code| {
-        let mut functions = FUNCTIONS.iter();
-        functions.any(|function| is_wanted(function) && code.ends_with(function.name))
-    })
-}
-
-/// Whether a literal is a `lookup` path or a file name. These are not redacted, because errors need
-/// to show them.
-fn is_path(before: &str, literal: &str, is_in_path: bool) -> bool {
-    let scopes = ["data.", "facts.", "environ.", "env."];
-    let is_argument = is_in_path || opens_call(before.trim_end(), Function::takes_path);
-    scopes.iter().any(|scope| literal.starts_with(scope))
-        || (is_argument && !literal.contains(['{', '[', '<', '=']))
-}
-
 /// Hides the credentials of each URL in a text: user and password, and tokens in its query.
 #[must_use]
 pub fn hide_credentials(text: &str) -> Cow<'_, str> {
@@ -436,23 +385,6 @@ mod tests {
     }
 
     #[test]
-    fn an_error_about_a_template_names_the_path_in_it() {
-        let secrets = secrets(&["{{ lookup('data.nam') + 'hunter2' }}"]);
-        let error = "hunter2: nothing at data.nam; did you mean data.name?";
-        let shown = "REDACTED: nothing at data.nam; did you mean data.name?";
-        assert_eq!(secrets.hide(error), shown);
-    }
-
-    #[test]
-    fn the_ending_of_a_computed_path_is_no_secret() {
-        let secrets = secrets(&["{{ file('conf/' + Data.name + '.templ') + 'hunter2' }}"]);
-        assert_eq!(
-            secrets.hide("conf/nas.templ hunter2"),
-            "conf/nas.templ REDACTED"
-        );
-    }
-
-    #[test]
     fn the_longest_secret_is_found_among_others_with_its_beginning() {
         let secrets = secrets(&["pass", "passage", "password-1", "password-10", "past"]);
         let shown = secrets.hide("password-2 password-11 passages pas");
@@ -504,10 +436,9 @@ mod tests {
     }
 
     #[test]
-    fn a_literal_in_a_template_is_a_secret() {
-        let mut secrets = Secrets::default();
-        secrets.add("{{ int('canary') }}");
-        assert_eq!(secrets.hide("unexpected canary"), "unexpected REDACTED");
+    fn a_literal_in_a_template_is_no_secret() {
+        let secrets = secrets(&["{{ kvGet('CFG', 'nope') }}"]);
+        assert_eq!(secrets.hide("kv://CFG/nope"), "kv://CFG/nope");
     }
 
     #[test]
