@@ -81,6 +81,10 @@ pub trait Functions {
         Ok(())
     }
 
+    /// Called when a template has evaluated an action, with the variables that get its value or its
+    /// members. One of them may be `.`.
+    fn end_action(&self, _variables: &[&str]) {}
+
     /// Where a language notes the values that it reads. `None` if no value is a secret.
     fn secret_reads(&self) -> Option<&crate::value::SecretReads> {
         None
@@ -123,6 +127,9 @@ pub enum Notice<'a> {
     OtherCase(&'a str),
     /// A text is compared with other texts, and may equal none of them.
     Unequal(&'a str),
+    /// A missing value is compared. The function says whether the given value in its place would
+    /// change the answer.
+    MissingOperand(&'a dyn Fn(&Value) -> bool),
     /// A value gives a result that its author has hardly meant, with the text and name of the slip.
     Value(&'static str, Lint),
     /// A key in brackets has given this text.

@@ -6,7 +6,7 @@ use std::time::Instant;
 use ccm_core::engine::Loaded;
 use ccm_core::manifest::{SecretFile, report_misspelt_keys};
 use ccm_core::span::Source;
-use ccm_core::value::{ChangedNumber, LazyMap, Map, Text, Value, json, merge};
+use ccm_core::value::{ChangedNumber, LazyMap, Map, Shape, Text, Value, json, merge};
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result, hiera};
 use ccm_platform::facts::{Family, Lazy};
@@ -340,9 +340,9 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
         .map(|(name, value)| (name.into(), value.into()))
         .collect();
     if !read_env {
-        return Ok(Map::from_entries(variables));
+        return Ok(Map::from_entries(variables).shaped(Shape::Texts));
     }
-    let (dotenv, with_references) = dotenv::read_here()?;
+    let dotenv = dotenv::read_here()?;
     for warning in &dotenv.warnings {
         console.diagnose(Level::Warn, warning, &[]);
     }
@@ -360,7 +360,11 @@ pub(crate) fn environ(read_env: bool, console: &Console) -> Result<Map> {
     }
     variables.extend(given.into_entries());
     let environ = Map::from_entries(variables);
-    Ok(misleading::track_environ(environ, &with_references))
+    Ok(misleading::track_environ(
+        environ,
+        &dotenv.with_references,
+        &dotenv.not_utf8,
+    ))
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::limit::MOST;
 use crate::error::{Allowed, Error, Result};
-use crate::manifest::{Item, passed_flaws};
+use crate::manifest::{Item, passed_flaws, passed_marks};
 use crate::render::{Entry, Slip};
 use crate::resource::property::read::each::Each;
 use crate::resource::property::read::{Block, Reading, resolving};
@@ -183,9 +183,7 @@ fn read_each(
     let mut warnings = Warnings::default();
     warnings.add(reading.take_warnings());
     let mut is_repeated = false;
-    for (key, value) in entries {
-        let mut entry = Entry::new(reading.env.world(), key, value);
-        entry.written = block.node("each").cloned();
+    for entry in variables_of(entries, block, reading) {
         let entry = Arc::new(entry);
         let mut of_entry = reading.of_entry(&entry);
         of_entry.is_repeated = is_repeated;
@@ -207,6 +205,23 @@ fn read_each(
     warnings.add(slips.without_suspects(|| same_names(resources)));
     warnings.list.into_iter().for_each(|it| reading.warn(it));
     Ok(())
+}
+
+/// The variables of each entry, with the marks of `each`.
+fn variables_of(entries: Entries, block: &Block<'_>, reading: &Reading<'_>) -> Vec<Entry> {
+    let (env, written) = (&reading.env, block.node("each"));
+    let is_of_machine = written.is_some_and(|each| env.is_node_of_machine(each));
+    let entries = entries.into_iter().map(|(key, item)| {
+        let mut entry = Entry::new(env.world(), key, item);
+        (entry.written, entry.is_of_machine) = (written.cloned(), is_of_machine);
+        entry
+    });
+    let mut entries: Vec<Entry> = entries.collect();
+    if let Some(each) = written.filter(|_| env.has_numbers()) {
+        let marks = passed_marks(each, reading.source, env);
+        Entry::watch_numbers(&mut entries, &marks, env.world());
+    }
+    entries
 }
 
 /// Adds a hint to a template error, explaining that `control` is evaluated too late to skip the

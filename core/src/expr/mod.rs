@@ -47,16 +47,17 @@
 //! are kept, because manifests may depend on them: `and` and `or` do not check the type of their
 //! right side, and the first of two equal keys in a map literal wins.
 
-use crate::error::Result;
 use crate::error::expr::ExprFault;
-use crate::names::Scope;
-use crate::span::Source;
+use crate::error::{Lint, Result, Severity};
+use crate::names::{Notice, Scope};
+use crate::span::{Source, Span};
 use crate::value::Value;
 
 mod access;
 mod ast;
 pub mod builtins;
 mod check;
+mod division;
 mod eval;
 mod fold;
 mod groups;
@@ -81,6 +82,8 @@ use types::Type;
 pub struct Program {
     source: Source,
     ast: Ast,
+    /// A `//` that was probably meant to divide.
+    division: Option<Span>,
 }
 
 impl Program {
@@ -112,6 +115,7 @@ impl Program {
         Ok(Self {
             source: source.clone(),
             ast,
+            division: division::find(source.text()),
         })
     }
 
@@ -120,6 +124,10 @@ impl Program {
     /// # Errors
     /// [`ExprFault`] with its position, or the error of a function of the scope.
     pub fn evaluate(&self, scope: &Scope<'_>) -> Result<Val> {
+        if let Some(span) = self.division {
+            let slip = Notice::Slip(division::MESSAGE, Lint::JinjaText, Severity::FailsRun);
+            scope.functions.notice(slip, self.source.at(span))?;
+        }
         Evaluator::new(&self.ast, &self.source, scope).run()
     }
 
@@ -155,7 +163,7 @@ impl Program {
             return Ok(false);
         }
         outcome.as_bool().ok_or_else(|| {
-            let start = crate::span::Span::point(0);
+            let start = Span::point(0);
             crate::Error::from(ExprFault::Conversion("a boolean", outcome.kind()))
                 .at(self.source.at(start))
         })

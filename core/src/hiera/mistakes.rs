@@ -139,9 +139,12 @@ impl Search<'_> {
             slip.limit_severity(match flaw.mark {
                 Mark::Blank => continue,
                 Mark::Number(_) => Severity::Warning,
-                Mark::Value(_) | Mark::Path | Mark::Missed(_) | Mark::Rule | Mark::Suspect(_) => {
-                    Severity::FailsCheck
-                }
+                Mark::Value(_)
+                | Mark::Path
+                | Mark::Missed(_)
+                | Mark::Rule
+                | Mark::Suspect(_)
+                | Mark::Misleading(_) => Severity::FailsCheck,
             });
             self.warn(slip);
         }
@@ -195,16 +198,12 @@ pub(crate) fn add_evaluated(
         slip.is_open = env.nearest_to(&expression).is_none() && !reads("Data", &expression);
         slips.push(slip);
     }
-    let is_of_machine = flaws.is_of_machine(template);
+    let is_of_machine = env.is_of_machine(template);
     if is_of_machine {
-        flaws.of_machine.add(trail.top());
+        flaws.of_machine.add_path(&trail.path());
     }
-    if let Value::Int(_) | Value::Float(_) = value
-        && let Some(number) = env.changed_number(value, template, "")
-    {
-        let mut slip = number.slip("");
-        slip.error.set_severity(Severity::Silent);
-        flaws.add(trail.path(), Mark::Number(number), slip);
+    if matches!(value, Value::Int(_) | Value::Float(_) | Value::List(_)) && env.has_numbers() {
+        env.inherit_numbers(value, template, &trail.path(), flaws);
     }
     for mut slip in slips {
         let lint = slip.error.lint();

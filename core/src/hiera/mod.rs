@@ -50,7 +50,7 @@ use crate::error::{Error, HieraFault, Kind, Result, Severity};
 use crate::host::Host;
 use crate::render::{Env, Flaws, Slip};
 use crate::span::{Location, Source, Span};
-use crate::value::{Map, NameSet, Text, Value, json, merge};
+use crate::value::{ChangedNumber, Map, NameSet, Text, Value, json, merge};
 use crate::yaml::{self, Limits};
 
 pub use checks::Check;
@@ -260,6 +260,7 @@ impl Document {
                 draft.search(name, section).report_unused();
                 for (key, _) in section.members().unwrap_or_default() {
                     draft.keys_of_overrides.add(key);
+                    draft.resolved.flaws.of_machine.add_if_unset(key);
                 }
             }
         }
@@ -333,7 +334,7 @@ impl Document {
             {
                 filled = of_node;
             }
-            let (name, counts) = (filled.text, filled.matched);
+            let (name, counts, numbers) = (filled.text, filled.matched, filled.numbers);
             if !counts && lacks_default.get() && resolved.warn_of_missing_fact(level, env.world()) {
                 // Discard the other warnings about the missing fact, which was just reported.
                 env.world().clear_nils();
@@ -356,7 +357,7 @@ impl Document {
             if !counts || data_key == Some(name.as_str()) {
                 continue;
             }
-            self.note_missed_override(draft, env, level.text, &name, hierarchy);
+            self.note_missed_override(draft, &numbers, level.text, &name, hierarchy);
             let resolved = &mut draft.resolved;
             names.push(name.clone());
             let Some(over) = hierarchy.overrides.get(name.as_str()) else {
@@ -397,12 +398,13 @@ impl Document {
     fn note_missed_override(
         &self,
         draft: &mut Draft,
-        env: &Env<'_>,
+        numbers: &[ChangedNumber],
         level: &str,
         name: &str,
         hierarchy: &Hierarchy<'_>,
     ) {
-        for (typed, slip) in env.names_as_typed(level, name) {
+        for (typed, slip) in (numbers.iter()).filter_map(|number| number.name_as_typed(level, name))
+        {
             if let Some(over) = hierarchy.overrides.get(typed.as_str()) {
                 draft.add_missed(*over, &slip);
             }

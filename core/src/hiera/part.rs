@@ -293,11 +293,6 @@ impl<'a> Trail<'a> {
         })
     }
 
-    /// The top-level key.
-    pub(super) fn top(&self) -> &str {
-        self.steps().last().unwrap_or("")
-    }
-
     /// The path in the data.
     pub(crate) fn path(&self) -> Vec<String> {
         let mut path: Vec<String> = self.steps().map(String::from).collect();

@@ -115,8 +115,17 @@ impl Runtime<'_> {
         }
     }
 
+    /// Reports that a missing value is compared with these `others`.
+    pub(super) fn notice_missing(&self, others: &[Value], span: Span) -> Result<()> {
+        let changes = |meant: &Value| others.iter().any(|other| meant == other);
+        self.notice(Notice::MissingOperand(&changes), span)
+    }
+
     #[inline(never)]
     pub(super) fn notice_comparison(&self, left: &Val, right: &Val, span: Span) -> Result<()> {
+        if let (Val::Missing, other) | (other, Val::Missing) = (left, right) {
+            return self.notice_missing(other.data().as_slice(), span);
+        }
         if let (Val::Plain(left) | Val::Inside(left), Val::Plain(right) | Val::Inside(right)) =
             (left, right)
             && let Some(notice) = Notice::of_comparison(left, right)

@@ -30,10 +30,12 @@ impl<'t> Runtime<'t> {
             has_begun: false,
             returned: before,
         };
+        let target = set.and_then(|set| set.left.get(1));
         match over {
             // Fast path for lists, the common case: the loop variable points into the list, so
             // items are not copied.
             Val::Plain(Value::List(items)) | Val::Inside(Value::List(items)) => {
+                self.end_action(target);
                 for at in 0..items.len() {
                     if range.item(self, &items, at)? {
                         break;
@@ -44,6 +46,7 @@ impl<'t> Runtime<'t> {
                 let members = members(over).map_err(|what| {
                     self.fault(span, JetFault::Range(format!("cannot range over {what}")))
                 })?;
+                self.end_action(target);
                 for (index, value) in members {
                     if range.member(self, index, value)? {
                         break;
@@ -176,6 +179,7 @@ fn members(over: Val) -> Result<Box<dyn Iterator<Item = (Val, Val)>>, &'static s
             } else {
                 Val::Inside
             };
+            let map = map.stored().clone();
             Box::new((0..map.len()).filter_map(move |at| {
                 let (key, value) = map.entries().get(at)?;
                 Some((Val::Plain(Value::Text(key.clone())), wrap(value.clone())))

@@ -125,7 +125,9 @@ impl<'t> Runtime<'t> {
             Node::Text(pieces) => self.text(pieces, 0),
             Node::Action(set, pipe) => {
                 set.iter().try_for_each(|set| self.assign_all(set))?;
-                pipe.as_ref().map_or(Ok(()), |pipe| self.print_pipe(pipe))
+                let printed = pipe.as_ref().map_or(Ok(()), |pipe| self.print_pipe(pipe));
+                self.scope.functions.end_action(&[]);
+                printed
             }
             Node::Block(name) => self.definition(name),
             Node::Yield(call, content) => self.call_block(call, content.as_ref()),
@@ -188,6 +190,7 @@ impl<'t> Runtime<'t> {
                 runtime.assign_all(set)?;
             }
             let body = runtime.holds(&choice.condition)?.then_some(&choice.body);
+            runtime.scope.functions.end_action(&[]);
             let chosen = body.or(choice.otherwise.as_ref());
             chosen.map_or(Ok(before), |list| runtime.list(list))
         })
@@ -251,9 +254,16 @@ impl<'t> Runtime<'t> {
             {
                 self.absent.assign(name, source, &value);
             }
+            self.end_action(Some(target));
             self.assign(set.declares, target, value)?;
         }
         Ok(())
+    }
+
+    /// Ends an action whose value goes to `target`, or else to `.`.
+    pub(super) fn end_action(&self, target: Option<&Expr>) {
+        let name = target.map_or(".", |target| target.span.of(self.template.source.text()));
+        self.scope.functions.end_action(&[name]);
     }
 
     pub(super) fn assign(&mut self, declares: bool, target: &'t Expr, value: Val) -> Result<()> {

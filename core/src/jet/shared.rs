@@ -63,6 +63,9 @@ impl<'t> Runtime<'t> {
         if let [Value::Text(text), Value::List(_)] = &sides {
             self.notice(Notice::Unequal(text), item.span)?;
         }
+        if let [Value::Null, Value::List(items)] = &sides {
+            self.notice_missing(items, item.span)?;
+        }
         self.run_shared("in", &sides, span)
     }
 

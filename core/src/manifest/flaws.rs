@@ -7,7 +7,9 @@ use alloc::vec::Vec;
 use super::built::{Built, sandbox};
 use super::{Call, Inputs, slips};
 use crate::error::{Error, Lint, Severity};
-use crate::render::{Env, Flaw, Flaws, Mark, Shared, Slip, Slips, Target, World, is_plain};
+use crate::render::{
+    Env, Flaw, Flaws, Mark, OfMachine, Shared, Slip, Slips, Target, World, is_plain,
+};
 use crate::span::{Source, Span};
 use crate::value::{Map, Value};
 use crate::yaml::Node;
@@ -24,7 +26,7 @@ pub(super) fn of_sources(
 ) -> Flaws {
     let (mut flaws, none) = (Flaws::default(), Map::new());
     flaws.merge(&none, &none, written);
-    let of_caller = call.and_then(|call| call.caller.slips.flaws());
+    let of_caller = call.and_then(|call| call.caller.slips.reads.flaws());
     if let (Some(of_caller), Some(shared)) = (of_caller, shared) {
         // Each manifest has its own suspects.
         let is_shared = |flaw: &&Flaw| {
@@ -47,6 +49,21 @@ pub(super) fn of_sources(
     flaws
 }
 
+/// The values of the machine that a role gets from its `apply` and from the shared data.
+pub(super) fn given_of_machine(call: &Call<'_>) -> OfMachine {
+    let mut given = call
+        .flaws
+        .map(|it| it.of_machine.clone())
+        .unwrap_or_default();
+    if let (Some(flaws), Some(shared)) = (call.caller.slips.reads.flaws(), &call.caller.shared) {
+        let keys = flaws.of_machine.members().map(|(key, _)| key);
+        for key in keys.filter(|key| shared.keys.get(key).is_some()) {
+            given.merge_key(&flaws.of_machine, key);
+        }
+    }
+    given
+}
+
 /// Adds the flaws of the values that are built from values with flaws.
 pub(super) fn add_built(built: &[Built], inputs: &Inputs<'_>, flaws: &mut Flaws) {
     for Built {
@@ -66,9 +83,10 @@ pub(super) fn add_built(built: &[Built], inputs: &Inputs<'_>, flaws: &mut Flaws)
         let (slips, mut watched, mut found) =
             (Rc::<Slips>::default(), Flaws::default(), Flaws::default());
         watched.extend(&read.list);
-        let world = sandbox(Some(&slips.watched(seen.clone(), watched)), inputs, &slips);
+        let data = slips.reads.watch_data(seen.clone(), watched);
+        let world = sandbox(Some(&data), inputs, &slips);
         let env = Env::timed(&world, inputs.host);
-        let Some((value, slips)) = env.trace(template, path, &read, &mut found) else {
+        let Some((value, slips)) = env.trace(template, path, &mut found) else {
             continue;
         };
         // The template's own slips are flaws already.
@@ -77,7 +95,7 @@ pub(super) fn add_built(built: &[Built], inputs: &Inputs<'_>, flaws: &mut Flaws)
                 found.add_value(path.clone(), &value, slip);
             }
         }
-        let is_of_machine = flaws.is_of_machine(template);
+        let is_of_machine = flaws.of_machine.has(path);
         for flaw in &mut found.list {
             if is_of_machine {
                 flaw.slip.ceiling = flaw.slip.ceiling.min(Severity::FailsResource);
@@ -91,17 +109,16 @@ pub(super) fn add_built(built: &[Built], inputs: &Inputs<'_>, flaws: &mut Flaws)
     }
 }
 
-/// The flaws in the `data` of an `apply`. They are removed from the `slips` of reading it.
+/// The marks in the `data` of an `apply`. They are removed from the `slips` of reading it.
 pub(crate) fn passed_flaws(
     data: &Node,
     source: &Source,
     env: &Env<'_>,
     slips: &mut Vec<Slip>,
 ) -> Option<Flaws> {
-    let (mut passed, none) = (Flaws::default(), Flaws::default());
-    let known = env.world().slips.flaws().unwrap_or(&none);
-    let facts = env.world().facts().as_map();
-    let has_any = !slips.is_empty() || facts.is_some_and(|it| !it.changed_numbers().is_empty());
+    let mut passed = Flaws::default();
+    let known = env.world().slips.reads.flaws();
+    let has_any = !slips.is_empty() || env.has_numbers();
     data.each_scalar_at(&mut Vec::new(), &mut |node, path| {
         let path = || -> Vec<String> { path.iter().map(|key| String::from(*key)).collect() };
         if let Some(number) = changed_number(node, source) {
@@ -111,22 +128,20 @@ pub(crate) fn passed_flaws(
         let template = node
             .text()
             .filter(|text| !node.is_result() && !is_plain(text));
-        let Some(template) = template.filter(|text| has_any || known.may_be_read_by(text)) else {
+        if template.is_some_and(|text| env.is_of_machine(text)) {
+            passed.of_machine.add_path(&path());
+        }
+        let may_inherit = |text: &&str| has_any || known.is_some_and(|it| it.may_be_read_by(text));
+        let Some(template) = template.filter(may_inherit) else {
             return;
         };
         let (path, before) = (path(), passed.list.len());
-        let Some((value, others)) = env.trace(template, &path, known, &mut passed) else {
+        let Some((value, others)) = env.trace(template, &path, &mut passed) else {
             return;
         };
         // The role would take its default for a null, and read no flaw.
         if value == Value::Null {
             return passed.list.truncate(before);
-        }
-        if let Value::Int(_) | Value::Float(_) = value
-            && let Some(number) = env.changed_number(&value, template, "")
-        {
-            let slip = number.slip("");
-            passed.add(path.clone(), Mark::Number(number), slip);
         }
         // The other slips of the template need their manifest to be judged.
         let is_of_value =
@@ -146,7 +161,15 @@ pub(crate) fn passed_flaws(
         passed.list.iter().any(is_same)
     };
     slips.retain(|slip| !is_passed(slip));
-    (!passed.list.is_empty()).then_some(passed)
+    (!passed.list.is_empty() || !passed.of_machine.is_empty()).then_some(passed)
+}
+
+/// The changed numbers and the values of the machine in a property whose value other templates
+/// read, such as `each`. Its maps need no other marks, since they are still watched.
+pub(crate) fn passed_marks(node: &Node, source: &Source, env: &Env<'_>) -> Flaws {
+    let has_any = env.has_numbers() || env.is_node_of_machine(node);
+    let passed = has_any.then(|| passed_flaws(node, source, env, &mut Vec::new()));
+    passed.flatten().unwrap_or_default()
 }
 
 /// The warnings for the flaws that no resource is likely to raise. `written` are the flaws of the

@@ -40,7 +40,7 @@ use alloc::vec::Vec;
 pub use allowed::allowed_by;
 pub use document::{Document, Unknown};
 pub(crate) use document::{Item, Items, Message, Resources};
-pub(crate) use flaws::passed_flaws;
+pub(crate) use flaws::{passed_flaws, passed_marks};
 pub(crate) use given::{GivenLists, is_all_data};
 pub use handover::Handover;
 pub use needs::{Need, Needs};
@@ -209,6 +209,7 @@ impl Manifest {
                 .filter(|_| !is_all_data(call.and_then(|call| call.written)));
             suspects::add_flaws(&resolved.data, shared, given, is_open, &mut flaws);
         }
+        flaws.of_machine.merge(&slips.reads.given);
         flaws::add_built(&own.built, inputs, &mut flaws);
         let unread = flaws::unread(
             &written,
@@ -219,7 +220,7 @@ impl Manifest {
             inputs,
         );
         flaws::settle(&mut flaws, target.as_deref());
-        resolved.data = slips.watched(resolved.data, flaws);
+        resolved.data = slips.reads.watch_data(resolved.data, flaws);
         let mut world = World::new(
             inputs.facts.clone(),
             Value::Map(resolved.data),
@@ -293,11 +294,11 @@ fn printed(
     let text = String::from_utf8(bytes)
         .map_err(|_| Error::invalid(format!("{path} is not UTF-8 text")))?;
     let template = Source::new(path.as_str(), text);
-    env.note_list(template.text());
     let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
     let own = &env.world().slips;
     let reads = own.secret_reads.count();
     let (printed, slips) = own.of_part(render)?;
+    own.reads.has_list_of_machine.set(env.has_read_machine());
     own.prints_secret.set(own.secret_reads.count() != reads);
     list_slips::assign(slips, &template, &printed, env, inputs.host);
     let source = Source::printed(format!("{path} (printed)"), printed);

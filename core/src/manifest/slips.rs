@@ -6,7 +6,7 @@
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
-use super::{Call, Document, Inputs, allowed, paths};
+use super::{Call, Document, Inputs, allowed, flaws, paths};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::hiera;
 use crate::host::{Files, Host};
@@ -25,10 +25,12 @@ pub(super) fn begin(
 ) -> Result<Rc<Slips>> {
     let caller = call.map(|call| call.caller.slips.clone());
     let mut slips = Slips::of(document.yaml.source(), inputs.directory, caller);
-    slips.watch_inputs(inputs.facts, inputs.environ);
+    let of_caller = call.map(|call| &call.caller.slips.reads);
+    (slips.reads).watch_inputs(inputs.facts, inputs.environ, of_caller);
+    slips.reads.external = inputs.external().filter(|data| !data.is_empty()).cloned();
+    slips.reads.given = call.map(flaws::given_of_machine).unwrap_or_default();
     slips.is_strict = document.is_strict();
-    slips.origins.given = call.and_then(|call| call.written).cloned();
-    slips.origins.external = inputs.external().cloned().unwrap_or_default();
+    slips.keys.given = call.and_then(|call| call.written).cloned();
     let inherited = call.map(|call| call.allowed).unwrap_or_default();
     slips.allowed = inherited.join(allowed::of_manifest(&document.yaml));
     if let Some(caller) = &slips.caller {
@@ -124,13 +126,18 @@ pub fn resolve_data(
 pub(super) fn world_of_data(source: &Source, facts: &Value, environ: &Map) -> World {
     World::sandbox(facts.clone())
         .with_environ(environ.clone())
-        .with_slips(of_data(source, facts, environ).into())
+        .with_slips(of_data(source, facts, environ, None).into())
 }
 
-/// Prepares to collect the slips of a file of data.
-pub(super) fn of_data(source: &Source, facts: &Value, environ: &Map) -> Slips {
+/// Prepares to collect the slips of a file of data, which a `manifest` may list.
+pub(super) fn of_data(
+    source: &Source,
+    facts: &Value,
+    environ: &Map,
+    manifest: Option<&Slips>,
+) -> Slips {
     let mut slips = Slips::of(source, "", None);
-    slips.watch_inputs(facts, environ);
+    (slips.reads).watch_inputs(facts, environ, manifest.map(|slips| &slips.reads));
     slips.ciphertext = Ciphertext::find(facts, environ).into();
     slips
 }

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::origin::collect;
+use super::keys::add_keys;
 use super::slips::Slip;
 use super::{Env, Missing};
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
@@ -12,6 +12,16 @@ use crate::names::{ITEM, Usage};
 use crate::span::{Location, Source, Span};
 use crate::text::nearest::{has_same_letters, hint, is_misspelt_key, is_one_edit, nearest};
 use crate::value::{Map, NameSet, Shape, Value};
+
+/// The read of a fact that does not exist.
+#[derive(Debug)]
+pub(super) struct MissingFact {
+    map: Map,
+    /// The path of the map, from `Facts` on.
+    parent: String,
+    name: String,
+    site: Location,
+}
 
 impl Env<'_> {
     /// Notes that the code at `site` reads a member that `map` lacks, or that is null.
@@ -102,10 +112,21 @@ impl Env<'_> {
     ) -> Result<()> {
         let placed = |error: Error| error.at(site.clone());
         let is_null = map.field(name).is_some();
+        // The top-level keys of the data are the site's, whatever else the code has read.
+        let is_data = || self.world.data().as_map().is_some_and(|data| data.is(map));
+        let is_of_machine = self.has_read_machine() && !is_data();
         let mut root = root_of(parent);
         if !is_null {
             self.require_all_facts(map, root, name).map_err(placed)?;
         }
+        let is_fact = variable_of(root) == Some("facts") && !is_null && !self.is_level;
+        let fact = (is_fact && usage != Usage::Deliberate).then(|| MissingFact {
+            map: map.clone(),
+            parent: parent.trim_start_matches(['$', '.']).replace('?', ""),
+            name: name.into(),
+            site: site.clone(),
+        });
+        self.world.slips.missing_fact.replace(fact);
         if matches!(usage, Usage::Read | Usage::Passed) {
             self.world.slips.lacks_default.set(true);
         }
@@ -162,8 +183,9 @@ impl Env<'_> {
                 // A lower-case root is a variable of the template, such as the entry of a loop.
                 let is_entry = root == ITEM || !root.starts_with(char::is_uppercase);
                 let severity = if is_entry
-                    && !self.is_unknown_field(map, name, similar.is_some(), &mut root)
-                {
+                    && !(self.world.slips).without_suspects(|| {
+                        self.is_unknown_field(map, name, similar.is_some(), &mut root)
+                    }) {
                     Severity::Warning
                 } else if is_null || self.is_of_override(root, name) {
                     Severity::FailsResource
@@ -191,7 +213,7 @@ impl Env<'_> {
         let may_stop = near.is_some() || severity == Severity::FailsRun;
         if self.is_level {
             slip.ceiling = Severity::FailsCheck;
-        } else if may_stop && !self.world.slips.has(&slip) && self.is_map_of_machine(parent, site) {
+        } else if may_stop && is_of_machine {
             slip.ceiling = Severity::FailsResource;
         } else if usage == Usage::Read
             && similar.is_none()
@@ -208,10 +230,8 @@ impl Env<'_> {
         );
         if let Some(target) = &self.world.target {
             // Other facts may choose the override, or build the map.
-            let is_by_facts = || {
-                self.is_of_override(root, name)
-                    || (similar.is_none() && self.is_map_of_machine(parent, site))
-            };
+            let is_by_facts =
+                || self.is_of_override(root, name) || (similar.is_none() && is_of_machine);
             slip.is_open = target.may_have(root, similar.is_some())
                 || (target.has_sample_facts && is_by_facts());
             slip.near
@@ -221,11 +241,37 @@ impl Env<'_> {
         Ok(())
     }
 
+    /// Fails the resource if the fact that it probably means would give another answer than the
+    /// missing one. `changes` says that for a value.
+    pub(super) fn missing_operand(&self, changes: &dyn Fn(&Value) -> bool) {
+        let slips = &self.world.slips;
+        let Some(fact) = slips.missing_fact.take().filter(|_| slips.may_examine()) else {
+            return;
+        };
+        let (parent, name) = (&fact.parent, &fact.name);
+        let path = format!("{parent}.{name}");
+        let mut keys = fact.map.outline().iter().take(COMPARED).map(|(key, _)| key);
+        let near =
+            keys.find(|key| is_one_edit(name, key) && self.is_evidence(&fact.map, key, name));
+        let near = near.map(|key| format!("{parent}.{key}"));
+        let Some(meant) = near.or_else(|| self.world.misplaced_fact(&path)) else {
+            return;
+        };
+        let mut keys = meant.split('.').skip(1);
+        let find = || keys.try_fold(self.facts(), |map, key| map.as_map()?.field(key));
+        if slips.without_suspects(find).is_some_and(changes) {
+            let text = format!("{path} does not exist, and {meant} would give another answer");
+            let error = Error::advising(text, "write that fact, or give a default with ??");
+            let error = error.at(fact.site).named(Lint::MissingName);
+            self.value_slip(error.with_severity(Severity::FailsResource));
+        }
+    }
+
     /// Whether an override that does not apply here has the missing `name`.
     fn is_of_override(&self, root: &str, name: &str) -> bool {
         let shared = self.world.shared.as_ref();
         matches!(variable_of(root), Some("data") | None)
-            && (self.origins().overridden.contains(name)
+            && (self.written_keys().overridden.contains(name)
                 || shared.is_some_and(|shared| shared.keys.get(name).is_some()))
     }
 
@@ -242,7 +288,7 @@ impl Env<'_> {
         }
         // A fact, or a key of another file, may serve other manifests.
         let is_fact = is(self.world.facts());
-        let is_own = || !is_fact && (self.origins().own.contains(key) || self.is_in_each(key));
+        let is_own = || !is_fact && (self.written_keys().own.contains(key) || self.is_in_each(key));
         !(is_fact && BUILT_IN.contains(&key)) && (is_misspelt_key(name, key) || is_own())
     }
 
@@ -250,7 +296,7 @@ impl Env<'_> {
     fn is_in_each(&self, key: &str) -> bool {
         let mut keys = NameSet::default();
         if let Some(each) = self.entry.and_then(|entry| entry.written.as_ref()) {
-            collect(each, "", &mut Vec::new(), &mut keys);
+            add_keys(each, &mut keys);
         }
         keys.contains(key)
     }

@@ -1,8 +1,10 @@
 //! The variables `Item` and `Key` of a resource with `each`.
 
-use super::{Env, World};
+use alloc::vec::Vec;
+
+use super::{Env, Flaws, Mark, OfMachine, World};
 use crate::names::{ITEM, KEY};
-use crate::value::Value;
+use crate::value::{self, ChangedNumber, Value};
 use crate::yaml::Node;
 
 /// The variables for one iteration of `each`: `Facts`, `Data` and `Environ`, plus `Item` and `Key`.
@@ -11,6 +13,10 @@ pub(crate) struct Entry {
     variables: [(&'static str, Value); 5],
     /// The `each` as typed.
     pub(crate) written: Option<Node>,
+    /// Whether evaluating `each` has read the machine.
+    pub(crate) is_of_machine: bool,
+    /// The changed numbers that `Item` is, or has as its items.
+    pub(super) numbers: Vec<ChangedNumber>,
 }
 
 impl Entry {
@@ -20,12 +26,43 @@ impl Entry {
         Self {
             variables: [facts, data, environ, (ITEM, item), (KEY, key)],
             written: None,
+            is_of_machine: false,
+            numbers: Vec::new(),
         }
     }
 
     /// Copies the entry, taking the facts, data and environment from `world`.
     pub(crate) fn in_world(&self, world: &World) -> Self {
-        Self::new(world, self.key().clone(), self.item().clone())
+        Self {
+            is_of_machine: self.is_of_machine,
+            numbers: self.numbers.clone(),
+            ..Self::new(world, self.key().clone(), self.item().clone())
+        }
+    }
+
+    /// Watches the changed numbers of the `entries`. `marks` are those of the whole `each`.
+    pub(crate) fn watch_numbers(entries: &mut [Self], marks: &Flaws, world: &World) {
+        let mut of_items = Flaws::default();
+        for flaw in &marks.list {
+            let path = flaw.path.get(1..).unwrap_or_default();
+            // An item that results in a list is spliced in.
+            let spliced = path.split_first().filter(|(step, _)| *step == value::ITEM);
+            for path in spliced.map(|(_, rest)| rest).into_iter().chain([path]) {
+                of_items.extend([&flaw.at(path.into())]);
+            }
+        }
+        let (watch, step) = world.slips.reads.watch_numbers(of_items);
+        for entry in entries {
+            let member = watch.member(Some(entry.item()), &step, OfMachine::default());
+            for at in member.marks {
+                if let Mark::Number(number) = watch.mark(at) {
+                    entry.numbers.push(number.clone());
+                }
+            }
+            if let Some(watched) = member.watched {
+                entry.variables[3].1 = watched;
+            }
+        }
     }
 
     pub(crate) fn item(&self) -> &Value {

@@ -17,6 +17,8 @@ pub(crate) struct Evaluated<T> {
     pub(crate) result: Result<T>,
     /// Whether an expression has read a file or asked the machine.
     pub(crate) has_looked: bool,
+    /// Whether it has read facts, the environment, a file, or data that is built from them.
+    pub(crate) is_of_machine: bool,
     /// The paths that were read or tested.
     pub(crate) paths: Paths,
     /// In a check: whether `result` is an error about something that only the target knows.
@@ -45,6 +47,7 @@ impl<T> Evaluated<T> {
         Self {
             result: Ok(value),
             has_looked: false,
+            is_of_machine: false,
             paths: Paths::default(),
             needs_target: false,
             slips: Vec::new(),
@@ -66,7 +69,7 @@ impl Env<'_> {
         let world = self.world;
         let had_looked = world.has_looked.replace(false);
         let outer_paths = world.paths.take();
-        let outer = world.slips.begin();
+        let (outer, reads) = (world.slips.begin(), world.slips.reads.of_machine());
         let (result, needs_target) = match &world.target {
             Some(target) => target.observe(evaluate),
             None => (evaluate(), false),
@@ -74,6 +77,7 @@ impl Env<'_> {
         Evaluated {
             result,
             has_looked: world.has_looked.replace(had_looked),
+            is_of_machine: world.slips.reads.of_machine() != reads,
             paths: world.paths.replace(outer_paths),
             needs_target,
             slips: world.slips.end(outer),

@@ -80,6 +80,7 @@ impl<'a> FileTemplates<'a> {
     pub(crate) fn render(&self, name: &str, text: &str) -> Result<String> {
         let source = Source::new(name, text);
         let earlier = self.env.world.slips.len();
+        self.env.begin_evaluation();
         let text = self.render_with(&source, None, &Fuel::new())?;
         self.env.world.slips.printed(earlier, &text);
         self.env.world.slips.ciphertext.refuse_in(&text)?;
@@ -235,6 +236,10 @@ impl Functions for FileTemplates<'_> {
 
     fn notice(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         self.offered.notice(notice, site)
+    }
+
+    fn end_action(&self, variables: &[&str]) {
+        self.env.end_action(variables);
     }
 
     fn secret_reads(&self) -> Option<&SecretReads> {

@@ -6,13 +6,14 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Env, Slip, whole_expression};
+use super::{Env, OfMachine, Slip, whole_expression};
 use crate::error::{Error, Lint, Severity};
 use crate::names::{self, Fuel};
 use crate::text::scan::is_word;
-use crate::value::{ChangedNumber, ITEM, Map, NameSet, Value};
+use crate::value::{ChangedNumber, ITEM, Map, Misleading, Value};
 
 /// A slip in one value.
 #[derive(Debug)]
@@ -40,14 +41,27 @@ pub(crate) enum Mark {
     Blank,
     /// The path has this number, which does harm only if it is printed: see `numbers`.
     Number(ChangedNumber),
+    /// The path leads to this fact or variable.
+    Misleading(Arc<Misleading>),
 }
 
-/// The flaws of some data.
+/// A value of `shared_data` that its author has probably not meant. `manifest::suspects` finds it,
+/// and makes it a flaw of each manifest that has the value.
+#[derive(Debug)]
+pub(crate) struct Suspect {
+    pub(crate) path: Vec<String>,
+    /// The value that the shared data has, with the external data merged over it.
+    pub(crate) used: Option<Value>,
+    pub(crate) meant: Option<Value>,
+    /// The slip, if a resource reads the value.
+    pub(crate) error: Error,
+}
+
+/// The flaws of some data, and its values that depend on the machine.
 #[derive(Debug, Default)]
 pub struct Flaws {
     pub(crate) list: Vec<Flaw>,
-    /// The top-level keys whose values read facts or the environment.
-    pub(crate) of_machine: NameSet,
+    pub(crate) of_machine: OfMachine,
 }
 
 impl Flaw {
@@ -100,7 +114,7 @@ impl Mark {
             Self::Value(own) | Self::Number(ChangedNumber { value: own, .. }) => value == Some(own),
             Self::Suspect(own) => value == own.as_ref(),
             Self::Missed(meant) => value != Some(meant),
-            Self::Path | Self::Rule => true,
+            Self::Path | Self::Rule | Self::Misleading(_) => true,
             Self::Blank => false,
         }
     }
@@ -166,9 +180,7 @@ impl Flaws {
             };
             self.add(path.clone(), mark, slip.copy());
         }
-        for key in flaws.of_machine.iter() {
-            self.of_machine.add(key);
-        }
+        self.of_machine.merge(&flaws.of_machine);
     }
 
     /// The slips of the flaws that pass `test`, as warnings, and one for each place.
@@ -191,13 +203,15 @@ impl Flaws {
         slips
     }
 
-    /// Whether a template reads facts or the environment, itself or through a value of this data.
+    /// Whether a template names facts, the environment, or a key that is built from them.
     pub(crate) fn is_of_machine(&self, template: &str) -> bool {
         let roots = ["Facts", "facts", "Environ", "environ", "env"];
-        words(template).any(|word| roots.contains(&word) || self.of_machine.contains(word))
+        let is_built = |word| self.of_machine.below(word).is_some_and(|it| !it.is_empty());
+        words(template).any(|word| roots.contains(&word) || is_built(word))
     }
 
-    /// Whether a template names the key of any flaw, or may read it without its name.
+    /// Whether a template names the key of any flaw, or may read it without its name. This only
+    /// saves [`Env::trace`], and errs towards yes.
     pub(crate) fn may_be_read_by(&self, template: &str) -> bool {
         self.list.iter().any(|flaw| may_read(template, flaw))
     }
@@ -221,39 +235,70 @@ impl Env<'_> {
         });
     }
 
-    /// Evaluates the template of the value at `path` again, and adds to `found` the flaws that the
-    /// result takes over from the `known` ones. Returns the result with the other slips.
+    /// Evaluates the template of the value at `path` again, and adds to `found` the marks that the
+    /// result inherits from those that it reads. Returns the result with the other slips.
     pub(crate) fn trace(
         &self,
         template: &str,
         path: &[String],
-        known: &Flaws,
         found: &mut Flaws,
     ) -> Option<(Value, Vec<Slip>)> {
+        let reads = &self.world.slips.reads;
+        reads.steps().inspect(|steps| steps.forget());
         let evaluated = self.observe(|| self.data_value(template, &Fuel::new()));
         let (value, mut slips) = (evaluated.result.ok()?, evaluated.slips);
         let is_all = whole_expression(template) == Some("Data");
-        let names = |key: &str| words(template).any(|word| word == key);
+        let known = reads.flaws().into_iter().flat_map(|flaws| &flaws.list);
+        let reached = |flaw: &Flaw| reads.steps().map_or(0, |steps| steps.reached(&flaw.path));
+        let known: Vec<_> = known.map(|flaw| (flaw, reached(flaw))).collect();
+        self.inherit_numbers(&value, template, path, found);
         self.world.slips.without_suspects(|| {
-            for flaw in known.list.iter().filter(|flaw| may_read(template, flaw)) {
+            for (flaw, reached) in known {
+                let is_number = matches!(flaw.mark, Mark::Number(_));
                 // The result may be any map or list on the way to the flaw.
-                for depth in 0..=flaw.path.len() {
-                    let (above, rest) = flaw.path.split_at(depth);
-                    let is_named = above.last().map_or(is_all, |key| names(key));
-                    let is_evident = !rest.is_empty() && !flaw.mark.matches(None);
-                    if (is_named || is_evident) && flaw.mark.is_below(Some(&value), rest) {
+                for depth in usize::from(!is_all && reached == 0)..=reached {
+                    let rest = &flaw.path[depth..];
+                    let is_evident = !flaw.mark.matches(None);
+                    if (depth > 0 || is_all || is_evident)
+                        && !(is_number && rest.is_empty())
+                        && flaw.mark.is_below(Some(&value), rest)
+                    {
                         found.extend([&flaw.at([path, rest].concat())]);
                         slips.retain(|slip| !slip.is_at(&flaw.slip));
                     }
                 }
             }
         });
-        if known.is_of_machine(template) {
+        if evaluated.is_of_machine {
             for slip in &mut slips {
                 slip.ceiling = slip.ceiling.min(Severity::FailsResource);
             }
         }
         Some((value, slips))
+    }
+
+    /// Adds to `found` the changed numbers that the latest evaluation has passed on in `value`: as
+    /// the value itself, or as its items. A calculation gives another number, which has no mark.
+    pub(crate) fn inherit_numbers(
+        &self,
+        value: &Value,
+        template: &str,
+        path: &[String],
+        found: &mut Flaws,
+    ) {
+        let code = whole_expression(template).unwrap_or("");
+        let items = value.as_list().unwrap_or(core::slice::from_ref(value));
+        let below = value.as_list().map(|_| String::from(ITEM));
+        let path = [path, below.as_slice()].concat();
+        let is_number = |item: &&Value| matches!(item, Value::Int(_) | Value::Float(_));
+        for item in items.iter().filter(is_number).take(MOST) {
+            if let Some(number) = self.changed_number(item, code) {
+                let mut slip = number.slip("");
+                // The number has its warning where it is written.
+                slip.error.set_severity(Severity::Silent);
+                found.add(path.clone(), Mark::Number(number), slip);
+            }
+        }
     }
 }
 

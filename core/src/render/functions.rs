@@ -88,6 +88,10 @@ impl Functions for Env<'_> {
         Some(&*self.world.slips.secret_reads).filter(|reads| !reads.is_empty())
     }
 
+    fn end_action(&self, variables: &[&str]) {
+        self.pass_numbers(variables);
+    }
+
     fn optional_variable(&self) -> Option<&'static str> {
         self.is_level.then_some("Facts")
     }
@@ -117,6 +121,9 @@ impl Env<'_> {
             && let Some(target) = &self.world.target
         {
             target.add_missing("data", false);
+        }
+        if Function::named(name).is_some_and(|function| function.access == Access::Machine) {
+            self.world.slips.reads.note_machine();
         }
         match name {
             "lookup" => self.lookup(arguments, fuel),
@@ -430,6 +437,7 @@ impl Env<'_> {
         let parse = || jet::Template::parse(source, delimiters).map(Box::new);
         let template = parse()?;
         self.examine_jet(source, delimiters.pair())?;
+        self.begin_evaluation();
         let offered = self.in_code(source.text()).for_jet();
         let text = template.render(&Scope {
             variables: self.variables(),
@@ -566,6 +574,10 @@ impl Functions for Offered<'_> {
 
     fn notice(&self, notice: Notice<'_>, site: Location) -> Result<()> {
         self.env.notice(notice, site)
+    }
+
+    fn end_action(&self, variables: &[&str]) {
+        self.env.end_action(variables);
     }
 
     fn secret_reads(&self) -> Option<&SecretReads> {

@@ -1,11 +1,11 @@
-//! Finds Jinja in a template file that was not translated. The ending of a file never changes its
-//! language, so only text that the function would copy is a slip.
+//! Finds Jinja that was not translated. The ending of a file never changes its language, so in a
+//! template file only text that the function would copy is a slip. `expr::division` finds `//`.
 
 use alloc::format;
 
-use super::Env;
 use super::template_name::extension;
 use super::unevaluated::jinja_comment;
+use super::{Env, scan};
 use crate::error::expr::ExprFault;
 use crate::error::{Error, Kind, Lint};
 use crate::span::{Source, Span};
@@ -52,6 +52,17 @@ impl Env<'_> {
         if is_jinja(file.name()) {
             let text = "template() copies {# #} as plain text: remove the comment";
             self.warn_at(file, jinja_comment(file.text()), text);
+        }
+    }
+
+    /// Warns of Jinja's `{{- x }}`, which negates here. A negation has no space after its sign.
+    pub(super) fn warn_of_trim_mark(&self, text: &str, expression: &scan::Found) {
+        if let Some(rest) = text[expression.outer.clone()].strip_prefix("{{-")
+            && rest.starts_with(char::is_whitespace)
+        {
+            let site = Source::anonymous(&text[expression.inner.clone()]).at(Span::new(0, 1));
+            let text = "{{- trims no white space, but negates: remove the -, or write {{ -VALUE }}";
+            self.slip(Error::invalid(text).at(site).named(Lint::JinjaText));
         }
     }
 

@@ -23,6 +23,7 @@
 use alloc::borrow::ToOwned;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 pub(crate) use absent::variable_of;
 pub(crate) use ciphertext::Ciphertext;
@@ -34,12 +35,14 @@ pub(crate) use evaluated::{Evaluated, Paths};
 pub use field::{Field, Template};
 pub use files::{FileTemplates, Language};
 pub(crate) use flaws::Flaws;
-pub(crate) use flaws::{Flaw, Mark};
+pub(crate) use flaws::{Flaw, Mark, Suspect};
 pub(crate) use foreign::{TextKind, argument_warning, script_argument};
 pub(crate) use functions::is_function;
+pub(crate) use machine::OfMachine;
 pub(crate) use nearest::Known;
 pub use nearest::meant_fact;
 pub(crate) use quoted_code::slip_in_condition;
+use reads::MarkedReads;
 pub(crate) use reboot::running_kernel;
 pub(crate) use scan::without_texts;
 pub(crate) use scan::{expressions, has_expression, literal};
@@ -52,8 +55,6 @@ pub(crate) use tree::templates_in;
 pub(crate) use unevaluated::{
     conflict_marker, copied_code, text_of, unclosed, undelimited, value_mistake,
 };
-pub(crate) use watch::Suspect;
-use watch::Watch;
 pub(crate) use whole::{whole_expression, with_line_break};
 pub(crate) use world::{Layer, Shared};
 pub use world::{Missing, World};
@@ -69,7 +70,7 @@ use crate::names::{Fuel, Scope};
 use crate::span::{Source, Span};
 use crate::text::path;
 use crate::value::show::{append_bounded, reserve};
-use crate::value::{Value, refused_lookup};
+use crate::value::{ChangedNumber, Value, refused_lookup};
 
 mod absent;
 mod ciphertext;
@@ -89,12 +90,14 @@ mod glob;
 mod ipaddr;
 mod jet_comments;
 mod jinja;
+mod keys;
 mod lists;
+mod machine;
 mod nearest;
 mod numbers;
-mod origin;
 mod printf;
 mod quoted_code;
+mod reads;
 mod reboot;
 mod registrations;
 mod renamed;
@@ -346,7 +349,10 @@ impl<'a> Env<'a> {
     pub(crate) fn level(&self, text: &str, fuel: &Fuel) -> Result<Filled> {
         let mut env = self.allowing_lists();
         env.is_level = true;
-        env.filled(text, &Pass::of_other(fuel, Printed::AsNil))
+        env.drop_numbers(true);
+        let filled = env.filled(text, &Pass::of_other(fuel, Printed::AsNil))?;
+        let numbers = env.numbers_read();
+        Ok(Filled { numbers, ..filled })
     }
 
     /// Evaluates an expression without braces that must result in a boolean: `if` and `unless` of a
@@ -355,6 +361,7 @@ impl<'a> Env<'a> {
     /// # Errors
     /// As [`Env::typed`], and if the result is not a boolean.
     pub fn condition(&self, expression: &str) -> Result<bool> {
+        self.begin_evaluation();
         let fuel = Fuel::new();
         let env = self.in_code(expression);
         let scope = env.scope(&fuel);
@@ -375,6 +382,7 @@ impl<'a> Env<'a> {
     }
 
     fn evaluate_with(&self, expression: &str, fuel: &Fuel) -> Result<Value> {
+        self.begin_evaluation();
         let env = self.in_code(expression);
         let scope = env.scope(fuel);
         let compile = |source: &Source| Program::compile(source, &scope);
@@ -436,7 +444,7 @@ impl<'a> Env<'a> {
             return Ok(Filled {
                 text: text.to_owned(),
                 matched: !text.is_empty(),
-                collection: None,
+                ..Filled::default()
             });
         }
         let mut filled = Filled::default();
@@ -504,7 +512,10 @@ impl<'a> Env<'a> {
         earlier: usize,
     ) -> Result<Value> {
         let slips = &self.world.slips;
+        let code = text.get(expression.inner.clone()).unwrap_or("");
+        self.end_expression(code, result.as_ref().ok());
         if let Ok(value) = &result {
+            self.warn_of_trim_mark(text, expression);
             slips.ciphertext.refuse_in_value(value)?;
             self.count_text(value.as_text().map_or(0, str::len));
             // A value of data that is only an unset variable may still be tested.
@@ -514,7 +525,6 @@ impl<'a> Env<'a> {
             {
                 slips.printed(earlier, result);
             }
-            let code = text.get(expression.inner.clone()).unwrap_or("");
             match value {
                 Value::Text(result) if result.is_empty() => self.printed_nothing(code, &|| {
                     Source::anonymous(code).at(Span::new(0, code.len()))
@@ -522,7 +532,7 @@ impl<'a> Env<'a> {
                 Value::Text(result) => self.converted_numbers(result, code),
                 Value::Int(_) | Value::Float(_) if !is_passed_on() => {
                     let before = text.get(..expression.outer.start).unwrap_or("");
-                    self.printed_number(value, code, before, "");
+                    self.printed_number(value, code, before);
                 }
                 _ => {}
             }
@@ -637,4 +647,6 @@ pub(crate) struct Filled {
     pub(crate) matched: bool,
     /// `list` or `map`, if one was printed.
     pub(crate) collection: Option<&'static str>,
+    /// The changed numbers that a level has read.
+    pub(crate) numbers: Vec<ChangedNumber>,
 }

@@ -1,25 +1,48 @@
 //! The rule for a number that YAML has changed, as it makes 8 of `010`.
 //!
 //! Such a number is right in a calculation or a comparison, so it counts only where it is printed.
-//! A number does not know its origin. It is recognised by its value, and by the keys in the code.
+//! A number cannot carry a mark, so a printed one counts if its action has read an equal changed
+//! number, or has got it through a variable.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::{Cell, RefCell};
 
 use super::flaws::words;
-use super::{Env, Flaws, Mark, Slip, Slips};
+use super::{Env, Flaws, Mark, Slip};
 use crate::error::{Error, Lint, Severity};
-use crate::names;
+use crate::names::ITEM;
 use crate::span::Location;
-use crate::value::{ChangedNumber, ITEM, Map, Value, show};
+use crate::value::{ChangedNumber, NameMap, Value, show};
 
-/// A changed number that the code of a manifest can read.
-#[derive(Debug)]
-pub(crate) struct Readable {
-    /// `None` for a number in a property, such as an entry of `each`.
-    pub(crate) variable: Option<&'static str>,
-    pub(crate) number: ChangedNumber,
+/// The changed numbers that the current evaluation has read.
+#[derive(Debug, Default)]
+pub(super) struct Numbers {
+    /// Whether the data or a property has any.
+    are_expected: Cell<bool>,
+    /// Those of the current action, each with whether it was read by its name.
+    of_action: RefCell<Vec<(ChangedNumber, bool)>>,
+    /// Those that the value of a variable may be.
+    of_variables: RefCell<NameMap<Vec<ChangedNumber>>>,
+}
+
+impl Numbers {
+    pub(super) fn expect(&self, flaws: &Flaws) {
+        if (flaws.list.iter()).any(|flaw| matches!(flaw.mark, Mark::Number(_))) {
+            self.are_expected.set(true);
+        }
+    }
+
+    pub(super) fn note(&self, number: &ChangedNumber, is_named: bool) {
+        let mut read = self.of_action.borrow_mut();
+        let is_same = |(known, was_named): &(ChangedNumber, bool)| {
+            known.typed == number.typed && known.path == number.path && *was_named == is_named
+        };
+        if !read.iter().any(is_same) {
+            read.push((number.clone(), is_named));
+        }
+    }
 }
 
 impl ChangedNumber {
@@ -46,6 +69,16 @@ impl ChangedNumber {
         slip
     }
 
+    /// The name that a level would have if this number had kept its digits, with the slip for
+    /// missing an override of that name.
+    pub(crate) fn name_as_typed(&self, level: &str, name: &str) -> Option<(String, Slip)> {
+        let (before, after) = around_number(name, &self.value)?;
+        let mut slip = self.slip("");
+        let error = slip.error.with_severity(Severity::FailsRun);
+        slip.error = error.doing(format!("level {level} misses its override"));
+        Some(([before, &self.typed, after].concat(), slip))
+    }
+
     /// Whether this is an hour or a minute that starts a word. There, `05` and `5` are the same.
     fn is_field_of_cron(&self, before: &str) -> bool {
         let is_time = |key: &String| key.contains("hour") || key.contains("minute");
@@ -53,99 +86,85 @@ impl ChangedNumber {
             && self.path.last().is_some_and(is_time)
             && !before.ends_with(|letter: char| !letter.is_whitespace() && letter != '=')
     }
-
-    /// Whether `code` may stand for this number, which lies in `variable`.
-    fn is_meant_by(&self, code: &str, variable: Option<&str>, around: &str) -> bool {
-        let has = |text: &str, key: &str| match words(key).count() {
-            1 => words(text).any(|word| word == key),
-            _ => text.contains(key),
-        };
-        let is_root = |word: &&str| {
-            ["data", "facts"]
-                .iter()
-                .any(|it| word.eq_ignore_ascii_case(it))
-        };
-        let mut keys = self.path.iter().filter(|step| *step != ITEM);
-        if let (Some(root), Some(variable)) = (words(code).find(is_root), variable) {
-            // An index may be computed.
-            let named = if code.contains('[') { 1 } else { usize::MAX };
-            return root.eq_ignore_ascii_case(variable)
-                && keys.take(named).all(|key| has(code, key));
-        }
-        // The code has a variable of a loop, or an entry of `each`.
-        let name = keys.next_back().map_or("", String::as_str);
-        let is_item = self.path.last().is_some_and(|step| step == ITEM);
-        match variable {
-            _ if !is_item && has(code, name) => true,
-            None => code.trim() == names::ITEM,
-            Some(_) if code.contains('.') => false,
-            Some(_) if is_item => has(around, name),
-            // As in `range k, v := Data.env`.
-            Some(_) => {
-                let above = keys.next_back().map_or(name, String::as_str);
-                let actions = around.split("]]").flat_map(|part| part.split("}}"));
-                let mut assignments = actions.filter_map(|action| action.rsplit_once(":="));
-                assignments.any(|(target, value)| {
-                    words(target.trim_end()).last() == Some(code.trim().trim_start_matches('$'))
-                        && [name, above]
-                            .iter()
-                            .any(|key| value.trim_end().ends_with(key))
-                })
-            }
-        }
-    }
-}
-
-impl Slips {
-    /// Adds the changed numbers among the `flaws` that `data` still has.
-    pub(crate) fn add_numbers(&self, data: &Map, flaws: &Flaws) {
-        for flaw in &flaws.list {
-            if let Mark::Number(number) = &flaw.mark
-                && flaw.is_in(data)
-            {
-                let (mut number, variable) = (number.clone(), Some("data"));
-                number.path.clone_from(&flaw.path);
-                (self.numbers.borrow_mut()).push(Readable { variable, number });
-            }
-        }
-    }
 }
 
 impl Env<'_> {
-    /// Visits the changed numbers of the facts, the data and the properties.
-    fn each_number(&self, visit: &mut dyn FnMut(&ChangedNumber, Option<&str>)) {
+    /// Whether code may read any changed number.
+    pub(crate) fn has_numbers(&self) -> bool {
         let facts = self.world.facts().as_map();
-        for number in facts.map_or(&[][..], |facts| facts.changed_numbers()) {
-            visit(number, Some("facts"));
-        }
-        for readable in self.world.slips.numbers.borrow().iter() {
-            visit(&readable.number, readable.variable);
+        self.world.slips.reads.numbers.are_expected.get()
+            || facts.is_some_and(|facts| !facts.changed_numbers().is_empty())
+    }
+
+    /// Notes that a property has a changed number.
+    pub(crate) fn expect_number(&self) {
+        self.world.slips.reads.numbers.are_expected.set(true);
+    }
+
+    /// Forgets the numbers of the current action, and with `all` those of the variables.
+    pub(super) fn drop_numbers(&self, all: bool) {
+        let numbers = self.numbers();
+        numbers.of_action.borrow_mut().clear();
+        if all && !numbers.of_variables.borrow().is_empty() {
+            numbers.of_variables.take();
         }
     }
 
-    /// The changed number that `code` has given as `value`. `around` is the template of the code.
-    pub(crate) fn changed_number(
-        &self,
-        value: &Value,
-        code: &str,
-        around: &str,
-    ) -> Option<ChangedNumber> {
-        let mut found = None;
-        self.each_number(&mut |number, variable| {
-            if found.is_none()
-                && show::text(value) == show::text(&number.value)
-                && number.is_meant_by(code, variable, around)
-            {
-                found = Some(number.clone());
+    /// Ends an action of a template, and gives its numbers to the `variables` that get its value.
+    pub(super) fn pass_numbers(&self, variables: &[&str]) {
+        let numbers = self.numbers();
+        let (mut read, mut held) = (
+            numbers.of_action.borrow_mut(),
+            numbers.of_variables.borrow_mut(),
+        );
+        for name in variables {
+            if !read.is_empty() || held.contains_key(name) {
+                *held.or_default(name) = read.iter().map(|(number, _)| number.clone()).collect();
             }
-        });
-        found
+        }
+        read.clear();
+    }
+
+    fn numbers(&self) -> &Numbers {
+        self.world.slips.add_reads();
+        &self.world.slips.reads.numbers
+    }
+
+    /// The numbers that the current action has read by their names.
+    pub(super) fn numbers_read(&self) -> Vec<ChangedNumber> {
+        let read = self.numbers().of_action.borrow();
+        let named = read.iter().filter(|(_, is_named)| *is_named);
+        named.map(|(number, _)| number.clone()).collect()
+    }
+
+    /// The numbers that the entry of `each` is, or has as its items.
+    fn numbers_of_entry(&self) -> &[ChangedNumber] {
+        self.entry.map_or(&[], |entry| &entry.numbers)
+    }
+
+    /// The changed number that the latest action, whose code is `code`, has given as `value`.
+    pub(crate) fn changed_number(&self, value: &Value, code: &str) -> Option<ChangedNumber> {
+        let mut numbers = self.numbers_read();
+        let held = self.numbers().of_variables.borrow();
+        if numbers.is_empty() && held.is_empty() && self.numbers_of_entry().is_empty() {
+            return None;
+        }
+        let variable = code.split('[').next().unwrap_or(code).trim();
+        numbers.extend(held.get(variable).into_iter().flatten().cloned());
+        if variable
+            .trim_start_matches(['$', '.'])
+            .eq_ignore_ascii_case(ITEM)
+        {
+            numbers.extend_from_slice(self.numbers_of_entry());
+        }
+        let digits = show::text(value);
+        (numbers.into_iter()).find(|number| show::text(&number.value) == digits)
     }
 
     /// Notes that `code` prints a number after the text `before`.
     #[inline(never)]
-    pub(super) fn printed_number(&self, value: &Value, code: &str, before: &str, around: &str) {
-        if let Some(number) = self.changed_number(value, code, around) {
+    pub(super) fn printed_number(&self, value: &Value, code: &str, before: &str) {
+        if let Some(number) = self.changed_number(value, code) {
             self.add_printed(&number, before);
         }
     }
@@ -156,21 +175,22 @@ impl Env<'_> {
         let before = all.get(..site.span.start as usize).unwrap_or("");
         let before = before.trim_end_matches([' ', '-']);
         let before = before.trim_end_matches(['[', '{', '<', '%']);
-        self.printed_number(value, site.span.of(all), before, all);
+        self.printed_number(value, site.span.of(all), before);
     }
 
     /// Notes the numbers that `code` has converted into parts of `text`.
     #[inline(never)]
     pub(super) fn converted_numbers(&self, text: &str, code: &str) {
-        self.each_number(&mut |number, variable| {
-            let converts = |word| ["join", "string", "sprintf"].contains(&word);
-            if words(code).any(converts)
-                && number.is_meant_by(code, variable, code)
-                && let Some((before, _)) = around_number(text, &number.value)
-            {
+        let mut numbers = self.numbers_read();
+        if !self.numbers_of_entry().is_empty() && words(code).any(|word| word == ITEM) {
+            numbers.extend_from_slice(self.numbers_of_entry());
+        }
+        let converts = |word| ["join", "string", "sprintf"].contains(&word);
+        for number in numbers.iter().filter(|_| words(code).any(converts)) {
+            if let Some((before, _)) = around_number(text, &number.value) {
                 self.add_printed(number, before);
             }
-        });
+        }
     }
 
     fn add_printed(&self, number: &ChangedNumber, before: &str) {
@@ -179,51 +199,6 @@ impl Env<'_> {
         if (slip.error.is_fatal() || number.is_fact) && !self.is_level {
             self.world.slips.add(slip);
         }
-    }
-
-    /// Lets the entries of `each` have the numbers of the data or the facts that `template` names.
-    pub(crate) fn pass_numbers(&self, template: &str) {
-        let mut passed = Vec::new();
-        self.each_number(&mut |number, variable| {
-            let key = number.path.first().map_or("", String::as_str);
-            if variable.is_some() && words(template).any(|word| word == key) {
-                passed.push(number.clone());
-            }
-        });
-        passed
-            .into_iter()
-            .for_each(|number| self.add_number(number));
-    }
-
-    /// Adds a number that is written in a property.
-    pub(crate) fn add_number(&self, number: ChangedNumber) {
-        let mut all = self.world.slips.numbers.borrow_mut();
-        let is_known = |known: &Readable| {
-            known.variable.is_none() && known.number.site.span == number.site.span
-        };
-        if all.len() < MOST && !all.iter().any(is_known) {
-            let variable = None;
-            all.push(Readable { variable, number });
-        }
-    }
-
-    /// The names that a level would have if its numbers had kept their digits, each with the slip
-    /// for missing an override of that name.
-    pub(crate) fn names_as_typed(&self, level: &str, name: &str) -> Vec<(String, Slip)> {
-        let mut names = Vec::new();
-        self.each_number(&mut |number, variable| {
-            let is_named = |key: &String| level.contains(key.as_str());
-            if variable.is_some()
-                && number.path.iter().all(is_named)
-                && let Some((before, after)) = around_number(name, &number.value)
-            {
-                let mut slip = number.slip("");
-                let error = slip.error.with_severity(Severity::FailsRun);
-                slip.error = error.doing(format!("level {level} misses its override"));
-                names.push(([before, &number.typed, after].concat(), slip));
-            }
-        });
-        names
     }
 }
 
@@ -234,6 +209,3 @@ fn around_number<'t>(text: &'t str, number: &Value) -> Option<(&'t str, &'t str)
     let mut parts = places.map(|(at, _)| (&text[..at], &text[at + digits.len()..]));
     parts.find(|(before, after)| !before.ends_with(is_digit) && !after.starts_with(is_digit))
 }
-
-/// The maximum number of changed numbers that one manifest knows.
-const MOST: usize = 1000;

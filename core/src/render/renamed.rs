@@ -3,7 +3,6 @@
 
 use alloc::boxed::Box;
 use alloc::rc::Rc;
-use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::sync::atomic::AtomicBool;
@@ -13,7 +12,7 @@ use once_cell::race::OnceBox;
 
 use super::{Env, Filled, World};
 use crate::names::Fuel;
-use crate::value::{ChangedNumber, LazyMap, Map, Shape, Text, Value};
+use crate::value::{LazyMap, Map, Text, Value};
 
 impl Env<'_> {
     /// Runs an evaluation in which the facts `hostname` and `fqdn` have these `names`, if there are
@@ -126,32 +125,8 @@ impl LazyMap for Renamed {
         })
     }
 
-    fn node(&self) -> Option<&str> {
-        self.map.node()
-    }
-
-    fn outline(&self) -> &Map {
-        self.map.outline()
-    }
-
-    fn shape(&self) -> Shape {
-        self.map.shape()
-    }
-
-    fn unread_source(&self) -> Option<&str> {
-        self.map.unread_source()
-    }
-
-    fn skipped_family(&self, key: &str) -> Option<&'static str> {
-        self.map.skipped_family(key)
-    }
-
-    fn changed_numbers(&self) -> &[ChangedNumber] {
-        self.map.changed_numbers()
-    }
-
-    fn encrypted_files(&self) -> &[(String, Map)] {
-        self.map.encrypted_files()
+    fn original(&self) -> Option<&Map> {
+        Some(&self.map)
     }
 }
 

@@ -7,22 +7,21 @@
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 
+use super::absent::MissingFact;
 use super::ciphertext::Ciphertext;
-use super::numbers::Readable;
-use super::origin::Origins;
+use super::keys::WrittenKeys;
 use super::unevaluated::{text_mistake, unclosed};
-use super::{Env, Suspect, Watch, jet_comments, quoted_code};
+use super::{Env, MarkedReads, Suspect, jet_comments, quoted_code};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::names::{Notice, Usage};
 use crate::span::{Location, Source};
 use crate::text::nearest::is_one_edit;
 use crate::text::scan::is_word;
 use crate::text::scan::markup::Dialect;
-use crate::value::{Map, Misleading, NameMap, NameSet, SecretReads, Text, Value};
+use crate::value::{Map, NameMap, NameSet, SecretReads, Text, Value};
 
 /// Something that the author may not have meant.
 #[derive(Debug)]
@@ -140,21 +139,18 @@ pub(crate) struct Slips {
     pub(crate) prints_secret: Cell<bool>,
     /// The paths of the templates that the current resource has read.
     pub(crate) templates: RefCell<NameSet>,
-    pub(crate) origins: Origins,
+    pub(crate) keys: WrittenKeys,
+    pub(crate) reads: MarkedReads,
     /// The missing names that have let the manifest's current `apply` run.
     pub(crate) of_role: RefCell<Vec<Slip>>,
     /// The slips of a `resources_jet_file` that no resource has taken, with their printed offsets.
     pub(crate) of_list: RefCell<Vec<(Slip, Vec<u32>)>>,
-    /// The numbers of the data and the properties that are not printed as they are written.
-    pub(super) numbers: RefCell<Vec<Readable>>,
     /// For a field that a line of code has missed in an entry, whether other entries have it.
     pub(super) optional_fields: RefCell<NameMap<bool>>,
-    /// The flaws in the manifest's data, if it has any.
-    pub(super) watch: OnceCell<Watch>,
-    /// The misleading values among the facts and the variables.
-    misleading: Vec<Arc<Misleading>>,
-    /// Whether the reads of these values are ignored for now.
-    ignores_suspects: Cell<bool>,
+    /// The fact that the latest read of a missing name has lacked.
+    pub(super) missing_fact: RefCell<Option<MissingFact>>,
+    /// Whether the reads of marked values are ignored for now.
+    pub(super) ignores_reads: Cell<bool>,
 }
 
 /// What one evaluation has collected so far.
@@ -174,15 +170,6 @@ impl Slips {
             manifest: Some((source.clone(), directory.into())),
             caller,
             ..Self::default()
-        }
-    }
-
-    /// Makes slips of all further reads of misleading facts and variables.
-    pub(crate) fn watch_inputs(&mut self, facts: &Value, environ: &Map) {
-        let maps = facts.as_map().into_iter().chain([environ]);
-        for values in maps.filter_map(Map::misleading) {
-            values.take(&drop);
-            self.misleading.push(values);
         }
     }
 
@@ -212,12 +199,6 @@ impl Slips {
         }
     }
 
-    /// Whether the current evaluation has this slip already.
-    pub(super) fn has(&self, slip: &Slip) -> bool {
-        let is_same = |known: &Slip| known.competes_with(slip) && known.rank() >= slip.rank();
-        self.current.borrow().list.iter().any(is_same)
-    }
-
     /// Notes that an evaluation has resulted in `text`. All slips but the first `count` are its
     /// own, and those whose value is part of the text become errors.
     pub(super) fn printed(&self, count: usize, text: &str) {
@@ -235,13 +216,13 @@ impl Slips {
 
     /// Begins an evaluation without slips, and returns the state of the enclosing one.
     pub(super) fn begin(&self) -> Collected {
-        self.add_suspects();
+        self.add_reads();
         self.current.take()
     }
 
     /// Returns the slips of the current evaluation, and resumes the `outer` one.
     pub(super) fn end(&self, outer: Collected) -> Vec<Slip> {
-        self.add_suspects();
+        self.add_reads();
         self.current.replace(outer).list
     }
 
@@ -264,38 +245,19 @@ impl Slips {
         self.begin();
     }
 
-    /// The number of slips, with those of the suspects that were read so far.
+    /// The number of slips, with those of the marked values that were read so far.
     pub(crate) fn len(&self) -> usize {
-        self.add_suspects();
+        self.add_reads();
         self.current.borrow().list.len()
     }
 
-    fn add_suspects(&self) {
-        for values in &self.misleading {
-            values.take(&|error| {
-                self.add(Slip {
-                    ceiling: Severity::FailsResource,
-                    ..Slip::new(error)
-                });
-            });
-        }
-        if let Some(watch) = self.watch.get() {
-            watch.take(&|slip| {
-                if !self.ignores_suspects.get() {
-                    self.add(slip);
-                }
-            });
-        }
-    }
-
-    /// Evaluates something that may read values with flaws without a slip.
-    pub(crate) fn without_suspects<T>(&self, evaluate: impl FnOnce() -> T) -> T {
-        self.add_suspects();
-        self.ignores_suspects.set(true);
-        let result = evaluate();
-        self.add_suspects();
-        self.ignores_suspects.set(false);
-        result
+    /// Adds the slips of the marked values that were read since the last call.
+    pub(super) fn add_reads(&self) {
+        self.reads.take(&|slip| {
+            if !self.ignores_reads.get() {
+                self.add(slip);
+            }
+        });
     }
 
     /// Forgets all slips but the first `count`.
@@ -315,7 +277,7 @@ impl Slips {
 
     /// Changes all slips but the first `count`.
     pub(crate) fn amend(&self, count: usize, change: &dyn Fn(&mut Slip)) {
-        self.add_suspects();
+        self.add_reads();
         self.current
             .borrow_mut()
             .list
@@ -411,6 +373,7 @@ impl Env<'_> {
                 self.examine_fact_value(text, &site);
                 self.platform_in_other_case(text, site);
             }
+            Notice::MissingOperand(changes) => self.missing_operand(changes),
             Notice::Unequal(text) => self.unequal(text, site),
             Notice::Value(..) if !self.world.slips.may_examine_plain() => {}
             Notice::Value(text, lint) => self.odd_value(text, lint, site),

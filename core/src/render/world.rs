@@ -179,7 +179,14 @@ impl World {
         self
     }
 
-    pub(crate) fn with_slips(self, slips: Rc<Slips>) -> Self {
+    /// Also lets `slips` watch the facts and the environment, so call this after setting them.
+    pub(crate) fn with_slips(mut self, slips: Rc<Slips>) -> Self {
+        let inputs = &slips.reads.inputs;
+        for (at, input) in [(0, &inputs.facts), (2, &inputs.environ)] {
+            if let Some(input) = input {
+                self.variables[at].1 = input.watched.clone().into();
+            }
+        }
         Self { slips, ..self }
     }
 

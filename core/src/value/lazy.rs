@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::{self, Debug};
 
-use super::{Entries, Extent, Map, Shape, Text, Value};
+use super::{Entries, Extent, Map, Misleading, Shape, Text, Value};
 use crate::span::Location;
 
 /// The step of a path that stands for any item of a list.
@@ -48,12 +48,17 @@ pub trait LazyMap: Send + Sync {
     /// The value of a key, which must match its value in [`LazyMap::all`].
     fn get(&self, key: &str) -> Option<&Value>;
 
-    /// All entries, in a map that stores them.
+    /// All entries.
     fn all(&self) -> &Map;
+
+    /// The map that this one stands for. It answers the questions below that this one leaves open.
+    fn original(&self) -> Option<&Map> {
+        None
+    }
 
     /// All keys, with null in place of the values that would have to be computed.
     fn outline(&self) -> &Map {
-        self.all()
+        self.original().map_or_else(|| self.all(), Map::outline)
     }
 
     /// The size of [`LazyMap::all`].
@@ -63,37 +68,37 @@ pub trait LazyMap: Send + Sync {
 
     /// The name that `--node` has given the machine of these facts.
     fn node(&self) -> Option<&str> {
-        None
+        self.original()?.node()
     }
 
     /// The numbers among these facts whose files have other digits.
     fn changed_numbers(&self) -> &[ChangedNumber] {
-        &[]
+        self.original().map_or(&[], Map::changed_numbers)
     }
 
     /// The shape of the map, which is that of [`LazyMap::all`].
     fn shape(&self) -> Shape {
-        Shape::Plain
+        self.original().map_or(Shape::Plain, Map::shape)
     }
 
-    /// Of the keys whose reads the source tracks, those that were read so far.
-    fn keys_read(&self) -> Vec<&str> {
-        Vec::new()
+    /// Whether any value in or below the map is marked as the machine's.
+    fn has_values_of_machine(&self) -> bool {
+        self.original().and_then(Map::has_values_of_machine) == Some(true)
     }
 
     /// The values in or below the map whose reads are slips.
-    fn misleading(&self) -> Option<Arc<super::Misleading>> {
-        None
+    fn misleading(&self) -> &[Arc<Misleading>] {
+        self.original().map_or(&[], Map::misleading)
     }
 
     /// The name of a source of entries that could not be read.
     fn unread_source(&self) -> Option<&str> {
-        None
+        self.original()?.unread_source()
     }
 
     /// The family of facts that may have the missing `key`, if that family was not gathered.
-    fn skipped_family(&self, _key: &str) -> Option<&'static str> {
-        None
+    fn skipped_family(&self, key: &str) -> Option<&'static str> {
+        self.original()?.skipped_family(key)
     }
 
     /// Of a run's external data, the part that its `secrets` give.
@@ -109,7 +114,7 @@ pub trait LazyMap: Send + Sync {
     /// The files that have supplied encrypted values, each with all its entries, in the order in
     /// which they were merged.
     fn encrypted_files(&self) -> &[(String, Map)] {
-        &[]
+        self.original().map_or(&[], Map::encrypted_files)
     }
 }
 
@@ -127,6 +132,14 @@ impl Map {
         Self(Arc::new(Content::Lazy(source)))
     }
 
+    /// The same entries in a map that stores them, so that a loop asks the source only once.
+    pub(crate) fn stored(&self) -> &Self {
+        match &*self.0 {
+            Content::Stored(_) => self,
+            Content::Lazy(source) => source.all().stored(),
+        }
+    }
+
     /// See [`LazyMap::outline`]. Any other map is its own outline.
     #[must_use]
     pub fn outline(&self) -> &Self {
@@ -136,12 +149,11 @@ impl Map {
         }
     }
 
-    /// See [`LazyMap::keys_read`].
-    #[must_use]
-    pub fn keys_read(&self) -> Vec<&str> {
+    /// See [`LazyMap::has_values_of_machine`]. `None` for a map that stores its entries.
+    pub(crate) fn has_values_of_machine(&self) -> Option<bool> {
         match &*self.0 {
-            Content::Stored(_) => Vec::new(),
-            Content::Lazy(source) => source.keys_read(),
+            Content::Stored(_) => None,
+            Content::Lazy(source) => Some(source.has_values_of_machine()),
         }
     }
 
@@ -165,9 +177,9 @@ impl Map {
 
     /// See [`LazyMap::misleading`].
     #[must_use]
-    pub(crate) fn misleading(&self) -> Option<Arc<super::Misleading>> {
+    pub fn misleading(&self) -> &[Arc<Misleading>] {
         match &*self.0 {
-            Content::Stored(_) => None,
+            Content::Stored(_) => &[],
             Content::Lazy(source) => source.misleading(),
         }
     }

@@ -1,65 +1,101 @@
 //! Facts and variables whose values are probably not what their reader expects.
 //!
-//! A map cannot reach the evaluation that reads it, so it sets a flag here. `render::Slips` takes
-//! the flags before and after an evaluation, which thus gets only its own reads.
+//! The program that gathers a map lists them with [`Map::with_misleading`]. `render::watch` notices
+//! their reads.
 
 use alloc::boxed::Box;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 use core::sync::atomic::AtomicBool;
 use core::sync::atomic::Ordering::Relaxed;
 
+use super::{LazyMap, Map, Value};
 use crate::error::Error;
 
-/// The misleading values of one map, and which of them were read.
+/// A misleading value.
 pub struct Misleading {
-    paths: Vec<(String, AtomicBool)>,
-    has_reads: AtomicBool,
+    /// The keys that lead to the value.
+    pub path: Vec<String>,
+    /// Whether code also reads the value by using its map as a whole. Usually only a read by name
+    /// counts.
+    pub counts_in_whole: bool,
     slip: Box<Explain>,
+    was_read: AtomicBool,
 }
 
-/// Returns the slip for the read of a path, if there is one.
-type Explain = dyn Fn(&str) -> Option<Error> + Send + Sync;
+/// Returns the slip for a read, if there is one.
+type Explain = dyn Fn() -> Option<Error> + Send + Sync;
 
 impl Misleading {
-    /// Each of the `paths` has its keys joined by dots.
+    /// The value of `key` in the map at `parent`.
     #[must_use]
-    pub fn new(paths: Vec<String>, slip: Box<Explain>) -> Self {
-        let paths = paths.into_iter().map(|path| (path, AtomicBool::default()));
+    pub fn new(parent: &[&str], key: &str, slip: Box<Explain>) -> Self {
+        let keys = parent.iter().chain([&key]);
         Self {
-            paths: paths.collect(),
-            has_reads: AtomicBool::default(),
+            path: keys.map(|key| (*key).into()).collect(),
+            counts_in_whole: false,
             slip,
+            was_read: AtomicBool::default(),
         }
     }
 
-    /// Notes that a path was read.
-    pub fn note(&self, read: &str) {
-        if let Some((_, is_read)) = self.paths.iter().find(|(path, _)| path == read) {
-            is_read.store(true, Relaxed);
-            self.has_reads.store(true, Relaxed);
-        }
+    /// Whether any evaluation has read the value so far.
+    #[must_use]
+    pub fn was_read(&self) -> bool {
+        self.was_read.load(Relaxed)
     }
 
-    /// Passes a slip to `add` for each path that was read since the last call.
-    pub(crate) fn take(&self, add: &dyn Fn(Error)) {
-        if !self.has_reads.load(Relaxed) {
-            return;
-        }
-        // Some processors cannot swap a byte atomically, and only one thread evaluates.
-        self.has_reads.store(false, Relaxed);
-        for (path, is_read) in self.paths.iter().filter(|(_, flag)| flag.load(Relaxed)) {
-            is_read.store(false, Relaxed);
-            if let Some(slip) = (self.slip)(path) {
-                add(slip);
-            }
-        }
+    /// Notes a read, and returns its slip.
+    pub(crate) fn read(&self) -> Option<Error> {
+        self.was_read.store(true, Relaxed);
+        (self.slip)()
     }
 }
 
 impl fmt::Debug for Misleading {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Misleading")
+    }
+}
+
+impl Map {
+    /// The same entries, with these answers for [`LazyMap::misleading`] and [`LazyMap::node`].
+    #[must_use]
+    pub fn with_misleading(self, values: Vec<Misleading>, node: Option<String>) -> Self {
+        Self::lazy(Arc::new(Listed {
+            map: self,
+            values: values.into_iter().map(Arc::new).collect(),
+            node,
+        }))
+    }
+}
+
+struct Listed {
+    map: Map,
+    values: Vec<Arc<Misleading>>,
+    node: Option<String>,
+}
+
+impl LazyMap for Listed {
+    fn get(&self, key: &str) -> Option<&Value> {
+        self.map.get(key)
+    }
+
+    fn all(&self) -> &Map {
+        &self.map
+    }
+
+    fn original(&self) -> Option<&Map> {
+        Some(&self.map)
+    }
+
+    fn misleading(&self) -> &[Arc<Misleading>] {
+        &self.values
+    }
+
+    fn node(&self) -> Option<&str> {
+        self.node.as_deref()
     }
 }

@@ -11,29 +11,37 @@ use crate::remote::received;
 use crate::trusted;
 
 /// The content of a `.env` file.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Default)]
 pub struct Dotenv {
     /// Names and values in the order of the file; later ones win.
     pub variables: Vec<(String, String)>,
     /// Lines that were skipped: `.env:3: …`.
     pub warnings: Vec<String>,
+    /// The names of the values in which a shell would expand an earlier variable.
+    pub with_references: NameSet,
+    /// The names of the values that are not UTF-8. They have U+FFFD for their invalid bytes.
+    pub not_utf8: NameSet,
 }
 
 /// Maximum size of a `.env` file in bytes.
 const LARGEST: u64 = 1 << 20;
 
+/// Stands for invalid bytes in the text of the file. Unicode keeps this code point for internal use,
+/// while U+FFFD may be meant.
+const INVALID: &str = "\u{ffff}";
+
 /// Reads `.env` in the working directory. The result is empty if the file does not exist. A file
 /// that another user could have written is ignored with a warning.
-/// Also returns the names of the values in which a shell would expand an earlier variable.
 ///
 /// # Errors
 /// If the file cannot be read, is not a regular file, or is larger than 1 MiB.
-pub fn read_here() -> Result<(Dotenv, NameSet)> {
+pub fn read_here() -> Result<Dotenv> {
     let mut ignored = Vec::new();
     let text = text_here(&mut ignored)?.unwrap_or_default();
     let mut found = parse(".env", &text);
     found.warnings.extend(ignored.iter().map(Error::to_string));
-    Ok((found, with_references(&text)))
+    found.with_references = with_references(&text);
+    Ok(found)
 }
 
 /// The text of the file that [`read_here`] reads. With `--host`, this is the file from the sending
@@ -46,7 +54,15 @@ pub fn text_here(warnings: &mut Vec<Error>) -> Result<Option<String>> {
         return Ok(received::file(".env").map(|file| file.text.clone()));
     }
     let bytes = trusted::read_here(".env", LARGEST, warnings)?;
-    Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()))
+    Ok(bytes.as_deref().map(decode))
+}
+
+fn decode(bytes: &[u8]) -> String {
+    let parts = bytes.utf8_chunks().flat_map(|chunk| {
+        let is_valid = chunk.invalid().is_empty();
+        [chunk.valid(), if is_valid { "" } else { INVALID }]
+    });
+    parts.collect()
 }
 
 fn parse(path: &str, text: &str) -> Dotenv {
@@ -57,6 +73,13 @@ fn parse(path: &str, text: &str) -> Dotenv {
             Err(complaint) => found
                 .warnings
                 .push(format!("{path}:{}: {complaint}", number + 1)),
+        }
+    }
+    let mut seen = NameSet::default();
+    for (name, value) in found.variables.iter_mut().rev() {
+        if seen.insert(name.as_str().into()) && value.contains(INVALID) {
+            found.not_utf8.add(name);
+            *value = value.replace(INVALID, "\u{fffd}");
         }
     }
     found

@@ -31,7 +31,7 @@ fn a_text_is_not_compared_with_a_boolean() {
     let data = "data: {tls: 'true'}";
     only_if("Data.tls == true").with(data).stops("never equal");
     let both = only_if("Facts.release != '' && Data.tls == true");
-    both.with(data).stops("never equal");
+    both.with(data).fails("never equal");
     only_if("Facts.tls == true").fails("never equal");
     only_if("Data.tls == 'true'").with(data).runs();
 }
@@ -63,14 +63,116 @@ fn a_value_of_the_machine_fails_only_its_resource() {
             "- file: {{name: /a, content: '={{{{ Item }}}}', {each}}}"
         ))
     };
-    let variable = |code: &str| jet(&format!("[[ Facts.release ]][[ x := {code} ]][[ x ]]"));
+    let variable = |code: &str| jet(&format!("[[ x := {code} ]][[ x ]]"));
     let direct = |code: &str| printing(&format!("{{{{ Facts.release }}}} {{{{ {code} }}}}"));
-    let all: [&dyn Fn(&str) -> Site; 4] = [&direct, &variable, &each, &passing];
+    let scaffold = |code: &str| {
+        let data = format!("data: {{x: '{{{{ {code} }}}}'}}");
+        site(&format!(
+            "- scaffold: {{name: /d, source: t, engine: go, {data}}}"
+        ))
+        .file("t/a", "{{ .Data.x }}")
+    };
+    let all: [&dyn Fn(&str) -> Site; 5] = [&direct, &variable, &each, &passing, &scaffold];
     for reading in all {
         for code in ["Facts.peers", "Data.built", "Data.both.far"] {
             with(reading(code)).fails("is a list").lacks("/a");
         }
         with(reading("Data.both.own")).stops("is a list");
+    }
+}
+
+#[test]
+fn a_word_of_the_machine_is_not_a_read() {
+    for template in [
+        "[[ file := Data.all ]][[ file ]]",
+        "[[ x := true ? Data.all : \"facts.txt\" ]][[ x ]]",
+        "[[ x := true ? Data.all : Facts.peers ]][[ x ]]",
+    ] {
+        jet(template).with("data: {all: [a, b]}").stops("is a list");
+    }
+}
+
+#[test]
+fn a_slip_after_a_read_of_the_machine_fails_only_its_resource() {
+    let with = |template| jet(template).with("data: {all: [a, b]}").facts(FACTS);
+    with("[[ if Facts.release ]][[ Data.all ]][[ end ]]").fails("is a list");
+    with("[[ Data.all ]][[ Facts.release ]]").stops("is a list");
+    with("[[ Facts.release ]][[ Data.none ]]").stops("Data.none");
+}
+
+#[test]
+fn a_value_stays_the_machines_through_copies_files_and_roles() {
+    let inner = role("- file: {name: /a, content: '={{ Data.web.far }}'}");
+    let data = "data: {a: {far: '{{ Facts.peers }}'}, web: '{{ Data.a }}'}";
+    for given in [
+        "{web: '{{ Data.a }}'}",
+        "{web: '{{ Data.web }}'}",
+        "'{{ Data }}'",
+    ] {
+        let site = site(&format!("- apply: {{name: r.yaml, data: {given}}}"));
+        let site = site.with(data).file("r.yaml", &inner);
+        site.facts(FACTS).fails("is a list");
+    }
+    let site = site("- apply: {name: r.yaml}").setting("shared_data: [a.yaml, b.yaml]");
+    site.file("a.yaml", "data: {peers: '{{ Facts.peers }}'}")
+        .file("b.yaml", "data: {web: {far: '{{ Data.peers }}'}}")
+        .file("r.yaml", &inner)
+        .facts(FACTS)
+        .fails("is a list");
+}
+
+#[test]
+fn a_misplaced_fact_fails_where_the_right_one_gives_another_answer() {
+    for test in [
+        "Facts.platform == 'debian'",
+        "'debian' != Facts.platform",
+        "Facts.platform in ['debian', 'ubuntu']",
+        "Facts.platform not in ['debian']",
+        "Facts.platform startsWith 'deb'",
+        "Facts.platform matches '^deb'",
+    ] {
+        let wrong = only_if(test);
+        wrong.fails("Facts.host.info.platform").lacks("/a");
+        wrong.allowing("missing-name").runs();
+    }
+    only_if("Facts.platform == 'appliance'").warns("Facts.host.info.platform");
+    only_if("Facts.platform == 'a' || Data.os == 'debian'").warns("Facts.platform");
+    only_if("(Facts.platform ?? '') == 'debian' || Facts.platform == nil").runs();
+    let in_jet = jet("[[ if Facts.platform == \"debian\" ]]x[[ end ]]");
+    in_jet.facts(FACTS).fails("another answer");
+    let in_go = site("- scaffold: {name: /d, source: t, engine: go}").facts(FACTS);
+    let in_go = in_go.file("t/a", "{{ if eq .Facts.platform \"debian\" }}x{{ end }}");
+    in_go.fails("another answer");
+    let built = printing("{{ Data.on }}").facts(FACTS);
+    let built = built.with("data: {on: '{{ Facts.platform == `debian` }}'}");
+    built.fails("Facts.platform");
+}
+
+#[test]
+fn the_division_and_the_trim_mark_of_jinja_stop_the_run() {
+    let data = "data: {n: 8, by: 2, half: '{{ Data.n // 2 }}'}";
+    for wrong in [
+        "{{ Data.n // 2 }}",
+        "{{ Data.n//Data.by }}",
+        "{{ (Data.n + 1) // 2 | int }}",
+        "{{ Data.half }}",
+        "={{- Data.n }}",
+        "{{ template('a.templ') }}",
+    ] {
+        let site = printing(wrong).with(data).file("a.templ", "{{- Data.n }}");
+        site.stops("[jinja-text]");
+        site.allowing("jinja-text").runs();
+    }
+    only_if("5 > Data.n // 2").with(data).stops("[jinja-text]");
+    for right in [
+        "{{ 'a // 2' }}",
+        "{{ Data.n // 2 cores }}",
+        "{{ Data.n // old }}",
+        "{{ Data.n /* // 2 */ }}",
+        "{{ Data.n\\n// Data.by\\n}}",
+        "{{-Data.n}} {{ - Data.n }}",
+    ] {
+        printing(right).with("data: {n: 8}").runs();
     }
 }
 

@@ -295,6 +295,70 @@ fn a_number_that_has_lost_digits_counts_in_a_variable() {
 }
 
 #[test]
+fn an_equal_number_is_not_the_changed_one() {
+    let data = "data: {a: {id: 010}, plain: [{id: 8}]}";
+    let plain = "[[ range _, u := Data.plain ]][[ u.id ]][[ end ]]";
+    for before in [
+        "",
+        "[[ if Data.a.id > 0 ]][[ end ]]",
+        "[[ x := Data.a.id ]]",
+    ] {
+        let site = printing("{{ jet('a.jet') }}").file("a.jet", &[before, plain].concat());
+        site.with(data).warns(DIGITS).has("/out", "8");
+    }
+    let passing = |code: &str| {
+        let apply = format!("- apply: {{name: r.yaml, data: {{u: '{{{{ {code} }}}}'}}}}");
+        let site = site(&apply).with(data);
+        site.file("r.yaml", &role("{{ Data.u.id }}"))
+    };
+    passing("Data.plain[0]").warns(DIGITS).has("/out", "8");
+    passing("Data.a").stops(DIGITS);
+}
+
+#[test]
+fn a_number_that_has_lost_digits_counts_in_a_go_template() {
+    let go = |text| {
+        let site = site("- scaffold: {name: /d, source: t, engine: go}").file("t/a", text);
+        site.with("data: {env: {pin: 01}, all: [01], plain: [1]}")
+    };
+    for wrong in [
+        "{{ .Data.env.pin }}",
+        "{{ range .Data.all }}{{ . }}{{ end }}",
+        "{{ range $k, $v := .Data.env }}{{ $k }}={{ $v }}{{ end }}",
+        "{{ $v := .Data.env.pin }}{{ if $v }}{{ $v }}{{ end }}",
+        "{{ with .Data.env }}{{ .pin }}{{ end }}",
+    ] {
+        go(wrong).stops(DIGITS);
+    }
+    go("{{ if .Data.env.pin }}{{ range .Data.plain }}{{ . }}{{ end }}{{ end }}").warns(DIGITS);
+}
+
+#[test]
+fn an_entry_or_a_scaffold_inherits_a_changed_number() {
+    let data = "data: {all: [8.10], by: {a: 8.10}, users: [{v: 8.10}], v: 8.10}";
+    for (each, code) in [
+        ("'{{ Data.all }}'", "Item"),
+        ("['{{ Data.all }}']", "Item"),
+        ("'{{ Data.by }}'", "Item"),
+        ("'{{ map(Data.users, #.v) }}'", "Item"),
+        ("'{{ Data.users }}'", "Item.v"),
+        ("[{v: 8.10}]", "Item.v"),
+        ("[{v: '{{ Data.v }}'}]", "Item.v"),
+    ] {
+        let file = format!("- file: {{name: /out, each: {each}, content: '={{{{ {code} }}}}'}}");
+        site(&file).with(data).stops(DIGITS);
+    }
+    for value in ["8.10", "'{{ Data.v }}'"] {
+        let scaffold = format!("- scaffold: {{name: /d, source: t, data: {{n: {value}}}}}");
+        let site = site(&scaffold).file("t/a", "[[ Data.n ]]");
+        site.with(data).stops(DIGITS);
+    }
+    let double = printing("{{ Data.double }}");
+    let double = double.with("data: {n: 010, double: '{{ Data.n * 2 }}'}");
+    double.warns(DIGITS).has("/out", "16");
+}
+
+#[test]
 fn an_hour_or_a_minute_of_cron_may_lose_its_zero() {
     let data = "data: {cron_hour: 00, minute: 05, rack: 07, 'a::mode': 0644}";
     let with = |code| printing(code).with(data);

@@ -93,6 +93,9 @@ impl Evaluator<'_> {
 
     /// Reports a comparison whose result the author has probably not meant.
     fn examine(&self, id: Id, operator: Binary, left: &Val, right: &Val) -> Result<()> {
+        if ops::is_nil(left) != ops::is_nil(right) {
+            self.examine_nil(id, operator, left, right)?;
+        }
         let (Val::Plain(left), Val::Plain(right)) = (left, right) else {
             return Ok(());
         };
@@ -115,6 +118,28 @@ impl Evaluator<'_> {
             _ => None,
         };
         notice.map_or(Ok(()), |notice| self.notice(id, notice))
+    }
+
+    /// Reports a comparison of nil with a value. One with empty text only tests for a value.
+    #[cold]
+    fn examine_nil(&self, id: Id, operator: Binary, left: &Val, right: &Val) -> Result<()> {
+        let is_logic = matches!(
+            operator,
+            Binary::And | Binary::AndAnd | Binary::Or | Binary::OrOr | Binary::Coalesce
+        );
+        if is_logic || left.as_text() == Some("") || right.as_text() == Some("") {
+            return Ok(());
+        }
+        let answer = |left: &Val, right: &Val| {
+            let result = operate(operator, left, right, self.scope.fuel);
+            result.ok().and_then(|result| result.as_bool())
+        };
+        let changes = |meant: &Value| {
+            let meant = &Val::Plain(meant.clone());
+            let [one, other] = [left, right].map(|it| if ops::is_nil(it) { meant } else { it });
+            answer(one, other).is_some_and(|new| answer(left, right) == Some(!new))
+        };
+        self.notice(id, Notice::MissingOperand(&changes))
     }
 
     pub(super) fn add(&mut self, id: Id, left: &Val, right: &Val) -> Result<Val> {
@@ -171,6 +196,15 @@ impl Evaluator<'_> {
         }
         let items = self.ast.list(items);
         self.scope.fuel.step(items.len() as u64)?;
+        if ops::is_nil(&needle) {
+            let is_item = |meant: &Value, item: Id| match (self.ast.node(item), meant) {
+                (Node::Text(text), Value::Text(meant)) => text == meant,
+                (Node::Int(int), Value::Int(meant)) => meant.as_i64() == Some(*int),
+                _ => false,
+            };
+            let changes = |meant: &Value| items.iter().any(|item| is_item(meant, *item));
+            self.notice(id, Notice::MissingOperand(&changes))?;
+        }
         let found = match (&needle, texts) {
             (Val::Plain(Value::Text(_) | Value::Null), true) => {
                 let needle = needle.as_text().unwrap_or("");
@@ -208,6 +242,12 @@ impl Evaluator<'_> {
 
     pub(super) fn matches_known(&mut self, id: Id, left: Id, pattern: &Pattern) -> Result<Val> {
         let subject = self.eval(left)?;
+        if ops::is_nil(&subject) {
+            let changes = |meant: &Value| {
+                matches(&Val::Plain(meant.clone()), pattern, self.scope.fuel).unwrap_or(false)
+            };
+            self.notice(id, Notice::MissingOperand(&changes))?;
+        }
         matches(&subject, pattern, self.scope.fuel)
             .map(Into::into)
             .map_err(|error| self.site(id, error))

@@ -297,6 +297,13 @@ impl<'a> Renderer<'a> {
         {
             self.notice(Notice::Absent(map.map(), key, Usage::Deliberate), span)?;
         }
+        if matches!(function, Function::Builtin(Builtin::Eq | Builtin::Ne))
+            && values.iter().any(|value| matches!(value, Val::Absent))
+        {
+            let others = || values.iter().filter_map(Val::to_value);
+            let changes = |meant: &crate::Value| others().any(|other| other == *meant);
+            self.notice(Notice::MissingOperand(&changes), span)?;
+        }
         match function {
             Function::Builtin(builtin) => {
                 let mut has_mark = false;

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::slice;
 
-use super::ast::{Call, Choice, Field, Loop, Node, Set, Variable};
+use super::ast::{Call, Choice, Field, Loop, Node, Pipeline, Set, Variable};
 use super::printf;
 use super::scope::Scopes;
 use super::val::{Dict, List, Val};
@@ -173,6 +173,7 @@ impl<'a> Renderer<'a> {
                     if pipeline.targets.is_empty() {
                         self.print(&value, pipeline.span)?;
                     }
+                    self.end_action(pipeline, false);
                 }
                 other => return Ok(Some(other)),
             }
@@ -191,7 +192,19 @@ impl<'a> Renderer<'a> {
             return self.write(text.as_bytes());
         }
         let value = self.noted(self.field(&self.dot, field, false)?);
-        self.print(&value, field.span)
+        self.print(&value, field.span)?;
+        self.functions.end_action(&[]);
+        Ok(())
+    }
+
+    /// Ends an action whose value goes to its last variable, if it has one, and maybe to the dot.
+    fn end_action(&self, pipeline: &Pipeline, sets_dot: bool) {
+        let name = |target: &Variable| self.set.variables.get(*target as usize);
+        let variable = pipeline.targets.last().and_then(name);
+        let names = [".", variable.map_or("", |name| name)];
+        let end = 1 + usize::from(variable.is_some());
+        self.functions
+            .end_action(&names[usize::from(!sets_dot)..end]);
     }
 
     fn control(&mut self, node: &'a Node) -> Result<()> {
@@ -202,6 +215,7 @@ impl<'a> Renderer<'a> {
             Node::Call(call) => {
                 let body = self.body_of(call)?;
                 let data = call.argument.as_ref().map(|data| self.pipeline(data));
+                self.functions.end_action(&["."]);
                 self.enter(body, data.unwrap_or(Ok(Val::Absent))?, call.span)
             }
             Node::Break => {
@@ -338,6 +352,7 @@ impl<'a> Renderer<'a> {
                 checked.map_err(|error| self.place(error, condition.span))?;
                 self.notice(Notice::Condition(text.as_slice()), condition.span)?;
             }
+            self.end_action(condition, with && value.is_true());
             if value.is_true() {
                 let then = if with {
                     Then::Restore {
@@ -370,7 +385,10 @@ impl<'a> Renderer<'a> {
             Val::Uint(count) => Items::Count(i64::try_from(count).unwrap_or(i64::MAX)),
             Val::Byte(count) => Items::Count(i64::from(count)),
             Val::List(list) => Items::List(list),
-            Val::Map(map) if !map.is_record() => Items::Map(map),
+            Val::Map(map) if !map.is_record() => Items::Map(match map {
+                Dict::Lent(map) => Dict::Lent(map.stored()),
+                Dict::Own(map) => Dict::Own(map.stored().clone()),
+            }),
             Val::Absent | Val::Nil => Items::Count(0),
             other => {
                 return self.fail(
@@ -379,6 +397,7 @@ impl<'a> Renderer<'a> {
                 );
             }
         };
+        self.end_action(&range.over, true);
         if items.is_empty() {
             self.push(&range.otherwise, Then::Release(outer));
             return Ok(());

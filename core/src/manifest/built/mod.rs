@@ -343,16 +343,26 @@ impl Context<'_> {
             let must_wait = |reader: &str, reads: &Reads| {
                 !file.is_of_target && reads.0.iter().any(|path| is_pending(reader, path))
             };
-            let mut slips = slips::of_data(file.yaml.source(), inputs.facts, inputs.environ);
+            let mut slips = slips::of_data(
+                file.yaml.source(),
+                inputs.facts,
+                inputs.environ,
+                Some(&manifest.slips),
+            );
             slips.secret_reads = manifest.slips.secret_reads.clone();
             let slips = Rc::new(slips);
-            // A level may print a number of the earlier values.
+            let mut marks = Flaws::default();
+            marks.of_machine.merge(&manifest.slips.reads.given);
             for earlier in units.iter().chain([manifest]) {
+                let flaws = &earlier.draft.resolved.flaws;
+                marks.of_machine.merge(&flaws.of_machine);
+                // A level may print a number of the earlier values.
                 if !file.confined_reads.0.is_empty() {
-                    slips.add_numbers(&view.confined, &earlier.draft.resolved.flaws);
+                    marks.extend(&flaws.list);
                 }
             }
-            let (seen, later) = (Some(&view.confined), &files[at + 1..]);
+            let seen = slips.reads.watch_map(view.confined.clone(), marks, None);
+            let (seen, later) = (Some(&seen), &files[at + 1..]);
             let mut unit = Unit::begin(&file.hiera, seen, later, inputs, &slips, &must_wait)?;
             unit.report_slips(inputs)?;
             unit.view = Some(view);

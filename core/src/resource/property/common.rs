@@ -86,13 +86,11 @@ impl Common {
     /// other machines, so it fails only its resource.
     #[cold]
     pub(crate) fn severity_of(&self, property: &str, env: &Env<'_>) -> Severity {
-        let mut is_of_machine = env.world().slips.origins.has_list_of_machine.get();
-        let mut search = |text: &str| is_of_machine |= env.is_built_from_machine(text);
-        match self.node(property) {
-            Some(node) => node.each_scalar(&mut |scalar| search(scalar.text().unwrap_or(""))),
-            None => search(self.site.span.of(self.site.source.text())),
-        }
-        if is_of_machine {
+        let is_of_machine = match self.node(property) {
+            Some(node) => self.env(env).is_node_of_machine(node),
+            None => (self.env(env)).is_of_machine(self.site.span.of(self.site.source.text())),
+        };
+        if is_of_machine || env.world().slips.reads.has_list_of_machine.get() {
             Severity::FailsResource
         } else {
             Severity::FailsRun

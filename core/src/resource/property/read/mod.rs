@@ -18,8 +18,9 @@ use core::time::Duration;
 use self::hints::{kind, meant_reference};
 use crate::error::{Allowed, Error, Lint, Result};
 use crate::manifest::allowed;
+use crate::manifest::passed_marks;
 use crate::render::{
-    self, Env, Field, Template, TextKind, has_expression, is_plain, value_mistake,
+    self, Env, Field, Flaws, Template, TextKind, has_expression, is_plain, value_mistake,
 };
 use crate::resource::property::Schema;
 use crate::resource::{Property, Reference, Type};
@@ -418,6 +419,19 @@ impl<'a> Block<'a> {
                     typed::keep_line_breaks(&entry.value, value)
                 });
             }
+        }
+        // The templates of a scaffold read this map. A role gets its marks with its own data.
+        if key == "data" && self.type_name != Some("apply") {
+            let (env, mut marks) = (&self.reading.env, Flaws::default());
+            for node in [self.beneath, self.own]
+                .iter()
+                .filter_map(|map| find(map, key))
+            {
+                let own = passed_marks(node, self.reading.source, env);
+                marks.extend(&own.list);
+                marks.of_machine.merge(&own.of_machine);
+            }
+            resolved = env.world().slips.reads.watch_map(resolved, marks, None);
         }
         Ok(Some(resolved))
     }

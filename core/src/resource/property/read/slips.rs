@@ -1,7 +1,5 @@
 //! Warnings about properties that are valid, but have lost a value or a brace.
 
-use alloc::vec::Vec;
-
 use super::{Block, find};
 use crate::error::{Error, Lint, Severity};
 use crate::render::{mistake_in, unclosed, undelimited, value_mistake};
@@ -113,17 +111,13 @@ impl Block<'_> {
     /// lose digits when they are parsed.
     pub(super) fn warn_of_data(&self, key: &str, node: &Node) {
         let (source, env) = (self.reading.source, &self.reading.env);
-        node.each_scalar_at(&mut Vec::new(), &mut |scalar, path| {
-            if let Some(mut number) = changed_number(scalar, source) {
+        node.each_scalar(&mut |scalar| {
+            if let Some(number) = changed_number(scalar, source) {
                 let warning = number.slip("").error.with_severity(Severity::Warning);
                 self.reading.warn(warning);
-                number.path = path.iter().map(|step| (*step).into()).collect();
-                env.add_number(number);
-            } else if let Some(text) = scalar.text().filter(|text| may_have_code(text))
-                && !scalar.is_result()
-            {
+                env.expect_number();
+            } else if scalar.text().is_some_and(may_have_code) && !scalar.is_result() {
                 self.warn_of_mistake(key, scalar);
-                env.pass_numbers(text);
             }
         });
     }
