@@ -3,6 +3,10 @@
 //! case-sensitively.
 //!
 //! Only the head of the first request is changed, so a connection must not be used again.
+//!
+//! As the outermost transport, this one also keeps `ureq` from taking a reset for the end of a body.
+
+use std::io::{self, ErrorKind};
 
 use ureq::Error;
 use ureq::unversioned::transport::{Buffers, ConnectionDetails, Connector, NextTimeout, Transport};
@@ -50,7 +54,16 @@ impl<T: Transport> Transport for Names<T> {
     }
 
     fn await_input(&mut self, timeout: NextTimeout) -> Result<bool, Error> {
-        self.inner.await_input(timeout)
+        use ErrorKind::{ConnectionAborted, ConnectionReset};
+        match self.inner.await_input(timeout) {
+            // `ureq` ends a body without a length at these two kinds, as at an orderly close.
+            Err(Error::Io(error))
+                if matches!(error.kind(), ConnectionReset | ConnectionAborted) =>
+            {
+                Err(Error::Io(io::Error::other(error)))
+            }
+            result => result,
+        }
     }
 
     fn is_open(&mut self) -> bool {
