@@ -1,8 +1,9 @@
 //! The record of what a machine has: for each signed bundle, its last real run.
 //!
 //! The record never claims too much. It says `unfinished` from before the first change of a new
-//! bundle, and `applied` only once the changes are on the disk. An undo marks it first. A run that
-//! changes nothing and has the recorded result writes nothing.
+//! bundle, and `applied` only once the changes are on the disk. An undo marks it first. A record
+//! that cannot be updated is removed. A run that changes nothing and has the recorded result writes
+//! nothing.
 //!
 //! `guard` keeps the version beside it, in the format of all releases.
 
@@ -37,7 +38,7 @@ pub(crate) enum Outcome {
     Undone,
     /// The changes were in RAM, and the machine has booted since.
     Lost,
-    /// An earlier release has made the run.
+    /// An earlier release has made the run, or the disk had no room for its record.
     Unknown,
 }
 
@@ -147,7 +148,8 @@ impl Record {
         map.insert("journal", self.journal);
         map.insert("boot", text(&self.boot));
         let line = json::to_string(&Value::Map(map), JsonStyle::COMPACT)? + "\n";
-        state::write(&file(&self.bundle.name), line.as_bytes(), host)
+        let name = &self.bundle.name;
+        state::write(&file(name), line.as_bytes(), host).inspect_err(|_| forget(name, host))
     }
 }
 
@@ -181,22 +183,30 @@ pub(crate) fn end(
 
 /// Marks the bundles whose changes an undo of the run `number` may take back.
 pub(crate) fn undo(number: u64, host: &mut Linux) -> Result<()> {
+    let mut result = Ok(());
     for name in names(host)? {
         if let Some(mut record) = Record::read(&name).filter(|record| record.journal >= number) {
             record.outcome = Outcome::Undone;
-            record.write(host)?;
+            result = result.and(record.write(host));
         }
     }
-    Ok(())
+    result
+}
+
+/// Removes the record of a bundle, which is about to become wrong. That works on a full disk too.
+pub(crate) fn forget(name: &str, host: &mut Linux) {
+    // The caller reports the write that has failed before.
+    let _ = state::remove(&file(name), host);
 }
 
 fn write(bundle: &Bundle, outcome: Outcome, host: &mut Linux) -> Result<()> {
     let seconds = host.build_time().unwrap_or_else(|| host.now().seconds);
+    let runs = Run::all().inspect_err(|_| forget(&bundle.name, host))?;
     let record = Record {
         bundle: bundle.clone(),
         outcome,
         time: (seconds >= EARLIEST).then_some(Timestamp { seconds, nanos: 0 }),
-        journal: Run::all()?.last().map_or(0, |run| run.number),
+        journal: runs.last().map_or(0, |run| run.number),
         boot: boot_in_ram(host),
     };
     record.write(host)

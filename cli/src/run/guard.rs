@@ -308,6 +308,7 @@ impl Guard {
                  bundle anyway)"
             )));
         }
+        applied::forget(&name, host);
         let error = error.doing(format!("the version of bundle {name} cannot be recorded"));
         problem::warn(console, &error);
         Ok(())
