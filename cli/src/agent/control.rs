@@ -76,7 +76,7 @@ pub(crate) fn run_now(
     as_json: bool,
     console: &Console,
 ) -> Result<u8> {
-    let mut is_requested = false;
+    let mut requests = Vec::new();
     loop {
         let state = view::ask(settings)?.ok_or_else(|| view::no_agent(settings))?;
         if let Some(reason) = state.as_map().and_then(|state| state.get("paused")) {
@@ -84,7 +84,10 @@ pub(crate) fn run_now(
                 "the agent is paused ({reason}): `ccm agent resume` ends the pause"
             )));
         }
-        if !is_requested {
+        // After a rename, the agent has other manifests, which have not run yet. Two manifests
+        // may rename each other, so each is requested only once.
+        let current = sources(&state);
+        if !requests.contains(&current) {
             if retry {
                 let (config, sources) = prepare(settings, console)?;
                 let cache = Cache::at(cache_dir(&state).unwrap_or(&config.cache_dir));
@@ -96,7 +99,7 @@ pub(crate) fn run_now(
             supervisor::ask(&socket, RUN)?.ok_or_else(|| {
                 Error::invalid("the running agent does not accept requests: restart it")
             })?;
-            is_requested = true;
+            requests.push(current);
         } else if !any(&state, "requested") {
             view::print(&state, as_json, console)?;
             return Ok(view::exit_code(&state));
@@ -108,6 +111,12 @@ pub(crate) fn run_now(
 /// The cache directory that a running agent has used since its start.
 fn cache_dir(state: &Value) -> Option<&str> {
     state.as_map()?.get("cache_dir")?.as_text()
+}
+
+/// The addresses of the manifests in the agent's status.
+fn sources(state: &Value) -> Vec<String> {
+    let source = |manifest: &Value| Some(manifest.as_map()?.get("source")?.as_text()?.to_owned());
+    view::manifests(state).iter().filter_map(source).collect()
 }
 
 fn member(value: &Value, name: &str) -> bool {

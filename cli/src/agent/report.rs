@@ -27,7 +27,7 @@ pub(super) struct Report {
     pub(super) undone: Option<String>,
     /// Whether a run was rolled back during this worker's task.
     pub(super) has_undone: bool,
-    /// Whether the worker has confirmed a trial that changed the host name.
+    /// Whether the agent is to make its addresses from a new host name.
     pub(super) has_renamed: bool,
     /// Whether the newest revision is waiting for its server to respond before it is applied on
     /// trial.

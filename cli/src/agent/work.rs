@@ -191,7 +191,7 @@ fn apply(order: &Order, config: &Config, console: &Console) -> Result<Report> {
         worker.run_newest()?
     };
     report.facts = facts;
-    report.has_renamed = worker.has_renamed.get();
+    report.has_renamed = worker.has_renamed.get() || (changes && trial::has_new_addresses(&worker));
     Ok(report)
 }
 

@@ -485,11 +485,16 @@ impl<'a> Service<'a> {
             context,
             level,
             state,
+            former_names,
             ..
         } = self.settings.clone();
         let settings = Settings::load(&name, context, level);
         let prepared = settings.and_then(|settings| {
-            let settings = Settings { state, ..settings };
+            let settings = Settings {
+                state,
+                former_names,
+                ..settings
+            };
             let (config, sources) = prepare(&settings, self.console)?;
             Ok(Box::new((settings, config, sources)))
         });

@@ -8,7 +8,7 @@ use ccm_core::text::secret::hide_credentials;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 use ccm_platform::cache::Cache;
-use ccm_platform::supervisor::{Ended, WorkerId};
+use ccm_platform::supervisor::{self, Ended, WorkerId};
 use ccm_platform::{now, random_number};
 
 use super::{Manifest, Service, Work, Worker};
@@ -182,6 +182,7 @@ impl Service<'_> {
     fn applied(&mut self, manifest: usize, reason: Reason, began: Instant, report: Report) {
         let has_grave_failure = report.grave_failure().is_some();
         let applied = &mut self.manifests[manifest];
+        let is_first = applied.view.last.is_none();
         applied.view.tried = applied.trying.take();
         let is_requested = std::mem::take(&mut applied.is_awaited);
         let reason = if is_requested {
@@ -257,15 +258,27 @@ impl Service<'_> {
         let is_fetched = is_remote(source);
         self.expect_restart(report.restart);
         self.report_soon();
-        // The addresses of the manifests may contain the host name.
         if report.has_renamed {
-            self.reload();
+            self.follow_rename(is_first);
         }
         let checks = report.has_checks;
         self.handle(Event::Applied { manifest, checks });
         // Trigger a fetch, which is retried until the server responds.
         if report.awaits_server && is_fetched {
             self.handle(Event::Announced(manifest));
+        }
+    }
+
+    /// Makes the addresses of the manifests from the new host name. `is_first` says that the run was
+    /// the first since the last reload.
+    fn follow_rename(&mut self, is_first: bool) {
+        // Two manifests that set each other's name must not keep the agent busy. A trial is safe,
+        // since each revision has only one.
+        let settings = &mut self.settings;
+        let is_back = settings.former_names.contains(&supervisor::host_name());
+        if self.config.confirm_within.is_some() || !(is_first && is_back) {
+            settings.former_names.insert(settings.host_name.clone());
+            self.reload();
         }
     }
 

@@ -9,6 +9,7 @@
 //! a name must keep its meaning.
 
 use std::path::Path;
+use std::time::Duration;
 
 use ccm_core::agent::Config;
 use ccm_core::host::{Command, Files, Processes};
@@ -73,6 +74,37 @@ pub(super) fn has_renamed(open: &Open, number: u64, worker: &Worker<'_>) -> bool
         && record.is_some_and(|record| record.header(HOST_NAME) == *old)
         && !open.steps.is_empty()
         && has_config(worker)
+}
+
+/// Whether the machine has a new host name, which leads to other manifests that all exist.
+pub(crate) fn has_new_addresses(worker: &Worker<'_>) -> bool {
+    let (settings, name) = (&worker.order.settings, supervisor::host_name());
+    // An agent with trials takes only a name that one has tested. An undo may take a name back.
+    let has_trials = worker.config.confirm_within.is_some() || undo::open_trial().is_some();
+    if settings.host_name == name || NO_NAME.contains(&&*name) || has_trials {
+        return false;
+    }
+    let Some(config) = stored_config(settings) else {
+        return false;
+    };
+    let sources = |name: &str| evaluate(&config, &|| facts(name));
+    let (Ok(old), Ok(new)) = (sources(&settings.host_name), sources(&name)) else {
+        return false;
+    };
+    let host = worker.setup.host().companion();
+    let host = host.with_nats_context(context(&config));
+    let is_offered = |address: &String| {
+        source::answers(&host, address, ANSWER_TIMEOUT)
+            && source::is_offered(&host, address, None).is_ok_and(|is_offered| is_offered)
+    };
+    let exists = |source: &String| {
+        if is_remote(source) {
+            CAN_FETCH && fetch::addresses(source, &name).iter().any(is_offered)
+        } else {
+            Path::new(source).exists()
+        }
+    };
+    old != new && (new.iter()).all(|source| old.contains(source) || exists(source))
 }
 
 /// One pass through the steps.
@@ -409,6 +441,8 @@ fn unless_new_key(decrypted: Result<()>) -> Result<()> {
     })
 }
 
+/// How long the server of a new address may take to answer.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The size in bytes of a journal that can hold a small file.
 const SMALLEST_JOURNAL: u64 = 4096;
 const LARGEST_IDENTITY: u64 = 1 << 20;

@@ -19,6 +19,7 @@ use ccm_platform::journal::Run;
 
 use self::decide::Trial;
 pub(super) use self::decide::{resume, wait_for_others};
+pub(super) use self::fresh_start::has_new_addresses;
 use self::notes::{Open, Undone};
 pub(super) use self::program::require_accepted;
 use super::report::Report;
