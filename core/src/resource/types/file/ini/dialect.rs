@@ -78,6 +78,7 @@ impl Dialect {
         if self.program != Program::Git {
             return self.has_inline_comments && comment(value.as_bytes(), 0) < value.len();
         }
+        let value = value.replace(r"\\", "").replace("\\\"", "");
         let mut unquoted = value.split('"').step_by(2);
         unquoted.any(|part| part.contains(['#', ';']))
     }

@@ -19,6 +19,7 @@ use super::dialect::{Dialect, Program, is_one_of};
 use super::read::{Item, Kind, Parts, closing, exported, is_name, separator};
 use crate::text::escaping::Escaping;
 
+mod git;
 mod mysql;
 mod php;
 mod postgres;
@@ -155,8 +156,7 @@ pub(super) fn spell<'v>(
         Syntax::Keyfile => read_keyfile(value),
         Syntax::Literal => Bare::Typed,
         Syntax::Toml => return toml::spell(value, example),
-        Syntax::Git if is_cut_by_git(value) => Bare::Misread,
-        Syntax::Git => return imitate(value, quote.filter(|it| *it == '"'), false),
+        Syntax::Git => return git::spell(value, quote),
         Syntax::Variable => {
             let is_likely = file.has_quotes || !key.contains(char::is_lowercase);
             let is_risky = shell::read(value, example) > Bare::Expanded;
@@ -195,13 +195,6 @@ pub(super) fn spell<'v>(
     }
 }
 
-/// Whether git would cut a value at a comment mark that is not meant as one, as in `#ff0000`.
-fn is_cut_by_git(value: &str) -> bool {
-    let is_inside =
-        |(before, after): (&str, &str)| !before.ends_with([' ', '\t']) && !after.starts_with(' ');
-    !value.contains('"') && value.split_once(['#', ';']).is_some_and(is_inside)
-}
-
 /// Quotes or escapes `value` for `syntax`, using the character `quote` if possible.
 fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
     let escaped = match syntax {
@@ -213,10 +206,8 @@ fn quoted(syntax: Syntax, value: &str, quote: Option<char>) -> String {
             return format!("\"{}\"", Escaping::SYSTEMD.apply(value));
         }
         Syntax::Toml => return toml::quoted(value),
-        // git reads escapes alike with and without quotes.
-        Syntax::Git => return format!("\"{value}\""),
         Syntax::Php => Escaping::PHP.apply(value),
-        Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Unknown => {
+        Syntax::Shell | Syntax::Variable | Syntax::Literal | Syntax::Git | Syntax::Unknown => {
             Escaping::SHELL.apply(value)
         }
     };
