@@ -102,6 +102,7 @@ const FILES: &[(&str, &str)] = &[
     ("/var/lib/ccm/downloaded-packages/", RECORDS),
     ("/var/lib/ccm/downloads", RECORDS),
     ("/var/lib/ccm/marked-packages", RECORDS),
+    ("/var/lib/ccm/package-lists-fetched", RECORDS),
     ("/var/lib/ccm/package-lists-tried", RECORDS),
     ("/var/lib/ccm/runlevels/", RECORDS),
     ("/var/lib/ccm/scaffolds/", RECORDS),
@@ -110,7 +111,7 @@ const FILES: &[(&str, &str)] = &[
     (
         "/etc/ccm-state/",
         "used instead of `/var/lib/ccm` where `/var/lib` is RAM and `/etc` is not RAM and is writable, also by `--remount`, as on OpenWrt; \
-         `backups/`, `cron/`, `downloaded-packages/`, `package-lists-tried` and `stale-package-lists` stay in RAM",
+         `backups/`, `cron/`, `downloaded-packages/`, `package-lists-fetched`, `package-lists-tried` and `stale-package-lists` stay in RAM",
     ),
     ("/lib/upgrade/keep.d/ccm-files", KEPT),
     ("/lib/upgrade/keep.d/ccm-state", KEPT),

@@ -234,9 +234,10 @@ const REMOUNTED: &str = "/etc/ccm-state/remounted";
 const UNFINISHED: &str = "/etc/.ccm-state.new";
 /// The state entries that stay in RAM. Backups and packages would fill the flash, and the package
 /// lists themselves do not survive a reboot.
-const VOLATILE: [&str; 4] = [
+const VOLATILE: [&str; 5] = [
     "backups",
     "downloaded-packages",
+    "package-lists-fetched",
     "package-lists-tried",
     "stale-package-lists",
 ];

@@ -106,4 +106,5 @@ changed_only() {
 # The record of due refreshes, which a run with `subscribe` leaves.
 PENDING='added /var/lib/ccm?(/pending)'
 # What apt and dpkg write for themselves, when they fetch lists and when they change packages.
-APT_FILES=('@(added|content|removed) /var/@(lib/apt|cache/apt|lib/dpkg|log/apt)/*' '@(added|content) /var/log/dpkg.log' 'mode /var/log/apt/*')
+APT_FILES=('@(added|content|removed) /var/@(lib/apt|cache/apt|lib/dpkg|log/apt)/*' '@(added|content) /var/log/dpkg.log' 'mode /var/log/apt/*'
+    '@(added|content) /var/lib/ccm?(/package-lists-fetched)')

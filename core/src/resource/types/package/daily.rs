@@ -107,7 +107,7 @@ fn is_within_a_day(time: Timestamp, host: &dyn Host) -> bool {
     time.seconds.abs_diff(host.now().seconds) < DAY.as_secs()
 }
 
-fn exact(time: Timestamp) -> String {
+pub(super) fn exact(time: Timestamp) -> String {
     format!("{}.{:09}", time.seconds, time.nanos)
 }
 

@@ -12,7 +12,7 @@ use core::time::Duration;
 
 use super::cache::Scope;
 use super::daily::{self, Attempt};
-use super::{Manager, call, world};
+use super::{Manager, call, database, world};
 use crate::error::{Error, Result};
 use crate::host::{Host, Output, Timestamp};
 use crate::resource::system::command;
@@ -187,6 +187,13 @@ fn latest(scope: Scope<'_>) -> Option<Fetch> {
 fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Result<()> {
     let Scope { manager, cache } = scope;
     let words = call::words(manager.update, &[], &age.as_secs().to_string());
+    let fetched = |host: &dyn Host| {
+        manager
+            .lists
+            .as_ref()
+            .map_or(Ok(None), |lists| lists.fetched(host))
+    };
+    let before = fetched(host)?;
     let output = world::keeping_files(scope, host, &|host| call::run(&words, host));
     let failure = match &output {
         Ok(output) => failure_in(output, &words),
@@ -196,8 +203,13 @@ fn fetch(need: Need, age: Duration, scope: Scope<'_>, host: &mut dyn Host) -> Re
         failure.map(|why| format!("the package lists may be old: {}", hide_user_info(&why)));
     cache.warnings.borrow_mut().extend(failure.clone());
     let sources = source_times(manager, host)?;
-    let stamp = manager.lists.as_ref().map(|lists| lists.fetched(host));
-    let stamp = stamp.transpose()?.flatten();
+    if let Some(lists) = &manager.lists
+        && failure.is_none()
+        && fetched(host)? == before
+    {
+        lists.note_fetch(host)?;
+    }
+    let stamp = fetched(host)?;
     let unchanged = match need {
         Need::Daily(before) => failure.as_ref().map(|_| before),
         Need::Required => None,
@@ -263,11 +275,7 @@ fn reasons(output: &Output) -> String {
 impl Lists {
     /// When the lists were fetched; `None` if there are none.
     fn fetched(&self, host: &dyn Host) -> Result<Option<Timestamp>> {
-        let has_lists = |folder: &&&str| {
-            let names = list_optional(folder, host)?.unwrap_or_default();
-            Ok(names.iter().any(|name| name.contains(self.name)))
-        };
-        let Some(folder) = find(self.folders, has_lists)? else {
+        let Some(folder) = self.folder(host)? else {
             return Ok(None);
         };
         let mut latest = None;
@@ -287,7 +295,35 @@ impl Lists {
         for path in self.stamps.iter().chain([folder]) {
             latest = latest.max(modified(path, host)?);
         }
+        if let Some((mark, text)) = fetch_mark(folder, host)?
+            && database::text(&mark, host)? == Some(text)
+        {
+            latest = latest.max(modified(&mark, host)?);
+        }
         Ok(latest)
+    }
+
+    /// Records a successful fetch that has brought nothing new, and so has left no date.
+    fn note_fetch(&self, host: &mut dyn Host) -> Result<()> {
+        // A time would make two builds of an image differ.
+        if !self.stamps.is_empty()
+            && host.build_time().is_none()
+            && let Some(folder) = self.folder(host)?
+            && let Some((mark, text)) = fetch_mark(folder, host)?
+        {
+            // Ignore errors: without the mark, the next fetch merely comes sooner.
+            let _ = host.write_state(&mark, text.as_bytes());
+        }
+        Ok(())
+    }
+
+    /// The folder that has the lists.
+    fn folder(&self, host: &dyn Host) -> Result<Option<&&'static str>> {
+        let has_lists = |folder: &&&str| {
+            let names = list_optional(folder, host)?.unwrap_or_default();
+            Ok(names.iter().any(|name| name.contains(self.name)))
+        };
+        find(self.folders, has_lists)
     }
 }
 
@@ -318,6 +354,13 @@ fn modified(path: &str, host: &dyn Host) -> Result<Option<Timestamp>> {
 /// refresh updates them too.
 fn failure_mark(host: &dyn Host) -> Option<String> {
     Some(host.volatile_directory()? + "/stale-package-lists")
+}
+
+/// The path and the text of the file whose date is that of ccm's last successful fetch. The text is
+/// the date of the lists' `folder`, so the mark does not count for other lists, as from a backup.
+fn fetch_mark(folder: &str, host: &dyn Host) -> Result<Option<(String, String)>> {
+    let mark = (host.volatile_directory()).map(|state| state + "/package-lists-fetched");
+    Ok(mark.zip(modified(folder, host)?.map(daily::exact)))
 }
 
 /// The usual maximum age of the lists, and the time between two daily fetches.

@@ -145,10 +145,7 @@ const APT: Manager = Manager {
             "/etc/apt/trusted.gpg.d",
             database::ARCHITECTURES,
         ],
-        stamps: &[
-            "/var/lib/apt/lists/partial",
-            "/var/lib/apt/periodic/update-success-stamp",
-        ],
+        stamps: &["/var/lib/apt/periodic/update-success-stamp"],
     }),
     available: Query {
         line: "apt-cache policy <name>",
