@@ -36,7 +36,7 @@ const OF_RESOURCES: &[(&str, &str)] = &[
     ),
     (
         "late-change",
-        "exec: {@name: /bin/reload, refreshonly: true, subscribe: ['file#/d/*']}, \
+        "exec: {@name: /bin/reload, refreshonly: true, subscribe: ['file#/d/*'], reboots: true}, \
          file: {name: /d/late, content: x}",
     ),
     ("literal-wildcard", "file: {@name: /d/*, ensure: absent}"),

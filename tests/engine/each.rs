@@ -180,18 +180,16 @@ fn a_star_follows_any_earlier_change() {
 }
 
 #[test]
-fn a_star_follows_later_resources_in_the_next_run() {
+fn a_star_follows_later_resources_at_the_end_of_the_run() {
     let mut host = machine();
     let site = manifest(
         TWO,
         &["file: {name: /etc/x, ensure: absent}", RELOAD, SITES],
     );
-    for wanted in ["stable", "refreshed", "stable"] {
-        assert_eq!(
-            run(&site, &mut host).lines[1],
-            format!("exec#reload {wanted}")
-        );
-    }
+    let first = run(&site, &mut host).lines;
+    assert_eq!(first[1], "exec#reload stable");
+    assert_eq!(first.last().unwrap(), "exec#reload refreshed");
+    assert_eq!(run(&site, &mut host).lines[1], "exec#reload stable");
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! A change that comes after the subscriber whose wildcard matches it gives a warning.
+//! A change that comes after the subscriber whose wildcard matches it gives that subscriber a
+//! second turn.
 
 use ccm_core::engine::Mode;
 
@@ -10,8 +11,8 @@ fn reload(name: &str, to: &str) -> String {
     format!("exec: {{name: {name}, command: /bin/reload, refreshonly: true, subscribe: ['{to}']}}")
 }
 
-/// The number of warnings if a role subscribes `to` something, and the site goes on with `rest`.
-fn warnings(to: &str, rest: &str) -> usize {
+/// The number of second turns if a role subscribes `to` something, and the site goes on with `rest`.
+fn second_turns(to: &str, rest: &str) -> usize {
     let first = "file: {name: /d/first.conf, alias: conf1, ensure: present}";
     let web = format!("ccm: {{resources: [{first}, {}]}}", reload("reload", to));
     let blog = format!("ccm: {{resources: [{LATE}]}}");
@@ -25,7 +26,12 @@ fn warnings(to: &str, rest: &str) -> usize {
         };
         let (tally, told) = case.run(mode, &mut host).unwrap();
         assert_eq!(tally.failed, 0, "{:?}", told.notes);
-        told.notes.concat().matches("is not refreshed for").count()
+        assert!(!told.notes.concat().contains("is not refreshed for"));
+        let turns = told
+            .lines
+            .iter()
+            .filter(|line| line.contains("exec#reload "));
+        turns.count() - 1
     };
     let (dry, real) = (count(true), count(false));
     assert!(dry >= real, "{rest}");
@@ -34,20 +40,20 @@ fn warnings(to: &str, rest: &str) -> usize {
 }
 
 #[test]
-fn each_kind_of_late_change_warns_once() {
+fn each_kind_of_late_change_is_refreshed_once() {
     for rest in [
         LATE,
         "apply: {name: blog, require: ['apply#web']}",
         "file: {each: '{{ 1..9 }}', name: '/d/{{ Item }}', ensure: present}",
         "file: {name: /d, ensure: directory, source: /source, recurse: true}",
     ] {
-        assert_eq!(warnings("file#/d/*", rest), 1, "{rest}");
+        assert_eq!(second_turns("file#/d/*", rest), 1, "{rest}");
     }
-    assert_eq!(warnings("file#/d/*.conf", LATE), 1);
+    assert_eq!(second_turns("file#/d/*.conf", LATE), 1);
 }
 
 #[test]
-fn a_later_subscriber_ends_the_warning() {
+fn a_later_subscriber_handles_the_change() {
     for to in [
         "file#/d/*",
         "file#/d/late.conf",
@@ -55,16 +61,16 @@ fn a_later_subscriber_ends_the_warning() {
         "apply#blog",
     ] {
         let rest = format!("apply: {{name: blog}}, {}", reload("other", to));
-        assert_eq!(warnings("file#/d/*", &rest), 0, "{to}");
+        assert_eq!(second_turns("file#/d/*", &rest), 0, "{to}");
     }
     let unrelated = format!("{LATE}, {}", reload("other", "file#/d/first.conf"));
-    assert_eq!(warnings("file#/d/*", &unrelated), 1);
+    assert_eq!(second_turns("file#/d/*", &unrelated), 1);
 }
 
 #[test]
-fn changes_that_the_wildcard_does_not_mean_are_silent() {
+fn changes_that_the_wildcard_does_not_mean_refresh_nothing() {
     for to in ["file#*.conf", "file#conf*", "file#/d/*t.conf"] {
-        assert_eq!(warnings(to, LATE), 0, "{to}");
+        assert_eq!(second_turns(to, LATE), 0, "{to}");
     }
     for rest in [
         "apply: {name: blog, noop: true}",
@@ -72,8 +78,20 @@ fn changes_that_the_wildcard_does_not_mean_are_silent() {
         "file: {name: /d, ensure: directory, mode: '0700'}",
         "file: {name: /d/built, ensure: present, require: ['exec#re*']}",
     ] {
-        assert_eq!(warnings("file#/d/*", rest), 0, "{rest}");
+        assert_eq!(second_turns("file#/d/*", rest), 0, "{rest}");
     }
+}
+
+#[test]
+fn second_turns_keep_their_order_and_cause_no_third() {
+    let subscribers = [("a", "exec#b*"), ("b", "file#/d/*"), ("c", "file#/d/*")];
+    let subscribers = subscribers.map(|(name, to)| reload(name, to)).join(", ");
+    let site = format!("ccm: {{resources: [{subscribers}, {LATE}]}}");
+    let mut host = machine().with_directory("/d");
+    let case = Case::new(&[("m.yaml", &site)]);
+    let (_, told) = case.run(Mode::default(), &mut host).unwrap();
+    assert_eq!(told.lines[4..], ["exec#b refreshed", "exec#c refreshed"]);
+    assert!(told.notes.concat().contains("exec#a is not refreshed for"));
 }
 
 #[test]

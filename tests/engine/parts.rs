@@ -162,7 +162,7 @@ fn commands_of_one_name_are_each_refreshed_and_each_made_up_for() {
 }
 
 #[test]
-fn a_part_that_changes_after_its_subscriber_is_followed_by_the_next_run() {
+fn a_part_that_changes_after_its_subscriber_is_followed_at_the_end_of_the_run() {
     let (other, star) = (
         CHANGES.replace("port", "new"),
         RELOAD.replace("/etc/a", "/etc/*"),
@@ -174,28 +174,22 @@ fn a_part_that_changes_after_its_subscriber_is_followed_by_the_next_run() {
         [&other, &star, "apply: {name: c.yaml}"],
     ] {
         let mut host = host();
-        let notes = run(&resources, Mode::default(), &mut host).notes.concat();
-        assert!(
-            notes.contains("file#/etc/a has changed after its subscriber exec#"),
-            "{notes}"
-        );
-        assert!(words(&resources, &mut host).starts_with("stable refreshed stable"));
+        let told = run(&resources, Mode::default(), &mut host);
+        assert!(!told.notes.concat().contains("has changed after"));
+        assert_eq!(told.lines.last().unwrap(), "exec#/bin/reload refreshed");
+        assert_eq!(host.list(STATE).unwrap(), [""; 0]);
         assert!(words(&resources, &mut host).starts_with("stable stable stable"));
     }
 }
 
 #[test]
-fn a_star_follows_a_name_that_only_comes_later_in_the_next_run() {
+fn a_star_follows_a_name_that_only_comes_later_at_the_end_of_the_run() {
     let star = RELOAD.replace("/etc/a", "/etc/*");
     let (later, mut host) = (CHANGES.replace("/etc/a", "/etc/b"), host());
     let resources = [STAYS, &star, &later, &later.replace("port", "new")];
     assert_eq!(
         words(&resources, &mut host),
-        "stable stable changed changed"
-    );
-    assert_eq!(
-        words(&resources, &mut host),
-        "stable refreshed stable stable"
+        "stable stable changed changed refreshed"
     );
     assert_eq!(words(&resources, &mut host), "stable stable stable stable");
 }

@@ -9,8 +9,8 @@ use super::session::{note_unwritten, warn_of_missed_edits};
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
 use super::{
-    announce, commands, control, ending, ineffective, pending, reboot, references, select, step,
-    undo,
+    announce, commands, control, ending, ineffective, pending, reboot, references, second_turn,
+    select, step, undo,
 };
 use crate::resource::Planned;
 
@@ -30,6 +30,7 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     } else {
         count
     };
+    let mut has_stopped = false;
     let caller_has_later = run.within.is_some() && stage.session.has_later;
     for (at, resource) in plan.resources.iter().enumerate() {
         stage.session.has_later = caller_has_later || at + 1 < count;
@@ -71,11 +72,16 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         references::warn_of_wildcards(resource, &event, stage);
         warn_of_missed_edits(resource, Some(&event), event.noop, plan, stage);
         report_step(resource, &event, run, stage);
+        if !event.outcome.skipped || !event.unmet.is_empty() {
+            stage.session.watch_wildcards(resource, event.noop);
+        }
+        second_turn::note(at, &event, stage);
         note_unwritten(resource, &event, plan, stage);
         if reboot::stops_after(at, &event, plan, run, stage) {
             break;
         }
         if (event.outcome.failed || is_refused) && ends_after_failure(plan, run, stage) {
+            has_stopped = true;
             break;
         }
     }
@@ -89,6 +95,9 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         // Resources that did not run because an earlier one failed count as skipped.
         tally.resources = selected;
     } else {
+        if is_complete && !has_stopped {
+            second_turn::give(plan, run, &mut tally, stage);
+        }
         select::warn_of_refreshes(run, stage);
         let will_be_undone = !is_complete && stage.session.stops_at_failure();
         stage.session.end_late_changes(will_be_undone);
@@ -137,7 +146,7 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
 }
 
 /// Records and reports the event of a resource.
-fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
+pub(super) fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'_>) {
     if let Some(journal) = stage.host.journal() {
         journal.end_turn();
     }
@@ -147,9 +156,6 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
     stage.session.predicted.add(event, cache, &*stage.host);
     let edits = stage.session.note_edits(event);
     stage.session.note_late_change(resource, event, &edits);
-    if !event.outcome.skipped || !event.unmet.is_empty() {
-        stage.session.watch_wildcards(resource, event.noop);
-    }
     if event.outcome.changed && !event.noop {
         stage.session.read_ahead.note_change();
     }
@@ -162,7 +168,7 @@ fn report_step(resource: &Planned, event: &Event, run: &Run, stage: &mut Stage<'
 }
 
 /// Whether a failed resource ends the run. Tells the observer if `fail_on_error` is the reason.
-fn ends_after_failure(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> bool {
+pub(super) fn ends_after_failure(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> bool {
     let session = &stage.session;
     if (run.mode.changes() && session.stops_at_failure()) || session.limit.is_exceeded() {
         return true;

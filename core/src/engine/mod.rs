@@ -20,9 +20,9 @@
 // A child manifest gets its own `Run`, derived from that of its parent. All runs share the
 // `Stage`.
 //
-// `register` announces the services of resources that are in the wanted state. `ending` looks at
-// started daemons once more, after the last resource. `ineffective` then fails the resources that
-// have no effect.
+// `register` announces the services of resources that are in the wanted state. After the last
+// resource, `second_turn` refreshes the subscribers that have run before a change, `ending` looks at
+// started daemons once more, and `ineffective` fails the resources that have no effect.
 //
 // `undo` keeps the journal of a run, and rolls the run back.
 //
@@ -69,6 +69,7 @@ pub mod reboot;
 mod references;
 mod register;
 mod rendered;
+mod second_turn;
 mod secrets;
 mod select;
 pub mod session;

@@ -10,9 +10,9 @@ shows() {
     [ -n "$message" ] && grep -qF -- "$message" out.txt || fail "$1: no '$message' in: $(cat out.txt)"
     shown=$((shown + 1))
 }
-shows 'My service did not restart' 0 ccm apply <<'END'
+shows 'My service did not restart' 4 ccm apply <<'END'
 - file: [/srv/a.conf: {ensure: present}]
-- exec: [/bin/true: {refreshonly: true, subscribe: ["file#/srv/*"]}]
+- exec: [/bin/false: {refreshonly: true, subscribe: ["file#/srv/*"]}]
 - file: [/srv/b.conf: {ensure: present}]
 END
 shows 'ccm refuses what I mean' 1 ccm apply <<'END'

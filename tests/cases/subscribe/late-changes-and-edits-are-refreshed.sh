@@ -8,7 +8,7 @@ main='- file: [/srv/app/main: {ensure: present}]'
 reloads() { has_text <(wc -l </srv/calls) "$1"; }
 touch /srv/calls
 printf '%s\n' "$main" "${reload/TO/*}" '- apply: [role.yaml: {}]' | site
-applies --noop m.yaml; applies; reloads 0; applies; reloads 1; stable; reloads 1
+applies --noop m.yaml; reloads 0; applies; reloads 1; stable; reloads 1
 count=1
 for to in main '*'; do
     edit() { echo "- line: [label: {path: /srv/app/main, line: '$1 $count'}]"; }
@@ -19,6 +19,5 @@ for to in main '*'; do
     applies m.yaml --select 'line#*'; reloads $count
     applies; stable; reloads $((++count))
     printf '%s\n' "$main" "${reload/TO/$to}" "$(edit late)" | site
-    applies; reloads $count
-    applies; stable; reloads $((++count))
+    applies; reloads $((++count)); stable; reloads $count
 done

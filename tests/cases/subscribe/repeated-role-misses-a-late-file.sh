@@ -1,11 +1,11 @@
 # A role with a wildcard is applied twice, and a file that matches comes after both.
-# Right: one warning.
+# Right: the command of each role is refreshed once more, without a warning.
 manifest role.yaml <<'END'
 - file: ["/srv/{{ Data.name }}": {ensure: present}]
-- exec: [/bin/true: {refreshonly: true, subscribe: ["file#/srv/*"]}]
+- exec: [count: {provider: shell, command: echo >>/run/calls, refreshonly: true, subscribe: ["file#/srv/*"]}]
 END
 manifest <<'END'
 - apply: [role.yaml: {each: [a, b], data: {name: "{{ Item }}"}}]
 - file: [/srv/late: {ensure: present}]
 END
-applies; has_text <(grep -c 'is not refreshed' out.txt) 1
+applies; has_text <(grep -c level=WARN out.txt) 0; has_text <(wc -l </run/calls) 4; stable

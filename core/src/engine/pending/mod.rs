@@ -18,7 +18,7 @@
 //! have since been removed from the manifest, such as an entry of `each`.
 //!
 //! Several resources can have one name. If one of them changes after a subscriber has run,
-//! the refresh is due in the next run. So it is after a change that `late` is told of.
+//! the refresh is due again. So it is after a change that `late` is told of.
 
 mod due;
 mod follow;
@@ -126,7 +126,7 @@ pub(super) struct Pending {
 
 /// A manifest that is running.
 #[derive(Debug, Default)]
-struct Open {
+pub(super) struct Open {
     application: Rc<Application>,
     /// The name and alias of the `apply` that runs this manifest. They are marked as changed
     /// whenever one of the manifest's resources changes.
@@ -258,8 +258,12 @@ impl Pending {
         }
     }
 
-    pub(super) fn leave_child(&mut self) {
-        self.open.pop();
+    pub(super) fn leave_child(&mut self) -> Option<Open> {
+        self.open.pop()
+    }
+
+    pub(super) fn reopen_child(&mut self, open: Option<Open>) {
+        self.open.extend(open);
     }
 
     fn child(&self, index: usize) -> Option<Rc<Application>> {
@@ -405,15 +409,27 @@ impl Pending {
     /// to that resource.
     pub(super) fn late_changes(&self) -> NameMap<Text> {
         let mut late = NameMap::default();
-        for subscriber in self.subscribers.iter().filter(|it| it.served_as.is_some()) {
-            for (name, Followed { scope, .. }) in subscriber.followed.iter() {
-                let change = self.change(&scoped(&scope.route, name));
-                if change.is_some_and(|change| !subscriber.has_handled(name, change)) {
-                    late.insert(subscriber.name.clone(), name.clone());
-                }
-            }
+        for (subscriber, name) in self.missed() {
+            late.insert(subscriber.name.clone(), name.clone());
         }
         late
+    }
+
+    /// The subscribers of [`Pending::late_changes`].
+    pub(super) fn late_subscribers(&self) -> impl Iterator<Item = &Planned> {
+        self.missed().map(|(subscriber, _)| &subscriber.resource)
+    }
+
+    /// Each subscriber that has run, with each name that has changed since.
+    fn missed(&self) -> impl Iterator<Item = (&Subscriber, &Text)> {
+        let served = self.subscribers.iter().filter(|it| it.served_as.is_some());
+        served.flat_map(move |subscriber| {
+            let followed = subscriber.followed.iter();
+            followed.filter_map(move |(name, Followed { scope, .. })| {
+                let change = self.change(&scoped(&scope.route, name))?;
+                (!subscriber.has_handled(name, change)).then_some((subscriber, name))
+            })
+        })
     }
 
     /// Remembers that a resource is about to change. Saves that to disk if the resource has

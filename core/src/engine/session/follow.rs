@@ -115,6 +115,12 @@ impl Session {
 
     /// Resolves the subscriptions of a resource before it runs, and records them in `pending`.
     pub(in crate::engine) fn begin_step(&mut self, resource: &Planned, index: usize) {
+        self.follow_subscriptions(resource, index);
+        self.pending.end_following(resource);
+    }
+
+    /// The part of [`Session::begin_step`] that a second turn repeats.
+    pub(in crate::engine) fn follow_subscriptions(&mut self, resource: &Planned, index: usize) {
         self.index = index;
         for written in &*edits::subscriptions(&resource.common, resource.reboots()) {
             let depth = self.depth_of(written.as_str());
@@ -133,7 +139,6 @@ impl Session {
                 },
             );
         }
-        self.pending.end_following(resource);
     }
 
     /// Records the outcome of a resource in `pending`.

@@ -1,10 +1,11 @@
 //! Finds the changes that a wildcard in `subscribe` matches, but that come after its subscriber.
 //!
-//! A wildcard means only earlier resources, and so does a subscription to the edits of a path. The
-//! next run does such a refresh, unless it is a reboot. That is decided at the end of the run, since
-//! a later subscriber may still handle the change. `pending` deals with a late change to a name
-//! that the subscriber has already seen.
+//! A wildcard means only earlier resources, and so does a subscription to the edits of a path. A
+//! second turn does such a refresh, or else the next run, unless it is a reboot. That is decided at
+//! the end of the run, since a later subscriber may still handle the change. `pending` finds a late
+//! change to a name that the subscriber has already seen.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -15,6 +16,7 @@ use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Observer, wildcard};
 use crate::error::{Lint, Result};
 use crate::host::Files;
+use crate::resource::system::manifests::address;
 use crate::resource::{Common, Planned, Ready, Reference, Type, contents, edits};
 use crate::roster::aliases_of;
 use crate::value::{NameMap, NameSet, Text};
@@ -34,6 +36,8 @@ pub(super) struct LateChanges {
     changes: Vec<Change>,
     /// The indices of the changes that a subscription to a name handles.
     by_name: NameMap<Vec<Range<usize>>>,
+    /// The event up to which a second turn has handled the changes, by the subscriber's [`address`].
+    handled: BTreeMap<usize, EventId>,
 }
 
 #[derive(Debug)]
@@ -187,11 +191,47 @@ impl Session {
         }
     }
 
+    /// Returns the [`address`] of each subscriber that needs a second turn.
+    pub(in crate::engine) fn begin_second_turns(&mut self) -> BTreeSet<usize> {
+        let late = &mut self.late;
+        // The second turn of one subscriber does not excuse the others.
+        late.by_name = NameMap::default();
+        let missed = late.changes.iter().flat_map(|change| &change.missed_by);
+        let missed = missed.map(|at| &late.subscribers[*at]);
+        let all = missed.chain(self.pending.late_subscribers());
+        let due = all.filter(|subscriber| is_caught_up(subscriber));
+        due.map(address).collect()
+    }
+
+    /// Notes that a subscriber has handled all changes before the event `id`.
+    pub(in crate::engine) fn catch_up(&mut self, subscriber: &Planned, id: EventId) {
+        self.late.handled.insert(address(subscriber), id);
+    }
+
+    /// Lets the latest refresh of an equal subscriber count for this one, which has run as `ready`.
+    pub(in crate::engine) fn share_refresh(
+        &mut self,
+        subscriber: &Planned,
+        ready: &Ready,
+        is_dry: bool,
+    ) {
+        if let Some(id) = self.last_refresh(ready, is_dry) {
+            self.catch_up(subscriber, id);
+        }
+    }
+
     /// Leaves a pending refresh for each subscriber that has missed a change, unless the changes
     /// `are_undone`.
     pub(in crate::engine) fn end_late_changes(&mut self, are_undone: bool) {
         self.pending.clear_late();
-        let late = &self.late;
+        let late = &mut self.late;
+        for Change {
+            event, missed_by, ..
+        } in &mut late.changes
+        {
+            let handled = |at: usize| late.handled.get(&address(&late.subscribers[at]));
+            missed_by.retain(|at| handled(*at).is_none_or(|id| *id < *event));
+        }
         let mut is_left: Vec<bool> = late.subscribers.iter().map(|_| false).collect();
         for change in late
             .changes
@@ -301,7 +341,7 @@ fn all_names(kind: &Type, common: &Common, edits: &[Text]) -> Vec<String> {
     all
 }
 
-/// Whether the next run does a refresh that this subscriber has missed.
+/// Whether a second turn or the next run does a refresh that this subscriber has missed.
 fn is_caught_up(subscriber: &Planned) -> bool {
     !subscriber.reboots() && !subscriber.common.allowed.has(Lint::LateChange)
 }

@@ -31,6 +31,7 @@ use super::precheck::Unchanged;
 use super::predicted::PredictedState;
 use super::reboot::{self, Reboots};
 use super::references::Unresolved;
+use super::second_turn::Turn;
 use super::select::Selection;
 use super::summary::Summary;
 use super::undo::Policy;
@@ -46,7 +47,7 @@ use crate::value::{NameSet, Value};
 
 pub(super) use edits::{find_later_subscribers, warn_of_missed_edits};
 pub(super) use follow::Refresh;
-pub(super) use scope::Names;
+pub(super) use scope::{Closed, Names};
 pub(super) use unwritten::note_unwritten;
 
 /// The state accumulated from earlier events, used by later resources and the summary.
@@ -79,6 +80,8 @@ pub struct Session {
     /// `None` if the caller cannot reboot.
     pub(super) reboot_options: Option<reboot::Options>,
     late: late::LateChanges,
+    /// The subscribers of the current manifest that have run, and its roles that have some.
+    pub(super) turns: Vec<Turn>,
     edits: edits::Edits,
     exceptions: edits::Exceptions,
     /// The titles of the resources whose files could not be written, by their events.
@@ -393,7 +396,7 @@ impl Session {
         self.pending = self.pending.unread_copy();
         self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned) = Default::default();
-        (self.late, self.watched, self.reloader) = Default::default();
+        (self.late, self.turns, self.watched, self.reloader) = Default::default();
         // The saved events of a session belong to the same script as this run.
         if self.own.total > 0 {
             (self.edits, self.exceptions) = Default::default();

@@ -13,6 +13,7 @@ use super::Session;
 use crate::engine::event::Record;
 use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
+use crate::engine::pending::Open;
 use crate::engine::wildcard;
 use crate::resource::{Common, Identity, Ready, Reference, Type};
 use crate::roster::aliases_of;
@@ -30,6 +31,13 @@ pub(super) struct Scope {
     /// The whole files that were up to date here because another manifest had just written them:
     /// their `type#name`, by name and by alias.
     repeated: NameMap<Text>,
+}
+
+/// A child manifest that has ended.
+#[derive(Debug)]
+pub(in crate::engine) struct Closed {
+    scope: Option<Scope>,
+    open: Option<Open>,
 }
 
 /// The `type#name` and `type#alias` of some resources, sorted for wildcard searches.
@@ -90,7 +98,7 @@ impl Session {
     }
 
     /// Starts the scope of a child manifest, which receives all events until
-    /// [`Session::leave_scope`] is called.
+    /// [`Session::close`] is called.
     pub(in crate::engine) fn enter_scope(&mut self) {
         self.scopes.push(Scope {
             number: self.children,
@@ -99,8 +107,18 @@ impl Session {
         self.children += 1;
     }
 
-    pub(in crate::engine) fn leave_scope(&mut self) {
-        self.scopes.pop();
+    /// Leaves the current child manifest.
+    pub(in crate::engine) fn close(&mut self) -> Closed {
+        Closed {
+            scope: self.scopes.pop(),
+            open: self.pending.leave_child(),
+        }
+    }
+
+    /// Enters a child manifest again, until [`Session::close`] is called.
+    pub(in crate::engine) fn reopen(&mut self, closed: Closed) {
+        self.scopes.extend(closed.scope);
+        self.pending.reopen_child(closed.open);
     }
 
     /// Whether the current manifest is a child, and has applied children itself.
