@@ -4,6 +4,8 @@
 //! They fail then, which changes only the result of the run: nothing is held back or undone. A run
 //! that has left out resources only warns. So does a dry run, at the turn of the resource.
 //!
+//! Files that sshd rejects are an exception: they are put back, so their resources always fail.
+//!
 //! [`crate::resource::review`] has the findings, and says how to add one.
 
 use alloc::collections::BTreeMap;
@@ -68,7 +70,18 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
     let moment = if is_whole { Moment::End } else { Moment::Early };
     let mut of_run = (stage.session.cache.run.review).findings(is_complete, &*stage.host);
     let all = core::mem::take(&mut stage.session.watched).reported;
-    for (index, (reported, watch)) in all.into_iter().enumerate() {
+    let put_back = (stage.session.cache.run.review.sshd).put_back(&mut *stage.host);
+    let (rejection, causes) = put_back.unzip();
+    let (causes, mut is_told) = (causes.unwrap_or_default(), false);
+    for (index, (mut reported, watch)) in all.into_iter().enumerate() {
+        if let Some(error) = &rejection
+            && causes.binary_search(&index).is_ok()
+            && !reported.event.outcome.failed
+        {
+            (reported.event.reached, is_told) = ("".into(), true);
+            reported.fail([error.copy()].into(), tally, stage);
+            continue;
+        }
         let own =
             watch.and_then(|watch| examine(&watch, &reported.resource, moment, run, stage).ok());
         let caused = of_run.extract_if(.., |(cause, _)| *cause == index);
@@ -89,6 +102,10 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
             stage.session.count_ineffective();
             reported.fail(errors, tally, stage);
         }
+    }
+    // The resources that have changed the files may all have failed already.
+    if let Some(error) = rejection.filter(|_| !is_told) {
+        stage.observer.note(&Note::Fault(&error));
     }
 }
 

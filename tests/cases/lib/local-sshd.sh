@@ -14,3 +14,22 @@ server() {
 new_key() { ssh-keygen -q -t ed25519 -N '' -f "$1"; }
 logs_in() { ssh box true 2>/dev/null; }
 takes_passwords() { /usr/sbin/sshd -T | grep -qx 'passwordauthentication yes'; }
+# sshd_service: as `server`, with the init script `sshd`. Its restart and its reload check nothing, and end the old server.
+sshd_service() {
+    server; echo 'KbdInteractiveAuthentication no' >>/etc/ssh/sshd_config; install /dev/null /etc/init.d/rcS
+    install /dev/stdin /etc/init.d/sshd <<'END'
+#!/bin/sh
+case $1 in
+    start) /usr/sbin/sshd && until [ -s /run/sshd.pid ]; do sleep 0.1; done ;;
+    stop) pid=$(cat /run/sshd.pid); kill "$pid"; while [ -e /run/sshd.pid ] || [ -n "$(ss -Htl)" ]; do sleep 0.1; done ;;
+    restart | reload) $0 stop; $0 start ;;
+    status) kill -0 "$(cat /run/sshd.pid)" 2>/dev/null || exit 3 ;;
+esac
+END
+    need ss; within 10 test -s /run/sshd.pid || fail "setup: no pid file"
+}
+# survives: a new login works now, and also with a new server, as after a boot.
+survives() {
+    logs_in || fail "no login after: $(cat m.yaml)"
+    /etc/init.d/sshd restart >restart.txt 2>&1 && within 10 logs_in || fail "no login after a boot: $(cat restart.txt m.yaml)"
+}

@@ -313,7 +313,9 @@ impl Session {
         plan: &Plan,
         host: &mut dyn Host,
     ) -> Result<()> {
-        self.cache.run.review.begin(&self.cache, host);
+        let review = &self.cache.run.review;
+        review.begin(&self.cache, host);
+        review.sshd.before_change(resource, &self.cache, host);
         let number = |name: &str, depth| {
             Some(
                 scope::at_depth(&self.history, &self.scopes, depth)

@@ -12,14 +12,16 @@
 //! - `fw4`: what a reload of OpenWrt's firewall does not remove
 //! - `ram`: changes to a system that lives in RAM, and with `lbu` what Alpine saves of them
 //! - `cloud_init`: the files that cloud-init writes at each boot
+//! - `sshd`: files that sshd rejects as a whole, which are also put back
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::system::{default_validate, volatile};
-use super::{Deltas, Ready, RunCache, access, profiles, sshd};
+use super::sshd::Settings;
+use super::system::volatile;
+use super::{Deltas, Ready, RunCache, access, profiles};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::parts;
@@ -30,12 +32,13 @@ pub(crate) mod fw4;
 mod lbu;
 pub(crate) mod netifd;
 mod ram;
+pub(crate) mod sshd;
 mod sudo;
 
 /// A resource that may have no effect.
 #[derive(Debug)]
 pub(crate) struct Watch {
-    sshd: Option<sshd::Settings>,
+    sshd: Option<Settings>,
     /// What the resource has lost at its turn.
     lost: Option<Error>,
 }
@@ -66,9 +69,7 @@ pub(crate) struct Review {
     pub(super) created_homes: RefCell<NameSet>,
     /// The accounts whose new home must get a key from a later resource, with the error otherwise.
     pub(super) keyless: RefCell<NameMap<(Vec<String>, Error)>>,
-    /// The last file of sshd that was written, and whether sshd accepted its files before the
-    /// first.
-    sshd: RefCell<Option<(String, bool)>>,
+    pub(crate) sshd: sshd::Guard,
 }
 
 /// A finding, with the number of the resource that has caused it.
@@ -97,7 +98,7 @@ impl Watch {
     /// Call this once, after the turn of the resource. `None` if it needs no further look.
     pub(crate) fn of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Self> {
         let sshd = parts::WRITES_FILES
-            .then(|| sshd::Settings::of(resource, cache, host))
+            .then(|| Settings::of(resource, cache, host))
             .flatten();
         let is_watched = (resource.kind.interaction.is_watched)(resource, cache, host);
         let lost = volatile::lost_write(resource, cache, host);
@@ -116,9 +117,6 @@ impl Watch {
         let mut findings = (resource.kind.interaction.findings)(resource, cache, host);
         if let Some(settings) = self.sshd.as_ref().filter(|_| parts::WRITES_FILES) {
             findings.append(&mut settings.findings(resource, moment, cache, host));
-            if moment == Moment::End {
-                findings.extend(cache.run.review.broken_sshd(resource, cache, host));
-            }
         }
         findings.extend(sudo::unread(resource, host));
         // A dry run still sees a symlink that an earlier resource would remove.
@@ -151,7 +149,7 @@ impl Review {
         cache: &RunCache,
         host: &mut dyn Host,
     ) -> bool {
-        let mut is_cause = false;
+        let mut is_cause = self.sshd.note_change(resource, number, host);
         if let Some(netifd) = &mut *self.netifd.borrow_mut() {
             is_cause |= netifd.note_change(resource, deltas, number, host);
         }
@@ -171,7 +169,16 @@ impl Review {
 
     /// Prepares for a command line. `refreshers` are the references that may have caused its
     /// refresh, also in an earlier run.
-    pub(crate) fn before_command(&self, line: &str, refreshers: &[&str], host: &mut dyn Host) {
+    ///
+    /// # Errors
+    /// When the command would end the running sshd.
+    pub(crate) fn before_command(
+        &self,
+        line: &str,
+        refreshers: &[&str],
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        self.sshd.before_command(line, host)?;
         if profiles::activates_unread(line) {
             let now = profiles::Stored::read(host);
             let has_changed = self.has_begun.get() && *self.profiles.borrow() != now;
@@ -184,30 +191,7 @@ impl Review {
             }
             self.profiles.replace(now);
         }
-    }
-
-    /// Notes that a file of sshd is about to be written.
-    pub(super) fn note_sshd(&self, path: &str, is_accepted: &dyn Fn() -> bool) {
-        let was_accepted = self.sshd.take().map_or_else(is_accepted, |(_, old)| old);
-        self.sshd.replace(Some((path.into(), was_accepted)));
-    }
-
-    /// Notes that a file of sshd has a check of its own, which replaces the default ones.
-    pub(super) fn excuse_sshd(&self, path: &str) {
-        self.sshd.replace(Some((path.into(), false)));
-    }
-
-    /// The finding that the run has left sshd with files that do not fit together. It is one of the
-    /// resource that has written the last of them.
-    fn broken_sshd(&self, resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Error> {
-        let writes = resource.writes(cache, host);
-        let is_own = |(path, _): &mut (String, bool)| writes.files().any(|file| file == path);
-        let (_, was_accepted) = self.sshd.borrow_mut().take_if(is_own)?;
-        let line = was_accepted.then(|| default_validate::rejected_line(host))??;
-        let text = format!(
-            "after the changes of this run, sshd rejects {line}, and will not start: `sshd -t` says why"
-        );
-        Some(Error::invalid(text).with_severity(Severity::FailsResource))
+        Ok(())
     }
 
     pub(super) fn add_home(&self, home: NewHome) {

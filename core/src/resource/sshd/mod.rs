@@ -23,7 +23,7 @@ mod search;
 mod settings;
 
 pub(super) use search::{Entry, before, rivals};
-pub(crate) use settings::{Config, reads};
+pub(crate) use settings::{Config, files, host_keys, reads};
 
 /// A resource that writes settings of sshd.
 #[derive(Debug)]

@@ -64,6 +64,14 @@ pub(super) fn settings(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<
     entries.map(|entry| entry.setting).collect()
 }
 
+/// The file `main`, and the files that it includes.
+pub(super) fn files(main: &str, host: &dyn Host) -> NameSet {
+    let mut search = Search::new("", host);
+    search.enters_blocks = true;
+    search.file(main);
+    search.visited
+}
+
 /// Whether the file `main` has settings, but no `Include` that leads to `path`.
 pub(super) fn is_left_out(path: &str, main: &str, host: &dyn Host) -> bool {
     let mut search = Search::new(path, host);

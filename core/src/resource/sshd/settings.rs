@@ -51,6 +51,22 @@ fn values<'a>(settings: &'a [Setting], keyword: &'static str) -> impl Iterator<I
     own.flat_map(|line| &line.values)
 }
 
+/// The files that sshd reads now.
+pub(crate) fn files(host: &dyn Host) -> Vec<String> {
+    let files = search::files(MAIN, host);
+    files.iter().map(|file| String::from(&**file)).collect()
+}
+
+/// The paths at which sshd looks for its host keys.
+pub(crate) fn host_keys(host: &dyn Host) -> Vec<String> {
+    let named = super::values_of("hostkey", false, host).concat();
+    if !named.is_empty() {
+        return named;
+    }
+    let usual = |kind| ["/etc/ssh/ssh_host_", kind, "_key"].concat();
+    ["rsa", "ecdsa", "ed25519"].map(usual).into()
+}
+
 /// Whether `file` is sshd's main file, is among its usual drop-ins, or is included from `/etc/ssh`.
 pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
     let name = path::name(file);

@@ -2,7 +2,7 @@
 //!
 //! These programs also reject right parts of a configuration: a setting before its partner, a
 //! missing include, or the first of two repairs. So only an error that names a new or changed line
-//! counts, and a program that cannot run accepts everything.
+//! counts. `review/sshd.rs` judges the files of sshd as a whole.
 //!
 //! To add a program, add a row to [`CHECKERS`].
 
@@ -11,14 +11,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-use super::command::{environment, locate};
+use super::command::{environment, judge, locate};
 use super::diff::is_in_private_directory;
 use super::optional::caused_by;
 use super::text_file;
 use super::validate::{TIMEOUT, Validate, secrets_of};
 use crate::error::{Cause, Error, Result};
-use crate::host::{Attributes, Check, Command, Host};
-use crate::resource::{Planned, RunCache, sshd};
+use crate::host::{Attributes, Check, Command, Host, Output};
+use crate::resource::{Planned, RunCache, access, sshd};
 use crate::text::{lines, path};
 
 /// A program that can check a file of its configuration.
@@ -67,6 +67,8 @@ const CHECKERS: [Checker; 3] = [
 /// Parts of the errors about a line that clashes with another one.
 const CLASHES: [&str; 3] = ["already defined", "duplicate ", "illegal repeated "];
 
+const SWITCH: &str = "`validate: true %` for this file switches the check off";
+
 /// A file that is about to get new content.
 #[derive(Clone, Copy)]
 pub(crate) struct Target<'a> {
@@ -91,8 +93,9 @@ impl Target<'_> {
         host: &mut dyn Host,
     ) -> Result<T> {
         if let Some(own) = own {
-            if sshd::reads(self.name, host) {
-                cache.run.review.excuse_sshd(self.name);
+            // `sshd -t -f %` sees a drop-in alone, so the whole is still judged.
+            if sshd::reads(self.name, host) && !access::checks_sshd(own.line()) {
+                cache.run.review.sshd.excuse();
             }
             let is_private = self.is_hidden(host);
             let check =
@@ -103,7 +106,8 @@ impl Target<'_> {
             return write(None, host);
         };
         if checker.program == "sshd" {
-            (cache.run.review).note_sshd(self.name, &|| rejected_line(host).is_none());
+            // A symlink from anywhere may lead to the file.
+            cache.run.review.sshd.save(self.path, host);
         }
         // The lines that earlier resources have added to a draft are not new.
         let draft = cache.drafts.document(self.path, host);
@@ -154,7 +158,14 @@ impl Target<'_> {
             (checker.reads)(self.name, host)
                 || (self.path != self.name && (checker.reads)(self.path, host))
         })?;
-        Some((checker, locate(checker.program, host)?))
+        // A program that has lost its mode is installed too, and must not pass for a missing one.
+        let unstartable = || {
+            let paths =
+                ["/usr/sbin/", "/usr/bin/"].map(|folder| [folder, checker.program].concat());
+            let exists = |path: &String| host.stat_target(path).is_ok_and(|found| found.is_some());
+            paths.into_iter().find(exists)
+        };
+        Some((checker, locate(checker.program, host).or_else(unstartable)?))
     }
 }
 
@@ -170,14 +181,25 @@ impl Checker {
         may_clash: &dyn Fn() -> bool,
         host: &dyn Host,
     ) -> Result<()> {
+        let path = target.path;
         let command = command(program, &[self.arguments, &[new]].concat(), host);
         // The output is redacted only after it is parsed: a line of the file may be a part of its path.
         let secrets = secrets_of(new, target.path, target.is_hidden(host), host);
         host.hide_in_log(&secrets.clone().unwrap_or_default());
-        let output = match host.ask(&command) {
-            Ok(output) if output.code != 0 => [output.stderr, output.stdout].join(&b'\n'),
+        let output = match ask(&command, host) {
+            Ok(output) if output.code == 0 => return Ok(()),
+            Ok(output) => [output.stderr, output.stdout].join(&b'\n'),
             Err(error) if caused_by(&error, Cause::Stopped) => return Err(error),
-            Ok(_) | Err(_) => return Ok(()),
+            Err(error) => {
+                let error = Error::invalid(format!(
+                    "{path} is left as it was, since {program} cannot check the new content"
+                ))
+                .with_hint(&secrets.map_or_else(
+                    || "its message may quote the private file".into(),
+                    |secrets| secrets.hide(&format!("{error}")).into_owned(),
+                ));
+                return Err(error.with_hint(SWITCH));
+            }
         };
         let content = text_file::read(new, host)?;
         let stored = text_file::read(target.path, host).unwrap_or_default();
@@ -189,7 +211,7 @@ impl Checker {
         let Some((number, message)) = errors.find(|(number, _)| is_new(*number)) else {
             return Ok(());
         };
-        let (path, program) = (target.path, self.program);
+        let program = self.program;
         let mut error = Error::invalid(format!(
             "{path} is left as it was, since {program} rejects line {number} of the new content"
         ));
@@ -197,7 +219,7 @@ impl Checker {
             let parts = message.trim().split(new).map(|part| secrets.hide(part));
             error = error.with_hint(&parts.collect::<Vec<_>>().join(path));
         }
-        Err(error.with_hint("`validate: true %` for this file switches the check off"))
+        Err(error.with_hint(SWITCH))
     }
 
     /// The number of the line of `file` that a message calls wrong, as in `FILE:3:1: error`,
@@ -218,21 +240,39 @@ impl Checker {
     }
 }
 
-/// The first line of its whole configuration that sshd rejects, as `FILE line N`. Its message is left
-/// out, since it may quote a secret.
-pub(crate) fn rejected_line(host: &dyn Host) -> Option<String> {
+/// The errors that sshd finds in its whole configuration. `None` if sshd cannot be asked.
+pub(crate) fn ask_sshd(host: &dyn Host) -> Option<Vec<String>> {
     let [checker, ..] = &CHECKERS;
-    let output = host.ask(&command(&locate(checker.program, host)?, &["-t"], host));
-    let output = output.ok().filter(|output| output.code != 0)?;
-    String::from_utf8_lossy(&output.stderr)
-        .lines()
-        .find_map(|message| {
-            let file = message
-                .split([' ', ':'])
-                .next()
-                .filter(|file| path::is_absolute(file))?;
-            Some(format!("{file} line {}", checker.line_of(message, file)?))
-        })
+    let command = command(&locate(checker.program, host)?, &["-t"], host);
+    let output = ask(&command, host).ok()?;
+    if output.code == 0 {
+        return Some(Vec::new());
+    }
+    let said = String::from_utf8_lossy(&output.stderr);
+    // The last line is the fatal one, whatever its words.
+    let mut lines = said.trim().lines().map(str::trim);
+    let last = lines
+        .next_back()
+        .unwrap_or("`sshd -t` fails without a message");
+    let is_error = |line: &&str| {
+        line.contains(char::is_alphabetic)
+            && !checker.warnings.iter().any(|part| line.contains(part))
+    };
+    Some(
+        lines
+            .filter(is_error)
+            .chain([last])
+            .map(String::from)
+            .collect(),
+    )
+}
+
+/// Runs a check. The exit codes with which a loader or a shell gives up are errors too.
+fn ask(command: &Command, host: &dyn Host) -> Result<Output> {
+    match host.ask(command)? {
+        output if matches!(output.code, 126 | 127) => judge(command, Ok(output)),
+        output => Ok(output),
+    }
 }
 
 fn command(program: &str, arguments: &[&str], host: &dyn Host) -> Command {

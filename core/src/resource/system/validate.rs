@@ -190,7 +190,7 @@ fn unstartable(error: Error, new: &str, path: &str, host: &dyn Host) -> Error {
 
 /// What no output may show of the file `new`, which is to replace `path`. `None` if the output
 /// cannot be redacted.
-pub(super) fn secrets_of(
+pub(crate) fn secrets_of(
     new: &str,
     path: &str,
     is_private: bool,

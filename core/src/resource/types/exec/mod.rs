@@ -287,7 +287,10 @@ impl Resource for Exec {
         if *action != Action::AskGuard {
             let refreshers = Vec::from_iter(cx.refreshers().filter(|_| cx.options.refresh));
             let line = self.command.or(&cx.common.name);
-            cx.cache.run.review.before_command(line, &refreshers, host);
+            cx.cache
+                .run
+                .review
+                .before_command(line, &refreshers, host)?;
         }
         let done = carry_out(self, cx.common, *action, *cx.provider, cx.cache, host);
         done.map_err(|error| act::with_timeout_hint(error, self, cx.common))

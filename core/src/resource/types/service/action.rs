@@ -13,7 +13,7 @@ use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::review::fw4;
+use crate::resource::review::{fw4, sshd};
 use crate::resource::system::related::Related;
 use crate::resource::{Context, Done, StepOptions};
 
@@ -229,6 +229,9 @@ fn change_run(
         boot::leave(unit, verb, host)?;
         later.add(unit, Step::Queued);
         return Ok(postponed(verb, "is due to start later in this boot"));
+    }
+    if matches!(verb, Verb::Restart | Verb::Reload) {
+        sshd::before_refresh(&unit.name, host)?;
     }
     later.prepare(unit, host)?;
     let is_start = matches!(verb, Verb::Start | Verb::StartCrashed);
