@@ -43,6 +43,7 @@ mod services;
 mod sessions;
 mod shared_data;
 mod slips;
+mod sshd;
 mod together;
 mod typed;
 mod undo;

@@ -13,20 +13,24 @@ fn fails(message: &str) -> Reply {
     Reply::exits(255).with_stderr(message)
 }
 
-/// A machine whose `sshd -t` answers `before` once, and then `after`.
-fn host(before: Reply, after: Reply) -> Memory {
+/// A machine whose `sshd -t` answers `before`, and fails with `after` once `/bin/later` has run.
+fn host(before: Reply, after: &'static str) -> Memory {
+    let change = move |host: &mut Memory| host.now_answers("/usr/sbin/sshd -t", fails(after));
+    let later = Reply::exits(0).doing(change);
     machine()
         .with_directory("/etc/ssh/sshd_config.d")
         .with_file(MAIN, "Include /etc/ssh/sshd_config.d/*.conf\n")
-        .with_command("sshd -t", before.once())
-        .with_command("sshd -t", after)
-        .with_command("sshd -t -f *", Reply::exits(0))
+        .with_command("/usr/sbin/sshd -t", before)
+        .with_command("/usr/sbin/sshd -t -f *", Reply::exits(0))
+        .with_command("/bin/later", later)
 }
 
 /// Writes the drop-in, with further `properties`.
 fn run(properties: &str, host: &mut Memory) -> Told {
-    let site =
-        format!("ccm: {{resources: [file: {{name: {DROP_IN}, content: Banner a, {properties}}}]}}");
+    let site = format!(
+        "ccm: {{resources: [file: {{name: {DROP_IN}, content: Banner a, {properties}}}, \
+         exec: {{name: /bin/later}}]}}"
+    );
     let case = Case::new(&[("m.yaml", &site)]);
     case.run(Mode::default(), host).unwrap().1
 }
@@ -35,9 +39,9 @@ fn run(properties: &str, host: &mut Memory) -> Told {
 fn files_that_sshd_no_longer_accepts_are_put_back() {
     let no_directory = fails("Missing privilege separation directory: /run/sshd");
     for before in [Reply::exits(0), no_directory] {
-        let mut host = host(before, fails(UNPAIRED));
+        let mut host = host(before, UNPAIRED);
         let told = run("", &mut host);
-        assert!(told.lines.last().unwrap().ends_with("failed"));
+        assert!(told.lines[0].ends_with("changed") && told.lines[2].ends_with("failed"));
         assert_eq!(host.text(DROP_IN), None);
     }
 }
@@ -48,16 +52,16 @@ fn an_earlier_rejection_and_missing_keys_do_not_count() {
         (fails(UNPAIRED), UNPAIRED),
         (Reply::exits(0), "sshd: no hostkeys available -- exiting."),
     ] {
-        let mut host = host(before, fails(after));
-        assert_eq!(run("", &mut host).lines.len(), 1, "{after}");
+        let mut host = host(before, after);
+        assert_eq!(run("", &mut host).lines.len(), 2, "{after}");
         assert_eq!(host.text(DROP_IN), Some("Banner a"));
     }
 }
 
 #[test]
 fn only_a_validate_without_sshd_switches_the_check_off() {
-    for (validate, stays) in [("/bin/true %", true), ("sshd -t -f %", false)] {
-        let host = host(Reply::exits(0), fails(UNPAIRED));
+    for (validate, stays) in [("/bin/true %", true), ("/usr/sbin/sshd -t -f %", false)] {
+        let host = host(Reply::exits(0), UNPAIRED);
         let mut host = host.with_command("/bin/true *", Reply::exits(0));
         run(&format!("validate: {validate}"), &mut host);
         assert_eq!(host.text(DROP_IN).is_some(), stays, "{validate}");
@@ -66,8 +70,8 @@ fn only_a_validate_without_sshd_switches_the_check_off() {
 
 #[test]
 fn a_check_that_cannot_start_fails_its_resource() {
-    let mut host = host(Reply::exits(127), Reply::exits(127));
-    host.now_answers("sshd -t -f *", Reply::exits(127));
+    let mut host = host(Reply::exits(127), "");
+    host.now_answers("/usr/sbin/sshd -t -f *", Reply::exits(127));
     assert!(run("", &mut host).lines[0].ends_with("failed"));
     assert_eq!(host.text(DROP_IN), None);
 }
