@@ -19,6 +19,7 @@ use alloc::format;
 use super::event::Record;
 use super::id::EventId;
 use super::key::Key;
+use super::session::SavedNames;
 use crate::resource::{Identity, Reference};
 use crate::roster::aliases_of;
 use crate::text::secret::{hide_credentials, hide_user_info};
@@ -36,6 +37,8 @@ pub(super) struct History {
     pub(super) unselected: NameSet,
     /// For each subscription, the latest event of its subscriber.
     turns: NameMap<EventId>,
+    /// The names that stand for names with a secret.
+    saved: SavedNames,
     /// The last event of the earlier runs of the session.
     before_run: Option<EventId>,
 }
@@ -120,6 +123,8 @@ impl History {
         is_dry: bool,
         identity: &dyn Fn() -> Identity,
     ) -> &mut Past {
+        self.saved.add(&record.kind, name);
+        let name = self.saved.of(&record.kind, name).unwrap_or(name);
         let new = Past {
             latest: record.id,
             index: self.names.len(),
@@ -146,7 +151,8 @@ impl History {
     /// Marks a resource as failed after its event was already recorded as a change.
     pub(super) fn add_late_failure(&mut self, record: &Record, identity: Identity) {
         for name in aliases_of(record.alias.as_deref()).chain([&*record.name]) {
-            let key = Key::new(record.kind.clone(), name.into());
+            let saved = self.saved.of(&record.kind, name).cloned();
+            let key = Key::new(record.kind.clone(), saved.unwrap_or_else(|| name.into()));
             if let Some(past) = self.names.get_mut(&key) {
                 let marks = past.marks.get_or_insert_default();
                 marks.failures.insert(identity.attempt, record.id);
@@ -156,11 +162,11 @@ impl History {
 
     /// Records that the subscriber of `subscription` has handled all changes before `event`.
     pub(super) fn add_step(&mut self, subscription: &Subscription<'_>, event: EventId) {
-        self.turns.insert(subscription.key(), event);
+        self.turns.insert(subscription.key(&self.saved), event);
     }
 
     pub(super) fn last_step(&self, subscription: &Subscription<'_>) -> Option<EventId> {
-        self.turns.get(&subscription.key()).copied()
+        self.turns.get(&subscription.key(&self.saved)).copied()
     }
 
     /// How many names and aliases have an event.
@@ -169,6 +175,9 @@ impl History {
     }
 
     pub(super) fn get(&self, reference: &Reference) -> Option<&Past> {
+        if let Some(saved) = self.saved.of(reference.kind(), reference.name()) {
+            return self.names.get(&(&reference.with_name(saved)).into());
+        }
         let find = |shown: Cow<'_, str>| match shown {
             Cow::Borrowed(_) => self.names.get(&reference.into()),
             Cow::Owned(shown) => self.names.get(&(&Reference::parse(shown)?).into()),
@@ -237,9 +246,13 @@ impl Changes {
 }
 
 impl Subscription<'_> {
-    fn key(&self) -> Text {
-        let (name, to) = (hide_credentials(self.name), hide_credentials(self.to));
-        let (kind, identity, is_dry) = (self.kind, self.identity, self.is_dry);
-        format!("{kind}#{name}\0{identity} {is_dry} {to}").into()
+    fn key(&self, saved: &SavedNames) -> Text {
+        let id = |(kind, name): (&str, &str)| {
+            let name = saved.of(kind, name).map_or(name, |saved| &**saved);
+            [kind, "#", &hide_credentials(name)].concat()
+        };
+        let name = id((self.kind, self.name));
+        let to = id(self.to.split_once('#').unwrap_or(("", self.to)));
+        format!("{name}\0{} {} {to}", self.identity, self.is_dry).into()
     }
 }

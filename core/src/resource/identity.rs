@@ -88,9 +88,10 @@ impl Identity {
     }
 
     /// The [`Identity::subscriber`] that a saved event of this resource has.
-    pub(crate) fn of_saved_subscriber(resource: &Ready) -> u64 {
+    pub(crate) fn of_saved_subscriber(resource: &Ready, private: &Secrets) -> u64 {
         let fields = resource.own.shown(Purpose::Event);
-        hash(&COMMAND.map(|key| get(&fields, key).cloned().unwrap_or(Value::Null)))
+        let saved = |key| private.hide_in(get(&fields, key).unwrap_or(&Value::Null), &[]);
+        hash(&COMMAND.map(saved))
     }
 }
 

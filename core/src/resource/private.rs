@@ -36,9 +36,9 @@ impl Ready {
 impl Reference {
     /// A copy of this reference without private values, for display.
     pub(crate) fn without(&self, private: &Secrets) -> Self {
-        let is_path = Type::from_name(self.kind()).is_some_and(|kind| kind.is_path);
-        let shown = without_arguments(self.as_str(), private).filter(|_| !is_path);
-        shown.and_then(Self::parse).unwrap_or_else(|| self.clone())
+        let kind = Type::from_name(self.kind());
+        let shown = kind.and_then(|kind| without_arguments(kind, self.name(), private));
+        shown.map_or_else(|| self.clone(), |name| self.with_name(&name))
     }
 }
 
@@ -128,8 +128,7 @@ fn without(common: &Arc<Common>, kind: &Type, private: &Secrets) -> Arc<Common> 
         return common.clone();
     }
     let mut shown = Common::clone(common);
-    if !kind.is_path
-        && let Some(name) = without_arguments(&common.name, private)
+    if let Some(name) = without_arguments(kind, &common.name, private)
         // Keep a name that is written literally in the manifest, since manifests are not private.
         && (common.site.source.is_printed() || !common.place("name").line().contains(&*common.name))
     {
@@ -148,9 +147,12 @@ fn without(common: &Arc<Common>, kind: &Type, private: &Secrets) -> Arc<Common> 
     Arc::new(shown)
 }
 
-/// Redacts secrets after the first word of a name. `None` if there is nothing to redact.
-fn without_arguments(name: &str, private: &Secrets) -> Option<Text> {
-    let (first, _) = name.split_once(' ')?;
-    let shown = private.hide_except(name, &[first]);
+/// Redacts secrets after the first word of a name that is not a path. The first word of a command
+/// counts too if it is a variable or a path, and so no mere label. `None` if there is nothing to
+/// redact.
+fn without_arguments(kind: &Type, name: &str, private: &Secrets) -> Option<Text> {
+    let first = name.split(' ').next().filter(|_| !kind.is_path)?;
+    let is_label = !kind.interaction.is_command || !first.contains(['=', '/']);
+    let shown = private.hide_except(name, &[if is_label { first } else { "" }]);
     (shown != Secrets::default().hide(name)).then(|| shown.into())
 }

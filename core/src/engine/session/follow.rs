@@ -228,7 +228,7 @@ impl Session {
             return Vec::new();
         }
         let saved = self.keeps_events() || self.is_rehearsal;
-        let saved = saved.then(|| Identity::of_saved_subscriber(subscriber));
+        let saved = saved.then(|| Identity::of_saved_subscriber(subscriber, &self.private));
         let identities = [Some(Identity::of(subscriber).subscriber), saved];
         let mut followed = Vec::new();
         for to in &*edits::subscriptions(&subscriber.common, subscriber.reboots()) {

@@ -7,6 +7,7 @@
 mod edits;
 mod follow;
 mod late;
+mod saved;
 mod scope;
 mod unselected;
 mod unwritten;
@@ -42,11 +43,12 @@ use crate::resource::undo::Stored;
 use crate::resource::{self, Identity, Reference, RunCache, contents};
 use crate::span::Source;
 use crate::text::secret::Secrets;
-use crate::value::json::{self, JsonStyle};
+use crate::value::json;
 use crate::value::{NameSet, Value};
 
 pub(super) use edits::{find_later_subscribers, warn_of_missed_edits};
 pub(super) use follow::Refresh;
+pub(super) use saved::SavedNames;
 pub(super) use scope::{Closed, Names};
 pub(super) use unwritten::note_unwritten;
 
@@ -325,12 +327,7 @@ impl Session {
             return Ok(());
         };
         let path = format!("{directory}/{}.event", event.id);
-        let mut shown = event.without(&self.private);
-        if shown.name != event.name {
-            // Store the real name, since later calls find the event by it.
-            shown.to_mut().name = event.name.clone();
-        }
-        let written = json::to_string(&*shown, JsonStyle::PRETTY)
+        let written = saved::to_json(event, &self.private)
             .and_then(|json| files.write(&path, Content::Bytes(json.as_bytes()), &PRIVATE));
         self.own.unsaved += u64::from(written.is_err());
         written.map(drop)
