@@ -11,7 +11,7 @@ use super::site::{Resource, Site};
 
 /// The second run changes nothing, or `ccm check` has reported the resources that disagree.
 pub(crate) fn converges(machine: &mut impl Machine, site: &Site) -> Verdict {
-    // A part that changes after its subscriber has had its turn is made up for by the next run.
+    // What the second turn of a subscriber changes is made up for by the next run.
     let all = site.all();
     let site = site.rewritten(|at, resource| {
         let has_part = |before: &[&Resource], reference: &str| {
@@ -77,7 +77,8 @@ fn names_changes(machine: &mut impl Machine, site: &Site) -> Verdict {
     Ok(run.changed_types())
 }
 
-/// A subscriber is refreshed once if anything that it names has changed, and otherwise not.
+/// A subscriber is refreshed once if anything that it names has changed, and otherwise not. It
+/// gets a second turn only for a later change, and always if it has seen that name before.
 pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
     // If one manifest has the same whole file twice, only the last one counts, as in the reference.
     let drop_repeated = |resources: &mut Vec<Resource>| {
@@ -95,10 +96,24 @@ pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
         let references = subscriber.references("subscribe");
         let is_named = |it: &Resource| references.iter().any(|reference| it.is(reference));
         let is_due = (0..at).any(|before| is_named(all[before]) && run.has(before, "changed"));
+        let name = run.events[at]["name"].as_str().unwrap();
+        let is_own = |event: &&serde_json::Value| {
+            event["type"] == run.events[at]["type"] && event["name"] == name
+        };
+        let again = run.events.iter().skip(all.len()).filter(is_own).count();
+        let late =
+            (at + 1..all.len()).filter(|later| is_named(all[*later]) && run.has(*later, "changed"));
+        let late: Vec<usize> = late.collect();
+        let is_seen = |later: &usize| {
+            let has_name = |before: usize| run.events[before]["name"] == run.events[*later]["name"];
+            (0..at).any(|before| is_named(all[before]) && has_name(before))
+        };
+        if again > usize::from(!late.is_empty()) || (again == 0 && late.iter().any(is_seen)) {
+            return Err(format!("{} has {again} second turns", subscriber.id()));
+        }
         let is_right = if subscriber.has("refreshonly") {
-            let name = run.events[at]["name"].as_str().unwrap();
             let ticks = state.get(&format!("/var/ticks/{name}"));
-            ticks.map_or(0, |text| text.matches("tick").count()) == usize::from(is_due)
+            ticks.map_or(0, |text| text.matches("tick").count()) == usize::from(is_due) + again
         } else if is_due && subscriber.text("ensure") == Some("running") {
             // A service that is started needs no restart.
             run.has(at, "changed")
