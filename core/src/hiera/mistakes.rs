@@ -202,7 +202,7 @@ pub(crate) fn add_evaluated(
     if is_of_machine {
         flaws.of_machine.add_path(&trail.path());
     }
-    if matches!(value, Value::Int(_) | Value::Float(_) | Value::List(_)) && env.has_numbers() {
+    if matches!(value, Value::Int(_) | Value::Float(_) | Value::List(_)) {
         env.inherit_numbers(value, template, &trail.path(), flaws);
     }
     for mut slip in slips {

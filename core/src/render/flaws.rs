@@ -286,6 +286,9 @@ impl Env<'_> {
         path: &[String],
         found: &mut Flaws,
     ) {
+        if !self.has_numbers() {
+            return;
+        }
         let code = whole_expression(template).unwrap_or("");
         let items = value.as_list().unwrap_or(core::slice::from_ref(value));
         let below = value.as_list().map(|_| String::from(ITEM));

@@ -19,8 +19,8 @@ use crate::value::{ChangedNumber, NameMap, Value, show};
 /// The changed numbers that the current evaluation has read.
 #[derive(Debug, Default)]
 pub(super) struct Numbers {
-    /// Whether the data or a property has any.
-    are_expected: Cell<bool>,
+    /// Whether the facts, the data or a property have any.
+    pub(super) are_expected: Cell<bool>,
     /// Those of the current action, each with whether it was read by its name.
     of_action: RefCell<Vec<(ChangedNumber, bool)>>,
     /// Those that the value of a variable may be.
@@ -91,9 +91,7 @@ impl ChangedNumber {
 impl Env<'_> {
     /// Whether code may read any changed number.
     pub(crate) fn has_numbers(&self) -> bool {
-        let facts = self.world.facts().as_map();
         self.world.slips.reads.numbers.are_expected.get()
-            || facts.is_some_and(|facts| !facts.changed_numbers().is_empty())
     }
 
     /// Notes that a property has a changed number.
@@ -112,6 +110,9 @@ impl Env<'_> {
 
     /// Ends an action of a template, and gives its numbers to the `variables` that get its value.
     pub(super) fn pass_numbers(&self, variables: &[&str]) {
+        if !self.has_numbers() {
+            return;
+        }
         let numbers = self.numbers();
         let (mut read, mut held) = (
             numbers.of_action.borrow_mut(),
@@ -146,9 +147,6 @@ impl Env<'_> {
     pub(crate) fn changed_number(&self, value: &Value, code: &str) -> Option<ChangedNumber> {
         let mut numbers = self.numbers_read();
         let held = self.numbers().of_variables.borrow();
-        if numbers.is_empty() && held.is_empty() && self.numbers_of_entry().is_empty() {
-            return None;
-        }
         let variable = code.split('[').next().unwrap_or(code).trim();
         numbers.extend(held.get(variable).into_iter().flatten().cloned());
         if variable
@@ -164,7 +162,9 @@ impl Env<'_> {
     /// Notes that `code` prints a number after the text `before`.
     #[inline(never)]
     pub(super) fn printed_number(&self, value: &Value, code: &str, before: &str) {
-        if let Some(number) = self.changed_number(value, code) {
+        if self.has_numbers()
+            && let Some(number) = self.changed_number(value, code)
+        {
             self.add_printed(&number, before);
         }
     }
@@ -181,8 +181,11 @@ impl Env<'_> {
     /// Notes the numbers that `code` has converted into parts of `text`.
     #[inline(never)]
     pub(super) fn converted_numbers(&self, text: &str, code: &str) {
+        if !self.has_numbers() {
+            return;
+        }
         let mut numbers = self.numbers_read();
-        if !self.numbers_of_entry().is_empty() && words(code).any(|word| word == ITEM) {
+        if words(code).any(|word| word == ITEM) {
             numbers.extend_from_slice(self.numbers_of_entry());
         }
         let converts = |word| ["join", "string", "sprintf"].contains(&word);

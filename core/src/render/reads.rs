@@ -9,11 +9,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
-use core::sync::atomic::AtomicUsize;
 use core::sync::atomic::Ordering::Relaxed;
 
 use super::numbers::Numbers;
-use super::watch::{self, Step, Watch};
+use super::watch::{self, Counts, Step, Watch};
 use super::{Env, Flaws, Mark, OfMachine, Slip, Slips, expressions};
 use crate::error::{Error, Lint, Severity};
 use crate::value::{Map, NameSet, Shape, Value};
@@ -30,6 +29,8 @@ pub(crate) struct MarkedReads {
     pub(super) numbers: Numbers,
     /// The number of reads of the machine before the current evaluation.
     start: Cell<usize>,
+    /// The number of reads of marks that were taken.
+    taken: Cell<usize>,
     /// The expressions that have read the machine.
     of_machine: RefCell<NameSet>,
     /// The values of the machine that the manifest gets from its caller.
@@ -46,7 +47,7 @@ pub(crate) struct MarkedReads {
 pub(super) struct Inputs {
     pub(super) facts: Option<Input>,
     pub(super) environ: Option<Input>,
-    machine_reads: Arc<AtomicUsize>,
+    counts: Arc<Counts>,
 }
 
 #[derive(Debug)]
@@ -59,6 +60,12 @@ pub(super) struct Input {
 impl MarkedReads {
     /// Watches the facts and the environment. `other` may do so already.
     pub(crate) fn watch_inputs(&mut self, facts: &Value, environ: &Map, other: Option<&Self>) {
+        if facts
+            .as_map()
+            .is_some_and(|facts| !facts.changed_numbers().is_empty())
+        {
+            self.numbers.are_expected.set(true);
+        }
         let has = |own: &Option<Input>, map: Option<&Map>| {
             own.as_ref()
                 .zip(map)
@@ -71,13 +78,13 @@ impl MarkedReads {
             self.inputs = other.inputs.clone();
             return;
         }
-        let machine_reads = Arc::default();
+        let counts = Arc::default();
         let watch = |given: &Map, map: Map| {
             let (numbers, misleading) = (map.changed_numbers().iter(), map.misleading().iter());
             let numbers = numbers.map(|number| (&number.path[..], Mark::Number(number.clone())));
             let others = misleading.map(|value| (&value.path[..], Mark::Misleading(value.clone())));
             let marks = &mut numbers.chain(others);
-            let (watch, step) = new_watch(marks, &OfMachine::ALL, &machine_reads);
+            let (watch, step) = new_watch(marks, &OfMachine::ALL, &counts);
             Input {
                 given: given.clone(),
                 watched: watch.over(map, &step, OfMachine::ALL, None),
@@ -87,14 +94,14 @@ impl MarkedReads {
         self.inputs = Rc::new(Inputs {
             facts: facts.as_map().map(|facts| watch(facts, facts.clone())),
             environ: Some(watch(environ, environ.clone().shaped(Shape::Texts))),
-            machine_reads,
+            counts,
         });
     }
 
     fn watch_flaws(&self, flaws: &Flaws) -> (Arc<Watch>, Arc<Step>) {
         self.numbers.expect(flaws);
         let mut marks = (flaws.list.iter()).map(|flaw| (&flaw.path[..], flaw.mark.clone()));
-        new_watch(&mut marks, &flaws.of_machine, &self.inputs.machine_reads)
+        new_watch(&mut marks, &flaws.of_machine, &self.inputs.counts)
     }
 
     /// The flaws of the manifest's data, if it has any marks.
@@ -150,12 +157,18 @@ impl MarkedReads {
 
     /// The number of reads of the machine so far. Compare it before and after an evaluation.
     pub(crate) fn of_machine(&self) -> usize {
-        self.inputs.machine_reads.load(Relaxed)
+        self.inputs.counts.of_machine.load(Relaxed)
     }
 
     /// Notes that code asks the machine.
     pub(super) fn note_machine(&self) {
-        watch::count(&self.inputs.machine_reads);
+        watch::count(&self.inputs.counts.of_machine);
+    }
+
+    /// Whether code has read any mark since the last call.
+    pub(super) fn has_news(&self) -> bool {
+        let count = self.inputs.counts.of_marks.load(Relaxed);
+        self.taken.replace(count) != count
     }
 
     /// Passes a slip to `add` for each flaw or misleading input that was read since the last call.
@@ -201,7 +214,7 @@ impl Slips {
         let result = evaluate();
         self.add_reads();
         self.ignores_reads.set(before);
-        self.reads.inputs.machine_reads.store(reads, Relaxed);
+        self.reads.inputs.counts.of_machine.store(reads, Relaxed);
         result
     }
 }
@@ -214,7 +227,7 @@ impl Env<'_> {
             reads.start.set(reads.of_machine());
             self.world.slips.missing_fact.take();
         }
-        if !self.is_level {
+        if self.has_numbers() && !self.is_level {
             self.drop_numbers(self.caller.code.is_empty());
         }
     }
@@ -291,7 +304,7 @@ impl Env<'_> {
 fn new_watch(
     marks: &mut dyn Iterator<Item = (&[String], Mark)>,
     of_machine: &OfMachine,
-    machine_reads: &Arc<AtomicUsize>,
+    counts: &Arc<Counts>,
 ) -> (Arc<Watch>, Arc<Step>) {
     let (mut paths, mut all) = (Vec::new(), Vec::new());
     for (path, mut mark) in marks {
@@ -303,7 +316,7 @@ fn new_watch(
         all.push(mark);
     }
     let step = Step::first(&paths, of_machine);
-    (Watch::new(all, machine_reads), step)
+    (Watch::new(all, counts), step)
 }
 
 /// The nesting limit of values bounds the recursion.

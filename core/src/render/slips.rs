@@ -253,6 +253,9 @@ impl Slips {
 
     /// Adds the slips of the marked values that were read since the last call.
     pub(super) fn add_reads(&self) {
+        if !self.reads.has_news() {
+            return;
+        }
         self.reads.take(&|slip| {
             if !self.ignores_reads.get() {
                 self.add(slip);

@@ -24,8 +24,14 @@ use crate::value::{Extent, ITEM, LazyMap, Map, NameMap, Value};
 pub(super) struct Watch {
     marks: Vec<Marked>,
     has_reads: AtomicBool,
-    /// The number of reads of the machine's values, which all watches of a run share.
-    machine_reads: Arc<AtomicUsize>,
+    counts: Arc<Counts>,
+}
+
+/// The numbers of reads so far, which all watches of a run share.
+#[derive(Debug, Default)]
+pub(super) struct Counts {
+    pub(super) of_machine: AtomicUsize,
+    pub(super) of_marks: AtomicUsize,
 }
 
 #[derive(Debug)]
@@ -118,7 +124,7 @@ impl Step {
 }
 
 impl Watch {
-    pub(super) fn new(marks: Vec<Mark>, machine_reads: &Arc<AtomicUsize>) -> Arc<Self> {
+    pub(super) fn new(marks: Vec<Mark>, counts: &Arc<Counts>) -> Arc<Self> {
         let marked = |mark| Marked {
             mark,
             is_read: AtomicBool::default(),
@@ -127,7 +133,7 @@ impl Watch {
         Arc::new(Self {
             marks: marks.into_iter().map(marked).collect(),
             has_reads: AtomicBool::default(),
-            machine_reads: machine_reads.clone(),
+            counts: counts.clone(),
         })
     }
 
@@ -193,6 +199,7 @@ impl Watch {
         for &at in marks {
             flag(&self.marks[at]).store(true, Relaxed);
             self.has_reads.store(true, Relaxed);
+            count(&self.counts.of_marks);
         }
     }
 
@@ -234,9 +241,9 @@ impl Watched {
     }
 }
 
-/// Counts a read of the machine.
-pub(super) fn count(machine_reads: &AtomicUsize) {
-    machine_reads.store(machine_reads.load(Relaxed).wrapping_add(1), Relaxed);
+/// Counts a read.
+pub(super) fn count(reads: &AtomicUsize) {
+    reads.store(reads.load(Relaxed).wrapping_add(1), Relaxed);
 }
 
 impl LazyMap for Watched {
@@ -250,15 +257,15 @@ impl LazyMap for Watched {
             member.watched.as_ref()
         });
         let value = watched.or_else(|| self.map.get(key));
-        if self.is_of_machine(key, value) {
-            count(&self.watch.machine_reads);
+        if self.of_machine.is_all() || self.is_of_machine(key, value) {
+            count(&self.watch.counts.of_machine);
         }
         value
     }
 
     fn all(&self) -> &Map {
         if self.has_values_of_machine() {
-            count(&self.watch.machine_reads);
+            count(&self.watch.counts.of_machine);
         }
         let (all, marks) = self.all.get_or_init(|| {
             let (mut all, mut marks) = (self.map.clone(), Vec::new());
