@@ -136,16 +136,26 @@ impl Target<'_> {
         let Some((checker, program)) = self.checker(host) else {
             return Ok(());
         };
-        // The new file is checked in its directory.
-        if host.stat_target(&path::parent(self.path))?.is_none() {
-            return Ok(());
-        }
         let content = text_file::read(source, host)?;
         let check = |host: &mut dyn Host, new: &str| {
             checker.check(&program, self, new, None, &|| false, host)
         };
+        self.try_content(&content, &check, host)
+    }
+
+    /// Calls `check` with a file that has `content`, and leaves the target as it is.
+    pub(crate) fn try_content(
+        self,
+        content: &[u8],
+        check: &Check<'_>,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        // The new file is checked in its directory, if that exists already.
+        if host.stat_target(&path::parent(self.path))?.is_none() {
+            return (host.process(path::name(self.path), content, check)).map(drop);
+        }
         host.journal().inspect(|it| it.pass_over(self.path));
-        host.check_content(self.path, &content, &Attributes::of_mode(0o600), &check)
+        host.check_content(self.path, content, &Attributes::of_mode(0o600), check)
     }
 
     fn is_hidden(self, host: &dyn Host) -> bool {

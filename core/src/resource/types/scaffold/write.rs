@@ -9,7 +9,8 @@ use super::post::{self, Processed};
 use super::record::Record;
 use super::target::Found;
 use crate::error::Result;
-use crate::host::{Attributes, Content, FileKind, Host};
+use crate::host::{Attributes, Check, Content, FileKind, Host};
+use crate::resource::system::default_validate::Target;
 use crate::resource::system::owner::Inherited;
 use crate::resource::system::privacy;
 use crate::resource::{Done, RunCache};
@@ -44,6 +45,7 @@ pub(super) fn all(
             record.set_processed(scaffold, &file);
         }
         if !file.is_same {
+            validate(scaffold, &file, cache, host)?;
             files.push(file);
         } else if file.is_left_open {
             (done.warnings).extend(scaffold.privacy(name).warning(&file.path, cache, host));
@@ -62,6 +64,26 @@ pub(super) fn all(
     done.had_no_effect =
         files.is_empty() && found.missing_directories.is_empty() && found.foreign.is_empty();
     Ok(done)
+}
+
+/// Runs the default check of a file, if it has one.
+fn validate(
+    scaffold: &Scaffold,
+    file: &Prepared<'_>,
+    cache: &RunCache,
+    host: &mut dyn Host,
+) -> Result<()> {
+    let target = Target {
+        name: &file.path,
+        path: &file.path,
+        is_private: file.processed.mode & 0o004 == 0
+            || scaffold.privacy(file.name).is_private(cache, host),
+    };
+    let only_check = |check: Option<&Check<'_>>, host: &mut dyn Host| match check {
+        Some(check) => target.try_content(&file.processed.text, check, host),
+        None => Ok(()),
+    };
+    target.write(None, &only_check, cache, host)
 }
 
 /// Runs `post` for the file `name`, and refuses to leave its secret readable by accident.
