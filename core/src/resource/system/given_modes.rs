@@ -86,7 +86,7 @@ impl GivenModes {
         let mut all = NameMap::<Vec<Given>>::default();
         for resource in manifest.present() {
             let common = &resource.common;
-            let Some(written) = common.node("mode").filter(|_| gives_mode(resource)) else {
+            let Some(written) = common.node("mode").filter(|_| has_mode(resource)) else {
                 continue;
             };
             let mut given = Given {
@@ -117,7 +117,7 @@ impl GivenModes {
 }
 
 /// Whether a resource is a `file` with a `mode`.
-pub(super) fn gives_mode(resource: &Planned) -> bool {
+pub(super) fn has_mode(resource: &Planned) -> bool {
     resource.kind.interaction.is_file && resource.common.gives("mode")
 }
 

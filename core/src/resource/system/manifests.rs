@@ -12,7 +12,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 
-use super::given_modes::{GivenModes, gives_mode};
+use super::given_modes::{GivenModes, has_mode};
 use super::managed::with_parents;
 use super::sweep::Sweep;
 use crate::host::Host;
@@ -72,7 +72,7 @@ pub(crate) struct Manifest {
     pub(crate) changes: bool,
     /// Whether the manifest has run, to its end or to a failure.
     pub(crate) is_over: Cell<bool>,
-    /// For each resource that [`gives_mode`] and has had its turn, whether it has succeeded. The key
+    /// For each resource that [`has_mode`] and has had its turn, whether it has succeeded. The key
     /// is its [`address`].
     pub(crate) results: RefCell<BTreeMap<usize, bool>>,
     /// The modes that the resources give, once a resource has asked for them.
@@ -174,13 +174,13 @@ impl Manifests {
 
     /// Notes the result of a resource of the innermost manifest. A skipped one has not succeeded.
     pub(crate) fn end_resource(&self, resource: &Planned, has_succeeded: bool) {
-        if let Some(manifest) = self.running.last().filter(|_| gives_mode(resource)) {
+        if let Some(manifest) = self.running.last().filter(|_| has_mode(resource)) {
             let mut results = manifest.results.borrow_mut();
             results.insert(address(resource), has_succeeded);
         }
     }
 
-    /// Whether a resource of `manifest` that [`gives_mode`] has succeeded, or still gets its turn.
+    /// Whether a resource of `manifest` that [`has_mode`] has succeeded, or still gets its turn.
     pub(super) fn takes_effect(&self, manifest: &Manifest, resource: &Planned) -> bool {
         let is_dry_now = self.running.last().is_some_and(|now| !now.changes);
         let result = manifest.results.borrow().get(&address(resource)).copied();
