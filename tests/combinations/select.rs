@@ -84,7 +84,15 @@ fn equals_the_part(machine: &mut InMemory, site: &Site, dice: &mut Dice) -> Verd
     }
     same(&expected, &machine.state(), &format!("with {references:?}"))?;
     let count = (0..all.len()).filter(|at| is_chosen[*at] || is_kept(*at));
-    if run.events.len() != count.count() {
+    // Any further event is the second turn of a subscriber.
+    let is_repeated = |again: &Value| {
+        let is_same =
+            |event: &&Value| event["type"] == again["type"] && event["name"] == again["name"];
+        run.events.iter().filter(is_same).count() > 1
+            && matches!(again["type"].as_str(), Some("exec" | "service"))
+    };
+    let further = run.events.get(count.count()..);
+    if !further.is_some_and(|further| further.iter().all(is_repeated)) {
         return Err(format!("{references:?} shows {:?}", outcomes(&run)));
     }
     Ok(run.changed_types())
