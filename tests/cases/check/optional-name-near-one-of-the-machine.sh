@@ -22,7 +22,7 @@ reads "lookup('data.workers.' + Facts.host.info.hostname, 2)"; is silent ''; wro
 jet '[[ lookup("data.workers." + Facts.host.info.hostname, 2) ]]'; is silent ''
 go '{{ lookup (print "data.workers." .facts.host.info.hostname) 2 }}'; is silent ''
 writes "control: {if: \"lookup('data.workers.' + Facts.host.info.hostname, true)\"}"; is silent ''
-reads "lookup('data.ports.' + Facts.host.info.hostname + '.prot', 2)"; is stop web-a.port
+reads "lookup('data.ports.' + Facts.host.info.hostname + '.prot', 2)"; is error web-a.port
 jet '[[ lookup("data.wokers", 2) ]]'; is stop data.workers
 go '{{ lookup "data.wokers" 2 }}'; is stop data.workers
 
