@@ -90,6 +90,11 @@ pub trait Functions {
         None
     }
 
+    /// Where an expression marks what it makes of secrets. `None` unless its result is passed on.
+    fn secret_marks(&self) -> Option<&crate::value::SecretReads> {
+        None
+    }
+
     /// The variable whose paths are nil once a key or an item is missing, instead of an error.
     fn optional_variable(&self) -> Option<&'static str> {
         None

@@ -41,6 +41,8 @@ impl Body {
 enum Shown {
     Nothing,
     Positions,
+    /// As `Positions`, for a text that was encrypted.
+    Decrypted,
     /// Lines, without the private values that a template has put into them.
     PrintedLines,
     Lines,
@@ -80,6 +82,12 @@ impl Source {
     #[must_use]
     pub fn of_private_file(name: String, text: String) -> Self {
         Self::make(name, Shown::Positions, Body::Owned(text))
+    }
+
+    /// As [`Source::of_private_file`], for a file that was encrypted. All its values are secrets.
+    #[must_use]
+    pub fn of_decrypted_file(name: String, text: String) -> Self {
+        Self::make(name, Shown::Decrypted, Body::Owned(text))
     }
 
     /// Creates a source for the output of a template. Errors show its lines without private values.
@@ -146,7 +154,13 @@ impl Source {
     /// Whether the text may hold secrets. See [`Source::private`].
     #[must_use]
     pub fn is_private(&self) -> bool {
-        self.0.shown == Shown::Positions
+        matches!(self.0.shown, Shown::Positions | Shown::Decrypted)
+    }
+
+    /// Whether the text was encrypted. See [`Source::of_decrypted_file`].
+    #[must_use]
+    pub fn is_decrypted(&self) -> bool {
+        self.0.shown == Shown::Decrypted
     }
 
     /// Whether the text is the output of a template, so that its lines may have private values.

@@ -7,6 +7,8 @@ use ccm_core::host::memory::{Memory, Reply};
 
 use super::machine::{Case, machine};
 
+mod reads;
+
 /// All that a run of one resource says, and all that it records in a session.
 fn shown(resource: &str, host: Memory) -> String {
     let mut host = host.with_directory("/s");

@@ -179,6 +179,7 @@ fn read_files(
 pub(super) fn given(source: &Source) -> Given {
     Given {
         is_private: source.is_private(),
+        is_decrypted: source.is_decrypted(),
         name: source.name().into(),
         text: source.text().into(),
     }

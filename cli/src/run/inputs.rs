@@ -202,12 +202,15 @@ pub(crate) fn resolve_overlay(
     console: &Console,
 ) -> Result<Option<hiera::Resolved>> {
     let mut all = hiera::Resolved::default();
-    let (mut of_secrets, mut private) = (Map::new(), Map::new());
+    let (mut of_secrets, mut decrypted, mut private) = (Map::new(), Map::new(), Map::new());
     for (number, source) in (1..).zip(sources) {
         let resolved = resolve(source, facts, environ, host)?;
         if source.is_private() {
             console.private.add(&resolved.data);
             private = merge::deep_maps(private, resolved.data.clone());
+        }
+        if source.is_decrypted() {
+            decrypted = merge::deep_maps(decrypted, resolved.data.clone());
         }
         all.merge(&resolved);
         all.levels.extend(resolved.levels);
@@ -220,18 +223,20 @@ pub(crate) fn resolve_overlay(
         all.data = Map::lazy(Arc::new(WithSecrets {
             all: all.data,
             secrets: of_secrets,
+            decrypted,
             private,
         }));
     }
     Ok((!sources.is_empty()).then_some(all))
 }
 
-/// External data that can tell which of its values the manifest's `secrets` give, and which
-/// are private.
+/// External data that can tell which of its values the manifest's `secrets` give, which were
+/// encrypted, and which are private.
 #[derive(Debug)]
 struct WithSecrets {
     all: Map,
     secrets: Map,
+    decrypted: Map,
     private: Map,
 }
 
@@ -246,6 +251,10 @@ impl LazyMap for WithSecrets {
 
     fn secrets(&self) -> Option<&Map> {
         Some(&self.secrets)
+    }
+
+    fn decrypted(&self) -> Option<&Map> {
+        Some(&self.decrypted)
     }
 
     fn private(&self) -> Option<&Map> {

@@ -169,7 +169,7 @@ impl Evaluator<'_> {
             }
             None => {
                 self.scope.fuel.step(1)?;
-                self.pointer(id, Pointer::Item)
+                self.usable(id, self.pointer(id, Pointer::Item)?)
             }
         }
     }
@@ -359,7 +359,7 @@ impl Evaluator<'_> {
             }
             None if length == 0 => return self.fault(id, ExprFault::EmptyReduce),
             None => {
-                let first = self.pointer(id, Pointer::Item)?;
+                let first = self.usable(id, self.pointer(id, Pointer::Item)?)?;
                 self.accumulate(first);
                 from = 1;
             }

@@ -134,8 +134,10 @@ impl Draft {
     }
 
     fn evaluate(&mut self, template: &str, env: &Env<'_>) -> Result<Value> {
-        let (result, reader) = (env.data_value(template, &self.fuel), self.source.name());
-        if !self.privacy.reads_secret(reader, template, env.world()) {
+        let evaluate = || env.data_value(template, &self.fuel);
+        let (reader, world) = (self.source.name(), env.world());
+        let (result, is_secret) = self.privacy.observe(reader, template, world, evaluate);
+        if !is_secret {
             return result;
         }
         self.private_templates.add(template);

@@ -3,6 +3,7 @@
 //! Redaction finds a secret within other text, but not what a function such as `upper` makes of it.
 //! So the host learns the new texts of each such result.
 
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,52 +12,99 @@ use crate::expr;
 use crate::host::Host;
 use crate::render::{World, expressions};
 use crate::text::scan::is_word;
-use crate::text::secret::Secrets;
-use crate::value::{Map, NameMap, NameSet, Text, Value, json, show};
+use crate::text::secret::{SHORTEST, Secrets};
+use crate::value::{Map, NameSet, Text, Value, json, show};
 
 /// The secrets among the values of one manifest or file.
 #[derive(Default)]
 pub(crate) struct Privacy {
-    known: Secrets,
-    /// The data of private files. It also has the values that are too short for redaction.
-    private_data: Map,
-    /// The lines of the results that are secret.
-    built: NameSet,
+    private: Rc<Private>,
     /// The lines that a result may merely copy, from its template or from the data that it reads.
     copied: NameSet,
     /// The keys of the inputs, including those of a secret in JSON. They are not redacted.
     copied_keys: NameSet,
-    /// For each path that a document has read, whether the value has a secret.
-    cache: NameMap<bool>,
+    /// The paths whose lines are in `copied`, for each document.
+    paths: NameSet,
+}
+
+/// The values that must not be shown.
+#[derive(Clone, Default)]
+struct Private {
+    known: Secrets,
+    /// The lines of private files that are too short for redaction.
+    short: NameSet,
+    /// The lines of the results that are secret.
+    built: NameSet,
+}
+
+impl Private {
+    fn has_line(&self, line: &str) -> bool {
+        self.short.contains(line)
+            || self.built.contains(line)
+            || self.known.found_in(line).next().is_some()
+    }
+
+    fn is_in(&self, value: &Value) -> bool {
+        let mut is_found = false;
+        visit_lines(value, &mut |line| {
+            is_found = is_found || self.has_line(line)
+        });
+        visit_keys(value, &mut |key| is_found |= self.built.contains(key));
+        is_found
+    }
 }
 
 impl Privacy {
     /// `external` is the data of `secrets` and `--hiera`.
     pub(crate) fn new(host: &dyn Host, external: Option<&Map>) -> Self {
-        Self {
+        let mut private = Private {
             known: host.private_values(),
-            private_data: external.and_then(Map::private).cloned().unwrap_or_default(),
+            ..Private::default()
+        };
+        let data = external.and_then(Map::private).cloned().unwrap_or_default();
+        visit_lines(&data.into(), &mut |line| {
+            if line.trim().len() < SHORTEST {
+                private.short.add(line);
+            }
+        });
+        Self {
+            private: private.into(),
             ..Self::default()
         }
     }
 
-    /// Whether a template of the document `reader` reads a secret of any variable in `world`.
-    pub(crate) fn reads_secret(&mut self, reader: &str, template: &str, world: &World) -> bool {
-        if self.known.is_empty() && self.private_data.is_empty() {
-            return false;
+    /// Evaluates a template of the document `reader` in `world`. Also returns whether it has read a
+    /// secret or passes one on. [`Privacy::guard`] must then get the result.
+    pub(crate) fn observe(
+        &mut self,
+        reader: &str,
+        template: &str,
+        world: &World,
+        evaluate: impl FnOnce() -> Result<Value>,
+    ) -> (Result<Value>, bool) {
+        let private = self.private.clone();
+        if (private.known.is_empty() && private.short.is_empty()) || is_plain(template) {
+            return (evaluate(), false);
         }
-        let mut is_secret = false;
-        for (variable, value) in world.variables() {
-            let Value::Map(map) = value else { continue };
-            // An outline gathers no facts, and does not count as a read.
-            let map = if *variable == DATA {
-                map
-            } else {
-                map.outline()
-            };
-            for read in reads_in(template, variable) {
-                is_secret |= self.is_secret(reader, variable, &read.path, map);
-            }
+        let is_private = move |value: &Value| !is_collection(value) && private.is_in(value);
+        let (result, has_read) = (world.slips.secret_reads).search(Rc::new(is_private), evaluate);
+        let is_passed_on = |value: &Value| is_collection(value) && self.private.is_in(value);
+        let is_secret = has_read || result.as_ref().is_ok_and(is_passed_on);
+        if is_secret {
+            self.add_inputs(reader, template, world);
+        }
+        (result, is_secret)
+    }
+
+    /// Whether a template of the document `reader` names a secret of any variable in `world`.
+    pub(crate) fn reads_secret(&mut self, reader: &str, template: &str, world: &World) -> bool {
+        let is_secret = world.variables().iter().any(|(variable, value)| {
+            let reads = reads_in(template, variable).into_iter();
+            let mut values = reads.filter_map(|it| read(value.as_map()?.outline(), &it.path));
+            values.any(|value| self.private.is_in(&value))
+        });
+        if is_secret {
+            self.add_inputs(reader, template, world);
         }
         is_secret
     }
@@ -75,45 +123,41 @@ impl Privacy {
         result
     }
 
-    /// Whether `reader` gets a secret if it reads `path` in `data`, the value of `variable`.
-    fn is_secret(&mut self, reader: &str, variable: &str, path: &[String], data: &Map) -> bool {
-        let Some(value) = read(data, path) else {
-            return false;
-        };
-        let name = [reader, variable, &path.join("\0")].join("\0");
-        if let Some(is_secret) = self.cache.get(&name) {
-            return *is_secret;
+    /// Notes the public lines that a template may copy. A path that is missed here only leads to
+    /// more redaction.
+    fn add_inputs(&mut self, reader: &str, template: &str, world: &World) {
+        for (variable, value) in world.variables() {
+            let Value::Map(map) = value else { continue };
+            for expr::Read { path, .. } in reads_in(template, variable) {
+                let name = [reader, variable, &path.join("\0")].join("\0");
+                // An outline gathers no facts, and does not count as a read.
+                let map = if *variable == DATA {
+                    map
+                } else {
+                    map.outline()
+                };
+                if let Some(value) = read(map, &path)
+                    && self.paths.insert(name.into())
+                {
+                    self.add_input(&value);
+                }
+            }
         }
-        let mut private = NameSet::default();
-        let own = read(&self.private_data, path).filter(|_| variable == DATA && !path.is_empty());
-        visit_lines(&own.clone().unwrap_or_default(), &mut |line| {
-            private.add(line)
-        });
-        let mut is_secret = own.as_ref() == Some(&value);
-        visit_keys(&value, &mut |key| {
-            is_secret |= self.built.contains(key);
-            self.copied_keys.add(key);
-        });
-        let is_given = |text: &&str| !text.lines().any(|line| self.built.contains(line));
-        let json = value
-            .as_text()
-            .filter(is_given)
-            .and_then(|text| json::parse(text).ok());
-        visit_keys(&json.unwrap_or_default(), &mut |key| {
-            self.copied_keys.add(key)
-        });
-        visit_lines(&value, &mut |line| {
-            if private.contains(line)
-                || self.built.contains(line)
-                || self.known.found_in(line).next().is_some()
-            {
-                is_secret = true;
-            } else {
+    }
+
+    fn add_input(&mut self, value: &Value) {
+        let built = &self.private.built;
+        let is_given = |text: &&str| !text.lines().any(|line| built.contains(line));
+        let json = value.as_text().filter(is_given);
+        let json = json.and_then(|text| json::parse(text).ok());
+        for value in [value, &json.unwrap_or_default()] {
+            visit_keys(value, &mut |key| self.copied_keys.add(key));
+        }
+        visit_lines(value, &mut |line| {
+            if !self.private.has_line(line) {
                 self.copied.add(line);
             }
         });
-        self.cache.insert(name.into(), is_secret);
-        is_secret
     }
 
     fn add(&mut self, template: &str, result: &Value) {
@@ -127,23 +171,39 @@ impl Privacy {
         template
             .split(|letter| !is_word(letter))
             .for_each(|word| self.copied_keys.add(word));
+        let built = &mut Rc::make_mut(&mut self.private).built;
         visit_keys(result, &mut |key| {
             if !self.copied.contains(key) && !self.copied_keys.contains(key) {
-                self.built.add(key);
+                built.add(key);
             }
         });
         visit_lines(result, &mut |line| {
             if !self.copied.contains(line) {
-                self.built.add(line);
+                built.add(line);
             }
         });
     }
 
     /// Gives the new secrets to the host. One call for all of them sorts its list only once.
     pub(crate) fn publish(&self, host: &dyn Host) {
-        let lines: Vec<Value> = self.built.iter().cloned().map(Value::Text).collect();
+        let lines: Vec<Value> = self
+            .private
+            .built
+            .iter()
+            .cloned()
+            .map(Value::Text)
+            .collect();
         host.add_private(&Value::list(lines));
     }
+}
+
+fn is_collection(value: &Value) -> bool {
+    matches!(value, Value::List(_) | Value::Map(_))
+}
+
+/// Whether a text has no expression.
+fn is_plain(template: &str) -> bool {
+    expressions(template).is_ok_and(|found| found.is_empty())
 }
 
 /// The reads of a `variable` in the expressions of a template.

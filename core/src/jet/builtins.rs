@@ -326,12 +326,8 @@ impl<'t> Runtime<'t> {
             _ => memory,
         };
         fuel.forget(mark, held as u64);
-        if let Val::Plain(Value::Text(_)) | Val::Bytes(_) | Val::Print(_) = value
-            && let Some(reads) = self.scope.functions.secret_reads()
-        {
-            for argument in given.iter().filter_map(Val::data) {
-                reads.note_all(&argument);
-            }
+        if let Val::Plain(Value::Text(_)) | Val::Bytes(_) | Val::Print(_) = value {
+            given.iter().for_each(|argument| self.note_all(argument));
         }
         Ok(value)
     }
@@ -387,7 +383,7 @@ impl<'t> Runtime<'t> {
             ExprKind::Index(..)
             | ExprKind::Identifier(_)
             | ExprKind::Field(_)
-            | ExprKind::Chain(..) => self.eval(expr),
+            | ExprKind::Chain(..) => self.eval_unread(expr),
             _ => return Ok(true),
         };
         match value {
@@ -567,7 +563,7 @@ fn ints(given: &[Val]) -> Result<Val> {
     Ok(Val::Ints(from, to))
 }
 
-fn len(given: &[Val]) -> Result<Val> {
+pub(super) fn len(given: &[Val]) -> Result<Val> {
     let length = match &given[0] {
         Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) | Val::Bytes(text) => {
             text.len()

@@ -13,7 +13,7 @@ use crate::error::{JetFault, Result};
 use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::nearest;
-use crate::value::{Int, Text, Value, refused_lookup};
+use crate::value::{Int, ReadCount, SecretReads, Text, Value, refused_lookup};
 
 impl<'t> Runtime<'t> {
     /// Evaluates an expression.
@@ -73,19 +73,48 @@ impl<'t> Runtime<'t> {
                 self.eval(chosen)?
             }
         };
-        self.usable(value, expr.span)
+        self.usable(value, expr)
+    }
+
+    /// Evaluates an expression whose value is only tested, or given a name.
+    pub(super) fn eval_unread(&mut self, expr: &'t Expr) -> Result<Val> {
+        let start = self.reads();
+        let value = self.eval(expr)?;
+        if let Val::Plain(data) | Val::Inside(data) = &value
+            && let Some(reads) = self.scope.functions.secret_reads()
+        {
+            reads.excuse(start, data);
+        }
+        Ok(value)
+    }
+
+    /// The number of reads of secrets so far.
+    fn reads(&self) -> ReadCount {
+        let reads = self.scope.functions.secret_reads();
+        reads.map(SecretReads::count).unwrap_or_default()
+    }
+
+    /// Notes that a value is used with all its members.
+    pub(super) fn note_all(&self, value: &Val) {
+        if let Some(reads) = self.scope.functions.secret_reads()
+            && let Some(data) = value.data()
+        {
+            reads.note_all(&data);
+        }
     }
 
     /// Notes the read of a secret, and rejects a value of the data that stands for a refused lookup.
-    fn usable(&self, value: Val, span: Span) -> Result<Val> {
+    fn usable(&self, value: Val, expr: &Expr) -> Result<Val> {
+        // A call and a choice have noted their result.
         if let Val::Plain(data) | Val::Inside(data) = &value
+            && !matches!(expr.kind, ExprKind::Call(..) | ExprKind::Ternary(_))
             && let Some(reads) = self.scope.functions.secret_reads()
         {
             reads.note(data);
         }
         if let Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) = &value {
             refused_lookup::check_read(text.as_bytes())
-                .map_err(|error| error.at(self.template.source.at(span)))?;
+                .map_err(|error| error.at(self.template.source.at(expr.span)))?;
         }
         Ok(value)
     }
@@ -359,7 +388,8 @@ impl<'t> Runtime<'t> {
             Operator::Or => return Ok(Val::bool(self.holds(left)? || self.holds(right)?)),
             _ => {}
         }
-        let left = self.eval(left)?;
+        let start = self.reads();
+        let left = self.left_side(operator, left, right)?;
         if matches!(left, Val::Plain(Value::Text(_))) {
             self.notice_character(right)?;
         }
@@ -369,6 +399,7 @@ impl<'t> Runtime<'t> {
             Operator::Equal | Operator::NotEqual => {
                 self.notice_comparison(&left, &right, left_span)?;
                 self.look_at(&left)?;
+                self.note_comparison(start, &left, &right);
                 return Ok(Val::bool(
                     equal(&left, &right) == (operator == Operator::Equal),
                 ));
@@ -387,6 +418,7 @@ impl<'t> Runtime<'t> {
                 }
                 self.look_at(&left)?;
                 self.look_at(&right)?;
+                self.note_all(&right);
                 self.notice_list(&right, right_span)?;
                 let (left, right) = (left.joined(), right.joined());
                 self.scope.fuel.text(left.len() + right.len())?;
@@ -408,6 +440,31 @@ impl<'t> Runtime<'t> {
             Some(value) => Ok(Val::Plain(value)),
             None => Err(self.fault(right_span, JetFault::DivisionByZero)),
         }
+    }
+
+    #[inline(never)]
+    fn note_comparison(&self, start: ReadCount, left: &Val, right: &Val) {
+        if let Some(reads) = self.scope.functions.secret_reads() {
+            let [left, right] = [left, right].map(|side| side.data().unwrap_or_default());
+            reads.note_comparison(start, &left, &right);
+        }
+    }
+
+    /// Evaluates the left side of an operator. `len(x) > 0` only tells whether `x` is empty.
+    fn left_side(&mut self, operator: Operator, left: &'t Expr, right: &Expr) -> Result<Val> {
+        if let (Operator::Equal | Operator::NotEqual | Operator::Greater, ExprKind::Number(0.0)) =
+            (operator, &right.kind)
+            && let ExprKind::Call(base, arguments) = &left.kind
+            && let (ExprKind::Identifier(name), [argument]) = (&base.kind, &*arguments.list)
+            && &*name.text == "len"
+            && self.variables.get(name).is_none()
+            && self.scope.functions.secret_reads().is_some()
+        {
+            let value = self.eval_unread(argument)?;
+            let site = |error: crate::Error| error.at(self.template.source.at(left.span));
+            return builtins::len(&[value]).map_err(site);
+        }
+        self.eval(left)
     }
 }
 

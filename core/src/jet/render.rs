@@ -143,10 +143,15 @@ impl<'t> Runtime<'t> {
     #[inline(never)]
     pub(super) fn text(&mut self, pieces: &'t [Piece], more: u64) -> Result<()> {
         self.scope.fuel.step(pieces.len() as u64 + more)?;
+        let has_secrets = self.scope.functions.secret_reads().is_some();
         for Piece { before, variable } in pieces {
             self.out.push(before.as_bytes())?;
             let Some(variable) = variable else { continue };
-            match self.variables.get(&variable.name) {
+            let slot = self.variables.get(&variable.name);
+            if let Some(slot) = slot.filter(|_| has_secrets) {
+                self.note_all(&slot.value());
+            }
+            match slot {
                 Some(Slot::Item(items, at)) => match items.get(*at) {
                     Some(item @ (Value::Text(_) | Value::Bool(_))) => self.out.data(item)?,
                     Some(item) => self.print(&Val::Inside(item.clone()), variable.span)?,
@@ -246,7 +251,7 @@ impl<'t> Runtime<'t> {
         let mut exists = false;
         for (at, target) in set.left.iter().enumerate() {
             let source = set.right.get(at);
-            let value = source.map_or(Ok(Val::bool(exists)), |source| self.eval(source))?;
+            let value = source.map_or(Ok(Val::bool(exists)), |source| self.eval_unread(source))?;
             exists = !matches!(value, Val::Missing);
             // A template that asks whether a key exists needs no warning about it.
             if let (ExprKind::Identifier(name), Some(source)) = (&target.kind, source)
@@ -362,18 +367,14 @@ impl<'t> Runtime<'t> {
     }
 
     fn print(&mut self, value: &Val, span: Span) -> Result<()> {
-        if let (Val::Plain(data) | Val::Inside(data), Some(reads)) =
-            (value, self.scope.functions.secret_reads())
-        {
-            reads.note_all(data);
-        }
+        self.note_all(value);
         self.out.value(value)?;
         self.notice_printed(value, span)
     }
 
     /// Evaluates an expression as a condition.
     pub(super) fn holds(&mut self, condition: &'t Expr) -> Result<bool> {
-        let value = self.eval(condition)?;
+        let value = self.eval_unread(condition)?;
         if let Val::Plain(Value::Text(text)) | Val::Inside(Value::Text(text)) = &value {
             let checked = self.scope.functions.check_condition(text.as_bytes());
             checked.map_err(|error| error.at(self.template.source.at(condition.span)))?;
@@ -416,6 +417,7 @@ impl<'t> Runtime<'t> {
         )?;
         let mut text = String::new();
         value.print(&mut text);
+        self.note_all(value);
         self.notice_printed(value, span)?;
         self.out.push(&escape(text.as_bytes()))
     }

@@ -299,7 +299,7 @@ fn printed(
     let reads = own.secret_reads.count();
     let (printed, slips) = own.of_part(render)?;
     own.reads.has_list_of_machine.set(env.has_read_machine());
-    own.prints_secret.set(own.secret_reads.count() != reads);
+    own.prints_secret.set(own.secret_reads.has_secret(reads));
     list_slips::assign(slips, &template, &printed, env, inputs.host);
     let source = Source::printed(format!("{path} (printed)"), printed);
     let document = yaml::read(&source, &yaml::Limits::default())?;

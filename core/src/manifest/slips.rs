@@ -38,7 +38,8 @@ pub(super) fn begin(
         slips.ciphertext = caller.ciphertext.clone();
         slips.secret_reads = caller.secret_reads.clone();
     } else {
-        if let Some(secrets) = inputs.external().and_then(Map::secrets) {
+        let parts = [Map::secrets, Map::decrypted];
+        for secrets in parts.iter().filter_map(|part| part(inputs.external()?)) {
             slips.secret_reads.add(&secrets.clone().into());
         }
         slips.ciphertext = Ciphertext::find(inputs.facts, inputs.environ).into();

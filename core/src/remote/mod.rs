@@ -21,7 +21,7 @@ pub use request::{Given, Origin, Question, Request, Terminal};
 
 /// The protocol version. Any change to the messages must increase it. The scripts need no version,
 /// since the sender supplies them.
-pub const VERSION: u64 = 6;
+pub const VERSION: u64 = 7;
 
 /// The exit code of a target whose dry run has found only uncertain changes. The sender shows that
 /// on its terminal, and then treats the code as 2.

@@ -38,6 +38,8 @@ pub struct Given {
     pub text: String,
     /// Whether messages must not quote the text.
     pub is_private: bool,
+    /// Whether the sender has decrypted the text.
+    pub is_decrypted: bool,
 }
 
 /// The location of a site on the sender's machine.
@@ -144,6 +146,7 @@ impl Request {
             out.text(&file.name);
             out.text(&file.text);
             out.number(file.is_private);
+            out.number(file.is_decrypted);
         }
         out.number(self.origin.is_some());
         if let Some(origin) = &self.origin {
@@ -188,6 +191,7 @@ impl Request {
                 name: from.text()?,
                 text: from.text()?,
                 is_private: from.flag()?,
+                is_decrypted: from.flag()?,
             });
         }
         if from.flag()? {

@@ -212,7 +212,7 @@ impl Functions for FileTemplates<'_> {
             "write" => self.write(arguments, fuel),
             _ if self.language == Language::Jet => self.offered.call(name, arguments, fuel),
             _ => match sprig::call(name, arguments, &self.offered, fuel) {
-                Some(result) => self.env.noted(arguments, result),
+                Some(result) => self.env.noted(sprig::unaliased(name), arguments, result),
                 None => self.offered.call(name, arguments, fuel),
             },
         }

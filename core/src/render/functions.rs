@@ -19,9 +19,9 @@ use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Location, Source, Span};
 use crate::text::address::SENT;
 use crate::text::functions::{Access, FUNCTIONS, Function, Languages};
-use crate::text::path;
 use crate::text::secret::ENV_PLUGINS;
 use crate::text::shell;
+use crate::text::{folder, path};
 use crate::value::{SecretReads, Value, lookup, refused_lookup, show};
 
 /// The signatures of all functions. As in the reference, the number of arguments is checked when a
@@ -62,7 +62,7 @@ impl Functions for Env<'_> {
         match name {
             "template" => self.template(text("template", arguments, 0)?, fuel),
             "jet" => self.jet(arguments, fuel),
-            _ => self.noted(arguments, self.call_leaf(name, arguments, fuel)),
+            _ => self.noted(name, arguments, self.call_leaf(name, arguments, fuel)),
         }
     }
 
@@ -85,7 +85,13 @@ impl Functions for Env<'_> {
     }
 
     fn secret_reads(&self) -> Option<&SecretReads> {
-        Some(&*self.world.slips.secret_reads).filter(|reads| !reads.is_empty())
+        Some(&*self.world.slips.secret_reads).filter(|reads| !reads.is_idle())
+    }
+
+    fn secret_marks(&self) -> Option<&SecretReads> {
+        // With files, the expression itself may get the first secret.
+        let reads = &*self.world.slips.secret_reads;
+        (self.passes_on && (self.files.is_some() || !reads.is_idle())).then_some(reads)
     }
 
     fn end_action(&self, variables: &[&str]) {
@@ -99,9 +105,14 @@ impl Functions for Env<'_> {
 
 impl Env<'_> {
     /// Notes the secrets that a function has read, and returns its result.
-    pub(super) fn noted(&self, arguments: &[Value], result: Result<Value>) -> Result<Value> {
+    pub(super) fn noted(
+        &self,
+        name: &str,
+        arguments: &[Value],
+        result: Result<Value>,
+    ) -> Result<Value> {
         if let (Ok(result), Some(reads)) = (&result, self.secret_reads()) {
-            reads.note_call(&mut arguments.iter(), result);
+            reads.note_call(name, arguments, result);
         }
         result
     }
@@ -155,27 +166,17 @@ impl Env<'_> {
         if self.variables.is_some() {
             roots[0].1 = self.facts();
         }
-        let find = |path| match self.entry {
+        let reads = self
+            .secret_reads()
+            .map(|_| self.world.slips.secret_reads.clone());
+        let (found, nodes) = match self.entry {
             Some(entry) => {
                 let [facts, data, environ] = roots;
                 let (item, key) = (("item", entry.item()), ("key", entry.key()));
-                lookup::find_counted(&[facts, data, environ, item, key], path)
+                lookup::find_counted(&[facts, data, environ, item, key], path, reads)?
             }
-            None => lookup::find_counted(&roots, path),
+            None => lookup::find_counted(&roots, path, reads)?,
         };
-        let (found, nodes) = find(path)?;
-        // A modifier such as `@tostr` makes a new text of all members of its input.
-        if let (Some(reads), Some((input, _))) = (self.secret_reads(), path.split_once('@'))
-            && let Ok((Some(input), _)) = find(input.trim_end_matches(['|', '.']))
-        {
-            found
-                .iter()
-                .for_each(|found| reads.note_copies(&input, found));
-            // This modifier gives parts of a text.
-            if path.contains("@fromstr") {
-                reads.note_all(&input);
-            }
-        }
         // Charge two fuel steps for each visited node. The node count also bounds the size of the
         // result.
         let nodes = nodes as u64;
@@ -222,9 +223,12 @@ impl Env<'_> {
     /// `file(path)`: the text of a file.
     fn file(&self, path: &str, fuel: &Fuel) -> Result<Value> {
         let text = self.read(path, fuel)?;
-        // A private file of the machine may give a public part, such as a serial number.
-        if self.caller.is_in_content && (path::is_local(path) || self.caller.is_one_call()) {
-            self.note_template(&self.locate(path));
+        let full = self.locate(path);
+        // The kernel's private files give public parts too, such as a serial number.
+        let is_of_kernel = |folder| folder::is_in(&path::clean(&full), folder);
+        let is_whole = self.caller.is_in_content && self.caller.is_one_call();
+        if is_whole || path::is_local(path) || !["/sys", "/proc"].into_iter().any(is_of_kernel) {
+            self.note_template(&full);
         }
         if self.caller.is_in_content && conflict_marker(&text).is_some() {
             let text = format!("{path} has <<<<<<<, which marks a merge conflict: resolve it");
@@ -295,6 +299,12 @@ impl Env<'_> {
     /// Notes that the result is made of the file at `full`, whose mode may be private.
     pub(super) fn note_template(&self, full: &str) {
         self.world.slips.templates.borrow_mut().add(full);
+        // A value of `each` or of a role's data reaches its file in a later evaluation.
+        let files = self.files.filter(|_| self.passes_on);
+        let found = files.and_then(|files| files.stat_target(full).ok()?);
+        if found.is_some_and(|found| found.mode & 0o044 != 0o044) {
+            self.world.slips.secret_reads.note_file(full);
+        }
     }
 
     /// Reads a text file. A relative path starts at the directory of the manifest.
@@ -551,7 +561,7 @@ impl Functions for Offered<'_> {
             return self.env.call(name, arguments, fuel);
         }
         let result = self.env.call_shared(name, arguments, fuel);
-        self.env.noted(arguments, result)
+        self.env.noted(name, arguments, result)
     }
 
     fn find_shared(&self, accepts: &mut dyn FnMut(&'static str) -> bool) -> Option<&'static str> {

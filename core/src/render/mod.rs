@@ -427,12 +427,13 @@ impl<'a> Env<'a> {
             }
             _ => Output::Filled(self.fill(text, &found, pass)?.text),
         };
-        if reads.count() == count {
-            return Ok(output);
-        }
-        let value = output.into_value();
-        reads.add_built(&value);
-        Ok(Output::Value(value))
+        Ok(match output {
+            // An expression marks its own result.
+            Output::Filled(text) if reads.count() != count => {
+                Output::Value(reads.marked(&text.into(), count, false))
+            }
+            output => output,
+        })
     }
 
     fn filled(&self, text: &str, pass: &Pass<'_>) -> Result<Filled> {

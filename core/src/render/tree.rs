@@ -66,11 +66,30 @@ impl Env<'_> {
     fn walk(&self, value: &Value, depth: usize) -> Result<Value> {
         match value {
             Value::Text(text) => {
-                self.typed_with(text, &Pass::of_other(&Fuel::new(), Printed::Refused))
+                let result =
+                    self.typed_with(text, &Pass::of_other(&Fuel::new(), Printed::Refused))?;
+                Ok(self.with_mark(value, result))
             }
             Value::List(items) => self.walk_list(items, depth).map(Value::list),
             Value::Map(map) => self.walk_map(map, depth).map(Value::Map),
             plain => Ok(plain.clone()),
+        }
+    }
+
+    /// Gives the `result` of a text its mark back, if that text is a secret that [`literals`] has
+    /// turned into a template.
+    fn with_mark(&self, written: &Value, result: Value) -> Value {
+        let reads = &self.world.slips.secret_reads;
+        match (written, &result) {
+            _ if *written == result => written.clone(),
+            (Value::Text(written), Value::Text(text))
+                if !reads.is_idle() && literal(text) == **written =>
+            {
+                let start = reads.count();
+                reads.note_copy(text.as_bytes());
+                reads.marked(&result, start, false)
+            }
+            _ => result,
         }
     }
 

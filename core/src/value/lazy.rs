@@ -106,6 +106,11 @@ pub trait LazyMap: Send + Sync {
         None
     }
 
+    /// Of a run's external data, the part that encrypted files of `--hiera` give.
+    fn decrypted(&self) -> Option<&Map> {
+        None
+    }
+
     /// Of a run's external data, the part that private files give.
     fn private(&self) -> Option<&Map> {
         None
@@ -189,6 +194,14 @@ impl Map {
         match &*self.0 {
             Content::Stored(_) => None,
             Content::Lazy(source) => source.secrets(),
+        }
+    }
+
+    /// See [`LazyMap::decrypted`].
+    pub(crate) fn decrypted(&self) -> Option<&Self> {
+        match &*self.0 {
+            Content::Stored(_) => None,
+            Content::Lazy(source) => source.decrypted(),
         }
     }
 

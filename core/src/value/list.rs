@@ -18,6 +18,11 @@ struct Items {
 }
 
 impl List {
+    /// Whether another value has the same items.
+    pub(super) fn is_shared(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
+    }
+
     /// Makes a list.
     #[must_use]
     pub(crate) fn new(items: Vec<Value>) -> Self {

@@ -1,127 +1,308 @@
-//! Counts the reads of the values of `secrets` and `kvGet`, in every language.
+//! Counts the reads of secrets, in every language.
 //!
 //! Merges, roles and `each` share a text instead of copying it. So a secret is known by its address
 //! wherever it is passed, and another text with the same letters is not a secret.
+//!
+//! A language notes each scalar that code gets, and all members of a collection that code uses as a
+//! whole. It takes a read back if the value is only tested or given a name. A result that outlives
+//! its evaluation, such as a built value, gets marks of its own: see `expr::eval::secrets`.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::rc::Rc;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::{Text, Value};
+use super::{Map, Text, Value, show};
 use crate::text::secret::SHORTEST;
 
 /// The secret values of a run, and how often code has read one.
 #[derive(Default)]
 pub struct SecretReads {
     /// The texts by their addresses. Holding them keeps the addresses from being used again.
-    texts: RefCell<BTreeMap<usize, Text>>,
-    /// A number has no address. Short numbers are left out, since other data has them too.
-    numbers: RefCell<Vec<Value>>,
-    count: Cell<usize>,
+    texts: RefCell<BTreeMap<usize, (Text, Origin)>>,
+    /// The bytes that `texts` may gain before it drops the built texts that nothing else holds.
+    room: Cell<usize>,
+    /// The values without an address, such as numbers, as they are printed. Short numbers are left
+    /// out, since other data has them too.
+    printed: RefCell<BTreeMap<Text, Origin>>,
+    /// The files behind [`Origin::File`].
+    files: RefCell<BTreeSet<Text>>,
+    count: Cell<Count>,
+    /// The test of [`SecretReads::search`], until a value passes it.
+    wanted: RefCell<Option<Test>>,
+}
+
+/// The number of reads so far, for each [`Origin`]. Compare it before and after an evaluation.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Count([usize; 3]);
+
+/// Why a value is marked, from the weakest reason to the strongest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Origin {
+    /// It is made of a file that not everybody can read. That alone does not make it a secret.
+    File,
+    /// It is made of a secret.
+    Built,
+    /// It comes from `secrets`, an encrypted file or `kvGet`.
+    Given,
+}
+
+type Test = Rc<dyn Fn(&Value) -> bool>;
+
+impl Count {
+    /// The number of reads since `start`.
+    pub(crate) fn since(self, start: Self) -> usize {
+        let pairs = self.0.iter().zip(start.0);
+        pairs.fold(0, |sum, (now, then)| {
+            sum.wrapping_add(now.wrapping_sub(then))
+        })
+    }
+
+    fn has(self, origin: Origin, start: Self) -> bool {
+        self.0[origin as usize] != start.0[origin as usize]
+    }
 }
 
 impl SecretReads {
     /// Makes secrets of all texts and numbers in a value.
     pub(crate) fn add(&self, value: &Value) {
-        visit(value, &mut |scalar| match scalar {
-            Value::Text(text) if !text.is_empty() => {
-                let mut texts = self.texts.borrow_mut();
-                texts.insert(text.as_ptr().addr(), text.clone());
-            }
-            Value::Int(_) | Value::Float(_) if super::show::text(scalar).len() >= SHORTEST => {
-                self.numbers.borrow_mut().push(scalar.clone());
-            }
-            _ => {}
+        visit(value, &mut |_| {}, &mut |scalar| {
+            self.insert(scalar, Origin::Given);
         });
     }
 
-    /// Makes secrets of the texts that an evaluation has built, after it has read a secret.
-    pub(crate) fn add_built(&self, result: &Value) {
-        let items = result.as_list().unwrap_or(core::slice::from_ref(result));
-        for text in items.iter().filter(|item| is_new_text(item)) {
-            self.add(text);
-        }
-        self.add_copies(result);
+    /// Whether a language need not note anything.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.texts.borrow().is_empty()
+            && self.printed.borrow().is_empty()
+            && self.wanted.borrow().is_none()
     }
 
-    /// Makes secrets of the copies of secrets in a new value, such as a map that was parsed.
-    fn add_copies(&self, result: &Value) {
-        visit(result, &mut |member| {
-            if is_new_text(member) && self.has_copy(member.as_text().unwrap_or_default().as_bytes())
-            {
-                self.add(member);
-            }
-        });
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.texts.borrow().is_empty() && self.numbers.borrow().is_empty()
-    }
-
-    /// The number of reads so far. Compare it before and after an evaluation.
-    pub(crate) fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> Count {
         self.count.get()
     }
 
+    /// Whether code has read a secret since `start`.
+    pub(crate) fn has_secret(&self, start: Count) -> bool {
+        self.count().has(Origin::Built, start) || self.count().has(Origin::Given, start)
+    }
+
+    /// Whether all reads since `start` were of secrets as they were given.
+    pub(crate) fn has_only_given(&self, start: Count) -> bool {
+        !self.count().has(Origin::Built, start) && !self.count().has(Origin::File, start)
+    }
+
+    /// The files that the values read since `start` may be made of. A mark names no file, so these
+    /// are all that [`SecretReads::note_file`] has got.
+    pub(crate) fn files(&self, start: Count) -> Vec<Text> {
+        let is_read = self.count().has(Origin::File, start);
+        let files = self.files.borrow();
+        files.iter().take_while(|_| is_read).cloned().collect()
+    }
+
+    /// Runs an evaluation, and also returns whether it has read a scalar that `is_wanted`.
+    pub(crate) fn search<T>(&self, is_wanted: Test, evaluate: impl FnOnce() -> T) -> (T, bool) {
+        self.wanted.replace(Some(is_wanted));
+        let result = evaluate();
+        (result, self.wanted.take().is_none())
+    }
+
+    // Reads
+
     /// Notes that code has got a value. The members of a list or map are not read yet.
     pub(crate) fn note(&self, value: &Value) {
-        match value {
-            Value::Text(text) => self.note_text(text.as_bytes()),
-            Value::Int(_) | Value::Float(_) => self.count_if(self.numbers.borrow().contains(value)),
-            _ => {}
-        }
+        self.wanted.borrow_mut().take_if(|test| test(value));
+        self.count_one(self.origin(value));
     }
 
+    /// Notes a text that is borrowed from a value.
     pub(crate) fn note_text(&self, text: &[u8]) {
-        self.count_if(self.texts.borrow().contains_key(&text.as_ptr().addr()));
+        self.count_one(self.origin_of_text(text));
     }
 
-    /// As [`SecretReads::note_text`], for a text that a language has copied.
+    /// Notes a text that a language has copied.
     pub(crate) fn note_copy(&self, copy: &[u8]) {
-        self.count_if(self.has_copy(copy));
+        self.count_one(self.origin_of_copy(copy));
     }
 
-    /// Notes a value that was made from `input` by copying: as one text, or member by member.
-    pub(crate) fn note_copies(&self, input: &Value, result: &Value) {
-        match result {
-            Value::Text(result) => visit(input, &mut |member| {
-                // Escapes leave letters and digits as they are.
-                let text = super::show::text(member);
-                let mut runs = text.split(|letter: char| !letter.is_ascii_alphanumeric());
-                if runs.all(|run| result.contains(run)) {
-                    self.note(member);
-                }
-            }),
-            _ => self.add_copies(result),
-        }
-    }
-
-    fn has_copy(&self, copy: &[u8]) -> bool {
-        (self.texts.borrow().values()).any(|text| text.as_bytes() == copy)
+    /// Notes a value without an address, which is printed as `text`.
+    pub(crate) fn note_printed(&self, text: &str) {
+        self.count_one(self.printed.borrow().get(text).copied());
     }
 
     /// Notes that code uses a value with all its members.
     pub(crate) fn note_all(&self, value: &Value) {
-        visit(value, &mut |scalar| self.note(scalar));
+        let mut note_key = |key: &Text| self.note_text(key.as_bytes());
+        visit(value, &mut note_key, &mut |scalar| self.note(scalar));
     }
 
-    /// Notes the result of a function. A new text, as from `toJSON` or `join`, is made of all members
-    /// of the arguments, unless it is empty. So is a list with such a text, as from `toStrings`.
-    pub(crate) fn note_call(&self, arguments: &mut dyn Iterator<Item = &Value>, result: &Value) {
-        let items = result.as_list().unwrap_or(core::slice::from_ref(result));
-        if items
-            .iter()
-            .any(|item| is_new_text(item) && item.as_text() != Some(""))
-        {
-            arguments.for_each(|argument| self.note_all(argument));
-        } else {
-            self.note(result);
+    /// Notes the read of a file that not everybody can read, for a result that is passed on.
+    pub(crate) fn note_file(&self, path: &str) {
+        self.files.borrow_mut().insert(path.into());
+        self.count_one(Some(Origin::File));
+    }
+
+    /// Notes a call of a function, whose scalar arguments have been noted.
+    pub(crate) fn note_call(&self, name: &str, arguments: &[Value], result: &Value) {
+        let is_test_of_key = name == "in" && matches!(arguments, [_, Value::Map(_)]);
+        if !is_test_of_key && Self::reads_members(name, Some(result)) {
+            arguments.iter().for_each(|value| self.note_all(value));
+        }
+        self.note(result);
+    }
+
+    /// Whether a function has used the members of its arguments, and not only moved or counted them.
+    /// A new text, as from `toJSON` or `join`, shows that.
+    pub(crate) fn reads_members(name: &str, result: Option<&Value>) -> bool {
+        result.is_some_and(has_new_text) || COMPARING_OR_ADDING.contains(&name)
+    }
+
+    /// Notes `==` or `!=`, whose sides were evaluated since `start`.
+    pub(crate) fn note_comparison(&self, start: Count, left: &Value, right: &Value) {
+        match (is_blank(left), is_blank(right)) {
+            (true, _) => self.excuse(start, right),
+            (_, true) => self.excuse(start, left),
+            _ => [left, right]
+                .into_iter()
+                .for_each(|side| self.note_all(side)),
         }
     }
 
-    fn count_if(&self, is_secret: bool) {
-        self.count.set(self.count().wrapping_add(is_secret.into()));
+    /// Takes back the read of a value that is only tested, or given a name. If code has read anything
+    /// else since `start`, that may have chosen the value, and all reads stay.
+    pub(crate) fn excuse(&self, start: Count, value: &Value) {
+        self.excuse_if(start, || self.origin(value).is_some());
+    }
+
+    /// As [`SecretReads::excuse`], for a text that a language may have copied.
+    pub(crate) fn excuse_copy(&self, start: Count, copy: &[u8]) {
+        self.excuse_if(start, || self.origin_of_copy(copy).is_some());
+    }
+
+    fn excuse_if(&self, start: Count, is_marked: impl FnOnce() -> bool) {
+        if self.count().since(start) == 1 && is_marked() {
+            self.count.set(start);
+        }
+    }
+
+    fn count_one(&self, origin: Option<Origin>) {
+        let Some(origin) = origin else { return };
+        let mut count = self.count();
+        count.0[origin as usize] = count.0[origin as usize].wrapping_add(1);
+        self.count.set(count);
+    }
+
+    fn origin(&self, value: &Value) -> Option<Origin> {
+        match value {
+            Value::Text(text) => self.origin_of_text(text.as_bytes()),
+            Value::Int(_) | Value::Float(_) if !self.printed.borrow().is_empty() => {
+                self.printed.borrow().get(&show::text(value)).copied()
+            }
+            _ => None,
+        }
+    }
+
+    fn origin_of_text(&self, text: &[u8]) -> Option<Origin> {
+        Some(self.texts.borrow().get(&text.as_ptr().addr())?.1)
+    }
+
+    fn origin_of_copy(&self, copy: &[u8]) -> Option<Origin> {
+        let texts = self.texts.borrow();
+        let equal = texts.values().filter(|(text, _)| text.as_bytes() == copy);
+        equal.map(|(_, origin)| *origin).max()
+    }
+
+    // Marks
+
+    /// A value whose texts and numbers are marked as made of what was read since `start`, and its
+    /// keys too if `with_keys`. Texts are copied, since other data may share them.
+    pub(crate) fn marked(&self, value: &Value, start: Count, with_keys: bool) -> Value {
+        let Some(origin) = self.origin_since(start) else {
+            return value.clone();
+        };
+        match value {
+            Value::Text(text) => Value::Text(self.marked_text(text, origin)),
+            Value::List(items) => {
+                let items = items.iter().map(|item| self.marked(item, start, with_keys));
+                Value::list(items.collect())
+            }
+            Value::Map(map) => {
+                let entries = map.iter().map(|(key, member)| {
+                    let key = if with_keys {
+                        self.marked_text(key, origin)
+                    } else {
+                        key.clone()
+                    };
+                    (key, self.marked(member, start, with_keys))
+                });
+                Value::Map(entries.collect::<Map>().shaped(map.shape()))
+            }
+            scalar => {
+                if self.origin(scalar) < Some(origin) && self.insert(scalar, origin) {
+                    self.count_one(Some(origin));
+                }
+                scalar.clone()
+            }
+        }
+    }
+
+    /// Marks a value without an address, which is printed as `text`.
+    pub(crate) fn mark_printed(&self, text: Text, start: Count) {
+        if let Some(origin) = self.origin_since(start) {
+            self.insert_printed(text, origin);
+        }
+    }
+
+    fn origin_since(&self, start: Count) -> Option<Origin> {
+        if self.has_secret(start) {
+            return Some(Origin::Built);
+        }
+        (self.count() != start).then_some(Origin::File)
+    }
+
+    /// A new mark counts as a read. Otherwise a test of the result would take back the read that
+    /// it was made of.
+    fn marked_text(&self, text: &Text, origin: Origin) -> Text {
+        if text.is_empty() || self.origin_of_text(text.as_bytes()) >= Some(origin) {
+            return text.clone();
+        }
+        let copy = Text::from(&**text);
+        self.make_room(copy.len());
+        self.insert(&Value::Text(copy.clone()), origin);
+        self.count_one(Some(origin));
+        copy
+    }
+
+    /// Drops the intermediate results of evaluations, so that a loop cannot fill the memory.
+    fn make_room(&self, bytes: usize) {
+        let room = self.room.get().checked_sub(bytes + ENTRY);
+        self.room.set(room.unwrap_or_else(|| {
+            let mut texts = self.texts.borrow_mut();
+            texts.retain(|_, (text, origin)| *origin == Origin::Given || !is_new(text));
+            texts.values().map(|(text, _)| text.len() + ENTRY).sum()
+        }));
+    }
+
+    /// Returns whether the value can have a mark.
+    fn insert(&self, scalar: &Value, origin: Origin) -> bool {
+        match scalar {
+            Value::Text(text) if !text.is_empty() => {
+                let mut texts = self.texts.borrow_mut();
+                texts.insert(text.as_ptr().addr(), (text.clone(), origin));
+            }
+            Value::Int(_) | Value::Float(_) if show::text(scalar).len() >= SHORTEST => {
+                self.insert_printed(show::text(scalar), origin);
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn insert_printed(&self, text: Text, origin: Origin) {
+        let mut printed = self.printed.borrow_mut();
+        let known = printed.entry(text).or_insert(origin);
+        *known = origin.max(*known);
     }
 }
 
@@ -131,17 +312,54 @@ impl core::fmt::Debug for SecretReads {
     }
 }
 
-/// Whether a value is a text that neither the data nor the code holds.
-fn is_new_text(value: &Value) -> bool {
-    matches!(value, Value::Text(text) if Arc::strong_count(text) == 1)
+/// Whether a comparison with this value only tells if another is set or empty.
+fn is_blank(value: &Value) -> bool {
+    match value {
+        Value::Null => true,
+        Value::Text(text) => text.is_empty(),
+        Value::List(items) => items.is_empty(),
+        Value::Map(map) => map.outline().is_empty(),
+        Value::Bool(_) | Value::Int(_) | Value::Float(_) => false,
+    }
 }
 
-/// Visits the scalars of a value. Its nesting limit bounds the recursion.
-fn visit(value: &Value, each: &mut dyn FnMut(&Value)) {
+/// Whether neither the data nor the code holds a text.
+fn is_new(text: &Text) -> bool {
+    Arc::strong_count(text) == 1
+}
+
+/// Whether a result has a new text that is not empty. Its nesting limit bounds the recursion.
+fn has_new_text(result: &Value) -> bool {
+    match result {
+        Value::Text(text) => is_new(text) && !text.is_empty(),
+        Value::List(items) => !items.is_shared() && items.iter().any(has_new_text),
+        Value::Map(map) => {
+            let mut entries = map.outline().iter();
+            Arc::strong_count(&map.0) == 1
+                && entries.any(|(key, member)| is_new(key) || has_new_text(member))
+        }
+        Value::Null | Value::Bool(_) | Value::Int(_) | Value::Float(_) => false,
+    }
+}
+
+/// Visits the keys and the scalars of a value. Its nesting limit bounds the recursion.
+fn visit(value: &Value, each_key: &mut dyn FnMut(&Text), each: &mut dyn FnMut(&Value)) {
     match value {
         // An outline gathers no facts.
-        Value::Map(map) => (map.outline().iter()).for_each(|(_, member)| visit(member, each)),
-        Value::List(items) => items.iter().for_each(|item| visit(item, each)),
+        Value::Map(map) => map.outline().iter().for_each(|(key, member)| {
+            each_key(key);
+            visit(member, each_key, each);
+        }),
+        Value::List(items) => items.iter().for_each(|item| visit(item, each_key, each)),
         scalar => each(scalar),
     }
 }
+
+/// The functions of all languages that use the members of a collection, but make no text of them.
+#[rustfmt::skip]
+const COMPARING_OR_ADDING: [&str; 11] = [
+    "deepEqual", "has", "in", "max", "mean", "median", "min", "sort", "sortAlpha", "uniq", "without",
+];
+
+/// About the bytes that a marked text needs besides its letters.
+const ENTRY: usize = 64;

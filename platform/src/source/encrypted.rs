@@ -22,7 +22,7 @@ thread_local! {
     static ANSWERS: RefCell<Answers> = RefCell::default();
 }
 
-/// Loads a source of `--hiera`. It is private if it was encrypted.
+/// Loads a source of `--hiera`. Its values are secrets if it was encrypted.
 ///
 /// # Errors
 /// As [`load_secret`]. A source that is not encrypted need not have data.
@@ -34,7 +34,10 @@ pub fn load_overlay(machine: &Linux, source: &str) -> Result<Source> {
     let (bytes, name) = (all(&mut input, Vec::new())?, &input.name);
     SecretFile::require_format(name, &bytes)?;
     match Encryption::of(&bytes) {
-        Some(encryption) => private(name, encryption.decrypt(machine, name, &bytes)?),
+        Some(encryption) => {
+            let text = decode(name, encryption.decrypt(machine, name, &bytes)?)?;
+            with_data(Source::of_decrypted_file(name.clone(), text))
+        }
         None => {
             let source = owned_source(name.clone(), decode(name, bytes)?);
             SecretFile::require_decrypted(&source).map(|()| source)
@@ -52,7 +55,10 @@ pub fn load_secret(machine: &Linux, path: &str, name: &str) -> Result<Source> {
     if let Some(encryption) = Encryption::of(&bytes) {
         bytes = root::outside(|| encryption.decrypt(machine, name, &bytes))?;
     }
-    private(name, bytes)
+    with_data(Source::of_private_file(
+        name.to_owned(),
+        decode(name, bytes)?,
+    ))
 }
 
 /// Whether age or sops has encrypted a file of `secrets`.
@@ -65,8 +71,7 @@ pub fn is_encrypted(machine: &Linux, path: &str) -> Result<bool> {
     Ok(Encryption::of(&bytes).is_some())
 }
 
-fn private(name: &str, bytes: Vec<u8>) -> Result<Source> {
-    let source = Source::of_private_file(name.to_owned(), decode(name, bytes)?);
+fn with_data(source: Source) -> Result<Source> {
     SecretFile::require_data(&source).map(|()| source)
 }
 

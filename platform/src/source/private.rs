@@ -24,7 +24,9 @@ pub fn data_source(name: &str, text: &str) -> Source {
 }
 
 pub(crate) fn owned_source(name: String, text: String) -> Source {
-    if is_private(&name) {
+    if received::file(&name).is_some_and(|file| file.is_decrypted) {
+        Source::of_decrypted_file(name, text)
+    } else if is_private(&name) {
         Source::of_private_file(name, text)
     } else {
         Source::of_file(name, text)

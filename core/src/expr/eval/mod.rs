@@ -17,7 +17,7 @@ use crate::error::{Error, Result};
 use crate::names::{Level, Notice, Scope, Signature};
 use crate::span::Source;
 use crate::text::pattern::Pattern;
-use crate::value::{Text, Value, refused_lookup};
+use crate::value::{ReadCount, SecretReads, Text, Value, refused_lookup};
 
 use super::access;
 use super::ast::{Ast, Children, HEIGHT, Id, Node};
@@ -28,6 +28,7 @@ use super::{ops, show};
 
 mod absent;
 mod operators;
+mod secrets;
 
 /// A memory budget that mirrors the Go implementation's. It counts the items of all lists and maps
 /// that an evaluation creates.
@@ -78,6 +79,12 @@ pub(super) struct Evaluator<'a> {
     guards: OnceCell<Vec<absent::Guard>>,
     /// For each node of an optional path: the node of its variable. Computed at first use.
     optional_roots: OnceCell<Vec<Option<Id>>>,
+    /// Where values get their marks, if the result is passed on.
+    marks: Option<&'a SecretReads>,
+    /// How many reads of secrets have only gone into marked members of collections.
+    held_reads: usize,
+    /// The argument of the latest `len`, and the reads before it was evaluated.
+    measured: Option<(ReadCount, Value)>,
 }
 
 /// An intermediate value while evaluating `a.b.c`. It is borrowed where possible, to avoid copies.
@@ -116,14 +123,21 @@ impl<'a> Evaluator<'a> {
             ended: false,
             guards: OnceCell::new(),
             optional_roots: OnceCell::new(),
+            marks: scope.functions.secret_marks(),
+            held_reads: 0,
+            measured: None,
         }
     }
 
     /// Evaluates the whole expression.
     pub(super) fn run(&mut self) -> Result<Val> {
-        match self.ast.root {
-            Some(root) => self.eval(root).map_err(|error| self.sited(root, error)),
-            None => Ok(Val::NIL),
+        let Some(root) = self.ast.root else {
+            return Ok(Val::NIL);
+        };
+        let result = self.eval(root).map_err(|error| self.sited(root, error));
+        match (self.marks.filter(|reads| !reads.is_idle()), result) {
+            (Some(reads), Ok(result)) => self.mark_converted(&result, reads),
+            (_, result) => result,
         }
     }
 
@@ -154,7 +168,15 @@ impl<'a> Evaluator<'a> {
             .map_err(|error| self.site(id, error))
     }
 
+    #[inline]
     pub(super) fn eval(&mut self, id: Id) -> Result<Val> {
+        match self.marks {
+            Some(reads) => self.eval_marking(id, reads),
+            None => self.eval_node(id),
+        }
+    }
+
+    fn eval_node(&mut self, id: Id) -> Result<Val> {
         self.scope.fuel.step(1)?;
         match self.ast.node(id) {
             Node::Nil => Ok(Val::NIL),
@@ -211,16 +233,21 @@ impl<'a> Evaluator<'a> {
     /// values cheap to build, so fuel alone does not prevent them.
     fn bounded(&self, id: Id, val: Val) -> Result<Val> {
         match val.check_extent(self.scope.fuel) {
-            Ok(()) => self.usable(id, val),
+            Ok(()) => self.unrefused(id, val),
             Err(error) => Err(self.site(id, error)),
         }
     }
 
-    /// Notes the read of a secret, and rejects a value of the data that stands for a refused lookup.
-    fn usable(&self, id: Id, val: Val) -> Result<Val> {
+    /// Notes the read of a value that may be a secret, and checks it.
+    pub(super) fn usable(&self, id: Id, val: Val) -> Result<Val> {
         if let (Val::Plain(value), Some(reads)) = (&val, self.scope.functions.secret_reads()) {
             reads.note(value);
         }
+        self.unrefused(id, val)
+    }
+
+    /// Rejects a value of the data that stands for a refused lookup.
+    fn unrefused(&self, id: Id, val: Val) -> Result<Val> {
         if let Some(text) = val.as_text() {
             refused_lookup::check_read(text.as_bytes()).map_err(|error| self.site(id, error))?;
         }
@@ -384,8 +411,12 @@ impl<'a> Evaluator<'a> {
             let many = self.values(arguments)?;
             return self.invoke(id, builtin.name, builtin.call, &many);
         };
+        let start = (builtin.name == "len").then(|| self.reads());
         for (place, &argument) in given.iter_mut().zip(arguments) {
             *place = self.eval(argument)?;
+        }
+        if let (Some(start), [Val::Plain(measured)]) = (start, &*given) {
+            self.measured = Some((start, measured.clone()));
         }
         self.invoke(id, builtin.name, builtin.call, given)
     }
@@ -408,13 +439,7 @@ impl<'a> Evaluator<'a> {
             budget: &mut self.budget,
         };
         let result = function(&mut call).map_err(|error| self.site(id, error))?;
-        if let (Val::Plain(result), Some(reads)) = (&result, scope.functions.secret_reads()) {
-            let mut plain = arguments.iter().filter_map(|argument| match argument {
-                Val::Plain(value) => Some(value),
-                _ => None,
-            });
-            reads.note_call(&mut plain, result);
-        }
+        self.note_call(name, arguments, &result);
         Ok(result)
     }
 
@@ -543,7 +568,11 @@ impl<'a> Evaluator<'a> {
     // Statements and literals
 
     fn declare(&mut self, id: Id, value: Id, body: Id) -> Result<Val> {
+        let start = self.reads();
         let value = self.eval(value)?;
+        if let (Val::Plain(value), Some(reads)) = (&value, self.scope.functions.secret_reads()) {
+            reads.excuse(start, value);
+        }
         self.lets.push((self.text(self.ast.span(id)), value));
         let outcome = self.eval(body);
         self.lets.pop();

@@ -7,7 +7,7 @@ use crate::error::expr::ExprFault;
 use crate::error::{Error, Result};
 use crate::names::{Fuel, Notice};
 use crate::text::pattern::Pattern;
-use crate::value::Value;
+use crate::value::{ReadCount, Value};
 
 use super::Evaluator;
 use crate::expr::ast::{Binary, Children, Id, Node, Unary};
@@ -40,18 +40,27 @@ impl Evaluator<'_> {
         self.scope
             .fuel
             .step((self.spine.len() - first).saturating_sub(1) as u64)?;
+        let start = self.reads();
         let mut value = self.eval(at)?;
         while self.spine.len() > first {
             let Some(id) = self.spine.pop() else { break };
             let Node::Binary(operator, _, right) = *self.ast.node(id) else {
                 continue;
             };
-            value = self.apply(id, operator, value, right)?;
+            value = self.apply(id, operator, value, right, start)?;
         }
         Ok(value)
     }
 
-    pub(super) fn apply(&mut self, id: Id, operator: Binary, left: Val, right: Id) -> Result<Val> {
+    /// `start` is the number of reads of secrets before `left` was evaluated.
+    fn apply(
+        &mut self,
+        id: Id,
+        operator: Binary,
+        left: Val,
+        right: Id,
+        start: ReadCount,
+    ) -> Result<Val> {
         let decided = match operator {
             // Only the left operand of `and` and `or` must be a boolean. As in the Go
             // implementation, the right operand can be of any type.
@@ -69,6 +78,7 @@ impl Evaluator<'_> {
         }
         let right = self.eval(right)?;
         self.examine(id, operator, &left, &right)?;
+        self.note_operator(id, start, &left, &right);
         if operator == Binary::In {
             self.asked(id, &right, &left)?;
         }

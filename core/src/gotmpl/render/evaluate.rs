@@ -12,7 +12,7 @@ use crate::gotmpl::val::{Bytes, Val};
 use crate::names::{Notice, Usage};
 use crate::span::Span;
 use crate::text::{brief, nearest};
-use crate::value::{Shape, refused_lookup};
+use crate::value::{ReadCount, SecretReads, Shape, refused_lookup};
 
 /// The arguments that a command has not used yet. Each is evaluated only when it is taken.
 #[derive(Default)]
@@ -20,6 +20,8 @@ struct Inputs<'a> {
     written: &'a [Operand],
     /// The value of the previous command, which is the last argument.
     piped: Option<Val<'a>>,
+    /// The number of reads of secrets before the pipeline.
+    start: ReadCount,
 }
 
 impl<'a> Inputs<'a> {
@@ -47,6 +49,7 @@ impl<'a> Inputs<'a> {
     /// The first argument with this truth, or else the last: the result of `and` and `or`.
     fn find(&mut self, truth: bool, renderer: &mut Renderer<'a>) -> Result<Val<'a>> {
         loop {
+            let start = renderer.reads();
             // `or` usually gives a default for a text.
             let value = match self.count() {
                 2.. if !truth => self.take_condition(renderer)?,
@@ -55,6 +58,7 @@ impl<'a> Inputs<'a> {
             if self.count() == 0 || value.is_true() == truth {
                 return Ok(value);
             }
+            renderer.excuse(start, &value);
         }
     }
 }
@@ -63,7 +67,10 @@ impl<'a> Renderer<'a> {
     /// The value of a pipeline, which its variables get too. It is never [`Val::Nil`], so
     /// `(.null).a` has no value, while `.null.a` is an error.
     pub(super) fn pipeline(&mut self, pipeline: &'a Pipeline) -> Result<Val<'a>> {
-        let mut inputs = Inputs::default();
+        let mut inputs = Inputs {
+            start: self.reads(),
+            ..Inputs::default()
+        };
         for Command { head, arguments } in &pipeline.commands {
             inputs.written = arguments;
             let is_command = match inputs.count() {
@@ -80,6 +87,7 @@ impl<'a> Renderer<'a> {
             Some(value) => value,
         };
         for &target in &pipeline.targets {
+            self.excuse(inputs.start, &value);
             if pipeline.assigns {
                 self.variable(target, pipeline.span)?;
                 self.scopes.set(target, value.clone());
@@ -176,10 +184,41 @@ impl<'a> Renderer<'a> {
             (Some(reads), Val::Text(Bytes::Lent(text))) => reads.note_text(text),
             (Some(reads), Val::Text(Bytes::Own(text))) => reads.note_copy(text),
             (Some(reads), Val::Int(number)) => reads.note(&(*number).into()),
+            (Some(reads), Val::Uint(number)) => reads.note(&(*number).into()),
             (Some(reads), Val::Float(number)) => reads.note(&(*number).into()),
             _ => {}
         }
         value
+    }
+
+    /// The number of reads of secrets so far.
+    pub(super) fn reads(&self) -> ReadCount {
+        let reads = self.functions.secret_reads();
+        reads.map(SecretReads::count).unwrap_or_default()
+    }
+
+    /// Takes back the read of a value that is only tested, or given a name.
+    pub(super) fn excuse(&self, start: ReadCount, value: &Val<'a>) {
+        match (self.functions.secret_reads(), value) {
+            (Some(reads), Val::Text(text)) => reads.excuse_copy(start, text.as_slice()),
+            (Some(reads), Val::Int(number)) => reads.excuse(start, &(*number).into()),
+            _ => {}
+        }
+    }
+
+    /// Takes back the read of an argument if the call only tells whether that is set or empty.
+    fn excuse_test(&self, function: Function, values: &[Val<'a>], start: ReadCount) {
+        let is_blank = |value: &Val<'_>| match value {
+            Val::Text(text) => text.as_slice().is_empty(),
+            other => other.is_nil(),
+        };
+        match (self.name_of(function), values) {
+            ("not" | "empty", [value]) => self.excuse(start, value),
+            ("eq" | "ne", [value, other] | [other, value]) if is_blank(other) => {
+                self.excuse(start, value);
+            }
+            _ => {}
+        }
     }
 
     /// Rejects a value of the data that stands for a refused lookup.
@@ -278,6 +317,9 @@ impl<'a> Renderer<'a> {
                 Function::Builtin(Builtin::Not) => inputs.take_condition(self)?,
                 _ => inputs.take(self)?,
             });
+        }
+        if self.reads() != inputs.start {
+            self.excuse_test(function, &values, inputs.start);
         }
         let result = self.result_of(function, span, &values);
         values.clear();

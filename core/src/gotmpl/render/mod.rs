@@ -346,7 +346,9 @@ impl<'a> Renderer<'a> {
     fn choose(&mut self, choice: &'a Choice, with: bool) -> Result<()> {
         let mark = self.scopes.mark();
         for (condition, body) in &choice.branches {
+            let start = self.reads();
             let value = self.pipeline(condition)?;
+            self.excuse(start, &value);
             if let (Val::Text(text), false) = (&value, with) {
                 let checked = self.functions.check_condition(text.as_slice());
                 checked.map_err(|error| self.place(error, condition.span))?;

@@ -394,8 +394,9 @@ fn try_now(
     let world = sandbox(data, inputs, &Rc::default());
     let env = Env::timed(&world, inputs.host);
     let mut evaluate = |_, text: &str, _: &Trail<'_>| {
-        let mut value = env.data_value(text, fuel);
-        if privacy.reads_secret("", text, &world) {
+        let evaluate = || env.data_value(text, fuel);
+        let (mut value, is_secret) = privacy.observe("", text, &world, evaluate);
+        if is_secret {
             value = privacy.guard(text, value);
         }
         let has_nil = !world.take_nils().is_empty();

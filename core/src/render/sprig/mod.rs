@@ -183,9 +183,14 @@ static ALIASES: &[(&str, &str)] = &[
     ("typeIsLike", "typeIs"),
 ];
 
-fn function(name: &str) -> Option<&'static Function> {
+/// The name of a function in [`TABLE`].
+pub(super) fn unaliased(name: &str) -> &str {
     let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
-    let name = alias.map_or(name, |(_, name)| name);
+    alias.map_or(name, |(_, name)| name)
+}
+
+fn function(name: &str) -> Option<&'static Function> {
+    let name = unaliased(name);
     TABLE.iter().find(|row| row.signature.name == name)
 }
 

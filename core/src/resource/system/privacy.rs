@@ -59,9 +59,10 @@ impl Privacy {
         let slips = &env.world().slips;
         let (count, outer) = (slips.secret_reads.count(), slips.templates.take());
         let result = evaluate();
-        let files = slips.templates.replace(outer);
+        let mut files = slips.templates.replace(outer);
+        (slips.secret_reads.files(count).iter()).for_each(|file| files.add(file));
         let privacy = Self {
-            is_secret: slips.secret_reads.count() != count,
+            is_secret: slips.secret_reads.has_secret(count),
             files: (!files.is_empty()).then(|| Arc::new(files.iter().cloned().collect())),
         };
         (result, privacy)

@@ -1,9 +1,11 @@
 //! Limits the work of one lookup. A short path can multiply data (`[@this,@this]|[@this,@this]|…`),
 //! so the number of nodes and the depth are both limited.
 
+use alloc::rc::Rc;
 use core::cell::Cell;
 
 use crate::error::{Error, Result};
+use crate::value::{SecretReads, Value};
 
 /// Maximum number of nodes that one lookup may read, create and return: about a hundredth of a
 /// second of work.
@@ -15,6 +17,8 @@ const DEPTH: usize = 160;
 pub(super) struct Budget {
     nodes: Cell<usize>,
     depth: Cell<usize>,
+    /// Where to note the values that the lookup copies or compares.
+    pub(super) reads: Option<Rc<SecretReads>>,
 }
 
 impl Budget {
@@ -22,7 +26,18 @@ impl Budget {
         Self {
             nodes: Cell::new(NODES),
             depth: Cell::new(DEPTH),
+            reads: None,
         }
+    }
+
+    /// Notes that a value is used with all its members.
+    pub(super) fn note(&self, value: &Value) {
+        self.reads.iter().for_each(|reads| reads.note_all(value));
+    }
+
+    /// Notes that a key is copied.
+    pub(super) fn note_key(&self, key: &str) {
+        (self.reads.iter()).for_each(|reads| reads.note_text(key.as_bytes()));
     }
 
     /// The number of nodes used so far.

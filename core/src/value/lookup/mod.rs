@@ -18,7 +18,9 @@
 //!
 //! The number of nodes and the depth of a lookup are limited.
 
-use super::{Map, Shape, Value, json};
+use alloc::rc::Rc;
+
+use super::{Map, SecretReads, Shape, Value, json};
 use crate::error::Result;
 use budget::Budget;
 use node::Node;
@@ -50,15 +52,21 @@ mod walk;
 /// # Errors
 /// [`crate::error::Kind::Limit`] if the lookup takes too much work.
 pub fn find(roots: &[(&str, &Value)], path: &str) -> Result<Option<Value>> {
-    find_counted(roots, path).map(|(found, _)| found)
+    find_counted(roots, path, None).map(|(found, _)| found)
 }
 
-/// Like [`find`], but also returns the number of nodes that the lookup used.
+/// Like [`find`], but also returns the number of nodes that the lookup used. It notes in `reads`
+/// what it copies or compares, but not its result.
 ///
 /// # Errors
 /// As [`find`].
-pub(crate) fn find_counted(roots: &[(&str, &Value)], path: &str) -> Result<(Option<Value>, usize)> {
-    let budget = Budget::new();
+pub(crate) fn find_counted(
+    roots: &[(&str, &Value)],
+    path: &str,
+    reads: Option<Rc<SecretReads>>,
+) -> Result<(Option<Value>, usize)> {
+    let mut budget = Budget::new();
+    budget.reads = reads;
     if is_plain(path) {
         budget.spend(path.len() / 16)?;
         let found = follow(roots, path)

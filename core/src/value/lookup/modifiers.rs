@@ -66,7 +66,7 @@ pub(super) fn apply<'a>(
         Modifier::This => node,
         Modifier::Valid if is_valid(budget, &node)? => node,
         Modifier::Valid => return Ok(None),
-        Modifier::Keys => keys(&node),
+        Modifier::Keys => keys(budget, &node),
         Modifier::Values => values(node),
         Modifier::Reverse => reverse(node),
         Modifier::Flatten => flatten(budget, node, option(argument, "deep"))?,
@@ -129,10 +129,11 @@ fn members<'a>(node: &Node<'a>) -> Vec<Member<'a>> {
     }
 }
 
-fn keys<'a>(node: &Node<'a>) -> Node<'a> {
+fn keys<'a>(budget: &Budget, node: &Node<'a>) -> Node<'a> {
     Node::list(match node.kind() {
         Kind::Map => members(node)
             .into_iter()
+            .inspect(|(key, _)| budget.note_key(key))
             .map(|(key, _)| Node::Text(key.as_ref().into()))
             .collect(),
         Kind::List => node.items().0.iter().map(|_| Node::Null).collect(),
@@ -243,6 +244,9 @@ fn from_text<'a>(budget: &Budget, node: Node<'a>) -> Result<Option<Node<'a>>> {
         return Ok(None);
     }
     budget.spend_bytes(node.text().len())?;
+    if let (Node::Value(text), Kind::Text) = (&node, node.kind()) {
+        budget.note(text);
+    }
     Ok(match node.kind() {
         Kind::Text => Json::parse(&node.text()).map(Node::Json),
         Kind::Null => None,

@@ -193,6 +193,7 @@ impl<'a> Node<'a> {
                 // Deduct the estimated size before serializing. The actual size, with escapes, is
                 // deducted below.
                 budget.spend_bytes(usize::try_from(value.extent().weight).unwrap_or(usize::MAX))?;
+                budget.note(value);
                 out.push_str(&json::to_string(value, JsonStyle::GO)?);
             }
             Self::Json(json) => out.push_str(json.text()),
@@ -215,6 +216,7 @@ impl<'a> Node<'a> {
                     if at > 0 {
                         out.push(',');
                     }
+                    budget.note_key(key);
                     json::quote(out, key, true);
                     out.push(':');
                     node.append_raw(out, budget)?;
@@ -240,6 +242,7 @@ impl<'a> Node<'a> {
             }
             Self::Roots(_) | Self::Map(_) => {
                 let members = self.members().into_iter();
+                let members = members.inspect(|(key, _)| budget.note_key(key));
                 let members =
                     members.map(|(key, node)| Ok((Text::from(&*key), node.into_member(budget)?)));
                 Value::Map(map_of_first(members.collect::<Result<_>>()?))

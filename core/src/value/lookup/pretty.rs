@@ -123,6 +123,7 @@ impl Printer<'_> {
     }
 
     fn map(&mut self, mut members: Vec<Member<'_>>, level: usize) -> Result<()> {
+        (members.iter()).for_each(|(key, _)| self.budget.note_key(key));
         if self.style.sort_keys {
             members.sort_by(|a, b| a.0.cmp(&b.0));
         }

@@ -73,6 +73,12 @@ impl<'p> Query<'p> {
     }
 
     fn holds(&self, budget: &Budget, found: Option<&Node<'_>>) -> Result<bool> {
+        // Without an operand, a query only tests whether a value is set or empty.
+        if let Some(node @ Node::Value(value)) = found
+            && !(node.is_container() || self.operand.is_empty())
+        {
+            budget.note(value);
+        }
         Ok(match (self.operand.strip_prefix('~'), found) {
             _ if self.operator == Operator::Exists => found.is_some(),
             (Some(class), _) => {

@@ -416,7 +416,7 @@ impl<'a> Block<'a> {
                 && merged.get(&entry.key) == Some(&entry.value.to_value())
             {
                 resolved.update(&entry.key, |value| {
-                    typed::keep_line_breaks(&entry.value, value)
+                    typed::keep_line_breaks(&entry.value, value, &self.reading.env)
                 });
             }
         }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::{Block, find, resolving};
 use crate::error::{Error, Result};
 use crate::render::templates_in;
-use crate::render::{literals, whole_expression, with_line_break};
+use crate::render::{Env, literals, whole_expression, with_line_break};
 use crate::value::{Int, Map, Value};
 use crate::yaml::{Node, Style};
 
@@ -134,20 +134,26 @@ pub(super) fn has_block(node: &Node) -> bool {
 
 /// Gives each text below `|` its final line break, which a whole expression has dropped from `value`.
 /// The nesting limit of documents bounds the recursion.
-pub(super) fn keep_line_breaks(node: &Node, value: &mut Value) {
+pub(super) fn keep_line_breaks(node: &Node, value: &mut Value, env: &Env<'_>) {
     match value {
         Value::Text(text) if node.style() == Some(Style::Literal) => {
-            *text = with_line_break(text.clone(), node.text().unwrap_or(""));
+            let reads = &env.world().slips.secret_reads;
+            let start = reads.count();
+            reads.note_text(text.as_bytes());
+            let text = with_line_break(text.clone(), node.text().unwrap_or(""));
+            *value = reads.marked(&Value::Text(text), start, false);
         }
         Value::Map(map) => {
             for entry in node.entries().unwrap_or_default() {
-                map.update(&entry.key, |value| keep_line_breaks(&entry.value, value));
+                map.update(&entry.key, |value| {
+                    keep_line_breaks(&entry.value, value, env)
+                });
             }
         }
         Value::List(items) => {
             let mut items = items.to_vec();
             for (node, item) in node.items().unwrap_or_default().iter().zip(&mut items) {
-                keep_line_breaks(node, item);
+                keep_line_breaks(node, item, env);
             }
             *value = Value::list(items);
         }

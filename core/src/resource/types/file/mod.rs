@@ -128,16 +128,20 @@ properties! {
     ///
     /// These rules hold without `mode`, and for `line` and `scaffold` too:
     ///
-    /// - A new file whose template reads a value of `secrets` or `kvGet` gets 0600, or 0640 with
-    ///   `group`. If a daemon of another user reads the file, give it that `group` or `owner`.
-    /// - Such a value is not written into an existing file that everybody can read: the resource
+    /// - A new file whose template reads a value of `secrets`, of `kvGet` or of an encrypted
+    ///   `--hiera` gets 0600, or 0640 with `group`. If a daemon of another user reads the file,
+    ///   give it that `group` or `owner`.
+    /// - Public are: whether a secret is set or empty, as in `Data.token != ""`, its keys,
+    ///   booleans, and numbers below four digits. `control` and commands are not followed.
+    /// - A secret is not written into an existing file that everybody can read: the resource
     ///   fails until a `file` gives that path a `mode`. If that `file` has failed or is left out,
     ///   the path must have the mode already. If the file has the value already, ccm warns.
     /// - If a `file` or `line` of the same run has created that file, it is closed instead.
     /// - These rules do not apply to `uci`, on FAT, or below a directory that other users
     ///   cannot enter, unless a `file` opens that directory for all.
     /// - If fewer users may read a source or template than its manifest, the new file gets that
-    ///   source's mode.
+    ///   source's mode. A file that `file()` reads is a source too, also through `each` or the
+    ///   `data` of a role. A file of /sys or /proc counts only in `content`, as its only call.
     /// - A file that replaces a symlink is as private as the target of that symlink.
     ///
     /// ## Delete unmanaged files
