@@ -27,6 +27,7 @@ mod reboots;
 mod retire;
 mod retire_table;
 mod roles;
+mod secret_flows;
 mod secrets;
 mod select;
 mod sharing;
@@ -35,6 +36,7 @@ mod site;
 #[path = "../support/mod.rs"]
 #[allow(dead_code, unreachable_pub)]
 mod support;
+mod templates;
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -123,6 +125,23 @@ fn nothing_is_destroyed_after_a_failure() {
     let machine = &mut InMemory::default();
     holds_for(roles::site, machine, roles::destroys_nothing, 12);
     holds_for(generate::site, machine, roles::destroys_nothing, 100);
+}
+
+#[test]
+fn a_new_file_is_private_if_a_secret_decides_its_bytes_and_public_if_it_reads_none() {
+    let (mut decided, mut failures) = (0, 0);
+    for seed in seeds(1000) {
+        match secret_flows::closes_what_a_secret_decides(seed) {
+            Ok(files) => decided += files,
+            Err(reason) => {
+                println!("CCM_SEEDS={seed}..{}: {reason}", seed + 1);
+                failures += 1;
+            }
+        }
+    }
+    println!("a secret decides the bytes of {decided} files");
+    assert_eq!(failures, 0, "seeds fail");
+    assert!(decided >= 2000 || !tries_all(1000), "most sites fail");
 }
 
 #[test]
