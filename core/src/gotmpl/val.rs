@@ -5,7 +5,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::rc::Rc;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::value::{List as Shared, Map, Shape, Value};
@@ -35,7 +35,7 @@ pub(super) enum Val<'a> {
 #[derive(Clone, Debug)]
 pub(super) enum Bytes<'a> {
     Lent(&'a [u8]),
-    Own(Rc<[u8]>),
+    Own(Arc<[u8]>),
 }
 
 /// A list, or a part of one.
@@ -81,7 +81,8 @@ impl Val<'_> {
     /// Wraps an owned value, such as the result of a function.
     pub(super) fn own(value: Value) -> Self {
         match value {
-            Value::Text(text) => Self::bytes(text.as_bytes().into()),
+            // Sharing the text keeps its address, by which a secret is known.
+            Value::Text(text) => Self::Text(Bytes::Own(text.into())),
             Value::List(items) => Self::List(List::Own(items)),
             Value::Map(map) => Self::Map(Dict::Own(map)),
             Value::Null => Self::Nil,
@@ -254,7 +255,7 @@ impl<'a> Dict<'a> {
             }
             Self::Own(map) => {
                 let (key, value) = map.entries().get(at)?;
-                Some((Val::bytes(key.as_bytes().into()), Val::own(value.clone())))
+                Some((Val::own(Value::Text(key.clone())), Val::own(value.clone())))
             }
         }
     }

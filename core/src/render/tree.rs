@@ -86,7 +86,7 @@ impl Env<'_> {
                 if !reads.is_idle() && literal(text) == **written =>
             {
                 let start = reads.count();
-                reads.note_copy(text.as_bytes());
+                reads.note_equal(text);
                 reads.marked(&result, start, false)
             }
             _ => result,

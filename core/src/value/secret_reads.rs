@@ -121,9 +121,16 @@ impl SecretReads {
         self.count_one(self.origin_of_text(text));
     }
 
-    /// Notes a text that a language has copied.
+    /// Notes a text that a language may have copied.
     pub(crate) fn note_copy(&self, copy: &[u8]) {
         self.count_one(self.origin_of_copy(copy));
+    }
+
+    /// Notes a text that was written as a template and evaluated again, which loses its address.
+    pub(crate) fn note_equal(&self, text: &str) {
+        let texts = self.texts.borrow();
+        let equal = texts.values().filter(|(known, _)| **known == *text);
+        self.count_one(equal.map(|(_, origin)| *origin).max());
     }
 
     /// Notes a value without an address, which is printed as `text`.
@@ -207,10 +214,13 @@ impl SecretReads {
         Some(self.texts.borrow().get(&text.as_ptr().addr())?.1)
     }
 
+    /// A copy of a built text is not known, since such a text may be a plain word, such as a key.
     fn origin_of_copy(&self, copy: &[u8]) -> Option<Origin> {
-        let texts = self.texts.borrow();
-        let equal = texts.values().filter(|(text, _)| text.as_bytes() == copy);
-        equal.map(|(_, origin)| *origin).max()
+        let is_copied =
+            |(text, origin): &(Text, Origin)| *origin == Origin::Given && text.as_bytes() == copy;
+        let has_copy = || self.texts.borrow().values().any(is_copied);
+        self.origin_of_text(copy)
+            .or_else(|| has_copy().then_some(Origin::Given))
     }
 
     // Marks
