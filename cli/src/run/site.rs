@@ -85,6 +85,7 @@ impl Collection {
                 site.add_bytes(path::join(&[name, SENT_PATTERNS]), patterns.clone().into());
             }
         }
+        site.add_patterns(host, folder, origin)?;
         site.add_missing_submodules(host, folder);
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);

@@ -13,9 +13,9 @@ use std::time::{Duration, Instant};
 
 use ccm_core::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disk, Disks,
-    DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Modeless,
-    NetlinkFilter, NetlinkRequest, Network, OnChange, Operation, Output, Owners, PathChange,
-    Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, Volume, Written,
+    DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, IsIgnored,
+    Modeless, NetlinkFilter, NetlinkRequest, Network, OnChange, Operation, Output, Owners,
+    PathChange, Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, Volume, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::value::{Text, Value};
@@ -360,6 +360,7 @@ impl Files for Traced<'_> {
         fn free(&self, path: &str) -> Result<u64>;
         fn version(&self, path: &str) -> Option<FileVersion>;
         fn list_unsent(&self, directory: &str) -> Vec<String>;
+        fn sent_patterns(&self, directory: &str) -> Result<Option<Box<IsIgnored>>>;
         fn is_partly_sent(&self, directory: &str, mode: u32) -> bool;
         fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
         fn is_mount_point(&self, path: &str) -> Result<bool>;

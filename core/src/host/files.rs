@@ -10,6 +10,10 @@ use super::{Disks, Host, Journal, OnChange, Owners, PathChange, Survey, Timestam
 use crate::error::{Error, Result};
 use crate::text::path;
 
+/// Tells whether `.ccmignore` lists a relative path or a folder above it. The second argument says
+/// whether the path is a folder.
+pub type IsIgnored = dyn Fn(&str, bool) -> bool;
+
 /// Files and directories. Paths are absolute, or relative to the working directory of the program.
 /// A symlink at the end of a path is not followed unless a method says so.
 pub trait Files {
@@ -113,6 +117,14 @@ pub trait Files {
     /// The paths that the sender of `--host` has left out of a sent `directory`, relative to it.
     fn list_unsent(&self, _directory: &str) -> Vec<String> {
         Vec::new()
+    }
+
+    /// The patterns of `.ccmignore` that came with a sent or bundled `directory`, if there are any.
+    ///
+    /// # Errors
+    /// When they cannot be read.
+    fn sent_patterns(&self, _directory: &str) -> Result<Option<Box<IsIgnored>>> {
+        Ok(None)
     }
 
     /// Whether a directory belongs to a site that has travelled, and lacks files that it has on the

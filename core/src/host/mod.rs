@@ -34,7 +34,7 @@ pub use disks::{Disk, Disks, Volume};
 pub(crate) use files::Edit;
 pub use files::{
     Archive, Attributes, Check, Content, Download, FileKind, FileLock, FileVersion, Files,
-    Modeless, Special, Stat, Storage, Unpack, Written,
+    IsIgnored, Modeless, Special, Stat, Storage, Unpack, Written,
 };
 pub use journal::Rollback;
 pub use journal::{Journal, is_own_state};

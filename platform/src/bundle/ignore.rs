@@ -23,6 +23,8 @@ pub(super) const VERSION_CONTROL: [&str; 7] =
 pub(super) struct Ignored(Vec<Rule>);
 
 struct Rule {
+    /// The line of the file.
+    written: String,
     glob: String,
     /// The pattern as git reads it, if that differs. Both readings match.
     literal: Option<String>,
@@ -58,8 +60,14 @@ impl Ignored {
         rules.collect::<Result<_>>().map(Self)
     }
 
+    /// The patterns without comments, as [`Ignored::parse`] reads them.
+    pub(super) fn text(&self) -> String {
+        let lines = self.0.iter().flat_map(|rule| [&rule.written, "\n"]);
+        lines.collect()
+    }
+
     /// Whether the last pattern that matches leaves the path out; `None` if none matches.
-    fn verdict(&self, path: &str, is_folder: bool) -> Option<bool> {
+    pub(super) fn verdict(&self, path: &str, is_folder: bool) -> Option<bool> {
         // The history has the files that were left out, so no wildcard includes it.
         let is_history = VERSION_CONTROL.contains(&path::name(path));
         let matches = |rule: &&Rule| {
@@ -151,6 +159,7 @@ impl Rule {
         }
         validate(&glob)?;
         Ok(Self {
+            written: line.to_owned(),
             literal: Some(without_extensions(&glob)).filter(|literal| *literal != glob),
             glob,
             folders_only,

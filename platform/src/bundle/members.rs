@@ -1,5 +1,6 @@
 //! Lists the files of a site's folder that are to be packed.
 
+use std::collections::BTreeSet;
 use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -10,6 +11,7 @@ use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 
 use super::ignore::{self, Ignored};
+use super::patterns::Patterns;
 use crate::Linux;
 use crate::environment::{HOME, XDG_CONFIG_HOME};
 use crate::os::errno::{io_fault, is_missing};
@@ -162,6 +164,23 @@ pub(crate) fn list_ignored(machine: &Linux, site: &str, directory: &str) -> Resu
     }
     filter.find_listed(directory, "", &mut found)?;
     Ok(found)
+}
+
+/// The patterns that count for the site in `top`: those of that folder and above it, and those of
+/// its subfolders `below`, each of which ends with a slash. Outer folders come first.
+pub(crate) fn patterns(machine: &Linux, top: &str, below: &BTreeSet<String>) -> Result<Patterns> {
+    let (none, mut patterns) = (LeftOut::default(), Patterns::default());
+    let mut filter = Filter::new(machine, &none);
+    filter.start_in(top)?;
+    for (start, ignored) in filter.ignored.drain(..) {
+        patterns.add("", &filter.top[start..], ignored);
+    }
+    for folder in below {
+        filter.read_patterns(&path::join(&[top, folder]), folder)?;
+        let read = filter.ignored.drain(..);
+        read.for_each(|(_, ignored)| patterns.add(folder, "", ignored));
+    }
+    Ok(patterns)
 }
 
 struct Filter<'a> {

@@ -14,6 +14,7 @@ mod index;
 mod members;
 mod minisign;
 mod modes;
+mod patterns;
 mod single;
 
 use std::io::{Read, Write};
@@ -32,9 +33,10 @@ use crate::unpack::member::Tree;
 use crate::{Linux, read_up_to, trusted};
 
 pub use self::create::{NewBundle, generate};
-pub(crate) use self::members::{list_ignored, members, named_members};
+pub(crate) use self::members::{list_ignored, members, named_members, patterns};
 pub(crate) use self::minisign::KeyId;
 pub use self::minisign::{PublicKey, SecretKey};
+pub(crate) use self::patterns::{PATTERNS_FILE, sent_patterns};
 pub use self::{
     contents::Contents,
     create::create,

@@ -60,11 +60,17 @@ impl Linux {
 impl Confined {
     /// Whether a folder is one of the sites, or is below one.
     pub(super) fn has(&self, folder: &str) -> bool {
+        self.top_of(folder).is_some()
+    }
+
+    /// The top of the site that has a folder.
+    pub(super) fn top_of(&self, folder: &str) -> Option<String> {
+        if let Some(start) = folder.find(SENT) {
+            return Some([&folder[..start], SENT].concat());
+        }
         let sites = self.0.borrow();
-        folder.contains(SENT)
-            || sites
-                .iter()
-                .any(|site| Path::new(folder).starts_with(&site.top))
+        let mut tops = sites.iter().map(|site| &site.top);
+        tops.find(|top| Path::new(folder).starts_with(top)).cloned()
     }
 
     /// Fails if a symlink on `path`, or at its end, leads out of its site, or to a part of the

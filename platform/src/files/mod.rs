@@ -30,8 +30,8 @@ use std::rc::Rc;
 use std::sync::OnceLock;
 
 use ccm_core::host::{
-    Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, Journal,
-    Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, Written,
+    Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, IsIgnored,
+    Journal, Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, Written,
 };
 use ccm_core::resource::setuid;
 use ccm_core::text::address::SENT_WHOLE;
@@ -43,6 +43,7 @@ use nix::fcntl::OFlag;
 use nix::sys::stat::{Mode, umask};
 use sha2::{Digest, Sha256};
 
+use crate::bundle::{PATTERNS_FILE, sent_patterns};
 use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{self, FileStat, lstat, stat, statvfs};
 use crate::unpack::{self, PrivateFolder};
@@ -202,7 +203,7 @@ impl Files for Linux {
             );
         }
         if self.confined.has(path) {
-            names.retain(|name| ![setuid::LIST, SENT_WHOLE].contains(&&**name));
+            names.retain(|name| ![setuid::LIST, SENT_WHOLE, PATTERNS_FILE].contains(&&**name));
         }
         names.sort_unstable();
         Ok(names)
@@ -215,6 +216,11 @@ impl Files for Linux {
 
     fn list_unsent(&self, directory: &str) -> Vec<String> {
         crate::remote::received::left_out_of(directory)
+    }
+
+    fn sent_patterns(&self, directory: &str) -> Result<Option<Box<IsIgnored>>> {
+        let top = self.confined.top_of(directory);
+        top.map_or(Ok(None), |top| sent_patterns(self, &top, directory))
     }
 
     fn is_partly_sent(&self, directory: &str, mode: u32) -> bool {

@@ -1,6 +1,7 @@
 //! The files that are sent to a target or packed into a bundle. They are read while they are sent,
 //! so that their size does not matter.
 
+use std::collections::BTreeSet;
 use std::fs::{File, Metadata};
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
@@ -16,7 +17,7 @@ use ccm_core::text::site_links;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
-use crate::bundle::{LeftOut, SecretKey, members, named_members};
+use crate::bundle::{LeftOut, PATTERNS_FILE, SecretKey, members, named_members, patterns};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::source::encrypted::is_identity;
@@ -397,6 +398,42 @@ impl Site {
         )
     }
 
+    /// Adds the patterns of `.ccmignore`, if the site has a whole folder that a `purge` could use.
+    /// `folder` is the absolute folder of the manifest.
+    ///
+    /// # Errors
+    /// If a `.ccmignore` cannot be read.
+    pub fn add_patterns(&mut self, machine: &Linux, folder: &str, origin: &Origin) -> Result<()> {
+        let (top, mut below) = (self.top(folder), BTreeSet::new());
+        for sent in self.whole_folders(origin) {
+            let name = relative(&top, &path::join(&[folder, sent])) + "/";
+            below.extend(
+                name.match_indices('/')
+                    .map(|(end, _)| name[..=end].to_owned()),
+            );
+        }
+        if below.is_empty() {
+            return Ok(());
+        }
+        below.remove("./");
+        let text = patterns(machine, &top, &below)?.text();
+        if !text.is_empty() {
+            self.add_bytes(self.up() + PATTERNS_FILE, text.into());
+        }
+        Ok(())
+    }
+
+    /// The names of the folders that are sent whole.
+    fn whole_folders(&self, origin: &Origin) -> impl Iterator<Item = &str> + use<'_> {
+        let is_whole = |entry: &&Entry| matches!(entry.content, Content::Folder);
+        let names = self
+            .entries
+            .iter()
+            .filter(is_whole)
+            .map(|entry| &*entry.name);
+        names.chain((!origin.is_alone).then_some("."))
+    }
+
     /// Adds a list of the submodules that are not checked out, unless the site has the
     /// `.gitmodules` that names them. The target needs one to refuse a `purge`. `folder` is the
     /// absolute folder of the manifest.
@@ -425,10 +462,8 @@ impl Site {
     /// # Errors
     /// If a folder cannot be read.
     pub fn left_out(&self, machine: &Linux, folder: &str, origin: &Origin) -> Result<Vec<String>> {
-        let is_whole = |entry: &&Entry| matches!(entry.content, Content::Folder);
-        let folders = self.entries.iter().filter(is_whole);
-        let (names, mut paths) = (folders.map(|entry| &*entry.name), Vec::new());
-        for sent in names.chain((!origin.is_alone).then_some(".")) {
+        let mut paths = Vec::new();
+        for sent in self.whole_folders(origin) {
             let directory = path::join(&[folder, sent]);
             for name in machine.list(&directory)? {
                 let name = relative(folder, &path::join(&[&directory, &name]));

@@ -1,7 +1,7 @@
 //! Copies of a folder that has paths which `.ccmignore` lists.
 //!
-//! Bundles and `--host` leave these paths out, and over `--host`, `purge` spares them. A folder or
-//! tarball refuses them. It cannot leave them out, since sites rely on such copies.
+//! Bundles and `--host` leave these paths out, and `purge` spares them. A folder or tarball
+//! refuses them. It cannot leave them out, since sites rely on such copies.
 
 use alloc::format;
 use alloc::string::String;

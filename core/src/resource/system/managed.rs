@@ -4,6 +4,7 @@
 //! Paths are only listed in a run with such a resource. Each resource lists its paths when it runs,
 //! and the rest are listed when the first sweep needs them.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
@@ -14,7 +15,7 @@ use core::cell::{Cell, OnceCell, Ref, RefCell};
 use super::manifests::{Manifest, is_seed};
 use super::{purge, real_path};
 use crate::error::{Error, Result};
-use crate::host::Host;
+use crate::host::{FileKind, Host, IsIgnored};
 use crate::resource::{Common, Extent, Owned, Ready, RunCache, Writes};
 use crate::text::case::lower;
 use crate::text::path;
@@ -64,6 +65,8 @@ pub(crate) struct Others<'a> {
     managed: &'a Managed,
     /// The directory as it is written, and without symlinks.
     tops: [String; 2],
+    /// What `.ccmignore` has kept out of the source.
+    ignored: Option<Box<IsIgnored>>,
     /// Whether a directory ignores the case of names.
     caseless: RefCell<NameMap<Option<bool>>>,
 }
@@ -251,11 +254,13 @@ impl Managed {
         }
     }
 
-    /// Returns a view of the paths that other resources manage inside `top`.
-    pub(crate) fn others_in(&self, top: &str, host: &dyn Host) -> Result<Others<'_>> {
+    /// Returns a view of the paths that other resources manage inside `top`, and of those that
+    /// `.ccmignore` has kept out of its `source`.
+    pub(crate) fn others_in(&self, top: &str, source: &str, host: &dyn Host) -> Result<Others<'_>> {
         Ok(Others {
             managed: self,
             tops: [top.into(), real_path::of(top, host)?],
+            ignored: host.sent_patterns(source)?,
             caseless: RefCell::default(),
         })
     }
@@ -287,7 +292,35 @@ impl Managed {
 impl Others<'_> {
     /// Whether any resource manages the relative path `below`, including everything under it.
     pub(crate) fn has(&self, below: &str, host: &dyn Host) -> bool {
-        self.contains(below, "", host) || self.spellings(below).any(|path| is_of_hook(&path))
+        self.contains(below, "", host)
+            || self.spellings(below).any(|path| is_of_hook(&path))
+            || self.is_ignored(below, host)
+    }
+
+    fn is_ignored(&self, below: &str, host: &dyn Host) -> bool {
+        (self.ignored.as_ref())
+            .is_some_and(|is_listed| is_listed(below, self.is_folder(below, host)))
+    }
+
+    /// Whether an ignored path is somewhere in the directory at the relative path `below`.
+    fn holds_ignored(&self, below: &str, host: &dyn Host) -> bool {
+        let mut left = Vec::from_iter(self.ignored.as_ref().map(|_| String::from(below)));
+        while let Some(folder) = left.pop() {
+            // `purge` fails for a directory that cannot be listed.
+            for name in (host.list(&path::join(&[&self.tops[1], &folder]))).unwrap_or_default() {
+                let inner = path::join(&[&folder, &name]);
+                if self.is_ignored(&inner, host) {
+                    return true;
+                }
+                left.extend(self.is_folder(&inner, host).then_some(inner));
+            }
+        }
+        false
+    }
+
+    fn is_folder(&self, below: &str, host: &dyn Host) -> bool {
+        let found = host.stat(&path::join(&[&self.tops[1], below]));
+        matches!(found, Ok(Some(found)) if found.kind == FileKind::Directory)
     }
 
     /// Whether any resource needs the directory at the relative path `below` to exist.
@@ -295,7 +328,9 @@ impl Others<'_> {
         let has_hook = |path: String| {
             path == HOOK_WANTS && matches!(host.stat(&(path + "/ccm-undo.service")), Ok(Some(_)))
         };
-        self.contains(below, "/", host) || self.spellings(below).any(has_hook)
+        self.contains(below, "/", host)
+            || self.spellings(below).any(has_hook)
+            || self.holds_ignored(below, host)
     }
 
     fn contains(&self, below: &str, end: &str, host: &dyn Host) -> bool {

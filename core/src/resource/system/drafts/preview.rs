@@ -17,9 +17,9 @@ use crate::error::{Error, Result};
 use crate::forward_to_host;
 use crate::host::{
     AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks, DnsQuestion,
-    FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, Journal, Modeless, NetlinkFilter,
-    NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes, Processes, Stat, Stop,
-    Storage, Survey, Timestamp, Unpack, Written,
+    FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, IsIgnored, Journal, Modeless,
+    NetlinkFilter, NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes,
+    Processes, Stat, Stop, Storage, Survey, Timestamp, Unpack, Written,
 };
 use crate::text::secret::Secrets;
 use crate::text::{path, sha256};
@@ -155,6 +155,7 @@ impl Files for Preview<'_> {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn storage(&self, directory: &str) -> Storage;
         fn list_unsent(&self, directory: &str) -> Vec<String>;
+        fn sent_patterns(&self, directory: &str) -> Result<Option<Box<IsIgnored>>>;
         fn list_ignored(&self, site: &str, directory: &str) -> Result<Vec<String>>;
         fn read_link(&self, path: &str) -> Result<String>;
         fn state_directory(&self) -> Option<String>;

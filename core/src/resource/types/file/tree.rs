@@ -287,7 +287,7 @@ fn steps(
     let mut walk = Walk {
         keep: Keep::new(&wanted.keep, top),
         lowered_keep: Keep::lowered(&wanted.keep, top),
-        others: managed.others_in(top, host)?,
+        others: managed.others_in(top, source, host)?,
         is_from_archive: managed.is_in_archive(source),
         dropped: Dropped::in_folder(source, managed, host)?,
         wanted,

@@ -222,7 +222,10 @@ impl Resource for Scaffold {
                 done = write::all(self, target, &found, record, cx.cache, host)?;
                 let (own, others) = (
                     self.directories(),
-                    cx.cache.run.managed.others_in(target, host)?,
+                    cx.cache
+                        .run
+                        .managed
+                        .others_in(target, self.source.directory(), host)?,
                 );
                 let is_kept =
                     |name: &str, host: &dyn Host| own.contains(name) || others.needs(name, host);
