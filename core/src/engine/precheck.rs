@@ -1,12 +1,14 @@
 //! Finds the slips that stop a run before its first change, and keeps its work for the run.
 //!
 //! The check evaluates each resource and each role as the run would, but reads only the site's own
-//! files. What needs the machine is left to its turn, where the resource raises the same errors.
+//! files. What needs the machine is left to its turn, where the resource raises the same errors. A
+//! role that the check could not read is checked at its turn, before its own first change.
 //!
 //! The run takes a kept result only while it has changed nothing and started no command of the
 //! manifest, since either may rewrite a template or a role.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -14,7 +16,7 @@ use super::child::{self, Child};
 use super::{Event, Plan, Run, Stage, control, limit, slips};
 use crate::error::{Error, Result, Severity};
 use crate::hiera::Resolved;
-use crate::host::FileKind;
+use crate::host::{FileKind, Host};
 use crate::render::{Env, Evaluated, Slip};
 use crate::resource::{Common, Planned, Ready};
 use crate::text::address::has_scheme;
@@ -29,6 +31,10 @@ pub(super) struct Kept {
     child: Option<Box<(Plan, Run)>>,
 }
 
+/// The roles of a manifest that were checked, by the index of their `apply`.
+#[derive(Debug, Default)]
+pub(super) struct CheckedRoles(BTreeMap<usize, CheckedRoles>);
+
 /// The counts of commands at the end of the check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Unchanged {
@@ -41,19 +47,38 @@ impl Stage<'_> {
     /// plan. Without this check, each of them fails only its resource.
     #[must_use]
     pub fn check(&self, plan: &Plan, run: &Run) -> Vec<Error> {
-        let mut check = Precheck {
-            stage: self,
-            errors: Vec::new(),
-            follows_command: false,
-            paths: Vec::new(),
-            new_name: None,
-            size: 0,
-            room: ROOM,
-        };
-        plan.world.early.during(|| check.manifest(plan, run));
+        let errors = Precheck::new(self, false).run(plan, run);
         self.session.unchanged.set(Some(Unchanged::now(plan, self)));
-        check.errors
+        errors
     }
+}
+
+/// Checks the manifest `role` of the current `apply`, unless the check before the run has done so.
+/// A run without that check, as the agent's, relies on an earlier one for the roles of the site.
+///
+/// # Errors
+/// The first slip that would have stopped the run.
+pub(super) fn check_at_turn(
+    apply: &Ready,
+    parent: &Plan,
+    role: &Plan,
+    run: &Run,
+    stage: &Stage<'_>,
+) -> Result<()> {
+    let is_checked = match &mut *parent.checked_roles.borrow_mut() {
+        Some(roles) => {
+            role.checked_roles
+                .replace(roles.0.remove(&stage.session.index));
+            role.checked_roles.borrow().is_some()
+        }
+        None => is_of_site(&apply.common.name, &parent.env(&*stage.host), &*stage.host),
+    };
+    if is_checked || run.mode.health_only || is_only_tried(apply) {
+        return Ok(());
+    }
+    // In a dry run, the earlier resources have not created their files.
+    let errors = Precheck::new(stage, run.mode.noop).run(role, run);
+    errors.into_iter().next().map_or(Ok(()), Err)
 }
 
 impl Unchanged {
@@ -117,25 +142,54 @@ struct Precheck<'a, 's> {
     room: usize,
 }
 
-impl Precheck<'_, '_> {
+impl<'a, 's> Precheck<'a, 's> {
+    fn new(stage: &'a Stage<'s>, follows_command: bool) -> Self {
+        Self {
+            stage,
+            errors: Vec::new(),
+            follows_command,
+            paths: Vec::new(),
+            new_name: None,
+            size: 0,
+            room: ROOM,
+        }
+    }
+
+    fn run(mut self, plan: &Plan, run: &Run) -> Vec<Error> {
+        let roles = plan.world.early.during(|| self.manifest(plan, run));
+        plan.checked_roles.replace(Some(roles));
+        self.errors
+    }
+
     /// The nesting limit of `apply` bounds the recursion.
-    fn manifest(&mut self, plan: &Plan, run: &Run) {
+    fn manifest(&mut self, plan: &Plan, run: &Run) -> CheckedRoles {
         let stops = |slip: &&Error| slip.severity() == Severity::FailsRun;
         for slip in plan.warnings.iter().filter(stops) {
             self.add(slip.copy());
         }
         self.size += 1 + plan.resources.len();
         let mut kept = Vec::with_capacity(plan.resources.len());
-        for resource in &plan.resources {
-            kept.push(self.resource(resource, plan, run));
+        let mut roles = CheckedRoles::default();
+        for (index, resource) in plan.resources.iter().enumerate() {
+            let mut checked = None;
+            kept.push(self.resource(resource, plan, run, &mut checked));
+            roles.0.extend(checked.map(|checked| (index, checked)));
             if resource.kind.is_path {
                 self.paths.push(resource.common.clone());
             }
         }
         plan.kept.replace(kept);
+        roles
     }
 
-    fn resource(&mut self, resource: &Planned, plan: &Plan, run: &Run) -> Option<Kept> {
+    /// Sets `checked` if the resource is an `apply` whose manifest can be read.
+    fn resource(
+        &mut self,
+        resource: &Planned,
+        plan: &Plan,
+        run: &Run,
+        checked: &mut Option<CheckedRoles>,
+    ) -> Option<Kept> {
         let (env, early) = (plan.env(&*self.stage.host), &plan.world.early);
         let (kind, is_role) = (resource.kind, resource.kind.name == "apply");
         if kind.interaction.renames {
@@ -168,7 +222,7 @@ impl Precheck<'_, '_> {
         self.follows_command |=
             kind.interaction.is_command || ready.as_ref().map_or(is_role, unpacks);
         let ready = ready?;
-        let child = is_role.then(|| self.role(resource, &ready, plan, run));
+        let child = is_role.then(|| self.role(resource, &ready, plan, run, checked));
         (is_clean && !reads_name && self.reserve(size)).then(|| Kept {
             ready: Some(ready),
             child: child.flatten(),
@@ -182,15 +236,14 @@ impl Precheck<'_, '_> {
         ready: &Ready,
         parent: &Plan,
         run: &Run,
+        checked: &mut Option<CheckedRoles>,
     ) -> Option<Box<(Plan, Run)>> {
-        if ready
-            .child()
-            .is_some_and(|wanted| wanted.noop || wanted.health_check_only)
-        {
+        if is_only_tried(ready) {
             return None;
         }
         let (world, env) = (&parent.world, parent.env(&*self.stage.host));
-        let is_readable = self.size <= limit::MANY && self.is_of_site(&ready.common.name, &env);
+        let is_readable =
+            self.size <= limit::MANY && is_of_site(&ready.common.name, &env, &*self.stage.host);
         let questions = (world.early.questions(), world.commands.calls());
         let read = is_readable.then(|| self.read_role(apply, ready, parent, run));
         let (plan, run, is_clean) = match read {
@@ -210,7 +263,7 @@ impl Precheck<'_, '_> {
         let size = ROLE + plan.resources.len() * READ_RESOURCE;
         let is_kept = is_clean && self.reserve(size.saturating_add(world.early.take_bytes()));
         let room = self.room;
-        self.manifest(&plan, &run);
+        *checked = Some(self.manifest(&plan, &run));
         if !is_kept {
             self.room = room;
         }
@@ -243,21 +296,6 @@ impl Precheck<'_, '_> {
         let layers = role.world.shared.iter().flat_map(|shared| &shared.layers);
         let mut files = layers.filter_map(|layer| layer.path.as_deref());
         files.any(|file| self.paths.iter().any(|earlier| *earlier.name == *file))
-    }
-
-    /// Whether a child manifest is a plain file of the site. A pipe can be read only once, and an
-    /// archive would be unpacked twice.
-    fn is_of_site(&self, name: &str, env: &Env<'_>) -> bool {
-        let host = &*self.stage.host;
-        let is_folder = || {
-            let found = host.stat_target(&env.locate(name));
-            matches!(found, Ok(Some(found)) if found.kind == FileKind::Directory)
-        };
-        let extension = path::name(name).rsplit_once('.').map(|(_, last)| last);
-        !has_scheme(name)
-            && !name.starts_with(['/', '~'])
-            && (matches!(extension, None | Some("yaml" | "yml" | "json")) || is_folder())
-            && !child::is_pipe(name, env, host)
     }
 
     /// Adds the errors of an evaluation. Returns its value, and whether it had no slips.
@@ -329,6 +367,25 @@ impl Precheck<'_, '_> {
         self.room = left.unwrap_or(self.room);
         left.is_some()
     }
+}
+
+/// Whether an `apply` runs its manifest without any change.
+fn is_only_tried(apply: &Ready) -> bool {
+    (apply.child()).is_some_and(|wanted| wanted.noop || wanted.health_check_only)
+}
+
+/// Whether a child manifest is a plain file of the site. A pipe can be read only once, and an
+/// archive would be unpacked twice.
+fn is_of_site(name: &str, env: &Env<'_>, host: &dyn Host) -> bool {
+    let is_folder = || {
+        let found = host.stat_target(&env.locate(name));
+        matches!(found, Ok(Some(found)) if found.kind == FileKind::Directory)
+    };
+    let extension = path::name(name).rsplit_once('.').map(|(_, last)| last);
+    !has_scheme(name)
+        && !name.starts_with(['/', '~'])
+        && (matches!(extension, None | Some("yaml" | "yml" | "json")) || is_folder())
+        && !child::is_pipe(name, env, host)
 }
 
 fn is_within(path: &str, folder: &str) -> bool {

@@ -38,10 +38,10 @@ fn a_control_that_asks_the_machine_is_judged_at_its_turn() {
 }
 
 #[test]
-fn a_role_of_the_machine_fails_only_its_resource() {
+fn a_role_of_the_machine_fails_as_a_whole() {
     let resources = format!("{WRONG}\n    - file: {{name: /b, content: x}}");
     let site = site("- apply: {name: /etc/role.yaml}").file("/etc/role.yaml", &role(&resources));
-    site.fails(TEXT).lacks("/a").has("/b", "x");
+    site.fails(TEXT).lacks("/a").lacks("/b");
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod checks;
 mod documents;
 mod effect;
 mod keys;
+mod late_roles;
 mod names;
 mod order;
 mod read_values;
