@@ -304,10 +304,11 @@ pub(super) fn call<'a>(common: &'a Common, wanted: &Apply, caller: &'a World) ->
     let lists = match wanted.lists {
         Some(Lists::Join) => GivenLists::Join,
         Some(Lists::Replace) => GivenLists::Replace,
-        None => GivenLists::JoinAndWarn,
+        None => GivenLists::Unsaid,
     };
     Call {
         lists,
+        site: &common.site,
         written: common.typed("data"),
         flaws: common.passed.as_deref(),
         allowed: common.allowed,

@@ -72,6 +72,7 @@ lints! {
     JetComment "jet-comment" FailsRun,
     JetNumber "jet-number" FailsRun,
     JinjaText "jinja-text" FailsRun,
+    JoinedList "joined-list" FailsRun,
     JoinedWords "joined-words" FailsResource,
     KeptFromRole "kept-from-role" Warning,
     LateChange "late-change" Warning,

@@ -3,7 +3,8 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use crate::error::Error;
+use super::{Call, Inputs};
+use crate::error::{Error, Lint};
 use crate::hiera::Resolved;
 use crate::render::whole_expression;
 use crate::value::{Map, Value, merge};
@@ -13,27 +14,19 @@ use crate::yaml::Node;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum GivenLists {
     Join,
-    /// Joins the lists and warns. Used when `lists` is not set, because the user may expect to
-    /// replace a default such as `[0.0.0.0/0]`.
-    JoinAndWarn,
+    /// Used when `lists` is not set. Joining is then a slip, because the user may expect to replace
+    /// a default such as `[0.0.0.0/0]`.
+    Unsaid,
     Replace,
 }
 
 impl GivenLists {
-    pub(super) fn merge(self, own: &mut Resolved, given: &Map, shared: &Map, manifest: &str) {
-        if self == Self::JoinAndWarn {
+    pub(super) fn merge(self, own: &mut Resolved, given: &Map, shared: &Map) {
+        if self == Self::Unsaid {
             clear_shared(&mut own.data, given, shared);
         }
-        if self == Self::JoinAndWarn
-            && let Some(key) = common_list(&own.data, given)
-        {
-            own.warnings.push(Error::invalid(format!(
-                "the list {key} is joined with the list in {manifest}: set `lists: replace` or `lists: \
-                 join` on the apply resource"
-            )));
-        }
         match self {
-            Self::Join | Self::JoinAndWarn => own.overlay(given.clone()),
+            Self::Join | Self::Unsaid => own.overlay(given.clone()),
             Self::Replace => own.data = merge::only_maps(own.data.clone(), given.clone()),
         }
     }
@@ -44,17 +37,60 @@ pub(crate) fn is_all_data(written: Option<&Node>) -> bool {
     written.and_then(|node| whole_expression(node.text()?)) == Some("Data")
 }
 
-/// Returns the key path of the first list in `given` that is also a non-empty list in `own`.
-fn common_list(own: &Map, given: &Map) -> Option<String> {
-    given
-        .iter()
-        .find_map(|(key, value)| match (own.get(key)?, value) {
-            (Value::List(own), Value::List(_)) if !own.is_empty() => Some(key.to_string()),
-            (Value::Map(own), Value::Map(given)) => {
-                Some(format!("{key}.{}", common_list(own, given)?))
+/// The slip for a list of the caller or of `secrets` that would join a default of the role
+/// `manifest`. `defaults` is the data of that role alone.
+pub(super) fn joined_list(
+    call: &Call<'_>,
+    inputs: &Inputs<'_>,
+    defaults: &Map,
+    shared: Option<&Map>,
+    manifest: &str,
+) -> Option<Error> {
+    let joined =
+        |over: Option<&Map>, replacing: [Option<&Map>; 2]| common_list(defaults, over?, replacing);
+    let (of_caller, replacing) = match call.lists {
+        GivenLists::Join => return None,
+        GivenLists::Unsaid => (joined(inputs.given, [shared, None]), None),
+        GivenLists::Replace => (None, inputs.given),
+    };
+    let text = if let Some(key) = of_caller {
+        format!(
+            "the list {key} is joined with the list in {manifest}: set `lists: replace` or `lists: \
+             join` on the apply resource"
+        )
+    } else {
+        let key = joined(inputs.external()?.secrets(), [shared, replacing])?;
+        let emptied = (key.rsplit('.')).fold("[]".into(), |inner: String, name| {
+            format!("{{{name}: {inner}}}")
+        });
+        format!(
+            "the list {key} of `secrets` is joined with the list in {manifest}: set `lists: replace` \
+             and `data: {emptied}` on the apply resource, or `lists: join`"
+        )
+    };
+    Some(
+        Error::invalid(text)
+            .named(Lint::JoinedList)
+            .at(call.site.clone()),
+    )
+}
+
+/// Returns the key path of the first list in `over` that is also a non-empty list in `own`, and that
+/// no map of `replacing` has.
+fn common_list(own: &Map, over: &Map, replacing: [Option<&Map>; 2]) -> Option<String> {
+    own.iter().find_map(|(key, own)| {
+        let replacing = replacing.map(|map| map?.get(key));
+        match (own, over.get(key)?) {
+            (Value::List(own), Value::List(_)) if !own.is_empty() && replacing == [None; 2] => {
+                Some(key.to_string())
+            }
+            (Value::Map(own), Value::Map(over)) => {
+                let inner = common_list(own, over, replacing.map(|value| value?.as_map()))?;
+                Some(format!("{key}.{inner}"))
             }
             _ => None,
-        })
+        }
+    })
 }
 
 /// Clears the values of `own` that come from `shared_data`, and that `given` replaces.

@@ -60,7 +60,7 @@ use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
 use crate::render::{Env, Flaws, Target, World};
-use crate::span::Source;
+use crate::span::{Location, Source};
 use crate::value::{Map, Value};
 use crate::yaml;
 use crate::yaml::Node;
@@ -106,6 +106,8 @@ pub(crate) struct Manifest {
 /// What the `apply` resource of a child manifest adds to its [`Inputs`].
 pub(crate) struct Call<'a> {
     pub(crate) lists: GivenLists,
+    /// The place of the `apply`.
+    pub(crate) site: &'a Location,
     /// The `data` as typed.
     pub(crate) written: Option<&'a Node>,
     /// The flaws in that `data`.
@@ -170,7 +172,15 @@ impl Manifest {
         written.merge(&Map::new(), &Map::new(), &resolved.flaws);
         let mut flaws =
             flaws::of_sources(&written, &resolved.data, shared.as_deref(), inputs, call);
-        context.merge_sources(&mut resolved, shared.as_deref(), document.yaml.source());
+        if let Some(call) = call {
+            let (shared, name) = (
+                shared.as_ref().map(|shared| &shared.data),
+                document.yaml.source().name(),
+            );
+            let slip = given::joined_list(call, inputs, &resolved.data, shared, name);
+            resolved.warnings.extend(slip);
+        }
+        context.merge_sources(&mut resolved, shared.as_deref());
         let keys = shared.as_ref().map(|shared| shared.keys.clone());
         let keys = keys.unwrap_or_default();
         // The remaining flaws are about the merged data.

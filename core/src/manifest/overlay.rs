@@ -49,8 +49,8 @@ impl Sources {
         }
     }
 
-    /// Merges the shared values and these sources over the data of the manifest `name`.
-    pub(super) fn merge(&self, own: &mut Resolved, shared: Option<&Shared>, name: &str) {
+    /// Merges the shared values and these sources over the data of a manifest.
+    pub(super) fn merge(&self, own: &mut Resolved, shared: Option<&Shared>) {
         let none = Map::new();
         if let Some(shared) = shared {
             // The other shared values need no merging, so that all roles use one copy.
@@ -59,7 +59,7 @@ impl Sources {
         }
         if let Some(given) = &self.given {
             let shared = shared.map_or(&none, |shared| &shared.data);
-            self.lists.merge(own, given, shared, name);
+            self.lists.merge(own, given, shared);
         }
         let external = self.external.as_ref();
         if let Some(rest) = shared.map(|shared| &shared.with_external).or(external) {
@@ -96,7 +96,7 @@ impl Sources {
             data: alone(own),
             ..Resolved::default()
         };
-        sources.merge(&mut result, shared.as_ref(), "");
+        sources.merge(&mut result, shared.as_ref());
         result.data.get(key).cloned()
     }
 }

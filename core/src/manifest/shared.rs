@@ -233,7 +233,7 @@ impl SharedFiles {
             resolved.flaws.extend(&overlay.flaws.list);
         }
         resolved.warn_of_flaws();
-        context.merge_sources(&mut resolved, Some(&shared), document.source());
+        context.merge_sources(&mut resolved, Some(&shared));
         Ok(resolved)
     }
 

@@ -13,8 +13,7 @@ echo 'data: {allow: [0.0.0.0/0]}' >>roles/web/m.yaml
 echo '{data: {sites: []}, ccm: {resources_jet_file: loop.jet}}' >roles/web/loop.yaml
 printf '[[ range Data.sites ]]\n- exec: {name: /bin/false}\n[[ end ]]\n' >roles/web/loop.jet
 echo '- apply: {name: roles/web/m.yaml, data: {allow: [10.0.0.0/8]}}' | manifest
-applies --noop m.yaml
-grep -q 'lists: replace' out.txt || fail "the lists are joined without a warning"
+refuses 1 'lists: replace'
 sed -i 's/data:/lists: replace, &/' m.yaml
 applies
 [ "$(cat /srv/a)" = 10.0.0.0/8 ] || fail "allowed: $(cat /srv/a)"

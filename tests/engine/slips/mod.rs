@@ -5,6 +5,7 @@ mod documents;
 mod effect;
 mod keys;
 mod late_roles;
+mod lists;
 mod names;
 mod order;
 mod read_values;

@@ -340,6 +340,7 @@ impl<'a> Builder<'_, '_, 'a> {
         let mistake = gap
             .as_ref()
             .and_then(|gap| self.describe(gap, node, part, text));
+        let hides_shared = gap.is_some() && self.hides_shared(node, &reads);
         let near = gap.as_ref().and_then(|gap| self.near(gap, node, text));
         let is_of_machine = self.is_of_machine(text, &reads, &data);
         (self.units[MANIFEST].built).push(Built::new(trail, text, &reads, &data));
@@ -379,7 +380,10 @@ impl<'a> Builder<'_, '_, 'a> {
                         .filter_map(|path| path.first())
                         .any(is_tested);
                 let error = part.place(Error::invalid(mistake));
-                let mut slip = slip_of_gap(error, is_computed, &env, earlier_slips);
+                let mut slip = slip_of_gap(error.copy(), is_computed, &env, earlier_slips);
+                if hides_shared {
+                    slip = Slip::new(error.with_severity(Severity::FailsRun));
+                }
                 if let Some(near) = near.filter(|_| !is_of_machine) {
                     if slip.error.lint() == Some(Lint::UnknownKey) {
                         slip.error = slip.error.named(Lint::MissingName);
@@ -421,6 +425,20 @@ impl<'a> Builder<'_, '_, 'a> {
         let lacking = reads.0.iter().filter(|path| is_unset(read(data, path)));
         lacking.filter_map(|path| path.first()).any(is_of_override)
             || (self.units.iter()).any(|unit| unit.draft.resolved.flaws.is_of_machine(text))
+    }
+
+    /// Whether a value of the manifest reads its own key, and so misses a shared value that it
+    /// replaces.
+    fn hides_shared(&self, node: &Node<'_>, reads: &Reads) -> bool {
+        if node.unit != MANIFEST || !self.is_shared(&node.key) {
+            return false;
+        }
+        let mut shared = Map::new();
+        let value = self.shared(&node.key, self.units.len(), None);
+        shared.insert(node.key.clone(), value.unwrap_or_default());
+        let is_empty = |value: &Value| matches!(value, Value::List(items) if items.is_empty());
+        let mut own = reads.0.iter().filter(|path| !path.is_empty());
+        own.any(|path| !is_unset(read(&shared, path).filter(|value| !is_empty(value))))
     }
 
     /// The manifest's own key that is one edit away from a missing one: see [`Slip::near`]. A name

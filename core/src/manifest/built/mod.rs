@@ -249,14 +249,9 @@ impl Context<'_> {
         Ok(units)
     }
 
-    /// Merges the data and the rules of the other sources over those of `manifest`.
-    pub(super) fn merge_sources(
-        self,
-        own: &mut Resolved,
-        shared: Option<&Shared>,
-        manifest: &Source,
-    ) {
-        self.sources.merge(own, shared, manifest.name());
+    /// Merges the data and the rules of the other sources over those of a manifest.
+    pub(super) fn merge_sources(self, own: &mut Resolved, shared: Option<&Shared>) {
+        self.sources.merge(own, shared);
         if let Some(overlay) = self.inputs.overlay {
             own.add_rules(overlay);
         }

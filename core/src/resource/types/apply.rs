@@ -43,8 +43,8 @@ properties! {
         /// that the child neither declares nor can read gives a warning, or an error if it looks
         /// misspelt
         data: Option<Map>,
-        /// what a list in data does to a list of the child with the same key. By default the
-        /// child's own list is joined, with a warning, and a shared list is replaced
+        /// what a list in data does to a list of the child with the same key. By default a
+        /// shared list is replaced, and joining the child's own list is an error
         lists: Option<Lists>,
     }
 }
