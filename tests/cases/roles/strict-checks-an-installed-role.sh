@@ -15,7 +15,7 @@ manifest /etc/site/role/manifest.yaml <<'END'
 END
 applies; [ -e /srv/built ] || fail "the role has not run"
 
-# After a command, each resource is checked at its turn.
+# A slip after a command keeps that command from running. Without the slip, a source is judged after the command.
 echo old >/etc/site/role/built
 manifest /etc/site/role/manifest.yaml <<END
 - exec: [truncate -s 0 /etc/site/role/built: {}]
@@ -23,4 +23,6 @@ manifest /etc/site/role/manifest.yaml <<END
 - exec: [tidy: {command: 'rm -rf /srv/cache && ls /srv/data'}]
 END
 refuses 4 'provider: shell'
-[ -e /srv/rebuilt ] && [ -d /srv/data ] || fail "not only the command with the slip has failed"
+has_text /etc/site/role/built old; [ -d /srv/data ] || fail "the command with the slip has run"
+sed -i /tidy/d /etc/site/role/manifest.yaml
+applies; [ -e /srv/rebuilt ] || fail "the role has not run"
