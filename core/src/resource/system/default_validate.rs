@@ -200,6 +200,7 @@ impl Checker {
             Ok(output) if output.code == 0 => return Ok(()),
             Ok(output) => [output.stderr, output.stdout].join(&b'\n'),
             Err(error) if caused_by(&error, Cause::Stopped) => return Err(error),
+            Err(_) if runs_no_program(host) => return Ok(()),
             Err(error) => {
                 let error = Error::invalid(format!(
                     "{path} is left as it was, since {program} cannot check the new content"
@@ -275,6 +276,12 @@ pub(crate) fn ask_sshd(host: &dyn Host) -> Option<Vec<String>> {
             .map(String::from)
             .collect(),
     )
+}
+
+/// Whether this is an image whose shell cannot start either, as one for another processor without
+/// an emulator. No repair of the image would help.
+fn runs_no_program(host: &dyn Host) -> bool {
+    host.is_offline() && ask(&command("/bin/sh", &["-c", ":"], host), host).is_err()
 }
 
 /// Runs a check. The exit codes with which a loader or a shell gives up are errors too.
