@@ -46,6 +46,16 @@ pub(super) fn decides(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
     })
 }
 
+/// Whether the run gives the file `path` a mode that keeps others from reading it.
+pub(super) fn closes(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    any(path, cache, host, &|manifest, given, below| {
+        let manifests = cache.run.manifests.borrow();
+        below.is_empty()
+            && given.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
+            && manifests.takes_effect(manifest, &given.resource)
+    })
+}
+
 /// Whether a resource may open `directory` for all users. One that has failed or is left out counts
 /// too, since the next run applies it.
 pub(super) fn may_open(directory: &str, cache: &RunCache, host: &dyn Host) -> bool {

@@ -2,7 +2,8 @@
 //!
 //! - A new file is closed if its template reads a secret, or if its source is private.
 //! - A secret is not written into an existing file that everybody can read. Closing that file could
-//!   stop the daemon that reads it. So it is closed only if this run has created it.
+//!   stop the daemon that reads it. So it is closed only if this run has created it, or is
+//!   going to close it.
 //! - An existing private path is never opened.
 //!
 //! The rules for secrets hold neither on FAT nor below a directory that others cannot enter, unless
@@ -149,7 +150,8 @@ impl Privacy {
     }
 
     /// The mode that closes a file which [`Privacy::is_exposed`], if this run has created it, and
-    /// nothing has changed its mode since.
+    /// nothing has changed its mode since. Also closes a file ahead of a later resource that would do
+    /// so, since that one may fail.
     pub(crate) fn closing_mode(
         &self,
         path: &str,
@@ -161,6 +163,9 @@ impl Privacy {
             self.readable_mode(path, host)?,
             real_path::of(path, host).ok()?,
         );
+        if given_modes::closes(path, cache, host) && !is_exempt(path, cache, host) {
+            return Some(NewMode::of_secret(mode, true));
+        }
         let all = cache.run.new_files.0.borrow();
         let namesakes = all.get(path::name(&real))?;
         let find =

@@ -46,7 +46,7 @@ pub(super) fn list(
             (None, false) => deltas.name("content"),
         }
     }
-    if let Action::Write { .. } = action
+    if let (Action::Write { .. }, None) = (action, wanted.mode)
         && let Some(mode) = wanted.privacy.closing_mode(path, has_group, cx.cache, host)
     {
         mode.explain("", deltas);
