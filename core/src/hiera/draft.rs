@@ -24,8 +24,6 @@ pub(crate) struct Draft {
     pub(crate) fuel: Fuel,
     /// The templates whose results must not be shown, since they read a secret.
     pub(crate) private_templates: NameSet,
-    /// The top-level keys of the overrides that do not apply.
-    pub(crate) keys_of_overrides: NameSet,
     pub(super) privacy: Privacy,
     pub(super) merge: Merge,
     /// The slips that reading the YAML has found.
@@ -60,7 +58,6 @@ impl Draft {
             resolved: Resolved::default(),
             fuel: Fuel::new(),
             private_templates: NameSet::default(),
-            keys_of_overrides: NameSet::default(),
             privacy: Privacy::default(),
             merge: Merge::First,
             of_yaml: Vec::new(),

@@ -259,7 +259,6 @@ impl Document {
             if !used.contains(name) {
                 draft.search(name, section).report_unused();
                 for (key, _) in section.members().unwrap_or_default() {
-                    draft.keys_of_overrides.add(key);
                     draft.resolved.flaws.of_machine.add_if_unset(key);
                 }
             }

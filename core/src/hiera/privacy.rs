@@ -96,19 +96,6 @@ impl Privacy {
         (result, is_secret)
     }
 
-    /// Whether a template of the document `reader` names a secret of any variable in `world`.
-    pub(crate) fn reads_secret(&mut self, reader: &str, template: &str, world: &World) -> bool {
-        let is_secret = world.variables().iter().any(|(variable, value)| {
-            let reads = reads_in(template, variable).into_iter();
-            let mut values = reads.filter_map(|it| read(value.as_map()?.outline(), &it.path));
-            values.any(|value| self.private.is_in(&value))
-        });
-        if is_secret {
-            self.add_inputs(reader, template, world);
-        }
-        is_secret
-    }
-
     /// Notes the result of a template that reads a secret. An error is replaced, since it may quote
     /// what the template has made of the secret.
     pub(crate) fn guard(&mut self, template: &str, result: Result<Value>) -> Result<Value> {

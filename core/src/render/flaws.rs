@@ -203,13 +203,6 @@ impl Flaws {
         slips
     }
 
-    /// Whether a template names facts, the environment, or a key that is built from them.
-    pub(crate) fn is_of_machine(&self, template: &str) -> bool {
-        let roots = ["Facts", "facts", "Environ", "environ", "env"];
-        let is_built = |word| self.of_machine.below(word).is_some_and(|it| !it.is_empty());
-        words(template).any(|word| roots.contains(&word) || is_built(word))
-    }
-
     /// Whether a template names the key of any flaw, or may read it without its name. This only
     /// saves [`Env::trace`], and errs towards yes.
     pub(crate) fn may_be_read_by(&self, template: &str) -> bool {

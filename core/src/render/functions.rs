@@ -19,7 +19,6 @@ use crate::names::{Fuel, Functions, Notice, Scope, Signature, Usage};
 use crate::span::{Location, Source, Span};
 use crate::text::address::SENT;
 use crate::text::functions::{Access, FUNCTIONS, Function, Languages};
-use crate::text::secret::ENV_PLUGINS;
 use crate::text::shell;
 use crate::text::{folder, path};
 use crate::value::{SecretReads, Value, lookup, refused_lookup, show};
@@ -629,6 +628,14 @@ pub(super) fn between(
     }
     .into())
 }
+
+/// The first arguments of `lookup` after which Ansible's users write the name of a variable.
+const ENV_PLUGINS: [&str; 4] = [
+    "env",
+    "environ",
+    "ansible.builtin.env",
+    "ansible.legacy.env",
+];
 
 #[cfg(test)]
 mod tests {

@@ -21,11 +21,6 @@ impl OfMachine {
         self.merge(&keys.rfold(Self::ALL, |below, key| below.under(key.as_ref())));
     }
 
-    /// Adds a top-level key.
-    pub(crate) fn add(&mut self, key: &str) {
-        self.add_path(&[key]);
-    }
-
     /// Adds a top-level key that an override sets for other machines.
     pub(crate) fn add_if_unset(&mut self, key: &str) {
         self.merge(&Self::default().under(key));

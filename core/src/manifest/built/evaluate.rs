@@ -16,7 +16,7 @@ use crate::hiera::{Part, Privacy, Trail, Written, add_evaluated, read, reads_in,
 use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
 use crate::names::Usage;
-use crate::render::{Env, Slip};
+use crate::render::{Env, Flaws, Slip};
 use crate::text::nearest::{hint, is_one_edit};
 use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 
@@ -342,20 +342,21 @@ impl<'a> Builder<'_, '_, 'a> {
             .and_then(|gap| self.describe(gap, node, part, text));
         let hides_shared = gap.is_some() && self.hides_shared(node, &reads);
         let near = gap.as_ref().and_then(|gap| self.near(gap, node, text));
-        let is_of_machine = self.is_of_machine(text, &reads, &data);
+        let watched = self.watched(&data, &reads);
         (self.units[MANIFEST].built).push(Built::new(trail, text, &reads, &data));
         let unit = &mut self.units[node.unit];
-        let seen = Some(&data).filter(|data| node.unit != MANIFEST || !data.is_empty());
+        let seen = Some(&watched).filter(|data| node.unit != MANIFEST || !data.is_empty());
         let world = sandbox(seen, inputs, &unit.slips);
-        let is_secret = self
-            .privacy
-            .reads_secret(part.source().name(), text, &world);
         let (env, earlier_slips) = (Env::timed(&world, inputs.host), unit.slips.len());
         unit.slips.lacks_default.set(false);
-        let mut result = env.data_value(text, &unit.draft.fuel);
+        let (reader, evaluate) = (part.source().name(), || {
+            env.data_value(text, &unit.draft.fuel)
+        });
+        let (mut result, is_secret) = self.privacy.observe(reader, text, &world, evaluate);
         if result.as_ref().is_err_and(Error::is_in_code) {
             return result;
         }
+        let is_of_machine = env.is_of_machine(text);
         if is_open && (result.is_err() || unit.slips.lacks_default.get()) {
             unit.slips.truncate(earlier_slips);
             self.unknown.insert(node.key.clone());
@@ -395,18 +396,8 @@ impl<'a> Builder<'_, '_, 'a> {
             }
             None => {}
         }
-        if is_of_machine {
-            resolved.flaws.of_machine.add(&node.key);
-        }
         if let Ok(value) = &result {
-            let known = resolved.flaws.list.len();
             add_evaluated(&mut resolved.flaws, &env, earlier_slips, part, trail, value);
-            for flaw in resolved.flaws.list[known..]
-                .iter_mut()
-                .filter(|_| is_of_machine)
-            {
-                flaw.slip.ceiling = flaw.slip.ceiling.min(Severity::FailsResource);
-            }
         }
         if is_secret {
             unit.draft.private_templates.add(text);
@@ -415,16 +406,25 @@ impl<'a> Builder<'_, '_, 'a> {
         result.map_err(|error| with_null_key(error, &node.key, &reads, &data))
     }
 
-    /// Whether a template reads a value that is built from facts or the environment, or lacks a
-    /// key that an override gives to other machines.
-    fn is_of_machine(&self, text: &str, reads: &Reads, data: &Map) -> bool {
-        let is_of_override = |key: &String| {
-            let has = |unit: &&mut Unit<'_>| unit.draft.keys_of_overrides.contains(key);
-            self.units.iter().any(has)
-        };
-        let lacking = reads.0.iter().filter(|path| is_unset(read(data, path)));
-        lacking.filter_map(|path| path.first()).any(is_of_override)
-            || (self.units.iter()).any(|unit| unit.draft.resolved.flaws.is_of_machine(text))
+    /// Returns `data` with the same values, and watches those of the machine among the `reads`.
+    fn watched(&self, data: &Map, reads: &Reads) -> Map {
+        let (own, mut marks) = (&self.units[MANIFEST].slips.reads, Flaws::default());
+        let of_units = self
+            .units
+            .iter()
+            .map(|unit| &unit.draft.resolved.flaws.of_machine);
+        for known in of_units
+            .chain([&own.given])
+            .filter(|known| !known.is_empty())
+        {
+            for path in &reads.0 {
+                match path.first() {
+                    Some(key) => marks.of_machine.merge_key(known, key),
+                    None => marks.of_machine.merge(known),
+                }
+            }
+        }
+        own.watch_map(data.clone(), marks, own.external.clone())
     }
 
     /// Whether a value of the manifest reads its own key, and so misses a shared value that it

@@ -23,14 +23,6 @@ pub const REDACTED: &str = "REDACTED";
 /// The minimum length of a secret. Redacting every `no` or `1` would only make messages unreadable.
 pub(crate) const SHORTEST: usize = 4;
 
-/// The first arguments of `lookup` after which Ansible's users write the name of a variable.
-pub(crate) const ENV_PLUGINS: [&str; 4] = [
-    "env",
-    "environ",
-    "ansible.builtin.env",
-    "ansible.legacy.env",
-];
-
 /// Texts that must not be shown. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Secrets(Option<Arc<Table>>);
