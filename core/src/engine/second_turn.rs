@@ -3,6 +3,9 @@
 //! Many machines get only one run, so such a refresh cannot wait for the next. After the last
 //! resource, each of these subscribers gets a second turn, in the order written and in the scope of
 //! its role. There is no third: what a second turn changes is left to `pending`.
+//!
+//! A refresh may stop or start a service that a later resource has settled, so each later service is
+//! examined again.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -15,16 +18,19 @@ use super::session::{Closed, Refresh};
 use super::{Event, Plan, Run, Stage, Tally, apply, commands, step};
 use crate::resource::system::manifests::address;
 use crate::resource::{Planned, Ready};
+use crate::value::NameMap;
 
 /// A resource that may need a second turn.
 #[derive(Debug)]
 pub(super) enum Turn {
     /// A subscriber as it has run, with its index in the manifest.
     Subscriber(usize, Ready),
+    /// A service that has reached its state, with its index in the manifest.
+    Service(usize, Ready),
     Role(Box<Role>),
 }
 
-/// A child manifest with subscribers, after it has ended.
+/// A child manifest with subscribers or services, after it has ended.
 #[derive(Debug)]
 pub(super) struct Role {
     pub(super) plan: Plan,
@@ -35,12 +41,28 @@ pub(super) struct Role {
     pub(super) turns: Vec<Turn>,
 }
 
-/// Remembers the resource at `index` after its first turn, if it is a subscriber.
+/// Remembers the resource at `index` after its first turn, if it is a subscriber or a service.
 pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
-    if let Some(Properties::Resolved(resource)) = &event.properties
-        && !resource.common.subscribe.is_empty()
-    {
-        (stage.session.turns).push(Turn::Subscriber(index, resource.clone()));
+    let Some(Properties::Resolved(resource)) = &event.properties else {
+        return;
+    };
+    let (turns, outcome) = (&mut stage.session.turns, event.outcome);
+    if !resource.common.subscribe.is_empty() {
+        turns.push(Turn::Subscriber(index, resource.clone()));
+    }
+    if resource.kind.interaction.restarts && !(event.noop || outcome.failed || outcome.skipped) {
+        turns.push(Turn::Service(index, resource.clone()));
+    }
+}
+
+/// Counts the resources of each service.
+fn count_services(turns: &[Turn], counts: &mut NameMap<usize>) {
+    for turn in turns {
+        match turn {
+            Turn::Service(_, service) => *counts.or_default(&service.common.name) += 1,
+            Turn::Role(role) => count_services(&role.turns, counts),
+            Turn::Subscriber(..) => {}
+        }
     }
 }
 
@@ -51,14 +73,26 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
         stage.session.begin_second_turns(),
     );
     if !due.is_empty() {
+        let mut pass = Pass {
+            due,
+            services: NameMap::default(),
+            has_refreshed: false,
+            tally,
+            stage,
+        };
+        count_services(&turns, &mut pass.services);
         // The refreshes that a signal or a failure leaves out stay pending.
-        let _ = Pass { due, tally, stage }.manifest(turns, plan, run);
+        let _ = pass.manifest(turns, plan, run);
     }
 }
 
 struct Pass<'a, 's> {
     /// The [`address`] of each subscriber that has missed a change.
     due: BTreeSet<usize>,
+    /// How many resources of each service are still to come. Only the last one counts.
+    services: NameMap<usize>,
+    /// Whether a subscriber has had its second turn.
+    has_refreshed: bool,
     tally: &'a mut Tally,
     stage: &'a mut Stage<'s>,
 }
@@ -76,6 +110,22 @@ impl Pass<'_, '_> {
                 }
                 _ => ControlFlow::Continue(()),
             },
+            Turn::Service(index, first) => {
+                let left = self.services.or_default(&first.common.name);
+                *left = left.saturating_sub(1);
+                match plan
+                    .resources
+                    .get(index)
+                    .filter(|_| *left == 0 && self.has_refreshed)
+                {
+                    // A subscriber's own second turn has examined it.
+                    Some(service) if !self.due.contains(&address(service)) => {
+                        self.stage.session.follow_subscriptions(service, index);
+                        self.service(service, &first, plan, run)
+                    }
+                    _ => ControlFlow::Continue(()),
+                }
+            }
         })
     }
 
@@ -112,12 +162,47 @@ impl Pass<'_, '_> {
         let index = stage.session.index;
         stage.show_begin(resource);
         let event = step::run(resource, plan, run, stage);
-        self.tally.count(&event);
-        stage.session.end_step(resource, index, &event);
+        self.has_refreshed = true;
         if !event.outcome.failed && !event.outcome.skipped {
             stage.session.catch_up(resource, event.id);
         }
-        apply::report_step(resource, &event, run, stage);
+        self.report(resource, index, &event, plan, run)
+    }
+
+    /// Brings a service back to its state. It is reported only if it has left that state.
+    fn service(
+        &mut self,
+        resource: &Planned,
+        first: &Ready,
+        plan: &Plan,
+        run: &Run,
+    ) -> ControlFlow<()> {
+        let stage = &mut *self.stage;
+        // A refresh for the change of a second turn waits for the next run.
+        let is_due = matches!(stage.session.refresh(first, false), Ok(Refresh::Yes { .. }));
+        if is_due || stage.host.stop_requested().is_some() {
+            return ControlFlow::Continue(());
+        }
+        let index = stage.session.index;
+        let event = step::run(resource, plan, run, stage);
+        if !event.outcome.changed && !event.outcome.failed {
+            return ControlFlow::Continue(());
+        }
+        self.report(resource, index, &event, plan, run)
+    }
+
+    fn report(
+        &mut self,
+        resource: &Planned,
+        index: usize,
+        event: &Event,
+        plan: &Plan,
+        run: &Run,
+    ) -> ControlFlow<()> {
+        let stage = &mut *self.stage;
+        self.tally.count(event);
+        stage.session.end_step(resource, index, event);
+        apply::report_step(resource, event, run, stage);
         if event.outcome.failed && apply::ends_after_failure(plan, run, stage) {
             return ControlFlow::Break(());
         }
