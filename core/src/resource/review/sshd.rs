@@ -11,6 +11,7 @@ use core::cell::{Cell, RefCell};
 
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host};
+use crate::resource::system::command::locate;
 use crate::resource::system::default_validate::ask_sshd;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::paths::make_parents;
@@ -19,6 +20,7 @@ use crate::resource::system::{diff, real_path, text_file};
 use crate::resource::types::line::Line;
 use crate::resource::{Ready, RunCache, access, sshd};
 use crate::text::secret::Secrets;
+use crate::yaml::Node;
 
 /// What a run has done to the files of sshd.
 #[derive(Debug, Default)]
@@ -62,8 +64,13 @@ impl Guard {
         let existing = [sshd::files(host), sshd::host_keys(host)].concat();
         let written = writes.files().filter(|file| sshd::reads(file, host));
         let existing = existing.iter().map(String::as_str);
+        let own_check = resource.common.node("validate").and_then(Node::text);
         for file in written.chain(existing.filter(|file| is_within(file, top))) {
-            self.save(file, host);
+            // A removal runs no `validate`, but is excused by one too.
+            match own_check.filter(|line| !access::checks_sshd(line)) {
+                Some(_) => self.excuse(),
+                None => self.save(file, host),
+            }
         }
     }
 
@@ -118,6 +125,35 @@ impl Guard {
         (self.new_rejection(host)).map_or(Ok(()), |reason| Err(refusal(&reason)))
     }
 
+    /// Refuses to restart or reload `service` if it is sshd, and would not survive that.
+    pub(crate) fn before_refresh(&self, service: &str, host: &dyn Host) -> Result<()> {
+        let stem = service
+            .trim_end_matches(".service")
+            .trim_end_matches(".socket");
+        // An instance has files of its own, and only root can read the host keys.
+        if access::of_service(service) & access::SSHD_CONFIG == 0
+            || stem.contains(['@', '.'])
+            || host.current().0 != 0
+        {
+            return Ok(());
+        }
+        // A server that has run without the usual file gets another one with `-f`.
+        let has_other_file = |reason: &str| {
+            self.was_accepted.get() != Some(true)
+                && reason.starts_with(sshd::MAIN)
+                && matches!(host.stat(sshd::MAIN), Ok(None))
+        };
+        // Some services make the keys with the usual names when they start.
+        let is_usual = |key: &String| key.starts_with("/etc/ssh/ssh_host_");
+        match Verdict::of(host) {
+            Some(Verdict::Rejects(reason)) if !has_other_file(&reason) => Err(refusal(&reason)),
+            Some(Verdict::LacksKeys) if !sshd::host_keys(host).iter().any(is_usual) => {
+                Err(refusal("no file of `HostKey` exists"))
+            }
+            Some(Verdict::Accepts | Verdict::LacksKeys | Verdict::Rejects(_)) | None => Ok(()),
+        }
+    }
+
     /// Puts the files back if the run has broken them. Returns the error, with the numbers of the
     /// resources that it concerns.
     pub(crate) fn put_back(&self, host: &mut dyn Host) -> Option<(Error, Vec<usize>)> {
@@ -152,29 +188,10 @@ impl Guard {
         match Verdict::of(host) {
             Some(Verdict::Rejects(reason)) => drop(self.rejection.replace(Some(reason))),
             Some(Verdict::Accepts | Verdict::LacksKeys) => drop(self.rejection.take()),
+            None if locate("sshd", host).is_none() => drop(self.rejection.take()),
             None => {}
         }
         self.rejection.borrow().clone()
-    }
-}
-
-/// Refuses to restart or reload `service` if it is sshd, and would not survive that.
-pub(crate) fn before_refresh(service: &str, host: &dyn Host) -> Result<()> {
-    // An instance has files of its own, and only root can read the host keys.
-    if access::of_service(service) & access::SSHD_CONFIG == 0
-        || service.contains('@')
-        || host.current().0 != 0
-    {
-        return Ok(());
-    }
-    // Some services make the keys with the usual names when they start.
-    let is_usual = |key: &String| key.starts_with("/etc/ssh/ssh_host_");
-    match Verdict::of(host) {
-        Some(Verdict::Rejects(reason)) => Err(refusal(&reason)),
-        Some(Verdict::LacksKeys) if !sshd::host_keys(host).iter().any(is_usual) => {
-            Err(refusal("no file of `HostKey` exists"))
-        }
-        Some(Verdict::Accepts | Verdict::LacksKeys) | None => Ok(()),
     }
 }
 

@@ -13,7 +13,7 @@ use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::review::{fw4, sshd};
+use crate::resource::review::fw4;
 use crate::resource::system::related::Related;
 use crate::resource::{Context, Done, StepOptions};
 
@@ -231,7 +231,7 @@ fn change_run(
         return Ok(postponed(verb, "is due to start later in this boot"));
     }
     if matches!(verb, Verb::Restart | Verb::Reload) {
-        sshd::before_refresh(&unit.name, host)?;
+        (cx.cache.run.review.sshd).before_refresh(&unit.name, host)?;
     }
     later.prepare(unit, host)?;
     let is_start = matches!(verb, Verb::Start | Verb::StartCrashed);
