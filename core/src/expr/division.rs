@@ -11,7 +11,7 @@ pub(super) const MESSAGE: &str = "// starts a comment: to divide, write int(A / 
 
 /// The first `//` that follows an operand on its line, and whose comment could be a divisor.
 pub(super) fn find(code: &str) -> Option<Span> {
-    let mut cursor = Some(Cursor::new(code)).filter(|_| code.contains("//"))?;
+    let mut cursor = code.contains("//").then(|| Cursor::new(code))?;
     loop {
         let found = token(&mut cursor).ok().filter(|it| it.tok != Tok::End)?;
         let rest = code[cursor.at()..].trim_start_matches([' ', '\t']);

@@ -20,18 +20,18 @@ def accept(peer):
 open('listens', 'w').close()
 while True:
     with accept(server.accept()[0]) as peer:
-        body, cuts = open('whole', 'rb').read(), os.path.exists('cut')
-        peer.sendall(b'HTTP/1.1 200 OK\r\nETag: "1"\r\nConnection: close\r\n\r\n' + body[:int(open('cut').read()) if cuts else None])
+        body, cuts = open('whole', 'rb').read(), os.path.exists('length')
+        peer.sendall(b'HTTP/1.1 200 OK\r\nETag: "1"\r\nConnection: close\r\n\r\n' + body[:int(open('length').read()) if cuts else None])
         if cuts:
-            os.remove('cut'); time.sleep(0.5); peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
+            os.remove('length'); time.sleep(0.5); peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
 END
 within 20 test -e listens || fail "setup: no server"
 arrives() {
-    rm -f /srv/list; echo 20 >cut; manifest <<<"- file: [/srv/list: {source: '$1/list'}]"
+    rm -f /srv/list; echo 20 >length; manifest <<<"- file: [/srv/list: {source: '$1/list'}]"
     applies; cmp -s whole /srv/list || fail "exit 0 with $(wc -c </srv/list) of $(wc -c <whole) bytes from $1"
 }
 arrives $RAW; arrives https://127.0.0.1:8098
 HTTPS_PROXY=$RAW arrives https://files.test; http_proxy=$RAW arrives http://files.test
 
-manifest whole <<<'- file: [/srv/one: {content: one}]'; wc -c <whole >cut; echo '    - file: [/srv/two: {content: two}]' >>whole
+manifest whole <<<'- file: [/srv/one: {content: one}]'; wc -c <whole >length; echo '    - file: [/srv/two: {content: two}]' >>whole
 applies $RAW/site.yaml; has_text /srv/two two
