@@ -31,6 +31,8 @@ pub(crate) struct Guard {
     saved: RefCell<Vec<(String, Saved)>>,
     /// The numbers of the resources that have changed them.
     causes: RefCell<Vec<usize>>,
+    /// The host keys that existed then.
+    old_keys: RefCell<Vec<String>>,
     /// The latest rejection. An interrupted run can start no program, and relies on it.
     rejection: RefCell<Option<String>>,
 }
@@ -79,6 +81,9 @@ impl Guard {
         if self.was_accepted.get().is_none() {
             let is_accepted = |verdict| !matches!(verdict, Verdict::Rejects(_));
             self.was_accepted.set(Verdict::of(host).map(is_accepted));
+            let mut keys = sshd::host_keys(host);
+            keys.retain(|key| !host.is_offline() && has_content(key, host));
+            self.old_keys.replace(keys);
         }
         if self.was_accepted.get() != Some(true) {
             return;
@@ -148,7 +153,7 @@ impl Guard {
         match Verdict::of(host) {
             Some(Verdict::Rejects(reason)) if !has_other_file(&reason) => Err(refusal(&reason)),
             Some(Verdict::LacksKeys) if !sshd::host_keys(host).iter().any(is_usual) => {
-                Err(refusal("no file of `HostKey` exists"))
+                Err(refusal(NO_KEY))
             }
             Some(Verdict::Accepts | Verdict::LacksKeys | Verdict::Rejects(_)) | None => Ok(()),
         }
@@ -187,6 +192,12 @@ impl Guard {
         }
         match Verdict::of(host) {
             Some(Verdict::Rejects(reason)) => drop(self.rejection.replace(Some(reason))),
+            // A run that prepares a clone removes the keys. Here they exist, and are no longer used.
+            Some(Verdict::LacksKeys)
+                if (self.old_keys.borrow().iter()).any(|key| has_content(key, host)) =>
+            {
+                self.rejection.replace(Some(NO_KEY.into()));
+            }
             Some(Verdict::Accepts | Verdict::LacksKeys) => drop(self.rejection.take()),
             None if locate("sshd", host).is_none() => drop(self.rejection.take()),
             None => {}
@@ -207,26 +218,31 @@ impl Verdict {
         let secrets = private_lines(host);
         host.hide_in_log(&secrets.clone().unwrap_or_default());
         let errors = ask_sshd(host)?;
-        let has_content = |key: &String| {
-            host.stat_target(key)
-                .is_ok_and(|found| found.is_some_and(|found| found.size > 0))
-        };
         // sshd looks for its keys and its directory only after it has accepted the settings.
         let ends_with = |text: &str| errors.last().is_some_and(|last| last.contains(text));
-        Some(match errors.first() {
-            None => Self::Accepts,
-            Some(_) if ends_with("Missing privilege separation directory") => Self::Accepts,
-            Some(_)
-                if ends_with("no hostkeys available")
-                    && !sshd::host_keys(host).iter().any(has_content) =>
+        // A banner of `@` comes before the error about the mode of a key.
+        Some(
+            match errors
+                .iter()
+                .find(|line| !line.starts_with('@'))
+                .or(errors.last())
             {
-                Self::LacksKeys
-            }
-            Some(first) => Self::Rejects(secrets.map_or_else(
-                || "its message may quote a private file".into(),
-                |secrets| secrets.hide(first).into_owned(),
-            )),
-        })
+                None => Self::Accepts,
+                Some(_) if ends_with("Missing privilege separation directory") => Self::Accepts,
+                Some(_)
+                    if ends_with("no hostkeys available")
+                        && !sshd::host_keys(host)
+                            .iter()
+                            .any(|key| has_content(key, host)) =>
+                {
+                    Self::LacksKeys
+                }
+                Some(first) => Self::Rejects(secrets.map_or_else(
+                    || "its message may quote a private file".into(),
+                    |secrets| secrets.hide(first).into_owned(),
+                )),
+            },
+        )
     }
 }
 
@@ -285,8 +301,13 @@ fn top_of(resource: &Ready) -> Option<&str> {
     }
 }
 
+fn has_content(key: &str, host: &dyn Host) -> bool {
+    matches!(host.stat_target(key), Ok(Some(found)) if found.size > 0)
+}
+
 fn is_within(path: &str, top: &str) -> bool {
     with_parents(path).any(|above| above == top)
 }
 
+const NO_KEY: &str = "no file of `HostKey` exists";
 const DIRECTORY: &str = "/etc/ssh";
