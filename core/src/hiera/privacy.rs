@@ -31,37 +31,46 @@ pub(crate) struct Privacy {
 #[derive(Clone, Default)]
 struct Private {
     known: Secrets,
-    /// The lines of private files that are too short for redaction.
+    /// The lines of private files that are too short for redaction, and the data that has them.
     short: NameSet,
+    data: Map,
     /// The lines of the results that are secret.
     built: NameSet,
 }
 
 impl Private {
-    fn has_line(&self, line: &str) -> bool {
-        self.short.contains(line)
+    /// Other data has short lines too, so those count only `with_short`.
+    fn has_line(&self, line: &str, with_short: bool) -> bool {
+        (with_short && self.short.contains(line))
             || self.built.contains(line)
             || self.known.found_in(line).next().is_some()
     }
 
-    fn is_in(&self, value: &Value) -> bool {
+    fn is_in(&self, value: &Value, with_short: bool) -> bool {
         let mut is_found = false;
         visit_lines(value, &mut |line| {
-            is_found = is_found || self.has_line(line)
+            is_found = is_found || self.has_line(line, with_short)
         });
         visit_keys(value, &mut |key| is_found |= self.built.contains(key));
         is_found
+    }
+
+    /// Whether a template may read a short line of the private data.
+    fn may_give_short(&self, template: &str) -> bool {
+        let is_private = |found: &expr::Read| read(&self.data, &found.path).is_some();
+        !self.short.is_empty() && reads_in(template, DATA).iter().any(is_private)
     }
 }
 
 impl Privacy {
     /// `external` is the data of `secrets` and `--hiera`.
     pub(crate) fn new(host: &dyn Host, external: Option<&Map>) -> Self {
+        let data = external.and_then(Map::private).cloned().unwrap_or_default();
         let mut private = Private {
             known: host.private_values(),
+            data: data.clone(),
             ..Private::default()
         };
-        let data = external.and_then(Map::private).cloned().unwrap_or_default();
         visit_lines(&data.into(), &mut |line| {
             if line.trim().len() < SHORTEST {
                 private.short.add(line);
@@ -86,9 +95,12 @@ impl Privacy {
         if (private.known.is_empty() && private.short.is_empty()) || is_plain(template) {
             return (evaluate(), false);
         }
-        let is_private = move |value: &Value| !is_collection(value) && private.is_in(value);
+        let with_short = private.may_give_short(template);
+        let is_private =
+            move |value: &Value| !is_collection(value) && private.is_in(value, with_short);
         let (result, has_read) = (world.slips.secret_reads).search(Rc::new(is_private), evaluate);
-        let is_passed_on = |value: &Value| is_collection(value) && self.private.is_in(value);
+        let is_passed_on =
+            |value: &Value| is_collection(value) && self.private.is_in(value, with_short);
         let is_secret = has_read || result.as_ref().is_ok_and(is_passed_on);
         if is_secret {
             self.add_inputs(reader, template, world);
@@ -141,7 +153,7 @@ impl Privacy {
             visit_keys(value, &mut |key| self.copied_keys.add(key));
         }
         visit_lines(value, &mut |line| {
-            if !self.private.has_line(line) {
+            if !self.private.has_line(line, true) {
                 self.copied.add(line);
             }
         });

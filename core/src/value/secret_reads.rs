@@ -153,7 +153,10 @@ impl SecretReads {
     /// Notes a call of a function, whose scalar arguments have been noted.
     pub(crate) fn note_call(&self, name: &str, arguments: &[Value], result: &Value) {
         let is_test_of_key = name == "in" && matches!(arguments, [_, Value::Map(_)]);
-        if !is_test_of_key && Self::reads_members(name, Some(result)) {
+        if name == "dict" {
+            // It makes new texts only of its keys.
+            (arguments.iter().step_by(2)).for_each(|key| self.note_all(key));
+        } else if !is_test_of_key && Self::reads_members(name, Some(result)) {
             arguments.iter().for_each(|value| self.note_all(value));
         }
         self.note(result);
@@ -248,6 +251,8 @@ impl SecretReads {
                 });
                 Value::Map(entries.collect::<Map>().shaped(map.shape()))
             }
+            // A number is known by its value, so a port in a private file would close all others.
+            scalar if origin == Origin::File => scalar.clone(),
             scalar => {
                 if self.origin(scalar) < Some(origin) && self.insert(scalar, origin) {
                     self.count_one(Some(origin));
@@ -367,8 +372,8 @@ fn visit(value: &Value, each_key: &mut dyn FnMut(&Text), each: &mut dyn FnMut(&V
 
 /// The functions of all languages that use the members of a collection, but make no text of them.
 #[rustfmt::skip]
-const COMPARING_OR_ADDING: [&str; 11] = [
-    "deepEqual", "has", "in", "max", "mean", "median", "min", "sort", "sortAlpha", "uniq", "without",
+const COMPARING_OR_ADDING: [&str; 10] = [
+    "deepEqual", "has", "in", "max", "mean", "median", "min", "sort", "sortAlpha", "without",
 ];
 
 /// About the bytes that a marked text needs besides its letters.

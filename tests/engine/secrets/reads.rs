@@ -127,3 +127,26 @@ fn a_private_file_that_a_role_gets_closes_a_new_file_and_no_existing_one() {
     let line = "line: {name: /srv/out, line: '{{ Data.key }}'}";
     assert_eq!(mode(given, line, host().with_file("/srv/out", "")), 0o644);
 }
+
+#[test]
+fn a_collection_that_is_only_passed_on_keeps_its_public_members_public() {
+    let helper =
+        "{{ define `h` }}{{ @ }}{{ end }}{{ template `h` (dict `n` .Data.name `root` $) }}";
+    let modes =
+        [".n", ".root.Data.token"].map(|it| mode_of_template("go", &helper.replace('@', it)));
+    assert_eq!(modes, [0o644, 0o600]);
+    let given = r#"{users: "{{ uniq([{name: 'ann', pw: kvGet('vault', 'token')}]) }}"}"#;
+    assert_eq!(mode_of_content(given, "{{ Data.users[0].name }}"), 0o644);
+    assert_eq!(mode_of_content(given, "{{ Data.users[0].pw }}"), 0o600);
+}
+
+#[test]
+fn a_number_in_a_private_file_closes_no_file_with_an_equal_one() {
+    let host = host().with_file("/etc/ports", "[8443]");
+    let given = r#"{own: "{{ fromJSON(file('/etc/ports')) }}", port: 8443}"#;
+    let file = "file: {name: /srv/out, content: 'listen {{ Data.port }}'}";
+    assert_eq!(
+        mode(given, file, host.with_attributes("/etc/ports", 0, 0, 0o600)),
+        0o644
+    );
+}
