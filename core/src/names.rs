@@ -82,8 +82,8 @@ pub trait Functions {
     }
 
     /// Called when a template has evaluated an action, with the variables that get its value or its
-    /// members. One of them may be `.`.
-    fn end_action(&self, _variables: &[&str]) {}
+    /// members. One of them may be `.`. `code` has made that value.
+    fn end_action(&self, _variables: &[&str], _code: &str) {}
 
     /// Where a language notes the values that it reads. `None` if no value is a secret.
     fn secret_reads(&self) -> Option<&crate::value::SecretReads> {

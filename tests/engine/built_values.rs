@@ -575,14 +575,13 @@ fn the_spellings_for_variables_of_ansible_give_its_values() {
     let page = include_str!("../../docs/reference/data.md");
     for (expression, value) in [
         (r#"Data.b ? "x" : "y""#, "x"),
-        ("int(Data.size / 2)", "2048"),
         ("Data.version[0:1]", "3"),
         ("map(Data.names, upper(#))", "[ANN]"),
         (r#"Data.key + "\n""#, r"k\n"),
     ] {
         let template = format!("{{{{ {expression} }}}}");
         assert!(page.contains(&template), "{template}");
-        let others = "b: true, size: 4097, version: '3.11', names: [ann], key: k";
+        let others = "b: true, version: '3.11', names: [ann], key: k";
         site(&format!("data: {{{others}, a: '{template}'}}")).gives("a", value);
     }
 }

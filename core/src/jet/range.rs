@@ -35,7 +35,7 @@ impl<'t> Runtime<'t> {
             // Fast path for lists, the common case: the loop variable points into the list, so
             // items are not copied.
             Val::Plain(Value::List(items)) | Val::Inside(Value::List(items)) => {
-                self.end_action(target);
+                self.end_action(target, Some(&node.over));
                 for at in 0..items.len() {
                     if range.item(self, &items, at)? {
                         break;
@@ -46,7 +46,7 @@ impl<'t> Runtime<'t> {
                 let members = members(over).map_err(|what| {
                     self.fault(span, JetFault::Range(format!("cannot range over {what}")))
                 })?;
-                self.end_action(target);
+                self.end_action(target, Some(&node.over));
                 for (index, value) in members {
                     if range.member(self, index, value)? {
                         break;

@@ -126,7 +126,7 @@ impl<'t> Runtime<'t> {
             Node::Action(set, pipe) => {
                 set.iter().try_for_each(|set| self.assign_all(set))?;
                 let printed = pipe.as_ref().map_or(Ok(()), |pipe| self.print_pipe(pipe));
-                self.scope.functions.end_action(&[]);
+                self.scope.functions.end_action(&[], "");
                 printed
             }
             Node::Block(name) => self.definition(name),
@@ -195,7 +195,7 @@ impl<'t> Runtime<'t> {
                 runtime.assign_all(set)?;
             }
             let body = runtime.holds(&choice.condition)?.then_some(&choice.body);
-            runtime.scope.functions.end_action(&[]);
+            runtime.scope.functions.end_action(&[], "");
             let chosen = body.or(choice.otherwise.as_ref());
             chosen.map_or(Ok(before), |list| runtime.list(list))
         })
@@ -259,16 +259,16 @@ impl<'t> Runtime<'t> {
             {
                 self.absent.assign(name, source, &value);
             }
-            self.end_action(Some(target));
+            self.end_action(Some(target), source);
             self.assign(set.declares, target, value)?;
         }
         Ok(())
     }
 
-    /// Ends an action whose value goes to `target`, or else to `.`.
-    pub(super) fn end_action(&self, target: Option<&Expr>) {
-        let name = target.map_or(".", |target| target.span.of(self.template.source.text()));
-        self.scope.functions.end_action(&[name]);
+    /// Ends an action in which the value of `source` goes to `target`, or else to `.`.
+    pub(super) fn end_action(&self, target: Option<&Expr>, source: Option<&Expr>) {
+        let code = |expr: &Expr| expr.span.of(self.template.source.text());
+        (self.scope.functions).end_action(&[target.map_or(".", code)], source.map_or("", code));
     }
 
     pub(super) fn assign(&mut self, declares: bool, target: &'t Expr, value: Val) -> Result<()> {

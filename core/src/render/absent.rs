@@ -230,8 +230,10 @@ impl Env<'_> {
         );
         if let Some(target) = &self.world.target {
             // Other facts may choose the override, or build the map.
-            let is_by_facts =
-                || self.is_of_override(root, name) || (similar.is_none() && is_of_machine);
+            let is_by_facts = || {
+                self.is_of_override(root, name)
+                    || (similar.is_none() && is_of_machine && self.has_used_machine())
+            };
             slip.is_open = target.may_have(root, similar.is_some())
                 || (target.has_sample_facts && is_by_facts());
             slip.near

@@ -238,8 +238,8 @@ impl Functions for FileTemplates<'_> {
         self.offered.notice(notice, site)
     }
 
-    fn end_action(&self, variables: &[&str]) {
-        self.env.end_action(variables);
+    fn end_action(&self, variables: &[&str], code: &str) {
+        self.env.end_action(variables, code);
     }
 
     fn secret_reads(&self) -> Option<&SecretReads> {

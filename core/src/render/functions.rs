@@ -93,8 +93,8 @@ impl Functions for Env<'_> {
         (self.passes_on && (self.files.is_some() || !reads.is_idle())).then_some(reads)
     }
 
-    fn end_action(&self, variables: &[&str]) {
-        self.pass_numbers(variables);
+    fn end_action(&self, variables: &[&str], code: &str) {
+        self.end_reads_of_action(variables, code);
     }
 
     fn optional_variable(&self) -> Option<&'static str> {
@@ -585,8 +585,8 @@ impl Functions for Offered<'_> {
         self.env.notice(notice, site)
     }
 
-    fn end_action(&self, variables: &[&str]) {
-        self.env.end_action(variables);
+    fn end_action(&self, variables: &[&str], code: &str) {
+        self.env.end_action(variables, code);
     }
 
     fn secret_reads(&self) -> Option<&SecretReads> {

@@ -10,10 +10,11 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::flaws::words;
-use super::{Env, Flaws, Mark, Slip};
+use super::{Env, Flaws, Mark, Slip, variable_of};
 use crate::error::{Error, Lint, Severity};
 use crate::names::ITEM;
 use crate::span::Location;
+use crate::text::scan::is_word;
 use crate::value::{ChangedNumber, NameMap, Value, show};
 
 /// The changed numbers that the current evaluation has read.
@@ -42,6 +43,29 @@ impl Numbers {
         if !read.iter().any(is_same) {
             read.push((number.clone(), is_named));
         }
+    }
+
+    /// The numbers that the current action has read, or that its `code` has got from a variable.
+    fn used_by(&self, code: &str) -> Vec<ChangedNumber> {
+        let (read, held) = (self.of_action.borrow(), self.of_variables.borrow());
+        let mut used: Vec<ChangedNumber> = read.iter().map(|(number, _)| number.clone()).collect();
+        let paths = code.split(|letter| !is_word(letter) && !"$.".contains(letter));
+        for path in paths.filter(|path| !path.is_empty()) {
+            let mut names = path.split('.');
+            let variable = match (names.next(), names.next()) {
+                // A path such as `.Data.port` starts at the top, whatever the dot has been before.
+                (Some(""), Some(member)) if variable_of(member).is_some() => continue,
+                (Some("") | None, _) => ".",
+                (Some(name), _) => name,
+            };
+            for number in held.get(variable).into_iter().flatten() {
+                // A loop that assigns a variable to itself must not multiply its numbers.
+                if used.iter().all(|known| known.typed != number.typed) {
+                    used.push(number.clone());
+                }
+            }
+        }
+        used
     }
 }
 
@@ -108,22 +132,21 @@ impl Env<'_> {
         }
     }
 
-    /// Ends an action of a template, and gives its numbers to the `variables` that get its value.
-    pub(super) fn pass_numbers(&self, variables: &[&str]) {
+    /// Ends an action of a template, and gives the numbers of its `code` to the `variables` that get
+    /// its value.
+    pub(super) fn pass_numbers(&self, variables: &[&str], code: &str) {
         if !self.has_numbers() {
             return;
         }
         let numbers = self.numbers();
-        let (mut read, mut held) = (
-            numbers.of_action.borrow_mut(),
-            numbers.of_variables.borrow_mut(),
-        );
         for name in variables {
-            if !read.is_empty() || held.contains_key(name) {
-                *held.or_default(name) = read.iter().map(|(number, _)| number.clone()).collect();
+            let used = numbers.used_by(code);
+            let mut held = numbers.of_variables.borrow_mut();
+            if !used.is_empty() || held.contains_key(name) {
+                *held.or_default(name) = used;
             }
         }
-        read.clear();
+        numbers.of_action.borrow_mut().clear();
     }
 
     fn numbers(&self) -> &Numbers {
@@ -145,10 +168,8 @@ impl Env<'_> {
 
     /// The changed number that the latest action, whose code is `code`, has given as `value`.
     pub(crate) fn changed_number(&self, value: &Value, code: &str) -> Option<ChangedNumber> {
-        let mut numbers = self.numbers_read();
-        let held = self.numbers().of_variables.borrow();
+        let mut numbers = self.numbers().used_by(code);
         let variable = code.split('[').next().unwrap_or(code).trim();
-        numbers.extend(held.get(variable).into_iter().flatten().cloned());
         if variable
             .trim_start_matches(['$', '.'])
             .eq_ignore_ascii_case(ITEM)

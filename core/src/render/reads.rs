@@ -29,6 +29,9 @@ pub(crate) struct MarkedReads {
     pub(super) numbers: Numbers,
     /// The number of reads of the machine before the current evaluation.
     start: Cell<usize>,
+    /// The same before the current action of a template. `None` once a variable holds a value of the
+    /// machine, since any later action may use it.
+    start_of_action: Cell<Option<usize>>,
     /// The number of reads of marks that were taken.
     taken: Cell<usize>,
     /// The expressions that have read the machine.
@@ -225,6 +228,7 @@ impl Env<'_> {
         let reads = &self.world.slips.reads;
         if self.caller.code.is_empty() {
             reads.start.set(reads.of_machine());
+            reads.start_of_action.set(Some(reads.of_machine()));
             self.world.slips.missing_fact.take();
         }
         if self.has_numbers() && !self.is_level {
@@ -252,6 +256,24 @@ impl Env<'_> {
     pub(crate) fn has_read_machine(&self) -> bool {
         let reads = &self.world.slips.reads;
         reads.of_machine() != reads.start.get() || self.is_entry_of_machine()
+    }
+
+    /// Whether the current action may have used a value of the machine. If not, a slip in it is one on
+    /// all machines, so a check need not leave it open.
+    pub(super) fn has_used_machine(&self) -> bool {
+        let reads = &self.world.slips.reads;
+        reads.start_of_action.get() != Some(reads.of_machine()) || self.is_entry_of_machine()
+    }
+
+    /// Ends an action of a template, whose `code` gives its value to `variables`.
+    pub(super) fn end_reads_of_action(&self, variables: &[&str], code: &str) {
+        let reads = &self.world.slips.reads;
+        let (start, now) = (reads.start_of_action.get(), reads.of_machine());
+        let is_kept = |start: &usize| *start == now || variables.is_empty();
+        reads
+            .start_of_action
+            .set(start.filter(is_kept).map(|_| now));
+        self.pass_numbers(variables, code);
     }
 
     fn is_entry_of_machine(&self) -> bool {
@@ -290,7 +312,8 @@ impl Env<'_> {
         if self.has_read_machine() {
             slip.ceiling = Severity::FailsResource;
             let target = self.world.target.as_ref();
-            slip.is_open |= target.is_some_and(|target| target.has_sample_facts);
+            slip.is_open |=
+                self.has_used_machine() && target.is_some_and(|target| target.has_sample_facts);
         }
         // A level belongs to no resource.
         if self.is_level {

@@ -295,6 +295,24 @@ fn a_number_that_has_lost_digits_counts_in_a_variable() {
 }
 
 #[test]
+fn a_number_that_has_lost_digits_counts_through_several_variables() {
+    let data = "data: {ver: 1.10, all: [010, 3], by: {a: 1.10}}";
+    for wrong in [
+        "[[ l := Data.all ]][[ range _, v := l ]][[ v ]][[ end ]]",
+        "[[ v := Data.ver ]][[ w := v ]][[ w ]]",
+        "[[ v := Data.ver ]][[ true ? v : 1 ]]",
+    ] {
+        printing("{{ jet('a.jet') }}")
+            .file("a.jet", wrong)
+            .with(data)
+            .stops(DIGITS);
+    }
+    printing("={{ values(Data.by)[0] }}")
+        .with(data)
+        .stops(DIGITS);
+}
+
+#[test]
 fn an_equal_number_is_not_the_changed_one() {
     let data = "data: {a: {id: 010}, plain: [{id: 8}]}";
     let plain = "[[ range _, u := Data.plain ]][[ u.id ]][[ end ]]";
@@ -327,9 +345,12 @@ fn a_number_that_has_lost_digits_counts_in_a_go_template() {
         "{{ range $k, $v := .Data.env }}{{ $k }}={{ $v }}{{ end }}",
         "{{ $v := .Data.env.pin }}{{ if $v }}{{ $v }}{{ end }}",
         "{{ with .Data.env }}{{ .pin }}{{ end }}",
+        "{{ $v := .Data.env.pin }}{{ $v | default 2 }}",
+        "{{ define `x` }}{{ .v }}{{ end }}{{ $v := .Data.env.pin }}{{ template `x` (dict `v` $v) }}",
     ] {
         go(wrong).stops(DIGITS);
     }
+    go("{{ range .Data.all }}{{ end }}{{ range .Data.plain }}{{ . }}{{ end }}").warns(DIGITS);
     go("{{ if .Data.env.pin }}{{ range .Data.plain }}{{ . }}{{ end }}{{ end }}").warns(DIGITS);
 }
 

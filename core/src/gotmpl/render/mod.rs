@@ -193,7 +193,7 @@ impl<'a> Renderer<'a> {
         }
         let value = self.noted(self.field(&self.dot, field, false)?);
         self.print(&value, field.span)?;
-        self.functions.end_action(&[]);
+        self.functions.end_action(&[], "");
         Ok(())
     }
 
@@ -203,8 +203,10 @@ impl<'a> Renderer<'a> {
         let variable = pipeline.targets.last().and_then(name);
         let names = [".", variable.map_or("", |name| name)];
         let end = 1 + usize::from(variable.is_some());
-        self.functions
-            .end_action(&names[usize::from(!sets_dot)..end]);
+        self.functions.end_action(
+            &names[usize::from(!sets_dot)..end],
+            pipeline.span.of(self.text),
+        );
     }
 
     fn control(&mut self, node: &'a Node) -> Result<()> {
@@ -215,7 +217,8 @@ impl<'a> Renderer<'a> {
             Node::Call(call) => {
                 let body = self.body_of(call)?;
                 let data = call.argument.as_ref().map(|data| self.pipeline(data));
-                self.functions.end_action(&["."]);
+                let code = (call.argument.as_ref()).map_or("", |data| data.span.of(self.text));
+                self.functions.end_action(&["."], code);
                 self.enter(body, data.unwrap_or(Ok(Val::Absent))?, call.span)
             }
             Node::Break => {

@@ -342,11 +342,13 @@ impl<'a> Builder<'_, '_, 'a> {
             .and_then(|gap| self.describe(gap, node, part, text));
         let hides_shared = gap.is_some() && self.hides_shared(node, &reads);
         let near = gap.as_ref().and_then(|gap| self.near(gap, node, text));
-        let watched = self.watched(&data, &reads);
+        let marks = self.marks_of(&reads);
+        let has_data = node.unit != MANIFEST || !data.is_empty() || !marks.of_machine.is_empty();
+        let own = &self.units[MANIFEST].slips.reads;
+        let watched = own.watch_map(data.clone(), marks, own.external.clone());
         (self.units[MANIFEST].built).push(Built::new(trail, text, &reads, &data));
         let unit = &mut self.units[node.unit];
-        let seen = Some(&watched).filter(|data| node.unit != MANIFEST || !data.is_empty());
-        let world = sandbox(seen, inputs, &unit.slips);
+        let world = sandbox(has_data.then_some(&watched), inputs, &unit.slips);
         let (env, earlier_slips) = (Env::timed(&world, inputs.host), unit.slips.len());
         unit.slips.lacks_default.set(false);
         let (reader, evaluate) = (part.source().name(), || {
@@ -406,8 +408,8 @@ impl<'a> Builder<'_, '_, 'a> {
         result.map_err(|error| with_null_key(error, &node.key, &reads, &data))
     }
 
-    /// Returns `data` with the same values, and watches those of the machine among the `reads`.
-    fn watched(&self, data: &Map, reads: &Reads) -> Map {
+    /// The values of the machine among the `reads`.
+    fn marks_of(&self, reads: &Reads) -> Flaws {
         let (own, mut marks) = (&self.units[MANIFEST].slips.reads, Flaws::default());
         let of_units = self
             .units
@@ -424,7 +426,7 @@ impl<'a> Builder<'_, '_, 'a> {
                 }
             }
         }
-        own.watch_map(data.clone(), marks, own.external.clone())
+        marks
     }
 
     /// Whether a value of the manifest reads its own key, and so misses a shared value that it
