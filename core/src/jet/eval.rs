@@ -84,14 +84,26 @@ impl<'t> Runtime<'t> {
             && let Some(reads) = self.scope.functions.secret_reads()
         {
             reads.excuse(start, data);
+            if reads.is_collected(start) && data.as_text().is_some() {
+                return Ok(Val::Plain(reads.marked(data, start, false)));
+            }
         }
         Ok(value)
     }
 
     /// The number of reads of secrets so far.
-    fn reads(&self) -> ReadCount {
+    pub(super) fn reads(&self) -> ReadCount {
         let reads = self.scope.functions.secret_reads();
         reads.map(SecretReads::count).unwrap_or_default()
+    }
+
+    /// Notes that an action, which began at `start`, prints a value.
+    pub(super) fn note_output(&self, start: ReadCount, value: Option<&Val>) {
+        if let Some(Val::Plain(data) | Val::Inside(data)) = value
+            && let Some(reads) = self.scope.functions.secret_reads()
+        {
+            reads.note_output(start, data);
+        }
     }
 
     /// Notes that a value is used with all its members.

@@ -149,7 +149,9 @@ impl<'t> Runtime<'t> {
             let Some(variable) = variable else { continue };
             let slot = self.variables.get(&variable.name);
             if let Some(slot) = slot.filter(|_| has_secrets) {
-                self.note_all(&slot.value());
+                let (start, value) = (self.reads(), slot.value());
+                self.note_all(&value);
+                self.note_output(start, Some(&value));
             }
             match slot {
                 Some(Slot::Item(items, at)) => match items.get(*at) {
@@ -328,7 +330,7 @@ impl<'t> Runtime<'t> {
         let Some(first) = pipe.first() else {
             return Ok(());
         };
-        let (mut value, mut code) = (None, first.span);
+        let (mut value, mut code, start) = (None, first.span, self.reads());
         if let Some(input) = &pipe.input {
             if matches!(input.kind, ExprKind::Binary(..) | ExprKind::Not(_)) {
                 self.notice_shell_test(input)?;
@@ -340,12 +342,14 @@ impl<'t> Runtime<'t> {
             (self.piped, code) = (code, code.to(span));
             value = Some(match self.function_of(stage, value.is_some())? {
                 Some(Function::Writer(escape)) => {
+                    self.note_output(start, value.as_ref());
                     return self.write(escape, value, stage, pipe.stages.get(at + 1));
                 }
                 Some(function) => self.call(function, &stage.arguments, value, span)?,
                 None => Val::Missing,
             });
         }
+        self.note_output(start, value.as_ref());
         match value.as_ref().unwrap_or(&Val::Missing) {
             // What a later stage returns says nothing about the first one.
             Val::Missing if code == first.span => self.print_missing(first),

@@ -307,7 +307,11 @@ fn printed(
     let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
     let own = &env.world().slips;
     let reads = own.secret_reads.count();
-    let (printed, slips) = own.of_part(render)?;
+    let (rendered, made) = own.secret_reads.collect_output(|| own.of_part(render));
+    let (printed, slips) = rendered?;
+    if !made.is_empty() {
+        inputs.host.add_private(&Value::list(made));
+    }
     own.reads.has_list_of_machine.set(env.has_read_machine());
     own.prints_secret.set(own.secret_reads.has_secret(reads));
     list_slips::assign(slips, &template, &printed, env, inputs.host);
