@@ -195,7 +195,9 @@ impl Site {
     pub(crate) fn with_allowed_warnings(&self) -> Self {
         self.rewritten(|at, resource| {
             if at % 2 == self.seed as usize % 2 {
-                resource.set("allow_warnings", json!(Vec::from_iter(Lint::names())));
+                // That name also keeps a subscriber from its second turn.
+                let names = Lint::names().filter(|name| *name != "late-change");
+                resource.set("allow_warnings", json!(Vec::from_iter(names)));
             }
             true
         })

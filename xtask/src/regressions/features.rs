@@ -384,6 +384,14 @@ pub const FEATURES: &[Feature] = &[
         Writes("stars", "{{ jet('stars.jet') }}"),
         Resource("exec: [mark retired: {ensure: absent}]"),
     ]),
+    feature("a caller says what its list does to a role's default", &[
+        File("roles/lists/manifest.yaml", "{data: {allow: [a]}, ccm: {resources: [file: ['/srv/fleet/list-{{ len(Data.allow) }}': {content: \"{{ join(Data.allow, ' ') }}\"}]]}}"),
+        Resource("apply: [roles/lists: {lists: join, data: {allow: [b]}}, roles/lists: {lists: replace, data: {allow: [c]}}]"),
+    ]),
+    feature("an expression has two slashes, and a minus", &[
+        All("half: 2"),
+        Writes("slashes", "{{ 'http://' + 'nas' }} {{ -Data.half }} {{ Data.half // in megabytes }}"),
+    ]),
     feature("keys of data are meant as they are read, and an address may be empty", &[
         Allows("changed-key, expression-in-key, empty-address"),
         All("by_number: {010: eight, 'for {{ Facts.other }}': program}"),
