@@ -4,8 +4,8 @@
 //! resource, each of these subscribers gets a second turn, in the order written and in the scope of
 //! its role. There is no third: what a second turn changes is left to `pending`.
 //!
-//! A refresh may stop or start a service that a later resource has settled, so each later service is
-//! examined again.
+//! A refresh may stop or start a service that a later resource has settled. If it does, that resource
+//! runs again too.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -17,7 +17,7 @@ use super::event::Properties;
 use super::session::{Closed, Refresh};
 use super::{Event, Plan, Run, Stage, Tally, apply, commands, step};
 use crate::resource::system::manifests::address;
-use crate::resource::{Planned, Ready};
+use crate::resource::{Planned, Ready, rollback};
 use crate::value::NameMap;
 
 /// A resource that may need a second turn.
@@ -55,15 +55,21 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
     }
 }
 
-/// Counts the resources of each service.
-fn count_services(turns: &[Turn], counts: &mut NameMap<usize>) {
+/// Notes for each service whether it runs.
+fn observe_services(turns: &[Turn], running: &mut NameMap<bool>, stage: &Stage<'_>) {
     for turn in turns {
         match turn {
-            Turn::Service(_, service) => *counts.or_default(&service.common.name) += 1,
-            Turn::Role(role) => count_services(&role.turns, counts),
+            Turn::Service(_, service) => {
+                running.insert(service.common.name.clone(), is_running(service, stage));
+            }
+            Turn::Role(role) => observe_services(&role.turns, running, stage),
             Turn::Subscriber(..) => {}
         }
     }
+}
+
+fn is_running(service: &Ready, stage: &Stage<'_>) -> bool {
+    rollback::restart(service, &stage.session.cache, &*stage.host).is_some()
 }
 
 /// Gives the second turns, at the end of the outermost manifest.
@@ -73,14 +79,15 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
         stage.session.begin_second_turns(),
     );
     if !due.is_empty() {
+        let mut were_running = NameMap::default();
+        observe_services(&turns, &mut were_running, stage);
         let mut pass = Pass {
             due,
-            services: NameMap::default(),
+            were_running,
             has_refreshed: false,
             tally,
             stage,
         };
-        count_services(&turns, &mut pass.services);
         // The refreshes that a signal or a failure leaves out stay pending.
         let _ = pass.manifest(turns, plan, run);
     }
@@ -89,8 +96,8 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
 struct Pass<'a, 's> {
     /// The [`address`] of each subscriber that has missed a change.
     due: BTreeSet<usize>,
-    /// How many resources of each service are still to come. Only the last one counts.
-    services: NameMap<usize>,
+    /// Whether each service was running before the second turns.
+    were_running: NameMap<bool>,
     /// Whether a subscriber has had its second turn.
     has_refreshed: bool,
     tally: &'a mut Tally,
@@ -110,22 +117,14 @@ impl Pass<'_, '_> {
                 }
                 _ => ControlFlow::Continue(()),
             },
-            Turn::Service(index, first) => {
-                let left = self.services.or_default(&first.common.name);
-                *left = left.saturating_sub(1);
-                match plan
-                    .resources
-                    .get(index)
-                    .filter(|_| *left == 0 && self.has_refreshed)
-                {
-                    // A subscriber's own second turn has examined it.
-                    Some(service) if !self.due.contains(&address(service)) => {
-                        self.stage.session.follow_subscriptions(service, index);
-                        self.service(service, &first, plan, run)
-                    }
-                    _ => ControlFlow::Continue(()),
+            Turn::Service(index, first) => match plan.resources.get(index) {
+                Some(service) if self.has_lost_its_state(&first) => {
+                    self.stage.session.follow_subscriptions(service, index);
+                    let event = step::run(service, plan, run, self.stage);
+                    self.report(service, index, &event, plan, run)
                 }
-            }
+                _ => ControlFlow::Continue(()),
+            },
         })
     }
 
@@ -169,26 +168,17 @@ impl Pass<'_, '_> {
         self.report(resource, index, &event, plan, run)
     }
 
-    /// Brings a service back to its state. It is reported only if it has left that state.
-    fn service(
-        &mut self,
-        resource: &Planned,
-        first: &Ready,
-        plan: &Plan,
-        run: &Run,
-    ) -> ControlFlow<()> {
-        let stage = &mut *self.stage;
-        // A refresh for the change of a second turn waits for the next run.
-        let is_due = matches!(stage.session.refresh(first, false), Ok(Refresh::Yes { .. }));
-        if is_due || stage.host.stop_requested().is_some() {
-            return ControlFlow::Continue(());
-        }
-        let index = stage.session.index;
-        let event = step::run(resource, plan, run, stage);
-        if !event.outcome.changed && !event.outcome.failed {
-            return ControlFlow::Continue(());
-        }
-        self.report(resource, index, &event, plan, run)
+    /// Whether a service had the state that this resource wants, and has lost it by a second turn.
+    fn has_lost_its_state(&self, service: &Ready) -> bool {
+        let should_run = match &*service.common.ensure {
+            "running" => true,
+            "stopped" => false,
+            _ => return false,
+        };
+        self.has_refreshed
+            && self.stage.host.stop_requested().is_none()
+            && self.were_running.get(&service.common.name) == Some(&should_run)
+            && is_running(service, self.stage) != should_run
     }
 
     fn report(

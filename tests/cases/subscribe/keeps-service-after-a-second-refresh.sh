@@ -12,8 +12,12 @@ ends_with() {
 }
 stop="exec: [/etc/init.d/app stop: {refreshonly: true, $follows}]"
 manifest role.yaml <<<'- service: [app: {provider: sysv, ensure: running}]'
-for start in 'service: [app: {provider: sysv, ensure: running}]' 'apply: [role.yaml: {}]'; do
-    ends_with "$stop" "$start"; [ -e /run/app ] || fail "the service is down with $start"; stable
+for start in 'service: [app: {provider: sysv}]' 'apply: [role.yaml: {}]' "service: [app: {provider: sysv, subscribe: ['exec#/etc/init.d/app stop']}]"; do
+    ends_with "$stop" "$start"; [ -e /run/app ] || fail "the service is down with $start"
 done
 ends_with "service: [app: {provider: sysv, ensure: running, $follows}]" 'service: [app: {provider: sysv, ensure: stopped}]'
 [ ! -e /run/app ] || fail "the service runs"
+
+# A refresh that leaves the service alone does not undo a later command.
+ends_with "exec: [/bin/true: {refreshonly: true, $follows}]" $'service: [app: {provider: sysv, ensure: stopped}]\n- exec: [/etc/init.d/app start: {}]'
+[ -e /run/app ] || fail "the service is stopped again"
