@@ -63,13 +63,16 @@ impl Guard {
             return;
         };
         let writes = resource.writes(cache, host);
-        let existing = [sshd::files(host), sshd::host_keys(host)].concat();
+        let keys = sshd::host_keys(host);
+        let existing = [sshd::files(host), keys.clone()].concat();
         let written = writes.files().filter(|file| sshd::reads(file, host));
         let existing = existing.iter().map(String::as_str);
         let own_check = resource.common.node("validate").and_then(Node::text);
         for file in written.chain(existing.filter(|file| is_within(file, top))) {
-            // A removal runs no `validate`, but is excused by one too.
-            match own_check.filter(|line| !access::checks_sshd(line)) {
+            // A removal runs no `validate`, but is excused by one too. That of a key says nothing
+            // about its mode.
+            let is_key = keys.iter().any(|key| key == file);
+            match own_check.filter(|line| !is_key && !access::checks_sshd(line)) {
                 Some(_) => self.excuse(),
                 None => self.save(file, host),
             }
@@ -148,13 +151,9 @@ impl Guard {
                 && reason.starts_with(sshd::MAIN)
                 && matches!(host.stat(sshd::MAIN), Ok(None))
         };
-        // Some services make the keys with the usual names when they start.
-        let is_usual = |key: &String| key.starts_with("/etc/ssh/ssh_host_");
         match Verdict::of(host) {
             Some(Verdict::Rejects(reason)) if !has_other_file(&reason) => Err(refusal(&reason)),
-            Some(Verdict::LacksKeys) if !sshd::host_keys(host).iter().any(is_usual) => {
-                Err(refusal(NO_KEY))
-            }
+            Some(Verdict::LacksKeys) if !may_get_keys(host) => Err(refusal(NO_KEY)),
             Some(Verdict::Accepts | Verdict::LacksKeys | Verdict::Rejects(_)) | None => Ok(()),
         }
     }
@@ -194,7 +193,8 @@ impl Guard {
             Some(Verdict::Rejects(reason)) => drop(self.rejection.replace(Some(reason))),
             // A run that prepares a clone removes the keys. Here they exist, and are no longer used.
             Some(Verdict::LacksKeys)
-                if (self.old_keys.borrow().iter()).any(|key| has_content(key, host)) =>
+                if !may_get_keys(host)
+                    && (self.old_keys.borrow().iter()).any(|key| has_content(key, host)) =>
             {
                 self.rejection.replace(Some(NO_KEY.into()));
             }
@@ -299,6 +299,12 @@ fn top_of(resource: &Ready) -> Option<&str> {
         Some(line) => Some(line.path.as_deref().unwrap_or(name)),
         None => resource.kind.is_path.then_some(name),
     }
+}
+
+/// Whether a key has a usual name. Some services make those keys when they start.
+fn may_get_keys(host: &dyn Host) -> bool {
+    let is_usual = |key: &String| key.starts_with("/etc/ssh/ssh_host_") && key.ends_with("_key");
+    sshd::host_keys(host).iter().any(is_usual)
 }
 
 fn has_content(key: &str, host: &dyn Host) -> bool {
