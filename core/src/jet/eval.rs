@@ -80,15 +80,14 @@ impl<'t> Runtime<'t> {
     pub(super) fn eval_unread(&mut self, expr: &'t Expr) -> Result<Val> {
         let start = self.reads();
         let value = self.eval(expr)?;
-        if let Val::Plain(data) | Val::Inside(data) = &value
-            && let Some(reads) = self.scope.functions.secret_reads()
-        {
+        let Some(reads) = self.scope.functions.secret_reads() else {
+            return Ok(value);
+        };
+        if let Val::Plain(data) | Val::Inside(data) = &value {
             reads.excuse(start, data);
-            if reads.is_collected(start) && data.as_text().is_some() {
-                return Ok(Val::Plain(reads.marked(data, start, false)));
-            }
         }
-        Ok(value)
+        let made = reads.is_collected(start).then(|| value.data()).flatten();
+        Ok(made.map_or(value, |data| Val::Plain(reads.marked(&data, start, false))))
     }
 
     /// The number of reads of secrets so far.

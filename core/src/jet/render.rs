@@ -117,7 +117,7 @@ impl<'t> Runtime<'t> {
         let rendered = match node {
             Node::If(choice) => return self.choose(choice, before),
             Node::Range(range) => {
-                let over = self.eval(&range.over)?;
+                let over = self.eval_unread(&range.over)?;
                 return self.range(range, over, before);
             }
             Node::Try(body, catch) => return self.attempt(body, catch.as_ref()),

@@ -309,8 +309,14 @@ fn printed(
     let reads = own.secret_reads.count();
     let (rendered, made) = own.secret_reads.collect_output(|| own.of_part(render));
     let (printed, slips) = rendered?;
-    if !made.is_empty() {
-        inputs.host.add_private(&Value::list(made));
+    let lines = made.iter().flat_map(|text| text.lines());
+    // The template's own words are public, also if a secret has chosen them.
+    let lines: Vec<Value> = lines
+        .filter(|line| !template.text().contains(line))
+        .map(Value::text)
+        .collect();
+    if !lines.is_empty() {
+        inputs.host.add_private(&Value::list(lines));
     }
     own.reads.has_list_of_machine.set(env.has_read_machine());
     own.prints_secret.set(own.secret_reads.has_secret(reads));

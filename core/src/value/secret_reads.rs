@@ -32,7 +32,7 @@ pub struct SecretReads {
     /// The test of [`SecretReads::search`], until a value passes it.
     wanted: RefCell<Option<Test>>,
     /// The texts of [`SecretReads::collect_output`], while it runs.
-    output: RefCell<Option<Vec<Value>>>,
+    output: RefCell<Option<Vec<Text>>>,
 }
 
 /// The number of reads so far, for each [`Origin`]. Compare it before and after an evaluation.
@@ -112,7 +112,7 @@ impl SecretReads {
 
     /// Renders a template whose output is read as YAML, where no text keeps its address. Also returns
     /// the texts that it has made of secrets, and has printed.
-    pub(crate) fn collect_output<T>(&self, render: impl FnOnce() -> T) -> (T, Vec<Value>) {
+    pub(crate) fn collect_output<T>(&self, render: impl FnOnce() -> T) -> (T, Vec<Text>) {
         self.output.replace(Some(Vec::new()));
         let result = render();
         (result, self.output.take().unwrap_or_default())
@@ -129,8 +129,10 @@ impl SecretReads {
             && let (Some(output), Value::Text(text)) = (&mut *self.output.borrow_mut(), value)
         {
             // YAML removes the quotes and escapes of `toJSON`.
-            let quoted = json::parse(text).ok().filter(|it| it.as_text().is_some());
-            output.push(quoted.unwrap_or_else(|| value.clone()));
+            output.push(match json::parse(text) {
+                Ok(Value::Text(quoted)) => quoted,
+                _ => text.clone(),
+            });
         }
     }
 

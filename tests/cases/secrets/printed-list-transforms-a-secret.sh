@@ -10,8 +10,11 @@ cat >list.jet <<'END'
     - /srv/c: {content: "pw=[[ big ]]"}
     - /srv/d: {content: "pw=[[ big | lower ]]"}
     - /srv/e: {content: "pw=[[ Data.password[2:11] ]]"}
+    - /srv/f: {content: "[[ range _, part := split(upper(Data.password), "-") ]][[ part ]] [[ end ]]"}
+    - /srv/g: {content: x, ensure: [[ Data.password == "none" ? "absent" : "present" ]]}
+    - /srv/word: {content: present}
     - /srv/public: {content: "[[ upper(Data.user) ]] [[ Data.password != "" ? "has one" : "none" ]]"}
 END
-applies --diff m.yaml; has_modes '600 600 600 600 600 644' /srv/{a,b,c,d,e,public}
+applies --diff m.yaml; has_modes '600 600 600 600 600 600 644 644' /srv/{a,b,c,d,e,f,word,public}
 exits 1 grep -qi 'hor' out.txt || fail "the diff shows: $(grep -i hor out.txt)"
 stable
