@@ -32,6 +32,8 @@ pub(crate) struct Collection {
     pub(crate) origin: Origin,
     /// The absolute path of the manifest's folder.
     folder: String,
+    /// See [`Unsent::may_purge`].
+    may_purge: bool,
 }
 
 impl Collection {
@@ -51,6 +53,7 @@ impl Collection {
             site,
             origin,
             folder,
+            may_purge: false,
         })
     }
 
@@ -65,6 +68,7 @@ impl Collection {
             site,
             origin,
             folder,
+            may_purge,
         } = self;
         if !origin.is_alone {
             *site = Site::of_folder(host, &path::clean(&origin.shown), left_out)?;
@@ -85,7 +89,7 @@ impl Collection {
                 site.add_bytes(path::join(&[name, SENT_PATTERNS]), patterns.clone().into());
             }
         }
-        site.add_patterns(host, folder, origin)?;
+        *may_purge |= unsent.may_purge;
         site.add_missing_submodules(host, folder);
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);
@@ -261,6 +265,9 @@ impl Collection {
                 leaks.for_each(|leak| problem::report(console, Level::Error, &leak));
                 return Err(last);
             }
+        }
+        if self.may_purge {
+            self.site.add_patterns(host, &self.folder, &self.origin)?;
         }
         let main = self.name_of(top.source.name())?;
         Contents::of_site(self.site, &self.folder, &self.origin.file, &main)

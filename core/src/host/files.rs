@@ -119,7 +119,7 @@ pub trait Files {
         Vec::new()
     }
 
-    /// The patterns of `.ccmignore` that came with a sent or bundled `directory`, if there are any.
+    /// The patterns of `.ccmignore` that came with a `directory` of a bundle, if there are any.
     ///
     /// # Errors
     /// When they cannot be read.

@@ -21,7 +21,7 @@ mkdir -p image/etc/sudoers.d; cp /etc/{passwd,group} image/etc; echo 'deploy ALL
 applies --root image m.yaml; rm image$own
 install -D /usr/sbin/visudo image/usr/sbin/visudo; "$LIB/copy-libraries.sh" /usr/sbin/visudo image
 refuses 4 'visudo rejects line' --root image m.yaml
-echo 'for another processor' >image/usr/sbin/visudo; refuses 4 'cannot check' --root image m.yaml; [ ! -e image$own ] || fail copied
+echo 'for another processor' >image/usr/sbin/visudo; applies --root image m.yaml; cmp rules/deploy image$own || fail "not copied"
 
 # A file that is mounted in a read-only directory can only be overwritten.
 cp -p $own mounted; mount --bind -o ro /etc/sudoers.d /etc/sudoers.d; mount --bind mounted $own

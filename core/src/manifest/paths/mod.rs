@@ -214,6 +214,7 @@ impl<'a, 'b> Walk<'a, 'b> {
                 self.path(file, true, &at)?;
                 search.templates(file);
                 at.always_runs = false;
+                self.unsent.may_purge = true;
                 self.items_of_template(&path::join(&[directory, file]), &at)?
             }
         };
@@ -284,6 +285,8 @@ impl<'a, 'b> Walk<'a, 'b> {
             let folder = path::join(&[at.directory, text(item, "source")]);
             self.unsent.plain_copies.push((folder, at.site.clone()));
         }
+        let is_computed_role = &*item.kind == "apply" && literal_start(name).is_some();
+        self.unsent.may_purge |= is_computed_role || property(item, "purge").is_some();
         match &*item.kind {
             "apply" => self.child(name, at),
             "exec" => self.commands(item, name, at),
