@@ -279,8 +279,6 @@ impl SecretReads {
                 });
                 Value::Map(entries.collect::<Map>().shaped(map.shape()))
             }
-            // A number is known by its value, so a port in a private file would close all others.
-            scalar if origin == Origin::File => scalar.clone(),
             scalar => {
                 if self.origin(scalar) < Some(origin) && self.insert(scalar, origin) {
                     self.count_one(Some(origin));

@@ -141,12 +141,10 @@ fn a_collection_that_is_only_passed_on_keeps_its_public_members_public() {
 }
 
 #[test]
-fn a_number_in_a_private_file_closes_no_file_with_an_equal_one() {
-    let host = host().with_file("/etc/ports", "[8443]");
-    let given = r#"{own: "{{ fromJSON(file('/etc/ports')) }}", port: 8443}"#;
-    let file = "file: {name: /srv/out, content: 'listen {{ Data.port }}'}";
-    assert_eq!(
-        mode(given, file, host.with_attributes("/etc/ports", 0, 0, 0o600)),
-        0o644
-    );
+fn a_number_of_a_private_file_closes_a_new_file() {
+    let host = host().with_file("/etc/pin", "[739104]");
+    let host = host.with_attributes("/etc/pin", 0, 0, 0o600);
+    let given = r#"{pin: "{{ fromJSON(file('/etc/pin'))[0] }}"}"#;
+    let file = "file: {name: /srv/out, content: 'pin {{ Data.pin }}'}";
+    assert_eq!(mode(given, file, host), 0o600);
 }
