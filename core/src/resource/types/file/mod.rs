@@ -136,7 +136,8 @@ properties! {
     /// - A secret is not written into an existing file that everybody can read: the resource
     ///   fails until a `file` gives that path a `mode`. If that `file` has failed or is left out,
     ///   the path must have the mode already. If the file has the value already, ccm warns.
-    /// - If a `file` or `line` of the same run has created that file, it is closed instead.
+    /// - That file is closed instead if a `file` or `line` of the same run has created it, or if
+    ///   a later `file` would close it.
     /// - These rules do not apply to `uci`, on FAT, or below a directory that other users
     ///   cannot enter, unless a `file` opens that directory for all.
     /// - If fewer users may read a source or template than its manifest, the new file gets that
