@@ -2,7 +2,7 @@
 //!
 //! Many machines get only one run, so such a refresh cannot wait for the next. After the last
 //! resource, each of these subscribers gets a second turn, in the order written and in the scope of
-//! its role. There is no third: what a second turn changes is left to `pending`.
+//! its role. A change made by a second turn stays pending until the next run.
 //!
 //! A refresh may stop or start a service that a later resource has settled. If it does, that resource
 //! runs again too.

@@ -353,7 +353,7 @@ impl core::fmt::Debug for SecretReads {
     }
 }
 
-/// Whether a comparison with this value only tells if another is set or empty.
+/// Whether a value is null or empty. A comparison with it does not count as a read.
 fn is_blank(value: &Value) -> bool {
     match value {
         Value::Null => true,

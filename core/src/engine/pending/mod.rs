@@ -18,7 +18,7 @@
 //! have since been removed from the manifest, such as an entry of `each`.
 //!
 //! Several resources can have one name. If one of them changes after a subscriber has run,
-//! the refresh is due again. So it is after a change that `late` is told of.
+//! the refresh is due again. The same holds for a change that `late` has found.
 
 mod due;
 mod follow;

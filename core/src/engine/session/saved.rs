@@ -104,7 +104,7 @@ fn name<'a>(kind: &str, real: &'a str, private: &Secrets) -> Cow<'a, str> {
     private.hide_except(&marked, &[&mark]).into_owned().into()
 }
 
-/// Whether a name can have a secret. As in the output, a path or an account is no secret.
+/// Whether a name can contain a secret. As in the output, paths and accounts are public.
 fn has_arguments(kind: &str, name: &str) -> bool {
     Type::from_name(kind)
         .is_some_and(|kind| kind.interaction.is_command || (!kind.is_path && name.contains(' ')))

@@ -118,7 +118,7 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Takes back the read of `len(PATH) > 0`, which only tells whether a secret is empty.
+    /// Does not count `len(PATH) > 0` as a read, since it only tests whether a secret is empty.
     fn excuse_length(&self, id: Id, start: ReadCount, reads: &SecretReads) {
         if let Node::Binary(_, left, _) = self.ast.node(id)
             && let Node::Builtin(builtin, _) = self.ast.node(*left)

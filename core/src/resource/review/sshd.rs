@@ -191,7 +191,7 @@ impl Guard {
         }
         match Verdict::of(host) {
             Some(Verdict::Rejects(reason)) => drop(self.rejection.replace(Some(reason))),
-            // A run that prepares a clone removes the keys. Here they exist, and are no longer used.
+            // The old keys still exist, so this run has not removed them to prepare a clone.
             Some(Verdict::LacksKeys)
                 if !may_get_keys(host)
                     && (self.old_keys.borrow().iter()).any(|key| has_content(key, host)) =>

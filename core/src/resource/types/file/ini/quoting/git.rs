@@ -33,7 +33,7 @@ pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
     } else if found.quotes > 0 || found.has_escaped_quote {
         with_bad_escapes_doubled(value).into()
     } else {
-        // The author has not thought of escapes, so the `\n` of `C:\new\dir` is none either.
+        // One bad escape shows that all backslashes are literal, as in `C:\new\dir`.
         value.replace('\\', r"\\").into()
     };
     let text = if found.quotes == 0 && is_cut(value) {
