@@ -8,7 +8,7 @@ use super::event::Properties;
 use super::{Event, Note, Run, Stage, Tally, ineffective, pending};
 use crate::error::Error;
 use crate::resource::cache::FollowUp;
-use crate::resource::review::{fw4, netifd};
+use crate::resource::programs::{fw4, netifd};
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
 

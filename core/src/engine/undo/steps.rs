@@ -8,11 +8,11 @@ use super::network::Snapshot;
 use super::{Change, Changes, Etc, Preserve};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
-use crate::resource::review::{fw4, netifd};
+use crate::resource::programs::{fw4, netifd, network_manager};
 use crate::resource::rollback::Passes;
 use crate::resource::system::command;
 use crate::resource::undo::Step;
-use crate::resource::{RunCache, access, profiles};
+use crate::resource::{RunCache, access};
 use crate::value::NameSet;
 
 /// The result of an undo.
@@ -178,7 +178,7 @@ fn activate_profiles(changes: &Changes, host: &mut dyn Host) -> Vec<Error> {
     let mut errors = Vec::new();
     for change in &changes.all {
         for activation in &change.activations {
-            let repeated = profiles::repeat(activation, &restored, host);
+            let repeated = network_manager::repeat(activation, &restored, host);
             errors.extend(repeated.err().map(|error| change.blame(error)));
         }
     }
@@ -248,10 +248,10 @@ impl Forwards<'_> {
         host: &mut dyn Host,
     ) -> Result<()> {
         let change = &self.changes.all[at];
-        if matches!(step, Step::Refresh(command) if profiles::activates_unread(&command.line()))
-            && paths(self.changes).any(profiles::is_profile)
+        if matches!(step, Step::Refresh(command) if network_manager::activates_unread(&command.line()))
+            && paths(self.changes).any(network_manager::is_profile)
         {
-            profiles::reload(host);
+            network_manager::reload(host);
         }
         let writes = matches!(step, Step::Refresh(_)) && change.etc != Etc::Same;
         let Some(preserve) = self.options.preserve.filter(|_| writes) else {

@@ -12,9 +12,10 @@ use super::{Changes, boot};
 use crate::engine::{Session, wildcard};
 use crate::host::Host;
 use crate::resource::access::{self, Effect, Programs};
+use crate::resource::programs::network_manager;
 use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::{Step, Undo};
-use crate::resource::{Ready, Writes, profiles};
+use crate::resource::{Ready, Writes};
 use crate::value::{NameMap, NameSet};
 
 /// The changes of a trial or of its dry run, in their order.
@@ -171,7 +172,7 @@ impl Uses {
                 } else {
                     ""
                 };
-                let how = if profiles::is_profile(path) {
+                let how = if network_manager::is_profile(path) {
                     ", as `nmcli connection up NAME` does"
                 } else {
                     ""

@@ -19,21 +19,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::sshd::Settings;
+use super::programs::sshd::{self, Settings};
+use super::programs::{cloud_init, fw4, netifd, network_manager, sudo};
 use super::system::volatile;
-use super::{Deltas, Ready, RunCache, access, profiles};
+use super::{Deltas, Ready, RunCache, access};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::host::Host;
 use crate::parts;
 use crate::value::{NameMap, NameSet};
 
-mod cloud_init;
-pub(crate) mod fw4;
-mod lbu;
-pub(crate) mod netifd;
 mod ram;
-pub(crate) mod sshd;
-mod sudo;
 
 /// A resource that may have no effect.
 #[derive(Debug)]
@@ -61,7 +56,7 @@ pub(crate) struct Review {
     netifd: RefCell<Option<netifd::Loaded>>,
     fw4: RefCell<Option<fw4::Loaded>>,
     /// The profiles that NetworkManager is assumed to have read.
-    profiles: RefCell<profiles::Stored>,
+    profiles: RefCell<network_manager::Stored>,
     ram: RefCell<Option<ram::Changes>>,
     cloud_init: RefCell<Option<cloud_init::Files>>,
     new_homes: RefCell<Vec<NewHome>>,
@@ -73,7 +68,7 @@ pub(crate) struct Review {
 }
 
 /// A finding, with the number of the resource that has caused it.
-type Caused = (usize, Error);
+pub(super) type Caused = (usize, Error);
 
 /// The home of a new account, which has existed before the account.
 #[derive(Debug)]
@@ -133,7 +128,7 @@ impl Review {
         if !self.has_begun.replace(true) {
             self.netifd.replace(netifd::Loaded::watch(cache, host));
             self.fw4.replace(fw4::Loaded::watch(cache, host));
-            self.profiles.replace(profiles::Stored::read(host));
+            self.profiles.replace(network_manager::Stored::read(host));
             self.ram.replace(ram::Changes::watch(host));
             self.cloud_init.replace(cloud_init::Files::watch(host));
         }
@@ -179,15 +174,15 @@ impl Review {
         host: &mut dyn Host,
     ) -> Result<()> {
         self.sshd.before_command(line, host)?;
-        if profiles::activates_unread(line) {
-            let now = profiles::Stored::read(host);
+        if network_manager::activates_unread(line) {
+            let now = network_manager::Stored::read(host);
             let has_changed = self.has_begun.get() && *self.profiles.borrow() != now;
             if has_changed
                 || refreshers
                     .iter()
-                    .any(|name| name.contains(profiles::DIRECTORY))
+                    .any(|name| name.contains(network_manager::DIRECTORY))
             {
-                profiles::reload(host);
+                network_manager::reload(host);
             }
             self.profiles.replace(now);
         }

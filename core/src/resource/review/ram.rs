@@ -9,10 +9,11 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Caused, finding, lbu};
+use super::{Caused, finding};
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host, Storage};
 use crate::resource::access::command_line;
+use crate::resource::programs::lbu;
 use crate::resource::system::layout::{Layout, Settings};
 use crate::resource::system::optional::exists;
 use crate::resource::system::volatile::VOLATILE;

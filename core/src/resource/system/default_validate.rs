@@ -18,7 +18,8 @@ use super::text_file;
 use super::validate::{TIMEOUT, Validate, secrets_of};
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Command, Host, Output};
-use crate::resource::{Planned, RunCache, access, sshd};
+use crate::resource::programs::sshd;
+use crate::resource::{Planned, RunCache, access};
 use crate::text::{lines, path};
 
 /// A program that can check a file of its configuration.

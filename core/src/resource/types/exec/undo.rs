@@ -10,7 +10,7 @@ use super::act::{KEPT, bad_exit, command};
 use super::{Action, Exec, Shell, empty_directory};
 use crate::error::{Error, Result};
 use crate::host::{Command, FileKind, Host, Output};
-use crate::resource::profiles;
+use crate::resource::programs::network_manager;
 use crate::resource::system::real_path;
 use crate::resource::undo::{self, Step, Undo};
 use crate::text::path;
@@ -110,8 +110,10 @@ pub(super) fn plan(
 /// or else those of the command. Without `undo`, the whole refresh is repeated.
 fn activations(wanted: &Exec, name: &str) -> Vec<String> {
     match wanted.undo.as_deref() {
-        Some(line) if line.trim() == "true" => profiles::activations(wanted.command.or(name)),
-        line => profiles::activations(line.unwrap_or_default()),
+        Some(line) if line.trim() == "true" => {
+            network_manager::activations(wanted.command.or(name))
+        }
+        line => network_manager::activations(line.unwrap_or_default()),
     }
 }
 

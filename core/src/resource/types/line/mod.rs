@@ -1,7 +1,7 @@
 //! `line`: manages one line and leaves the rest of the file unchanged.
 //!
 //! `search` finds lines with the help of `index`, `edit` decides which of them change, and
-//! `backrefs` fills in groups. `resource::sshd` finds an earlier line that sshd prefers.
+//! `backrefs` fills in groups. `resource::programs::sshd` finds an earlier line that sshd prefers.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -15,6 +15,7 @@ use crate::render::Env;
 use crate::resource::conflicts;
 use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::interaction::{Interaction, Resolve};
+use crate::resource::programs::sshd;
 use crate::resource::property::read::Block;
 use crate::resource::property::regex::Regex;
 use crate::resource::property::{Ensure, Path, RawText, TextValue, keywords, properties};
@@ -28,7 +29,7 @@ use crate::resource::system::validate::Validate;
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
     Common, Context, Deltas, DesiredState, Details, Done, Doubt, Planned, Privacy, ProviderInfo,
-    Resource, RunCache, Writes, member, sshd,
+    Resource, RunCache, Writes, member,
 };
 use crate::text::ssh_config::{self, Reader, Setting};
 use crate::text::{path, shell};

@@ -13,7 +13,7 @@ use super::unit::Unit;
 use super::{Ensure, OnChange, Service, boot, links, mark};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::review::fw4;
+use crate::resource::programs::fw4;
 use crate::resource::system::related::Related;
 use crate::resource::{Context, Done, StepOptions};
 

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::password::{SHADOWED, password_of};
 use crate::host::Host;
 use crate::resource::RunCache;
-use crate::resource::sshd::Config;
+use crate::resource::programs::sshd::Config;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::command::locate;
 use crate::resource::system::optional::is_visible;

@@ -14,7 +14,7 @@ use core::time::Duration;
 use super::Rules;
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::review::fw4;
+use crate::resource::programs::fw4;
 use crate::resource::system::optional::{filter, link_optional, list_optional};
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::all::{Layout, Overview};

@@ -12,10 +12,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Caused, finding};
 use crate::error::{Lint, Result};
 use crate::host::Host;
 use crate::resource::access::{self, command_line};
+use crate::resource::review::{Caused, finding};
 use crate::resource::system::layout::Settings;
 use crate::resource::system::optional::exists;
 use crate::resource::system::uci::{self, Config, Section};
@@ -63,7 +63,7 @@ impl Loaded {
     }
 
     /// As [`Loaded::watch`], but only if an earlier run has left its `ifup` undone.
-    pub(super) fn resume(cache: &RunCache, host: &mut dyn Host) -> Option<Self> {
+    pub(crate) fn resume(cache: &RunCache, host: &mut dyn Host) -> Option<Self> {
         let record = text_file::read(RECORD, host).ok()?;
         (record.starts_with(RELOADED.as_bytes())).then(|| Self::watch(cache, host))?
     }
@@ -89,7 +89,7 @@ impl Loaded {
     }
 
     /// Returns whether the resource has brought a new protocol.
-    pub(super) fn note_change(
+    pub(crate) fn note_change(
         &mut self,
         resource: &Ready,
         deltas: &Deltas,
@@ -161,7 +161,7 @@ impl Loaded {
         self.save(host);
     }
 
-    pub(super) fn findings(&self, host: &dyn Host) -> Vec<Caused> {
+    pub(crate) fn findings(&self, host: &dyn Host) -> Vec<Caused> {
         if self.new_protocols.is_empty() || boot::is_before_network(host) {
             return Vec::new();
         }

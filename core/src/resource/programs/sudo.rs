@@ -2,15 +2,15 @@
 
 use alloc::format;
 
-use super::finding;
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
 use crate::resource::Ready;
+use crate::resource::review::finding;
 use crate::resource::system::text_file;
 use crate::text::{lines, path};
 
 /// Whether a resource writes a file among the drop-ins of sudo.
-pub(super) fn is_drop_in(resource: &Ready) -> bool {
+pub(crate) fn is_drop_in(resource: &Ready) -> bool {
     let common = &resource.common;
     let name = common.name.strip_prefix(FOLDER);
     name.is_some_and(|name| !name.contains('/'))
@@ -19,7 +19,7 @@ pub(super) fn is_drop_in(resource: &Ready) -> bool {
 }
 
 /// The finding for such a file, if sudo skips it.
-pub(super) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
+pub(crate) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
     let file = is_drop_in(resource).then_some(&*resource.common.name)?;
     let found = host.stat_target(file).ok()??;
     let name = path::name(file);

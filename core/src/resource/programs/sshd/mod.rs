@@ -9,20 +9,22 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::review::{Moment, finding};
-use super::types::file::File;
-use super::types::line::Line;
-use super::{DesiredState, Ready, RunCache};
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
+use crate::resource::review::{Moment, finding};
+use crate::resource::types::file::File;
+use crate::resource::types::line::Line;
+use crate::resource::{DesiredState, Ready, RunCache};
 use crate::text::ssh_config::{self, Reader};
 use crate::text::{lines, path};
 
+mod guard;
 mod others;
 mod search;
 mod settings;
 
-pub(super) use search::{Entry, before, rivals};
+pub(crate) use guard::Guard;
+pub(crate) use search::{Entry, before, rivals};
 pub(crate) use settings::{Config, files, host_keys, reads};
 
 /// A resource that writes settings of sshd.
@@ -202,7 +204,7 @@ fn unread_drop_in(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option
 
 /// The values of each line with a keyword, in the order in which sshd reads them. `enters_blocks`
 /// adds the lines below a `Match`.
-pub(super) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Vec<String>> {
+pub(crate) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Vec<String>> {
     let settings = search::settings(MAIN, enters_blocks, host).into_iter();
     let found = settings.filter(|setting| setting.keyword == keyword);
     found.map(|setting| setting.values).collect()

@@ -16,7 +16,7 @@ use crate::resource::system::text_file;
 use crate::text::{folder, glob};
 
 /// The lines of all lists.
-pub(super) struct Lists {
+pub(crate) struct Lists {
     /// The paths in ccm's own list.
     own: Vec<String>,
     /// The other lines: `+` or `-`, and a pattern.
@@ -25,7 +25,7 @@ pub(super) struct Lists {
 }
 
 impl Lists {
-    pub(super) fn read(host: &dyn Host) -> Self {
+    pub(crate) fn read(host: &dyn Host) -> Self {
         let lines = |name: &str| {
             let text = text_file::read(&format!("{LISTS}/{name}"), host).unwrap_or_default();
             let text = String::from_utf8_lossy(&text);
@@ -49,7 +49,7 @@ impl Lists {
     }
 
     /// Whether a commit loses a path, although the user has not excluded it.
-    pub(super) fn loses(&self, path: &str, kind: FileKind) -> bool {
+    pub(crate) fn loses(&self, path: &str, kind: FileKind) -> bool {
         let is_script = kind == FileKind::Regular && folder::is_in(path, "/etc/init.d");
         let names = |pattern: &str| {
             with_parents(path)
@@ -65,7 +65,7 @@ impl Lists {
             && !self.own.iter().any(|pattern| names(pattern))
     }
 
-    pub(super) fn add(&mut self, path: &str) {
+    pub(crate) fn add(&mut self, path: &str) {
         // A line is a pattern, in which these characters do not stand for themselves.
         self.own
             .push(path.replace(['\n', '\r', '*', '[', '\\'], "?"));
@@ -73,13 +73,13 @@ impl Lists {
     }
 
     /// Drops the paths that are gone.
-    pub(super) fn prune(&mut self, host: &dyn Host) {
+    pub(crate) fn prune(&mut self, host: &dyn Host) {
         let count = self.own.len();
         (self.own).retain(|path| path.contains('?') || !matches!(host.stat(path), Ok(None)));
         self.has_changed |= self.own.len() != count;
     }
 
-    pub(super) fn write(&self, host: &mut dyn Host) -> Result<()> {
+    pub(crate) fn write(&self, host: &mut dyn Host) -> Result<()> {
         if !self.has_changed {
             return Ok(());
         }

@@ -11,6 +11,7 @@ use core::cell::{Cell, RefCell};
 
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, FileKind, Host};
+use crate::resource::programs::sshd;
 use crate::resource::system::command::locate;
 use crate::resource::system::default_validate::ask_sshd;
 use crate::resource::system::managed::with_parents;
@@ -18,7 +19,7 @@ use crate::resource::system::paths::make_parents;
 use crate::resource::system::validate::secrets_of;
 use crate::resource::system::{diff, real_path, text_file};
 use crate::resource::types::line::Line;
-use crate::resource::{Ready, RunCache, access, sshd};
+use crate::resource::{Ready, RunCache, access};
 use crate::text::secret::Secrets;
 use crate::yaml::Node;
 
@@ -107,7 +108,7 @@ impl Guard {
     }
 
     /// Notes that the resource with this `number` has changed. Returns whether it concerns sshd.
-    pub(super) fn note_change(&self, resource: &Ready, number: usize, host: &dyn Host) -> bool {
+    pub(crate) fn note_change(&self, resource: &Ready, number: usize, host: &dyn Host) -> bool {
         let (saved, Some(top)) = (self.saved.borrow(), top_of(resource)) else {
             return false;
         };
@@ -126,7 +127,7 @@ impl Guard {
 
     /// Refuses a command that refreshes sshd with files that the run has broken. Files that were
     /// broken before do not count, since the same command may repair them.
-    pub(super) fn before_command(&self, line: &str, host: &dyn Host) -> Result<()> {
+    pub(crate) fn before_command(&self, line: &str, host: &dyn Host) -> Result<()> {
         if access::read_by(line) & access::SSHD_CONFIG == 0 {
             return Ok(());
         }

@@ -7,17 +7,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Caused, finding};
 use crate::error::Lint;
 use crate::host::Host;
 use crate::parts;
+use crate::resource::review::{Caused, finding};
 use crate::resource::system::optional::exists;
 use crate::resource::system::text_file;
 use crate::resource::{Ready, RunCache};
 
 /// The files that cloud-init may write.
 #[derive(Debug)]
-pub(super) struct Files {
+pub(crate) struct Files {
     hosts: File,
     hostname: File,
     /// Whether `/etc/hosts` has named `manage_etc_hosts`, as all templates of cloud-init do.
@@ -36,7 +36,7 @@ struct File {
 
 impl Files {
     /// `None` unless cloud-init runs at the boot.
-    pub(super) fn watch(host: &dyn Host) -> Option<Self> {
+    pub(crate) fn watch(host: &dyn Host) -> Option<Self> {
         if !CAN_CHANGE || !is_enabled(host) {
             return None;
         }
@@ -54,7 +54,7 @@ impl Files {
     }
 
     /// Returns whether the resource is the first to change one of the files.
-    pub(super) fn note_change(
+    pub(crate) fn note_change(
         &mut self,
         resource: &Ready,
         number: usize,
@@ -77,7 +77,7 @@ impl Files {
     }
 
     /// One finding for both files, since they have the same remedy.
-    pub(super) fn finding(&self, host: &dyn Host) -> Option<Caused> {
+    pub(crate) fn finding(&self, host: &dyn Host) -> Option<Caused> {
         if !CAN_CHANGE || !is_enabled(host) {
             return None;
         }

@@ -8,9 +8,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::system::{acting, command, text_file};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::{acting, command, text_file};
 use crate::text::{folder, words};
 
 pub(crate) const DIRECTORY: &str = "/etc/NetworkManager/system-connections";

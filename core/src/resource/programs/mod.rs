@@ -1,0 +1,12 @@
+//! What ccm knows of other programs: one module for each, with the program's name.
+//!
+//! The init systems and package managers are providers, and live with their types. The dialects of
+//! INI and the default checkers are rows of tables.
+
+pub(crate) mod cloud_init;
+pub(crate) mod fw4;
+pub(crate) mod lbu;
+pub(crate) mod netifd;
+pub(crate) mod network_manager;
+pub(crate) mod sshd;
+pub(crate) mod sudo;
