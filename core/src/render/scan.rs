@@ -1,7 +1,7 @@
 //! Finds the expressions in a text: `{{ … }}` and `${ … }`.
 //!
-//! The scanner knows quotes, but not the rest of the language. A `{{` ends at the first `}}`
-//! outside of quotes, and a `${` ends where its braces are balanced. Without such an end it is
+//! The scanner knows quotes, but not the rest of the language. An expression ends where its braces
+//! outside of quotes are balanced. Failing that, a `{{` ends at the first `}}`. Without an end it is
 //! plain text. `${{ x }}` is a `$` and an expression.
 
 use alloc::borrow::Cow;
@@ -49,7 +49,12 @@ pub(crate) fn expressions(text: &str) -> Result<Vec<Found>> {
         }
         let inside = start.saturating_add(2);
         let double = bytes.get(start) == Some(&b'{');
-        match closer(bytes, inside, double) {
+        let (end, reached) = closer(bytes, inside, double);
+        searched = searched.saturating_add(reached.saturating_sub(end.unwrap_or(inside)));
+        if searched > SEARCHED {
+            return Err(Error::limit("too many {{ or ${ that are never closed"));
+        }
+        match end {
             Some(end) => {
                 let after = end.saturating_add(if double { 2 } else { 1 });
                 found.push(Found {
@@ -58,13 +63,7 @@ pub(crate) fn expressions(text: &str) -> Result<Vec<Found>> {
                 });
                 at = after;
             }
-            None => {
-                searched = searched.saturating_add(bytes.len().saturating_sub(inside));
-                if searched > SEARCHED {
-                    return Err(Error::limit("too many {{ or ${ that are never closed"));
-                }
-                at = inside;
-            }
+            None => at = inside,
         }
     }
     Ok(found)
@@ -86,8 +85,8 @@ pub(crate) fn has_expression(text: &str) -> Result<bool> {
     let Some(start) = first else {
         return Ok(false);
     };
-    let is_closed = closer(bytes, start + 2, bytes.get(start) == Some(&b'{')).is_some();
-    Ok(is_closed || !expressions(text)?.is_empty())
+    let (end, _) = closer(bytes, start + 2, bytes.get(start) == Some(&b'{'));
+    Ok(end.is_some() || !expressions(text)?.is_empty())
 }
 
 /// A fast check that a text contains neither an expression nor a [`probable_mistake`], which is the
@@ -209,11 +208,13 @@ fn opener(bytes: &[u8], from: usize) -> Option<usize> {
     }
 }
 
-/// The position of the closing braces for an expression that starts at `from`.
-fn closer(bytes: &[u8], from: usize, double: bool) -> Option<usize> {
+/// The position of the closing braces for an expression that starts at `from`, and the position
+/// that the search has reached.
+fn closer(bytes: &[u8], from: usize, double: bool) -> (Option<usize>, usize) {
     let mut quote = None;
     let mut escaped = false;
-    let mut open = 1_usize;
+    let mut open = 0_usize;
+    let mut first_pair = None;
     for (at, &byte) in bytes.iter().enumerate().skip(from) {
         match quote {
             _ if escaped => escaped = false,
@@ -224,21 +225,23 @@ fn closer(bytes: &[u8], from: usize, double: bool) -> Option<usize> {
             Some(_) => {}
             None => match byte {
                 b'"' | b'\'' | b'`' => quote = Some(byte),
-                b'}' if double && bytes.get(at.saturating_add(1)) == Some(&b'}') => {
-                    return Some(at);
-                }
-                b'{' if !double => open = open.saturating_add(1),
-                b'}' if !double => {
-                    open = open.saturating_sub(1);
-                    if open == 0 {
-                        return Some(at);
+                b'{' => open = open.saturating_add(1),
+                b'}' => {
+                    let is_pair = double && bytes.get(at.saturating_add(1)) == Some(&b'}');
+                    if open == 0 && (is_pair || !double) {
+                        return (Some(at), at);
                     }
+                    if open == 0 && first_pair.is_some() {
+                        return (first_pair, at);
+                    }
+                    first_pair = first_pair.or(is_pair.then_some(at));
+                    open = open.saturating_sub(1);
                 }
                 _ => {}
             },
         }
     }
-    None
+    (first_pair, bytes.len())
 }
 
 /// The range without surrounding white space.
@@ -279,9 +282,19 @@ mod tests {
     }
 
     #[test]
-    fn only_dollar_expressions_count_braces() {
+    fn braces_are_counted() {
         assert_eq!(inner("${ {a: {b: 1}} }"), ["{a: {b: 1}}"]);
-        assert_eq!(inner("{{ {a: {b: 1}} }}"), ["{a: {b: 1"]);
+        assert_eq!(inner("{{ {a: {b: 1}} }}"), ["{a: {b: 1}}"]);
+        assert_eq!(inner("{{{a: {b: 1}}}}}}"), ["{a: {b: 1}}"]);
+        assert_eq!(inner("{a: {b: {{ 1 }}}}"), ["1"]);
+    }
+
+    #[test]
+    fn unbalanced_braces_end_at_the_first_pair() {
+        assert_eq!(inner("{{ {a }} {{ b }}"), ["{a", "b"]);
+        assert_eq!(inner("{{ {{ a }} b"), ["{{ a"]);
+        assert_eq!(inner("{{ a } b }}"), ["a } b"]);
+        assert!(expressions(&"{{ {{{ }} ".repeat(100_000)).is_err());
     }
 
     #[test]
