@@ -5,7 +5,7 @@ use alloc::string::ToString;
 use core::time::Duration;
 
 use super::batch::Batch;
-use super::session::{note_unwritten, warn_of_missed_edits};
+use super::session::{note_unmade, note_unwritten, warn_of_missed_edits};
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
 use super::{
@@ -42,6 +42,10 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
             end = at + select::advance(at, plan, run, stage);
             if end == at {
                 warn_of_missed_edits(resource, None, run.mode.noop, plan, stage);
+                stage
+                    .session
+                    .editable
+                    .add(resource, &plan.env(&*stage.host));
                 (left_out, stop) = (left_out + 1, StopCheck::DUE);
                 continue;
             }
@@ -77,6 +81,11 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
         }
         second_turn::note(at, &event, stage);
         note_unwritten(resource, &event, plan, stage);
+        note_unmade(resource, &event, plan, stage);
+        stage
+            .session
+            .editable
+            .add(resource, &plan.env(&*stage.host));
         if reboot::stops_after(at, &event, plan, run, stage) {
             break;
         }

@@ -108,7 +108,7 @@ pub(super) fn read_ahead(
     let apply = apply.resolve(env)?;
     let enforce = &mut |own: &Resolved| if is_skipped { Ok(()) } else { own.enforce() };
     let (mut plan, run) = Child::read(&apply, env.world(), run, stage)?.plan(enforce, stage)?;
-    plan.match_references(stage.session);
+    plan.match_references(stage.session, &*stage.host);
     Ok((plan, run))
 }
 

@@ -47,6 +47,7 @@ mod child;
 mod commands;
 mod control;
 mod each;
+mod editable;
 mod ending;
 pub mod event;
 mod goss;

@@ -5,8 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::editable::Editable;
 use super::{Event, Note, Session, Stage, wildcard};
 use crate::error::Error;
+use crate::render::Env;
 use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
 use crate::text::nearest::hint;
@@ -21,6 +23,7 @@ pub(super) struct Earlier {
     unsorted: Vec<String>,
     /// The [`contents::name`] of each earlier `file` that copies a directory.
     copies: NameSet,
+    editable: Editable,
     /// The resource types with an empty `each`. A wildcard reference to such a type is allowed to
     /// match nothing.
     emptied: Vec<Text>,
@@ -36,7 +39,8 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
-    pub(super) fn add(&mut self, resource: &Planned) {
+    pub(super) fn add(&mut self, resource: &Planned, env: &Env<'_>) {
+        self.editable.add(resource, env);
         let common = &resource.common;
         for name in [&*common.name]
             .into_iter()
@@ -81,7 +85,12 @@ impl Earlier {
                     self.names.insert(name.into());
                 }
                 let copy = reference.as_str().strip_suffix('*');
-                if word == "subscribe" && copy.is_some_and(|name| self.copies.contains(name)) {
+                let is_edited = |paths: &Editable| paths.has(reference, common, resource.reboots());
+                if word == "subscribe"
+                    && (copy.is_some_and(|name| self.copies.contains(name))
+                        || is_edited(&self.editable)
+                        || is_edited(&session.editable))
+                {
                     continue;
                 }
                 let is_complete = !self.is_incomplete && !self.has_unknown_name;
@@ -156,7 +165,9 @@ pub(super) fn warn_of_wildcards(resource: &Planned, event: &Event, stage: &mut S
         for reference in references {
             if open.wildcards.get(reference.as_str()) == Some(&false)
                 && open.searches < MOST
-                && !(word == "subscribe" && session.has_copy(reference.as_str()))
+                && !(word == "subscribe"
+                    && (session.has_copy(reference.as_str())
+                        || session.editable.has(reference, common, resource.reboots())))
             {
                 *open.wildcards.or_default(reference.as_str()) = true;
                 open.searches += 1;

@@ -364,6 +364,11 @@ impl Planned {
         }
     }
 
+    /// The type-specific properties as they were read, if the resource is of type `R`.
+    pub(super) fn own<R: Resource>(&self) -> Option<&R::Read> {
+        (&*self.own as &dyn Any).downcast_ref()
+    }
+
     /// See [`Interaction::entry_file`].
     pub(crate) fn entry_file(&self, cache: &RunCache, host: &dyn Host) -> Option<String> {
         self.own.entry_file(&self.common, cache, host)

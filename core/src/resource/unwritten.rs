@@ -4,6 +4,7 @@
 //! dead server would hold back every other change of that subscriber.
 
 use super::types::archive::Archive;
+use super::types::exec::Exec;
 use super::types::file::File;
 use super::undo::Stored;
 use super::{Ask, Ready, RunCache, StepOptions, Type};
@@ -58,6 +59,17 @@ pub(crate) fn is_in_place(resource: &Ready, host: &mut dyn Host) -> bool {
         ..StepOptions::default()
     };
     (resource.take(options, ask, host)).is_ok_and(|result| result.would.is_none())
+}
+
+/// The `creates` of a command.
+pub(crate) fn result_of_command(resource: &Ready) -> Option<&str> {
+    resource.own::<Exec>()?.creates.as_deref()
+}
+
+/// Whether a resource would create its missing path as an empty file or directory.
+pub(crate) fn has_no_content(resource: &Ready) -> bool {
+    let file = resource.own::<File>();
+    &*resource.common.ensure != "absent" && file.is_some_and(|file| !file.manages_content())
 }
 
 fn excuses(

@@ -478,7 +478,7 @@ impl<'a> Walk<'a> {
                 let unsatisfied = self.earlier.unsatisfied(resource, &all, self.session);
                 self.mistakes(unsatisfied);
                 self.resource(resource, env, run);
-                self.earlier.add(resource);
+                self.earlier.add(resource, env);
                 if self.size > limit::MOST && resource.kind.name == "apply" {
                     return;
                 }

@@ -336,6 +336,7 @@ impl Pending {
             followed: NameMap::default(),
             served_as: None,
             is_met: false,
+            has_own_edit: false,
         });
         if self.left.get(EVERYTHING).is_some() {
             self.subscribers[at].followed.or_default(EVERYTHING).is_left = true;
@@ -466,7 +467,22 @@ impl Pending {
             }
             own = self.open[origin].names.clone();
         }
+        self.exclude_editor(resource, edits);
         self.write_ahead(changing, (resource, plan), files)
+    }
+
+    /// Keeps a command from following its own edits in a later run.
+    fn exclude_editor(&mut self, resource: &Ready, edits: &[Text]) {
+        let Some(&at) = self.by_address.get(&address(&resource.common)) else {
+            return;
+        };
+        let subscriber = &mut self.subscribers[at];
+        for name in edits {
+            // A path is resolved in the outermost manifest, whose route is empty.
+            if let Some(Some(change)) = self.changed.get_mut(&scoped("", name)) {
+                subscriber.has_own_edit |= change.done.insert(subscriber.entry(""));
+            }
+        }
     }
 
     /// Records a change to `name` in the manifest with the route `scope`. Subscribers that were
@@ -527,7 +543,8 @@ impl Pending {
         let Some(&at) = self.by_address.get(&address(&resource.common)) else {
             return Ok(());
         };
-        let (subscriber, mut is_first) = (&mut self.subscribers[at], false);
+        let subscriber = &mut self.subscribers[at];
+        let mut is_first = core::mem::take(&mut subscriber.has_own_edit);
         let effect = Text::from(format!(
             "{} {}",
             subscriber.name,

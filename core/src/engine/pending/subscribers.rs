@@ -39,6 +39,9 @@ pub(super) struct Subscriber {
     pub(super) served_as: Option<Text>,
     /// Whether the subscriber has run, without a failure or an unmet requirement.
     pub(super) is_met: bool,
+    /// Whether the subscriber has made an edit, and its record on disk still lacks that the
+    /// subscriber does not follow it.
+    pub(super) has_own_edit: bool,
 }
 
 /// A resolved subscription to one resource name.

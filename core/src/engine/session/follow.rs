@@ -253,8 +253,15 @@ impl Session {
             // The matches of a wildcard count only where the wildcard is resolved.
             let history = self.history_of(to);
             let counts = |name: &&Reference| {
-                !edits::is_name(name.as_str())
-                    || (history.get(name).is_some() && !self.has_own_subscribers(name.as_str()))
+                let past = history.get(name);
+                if edits::is_name(name.as_str()) {
+                    // An edit has no further event once it is done, and it may be the subscriber's own.
+                    past.is_some_and(|past| Some(past.latest) > latest || !past.is_met())
+                        && !self.has_own_subscribers(name.as_str())
+                } else {
+                    let (common, reboots) = (&subscriber.common, subscriber.reboots());
+                    past.is_some() || !self.editable.has(name, common, reboots)
+                }
             };
             let named = named.iter().filter(counts);
             followed.extend(named.map(|name| (name.clone(), history, latest)));

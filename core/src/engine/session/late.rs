@@ -332,6 +332,8 @@ fn names<'a>(kind: &'a Type, common: &'a Common) -> impl Iterator<Item = String>
 fn all_names(kind: &Type, common: &Common, edits: &[Text]) -> Vec<String> {
     let mut all: Vec<String> = names(kind, common).collect();
     let contents = contents::name(kind, common);
+    // A command after the subscriber may only leave a stamp in its directory.
+    let edits = edits.iter().filter(|_| !kind.interaction.is_command);
     all.extend(
         contents
             .iter()

@@ -9,6 +9,7 @@ mod follow;
 mod late;
 mod saved;
 mod scope;
+mod unmade;
 mod unselected;
 mod unwritten;
 
@@ -21,6 +22,7 @@ use core::cell::{Cell, OnceCell, RefCell};
 use core::time::Duration;
 
 use super::announce::ReadAhead;
+use super::editable::Editable;
 use super::ending::{Reported, Unfinished};
 use super::event::{Event, Properties, Record};
 use super::history::History;
@@ -44,12 +46,13 @@ use crate::resource::{self, Identity, Reference, RunCache, contents};
 use crate::span::Source;
 use crate::text::secret::Secrets;
 use crate::value::json;
-use crate::value::{NameSet, Value};
+use crate::value::{NameMap, NameSet, Value};
 
 pub(super) use edits::{find_later_subscribers, warn_of_missed_edits};
 pub(super) use follow::Refresh;
 pub(super) use saved::SavedNames;
 pub(super) use scope::{Closed, Names};
+pub(super) use unmade::note_unmade;
 pub(super) use unwritten::note_unwritten;
 
 /// The state accumulated from earlier events, used by later resources and the summary.
@@ -88,6 +91,10 @@ pub struct Session {
     exceptions: edits::Exceptions,
     /// The titles of the resources whose files could not be written, by their events.
     unwritten: BTreeMap<EventId, String>,
+    /// The commands that have failed to create a path, by that path without symlinks.
+    unmade: NameMap<Reference>,
+    /// The paths that the resources so far may edit.
+    pub(super) editable: Editable,
     /// The changes that a dry run would have made so far.
     pub(super) predicted: PredictedState,
     /// The cache of state that was read for all resources at once.
@@ -394,6 +401,7 @@ impl Session {
         self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned) = Default::default();
         (self.late, self.turns, self.watched, self.reloader) = Default::default();
+        (self.unmade, self.editable) = Default::default();
         // The saved events of a session belong to the same script as this run.
         if self.own.total > 0 {
             (self.edits, self.exceptions) = Default::default();

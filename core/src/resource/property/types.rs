@@ -61,10 +61,12 @@ impl PropertyType for Field<Text> {
         if let Self::Ready(text) = self {
             return Ok(text.clone());
         }
-        // When only paths are needed, evaluate nothing but `source`. Otherwise, as in the
-        // reference, only `content` may evaluate to a list or a map.
+        // When only paths are needed, evaluate nothing but `source` and `creates`. Otherwise, as in
+        // the reference, only `content` may evaluate to a list or a map.
         let text = match key {
-            _ if key != "source" && env.world().is_for_paths() => Ok(self.as_ref().into()),
+            _ if !matches!(key, "source" | "creates") && env.world().is_for_paths() => {
+                Ok(self.as_ref().into())
+            }
             "content" => Self::resolve(self, &env.for_content(self.as_ref())),
             _ => self.scalar(env),
         };

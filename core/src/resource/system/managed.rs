@@ -136,7 +136,8 @@ impl Managed {
         self.add(&id, &writes, &mut NameMap::default(), host);
         let purged = self.purged.borrow();
         let is_purged = |path: &&str| with_parents(path).any(|path| purged.contains(path));
-        if let Some(path) = writes.iter().map(|(path, _)| path).find(is_purged) {
+        let spared = writes.spared.iter().map(String::as_str);
+        if let Some(path) = (writes.iter().map(|(path, _)| path).chain(spared)).find(is_purged) {
             self.warn(&format!(
                 "`purge` has removed {path} before this resource was loaded: add the path to \
                  `keep`, or move the purge after this resource"

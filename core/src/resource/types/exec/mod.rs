@@ -18,9 +18,11 @@ use crate::resource::property::{
 };
 use crate::resource::things::{Detail, Things};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Provider, ProviderInfo, Resource, Undo, member,
+    Common, Context, Deltas, Details, Done, Doubt, Provider, ProviderInfo, Resource, Undo, Writes,
+    member,
 };
 use crate::text::operators;
+use crate::text::path::is_absolute;
 use crate::text::shell::MISUNDERSTOOD;
 use crate::value::{Text, Value};
 
@@ -382,6 +384,12 @@ impl Interaction for Exec {
     const DONE: &'static str = "has run";
 
     fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
+
+    fn writes(&self, _: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
+        let creates = self.creates.as_deref().filter(|path| is_absolute(path));
+        to.spared.extend(creates.map(String::from));
+        Ok(())
+    }
 }
 
 impl Exec {
