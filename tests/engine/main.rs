@@ -18,6 +18,7 @@ mod each;
 mod events;
 mod findings;
 mod functions;
+mod generated_files;
 mod given_data;
 mod glob;
 mod hints;

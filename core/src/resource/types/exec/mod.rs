@@ -89,6 +89,12 @@ properties! {
     /// - if the manifest is inside a folder that you apply with `--host` or `--manifest`, or
     ///   pack as a bundle.
     ///
+    /// ## The path in `creates`
+    ///
+    /// `purge` spares an absolute `creates`, and a later subscription to that path follows the
+    /// command. If the command fails, or is skipped for its `require`, a `file` without content is
+    /// skipped rather than create that path empty.
+    ///
     /// ## Output
     ///
     /// On a running machine, ccm shows the output of a command only if it fails, or with `logoutput`.
