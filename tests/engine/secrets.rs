@@ -7,6 +7,7 @@ use ccm_core::host::memory::{Memory, Reply};
 
 use super::machine::{Case, machine};
 
+mod made;
 mod reads;
 
 /// All that a run of one resource says, and all that it records in a session.

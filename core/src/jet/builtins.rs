@@ -306,7 +306,7 @@ impl<'t> Runtime<'t> {
         for argument in written {
             given.push(match (&argument.kind, &piped) {
                 (ExprKind::Underscore, Some(piped)) => piped.clone(),
-                _ => self.eval(argument)?,
+                _ => self.eval_argument(argument)?,
             });
         }
         Ok(given)

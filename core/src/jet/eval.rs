@@ -85,9 +85,28 @@ impl<'t> Runtime<'t> {
         };
         if let Val::Plain(data) | Val::Inside(data) = &value {
             reads.excuse(start, data);
+            reads.note_made(start, data);
         }
-        let made = reads.is_collected(start).then(|| value.data()).flatten();
+        let is_followed = reads.has_secret(start) && reads.is_collecting();
+        let made = is_followed.then(|| value.data()).flatten();
         Ok(made.map_or(value, |data| Val::Plain(reads.marked(&data, start, false))))
+    }
+
+    /// Evaluates an argument of a call.
+    pub(super) fn eval_argument(&mut self, expr: &'t Expr) -> Result<Val> {
+        let start = self.reads();
+        let value = self.eval(expr)?;
+        self.note_made(start, Some(&value));
+        Ok(value)
+    }
+
+    /// Notes an intermediate value, which was evaluated since `start`.
+    pub(super) fn note_made(&self, start: ReadCount, value: Option<&Val>) {
+        if let Some(Val::Plain(data) | Val::Inside(data)) = value
+            && let Some(reads) = self.scope.functions.secret_reads()
+        {
+            reads.note_made(start, data);
+        }
     }
 
     /// The number of reads of secrets so far.

@@ -345,7 +345,10 @@ impl<'t> Runtime<'t> {
                     self.note_output(start, value.as_ref());
                     return self.write(escape, value, stage, pipe.stages.get(at + 1));
                 }
-                Some(function) => self.call(function, &stage.arguments, value, span)?,
+                Some(function) => {
+                    self.note_made(start, value.as_ref());
+                    self.call(function, &stage.arguments, value, span)?
+                }
                 None => Val::Missing,
             });
         }
@@ -399,7 +402,9 @@ impl<'t> Runtime<'t> {
             self.escape(escape, &value, stage.function.span)
         })?;
         for argument in &stage.arguments.list {
+            let start = self.reads();
             let value = self.eval(argument)?;
+            self.note_output(start, Some(&value));
             self.escape(escape, &value, argument.span)?;
         }
         next.map_or(Ok(()), |next| {

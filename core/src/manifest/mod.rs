@@ -307,17 +307,7 @@ fn printed(
     let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
     let own = &env.world().slips;
     let reads = own.secret_reads.count();
-    let (rendered, made) = own.secret_reads.collect_output(|| own.of_part(render));
-    let (printed, slips) = rendered?;
-    let lines = made.iter().flat_map(|text| text.lines());
-    // The template's own words are public, also if a secret has chosen them.
-    let lines: Vec<Value> = lines
-        .filter(|line| !template.text().contains(line))
-        .map(Value::text)
-        .collect();
-    if !lines.is_empty() {
-        inputs.host.add_private(&Value::list(lines));
-    }
+    let (printed, slips) = env.hiding(template.text(), || own.of_part(render))?;
     own.reads.has_list_of_machine.set(env.has_read_machine());
     own.prints_secret.set(own.secret_reads.has_secret(reads));
     list_slips::assign(slips, &template, &printed, env, inputs.host);

@@ -58,11 +58,12 @@ impl Functions for Env<'_> {
     }
 
     fn call(&self, name: &str, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
-        match name {
+        let output = match name {
             "template" => self.template(text("template", arguments, 0)?, fuel),
             "jet" => self.jet(arguments, fuel),
-            _ => self.noted(name, arguments, self.call_leaf(name, arguments, fuel)),
-        }
+            _ => return self.noted(name, arguments, self.call_leaf(name, arguments, fuel)),
+        };
+        output.inspect(|output| self.world.slips.secret_reads.note_rendered(output))
     }
 
     fn methods(&self) -> &[&'static str] {

@@ -93,6 +93,7 @@ mod jinja;
 mod keys;
 mod lists;
 mod machine;
+mod made;
 mod nearest;
 mod numbers;
 mod printf;
@@ -497,7 +498,7 @@ impl<'a> Env<'a> {
     ) -> Result<Value> {
         let inner = text.get(expression.inner.clone()).unwrap_or("");
         let earlier = self.world.slips.len();
-        let result = self.evaluate_with(inner, pass.fuel);
+        let result = self.evaluate_hiding(inner, pass.fuel);
         self.conclude(result, text, expression, pass, earlier)
     }
 

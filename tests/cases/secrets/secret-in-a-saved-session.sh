@@ -2,7 +2,7 @@
 # Right: no saved event has the secret, and later calls still find each command by its real name.
 # Tier: slow
 mkdir session; export CCM_SESSION_STORE=$PWD/session
-(umask 077; echo 'data: {password: correct-horse, other: correct-mule}' >.hiera); secret='{{ Data.password }}'
+(umask 077; echo 'data: {password: correct-horse, other: correct-mule, backwards: yeknod-tcerroc}' >.hiera); secret='{{ Data.password }}'
 saves() {
     ends "$1" ccm ensure exec "${@:2}"
     exits 1 grep -r correct- session || fail "saved by: ${*:2}"
@@ -11,6 +11,7 @@ saves() {
 hides() { saves "$@"; exits 1 grep correct- out.txt || fail "shown by: ${*:2}"; }
 hides 0 "echo --token $secret" --logoutput
 hides 0 "PASSWORD=$secret true" --provider shell
+hides 0 "echo {{ join(reverse(split(Data.backwards, '')), '') }}" --logoutput
 hides 4 "/missing/$secret now"
 hides 0 guards --command "echo $secret" --exec-if "echo $secret" --exec-unless "false $secret" --undo "echo $secret"
 hides 4 prints --command "sh -c 'echo \$A; exit 1'" --environment "A=$secret"

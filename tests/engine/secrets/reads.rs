@@ -120,12 +120,10 @@ fn each_private_file_that_is_read_closes_a_new_file_but_a_part_of_the_kernels() 
 }
 
 #[test]
-fn a_private_file_that_a_role_gets_closes_a_new_file_and_no_existing_one() {
+fn a_private_file_that_a_role_gets_closes_a_new_file() {
     let given = r#"{key: "{{ trim(file('/etc/key')) }}", text: "{{ file('/motd') }}"}"#;
     assert_eq!(mode_of_content(given, "{{ upper(Data.key) }}"), 0o600);
     assert_eq!(mode_of_content(given, "{{ Data.text }}"), 0o644);
-    let line = "line: {name: /srv/out, line: '{{ Data.key }}'}";
-    assert_eq!(mode(given, line, host().with_file("/srv/out", "")), 0o644);
 }
 
 #[test]

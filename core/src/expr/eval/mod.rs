@@ -203,10 +203,12 @@ impl<'a> Evaluator<'a> {
             } => self
                 .index(id, *base, *key, *optional)
                 .and_then(|val| self.usable(id, val)),
-            Node::Slice { base, from, to } => self.slice(id, *base, [*from, *to]),
-            Node::Call(children) => self.call(id, *children),
+            Node::Slice { base, from, to } => {
+                self.making(|this| this.slice(id, *base, [*from, *to]))
+            }
+            Node::Call(children) => self.making(|this| this.call(id, *children)),
             Node::Builtin(builtin, arguments) => self
-                .builtin(id, builtin, *arguments)
+                .making(|this| this.builtin(id, builtin, *arguments))
                 .and_then(|val| self.bounded(id, val)),
             Node::Loop {
                 kind, arguments, ..

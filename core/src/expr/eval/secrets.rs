@@ -82,6 +82,17 @@ impl Evaluator<'_> {
         reads.map(SecretReads::count).unwrap_or_default()
     }
 
+    /// Evaluates a node that may make a new text of a secret, and notes that text.
+    #[inline]
+    pub(super) fn making(&mut self, make: impl FnOnce(&mut Self) -> Result<Val>) -> Result<Val> {
+        let start = self.reads();
+        let val = make(self)?;
+        if let (Val::Plain(value), Some(reads)) = (&val, self.scope.functions.secret_reads()) {
+            reads.note_made(start, value);
+        }
+        Ok(val)
+    }
+
     /// Notes a call of a builtin or a method.
     pub(super) fn note_call(&self, name: &str, arguments: &[Val], result: &Val) {
         let Some(reads) = self.scope.functions.secret_reads() else {

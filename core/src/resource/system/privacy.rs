@@ -3,7 +3,7 @@
 //! - A new file is closed if its template reads a secret, or if its source is private.
 //! - A secret is not written into an existing file that everybody can read. Closing that file could
 //!   stop the daemon that reads it. So it is closed only if this run has created it, or is
-//!   going to close it.
+//!   going to close it. A private file of the machine, unlike one of the site, counts as a secret here.
 //! - An existing private path is never opened.
 //!
 //! The rules for secrets hold neither on FAT nor below a directory that others cannot enter, unless
@@ -127,7 +127,7 @@ impl Privacy {
     /// Whether the secret is, or would be, in an existing file that everybody can read, and no
     /// resource asks for that.
     pub(crate) fn is_exposed(&self, path: &str, cache: &RunCache, host: &dyn Host) -> bool {
-        self.readable_mode(path, host).is_some_and(|mode| {
+        self.readable_mode(path, cache, host).is_some_and(|mode| {
             !is_exempt(path, cache, host)
                 && !given_modes::is_as_given(path, mode, cache, host)
                 && !given_modes::decides(path, cache, host)
@@ -136,17 +136,27 @@ impl Privacy {
 
     /// Whether a later role decides what becomes of the secret. It may give the file a mode, or open
     /// its directory.
-    pub(crate) fn needs_later(&self, path: &str, host: &dyn Host) -> bool {
-        self.readable_mode(path, host).is_some()
+    pub(crate) fn needs_later(&self, path: &str, cache: &RunCache, host: &dyn Host) -> bool {
+        self.readable_mode(path, cache, host).is_some()
             || (self.is_secret
                 && !matches!(host.stat(path), Ok(Some(found)) if found.kind == FileKind::Regular)
                 && is_in_private_directory(path, host))
     }
 
     /// The mode of the file, if the content is secret and that mode lets everybody read.
-    fn readable_mode(&self, path: &str, host: &dyn Host) -> Option<u32> {
-        let found = self.is_secret.then(|| host.stat_target(path).ok()?)??;
+    fn readable_mode(&self, path: &str, cache: &RunCache, host: &dyn Host) -> Option<u32> {
+        let is_secret = self.is_secret || self.reads_private_file_of_machine(cache, host);
+        let found = is_secret.then(|| host.stat_target(path).ok()?)??;
         (found.kind == FileKind::Regular && found.mode & 0o004 != 0).then_some(found.mode)
+    }
+
+    /// The mode of a file of the site may be an accident of its checkout, and FAT has no modes.
+    fn reads_private_file_of_machine(&self, cache: &RunCache, host: &dyn Host) -> bool {
+        self.files.iter().flat_map(|all| all.iter()).any(|file| {
+            is_far_from_site(file, cache, host)
+                && matches!(host.stat_target(file), Ok(Some(found)) if found.mode & 0o004 == 0)
+                && host.modeless(&path::parent(file)).is_none()
+        })
     }
 
     /// The mode that closes a file which [`Privacy::is_exposed`], if this run has created it, and
@@ -160,7 +170,7 @@ impl Privacy {
         host: &dyn Host,
     ) -> Option<NewMode> {
         let (mode, real) = (
-            self.readable_mode(path, host)?,
+            self.readable_mode(path, cache, host)?,
             real_path::of(path, host).ok()?,
         );
         if given_modes::closes(path, cache, host) && !is_exempt(path, cache, host) {
@@ -305,6 +315,9 @@ fn is_far_from_site(file: &str, cache: &RunCache, host: &dyn Host) -> bool {
         .filter_map(|manifest| manifest.world.slips.manifest.as_ref());
     let mut directories = files.map(|(_, directory)| &**directory).peekable();
     let is_near = |directory: &str| {
+        if folder::is_in(file, directory) {
+            return true;
+        }
         let directory = path::resolve(&host.working_directory().unwrap_or_default(), directory);
         let above = path::parent(&directory);
         folder::is_in(file, if above == "/" { &directory } else { &above })

@@ -143,6 +143,8 @@ properties! {
     /// - If fewer users may read a source or template than its manifest, the new file gets that
     ///   source's mode. A file that `file()` reads is a source too, also through `each` or the
     ///   `data` of a role. A file of /sys or /proc counts only in `content`, as its only call.
+    /// - A private source outside the site, such as a key of the machine, is not written into a
+    ///   file that everybody can read, like a secret.
     /// - A file that replaces a symlink is as private as the target of that symlink.
     ///
     /// ## Delete unmanaged files
@@ -457,8 +459,8 @@ impl Interaction for File {
         self.purge
     }
 
-    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
-        self.privacy.needs_later(&common.name, host)
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        self.privacy.needs_later(&common.name, cache, host)
     }
 
     fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {

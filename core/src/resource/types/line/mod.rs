@@ -395,8 +395,8 @@ impl Interaction for Line {
         things::list(self, common, detail, to);
     }
 
-    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
-        (self.privacy).needs_later(self.path.as_deref().unwrap_or(&common.name), host)
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
+        (self.privacy).needs_later(self.path.as_deref().unwrap_or(&common.name), cache, host)
     }
 
     fn on_left_out(resource: &Planned, resolve: &Resolve<'_>, cache: &RunCache) {

@@ -354,10 +354,10 @@ impl Interaction for Scaffold {
         things::list(self, &path_key(&common.name), to);
     }
 
-    fn needs_later(&self, common: &Common, _: &RunCache, host: &dyn Host) -> bool {
+    fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
         let mut origins = self.source.origins().iter();
         origins.any(|(name, origin)| {
-            (origin.privacy).needs_later(&path::join(&[&common.name, name]), host)
+            (origin.privacy).needs_later(&path::join(&[&common.name, name]), cache, host)
         })
     }
 

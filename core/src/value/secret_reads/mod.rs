@@ -13,8 +13,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::{Map, Text, Value, json, show};
+use super::{Map, Text, Value, show};
 use crate::text::secret::SHORTEST;
+
+mod made;
 
 /// The secret values of a run, and how often code has read one.
 #[derive(Default)]
@@ -31,8 +33,8 @@ pub struct SecretReads {
     count: Cell<Count>,
     /// The test of [`SecretReads::search`], until a value passes it.
     wanted: RefCell<Option<Test>>,
-    /// The texts of [`SecretReads::collect_output`], while it runs.
-    output: RefCell<Option<Vec<Text>>>,
+    /// The texts of [`SecretReads::collect`], while it runs.
+    made: RefCell<Option<made::Made>>,
 }
 
 /// The number of reads so far, for each [`Origin`]. Compare it before and after an evaluation.
@@ -105,35 +107,12 @@ impl SecretReads {
 
     /// Runs an evaluation, and also returns whether it has read a scalar that `is_wanted`.
     pub(crate) fn search<T>(&self, is_wanted: Test, evaluate: impl FnOnce() -> T) -> (T, bool) {
-        self.wanted.replace(Some(is_wanted));
+        let outer = self.wanted.replace(Some(is_wanted));
         let result = evaluate();
-        (result, self.wanted.take().is_none())
-    }
-
-    /// Renders a template whose output is read as YAML, where no text keeps its address. Also returns
-    /// the texts that it has made of secrets, and has printed.
-    pub(crate) fn collect_output<T>(&self, render: impl FnOnce() -> T) -> (T, Vec<Text>) {
-        self.output.replace(Some(Vec::new()));
-        let result = render();
-        (result, self.output.take().unwrap_or_default())
-    }
-
-    /// Whether [`SecretReads::collect_output`] must follow what code has made since `start`.
-    pub(crate) fn is_collected(&self, start: Count) -> bool {
-        self.has_secret(start) && self.output.borrow().is_some()
-    }
-
-    /// Notes that a template prints a value which it has evaluated since `start`.
-    pub(crate) fn note_output(&self, start: Count, value: &Value) {
-        if self.has_secret(start)
-            && let (Some(output), Value::Text(text)) = (&mut *self.output.borrow_mut(), value)
-        {
-            // YAML removes the quotes and escapes of `toJSON`.
-            output.push(match json::parse(text) {
-                Ok(Value::Text(quoted)) => quoted,
-                _ => text.clone(),
-            });
-        }
+        let is_found = self.wanted.take().is_none();
+        // Nested searches look for the same values.
+        self.wanted.replace(outer.filter(|_| !is_found));
+        (result, is_found)
     }
 
     // Reads

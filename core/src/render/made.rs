@@ -1,0 +1,65 @@
+//! Hides what the code of a resource makes of a secret, such as `fromJSON(Data.account).password`.
+//!
+//! The languages collect those texts, and the host adds them to the private values of the run. The
+//! `content` of a file is left out: it is never shown, and most of its lines are public.
+
+use alloc::rc::Rc;
+use alloc::vec::Vec;
+
+use super::Env;
+use crate::error::Result;
+use crate::names::Fuel;
+use crate::text::secret::Secrets;
+use crate::value::{Text, Value, show};
+
+impl Env<'_> {
+    /// Runs `code`, and hides what it makes of secrets. Its own words stay public.
+    pub(crate) fn hiding<T>(&self, code: &str, evaluate: impl FnOnce() -> T) -> T {
+        let (result, made) = self.world.slips.secret_reads.collect(evaluate);
+        if !made.is_empty() {
+            self.hide(&made, code);
+        }
+        result
+    }
+
+    /// Evaluates an expression, and hides what it makes of secrets.
+    pub(super) fn evaluate_hiding(&self, code: &str, fuel: &Fuel) -> Result<Value> {
+        let Some(host) = self.network.filter(|_| !self.caller.is_in_content) else {
+            return self.evaluate_with(code, fuel);
+        };
+        let reads = &self.world.slips.secret_reads;
+        let (start, private) = (reads.count(), host.private_values());
+        let evaluate = || self.evaluate_with(code, fuel);
+        self.hiding(code, || {
+            // The values of a private `.env` or `--hiera` have no marks.
+            let (result, is_private) = if private.is_empty() {
+                (evaluate(), false)
+            } else {
+                reads.search(Rc::new(move |value| has_any(value, &private)), evaluate)
+            };
+            match &result {
+                _ if !is_private && !reads.has_secret(start) => {}
+                Ok(number @ (Value::Int(_) | Value::Float(_))) => {
+                    reads.note_new(&Value::Text(show::text(number)));
+                }
+                Ok(value) => reads.note_new(value),
+                Err(_) => {}
+            }
+            result
+        })
+    }
+
+    #[cold]
+    fn hide(&self, made: &[Text], code: &str) {
+        let Some(host) = self.network else { return };
+        let known = host.private_values();
+        // Around a known secret, a line is public: the rest of a URL, or a pair of quotes.
+        let is_new = |line: &&str| known.found_in(line).next().is_none() && !code.contains(line);
+        let lines = made.iter().flat_map(|text| text.lines()).filter(is_new);
+        host.add_private(&Value::list(lines.map(Value::text).collect::<Vec<_>>()));
+    }
+}
+
+fn has_any(value: &Value, private: &Secrets) -> bool {
+    (value.as_text()).is_some_and(|text| private.found_in(text).next().is_some())
+}

@@ -1,0 +1,55 @@
+//! What the code of a resource makes of a secret is hidden, and its public words are not.
+
+use ccm_core::host::memory::Memory;
+
+use super::shown;
+use crate::machine::machine;
+
+const SECRET: &str = "kvGet('vault', 'token')";
+
+fn host() -> Memory {
+    machine().with_key_value("vault", "token", "canary-4471-bird")
+}
+
+fn shown_of_command(command: &str, host: Memory) -> String {
+    let command = format!("/bin/true {}", command.replace("SECRET", SECRET));
+    shown(&format!("exec: {{name: x, command: {command:?}}}"), host)
+}
+
+#[test]
+fn a_secret_that_a_command_transforms_is_hidden() {
+    for code in [
+        "upper(SECRET)",
+        "split(SECRET, '-')[0]",
+        "SECRET[0:6]",
+        "SECRET + upper(SECRET)",
+        "shellQuote(upper(SECRET))",
+        "join(map(split(SECRET, '-'), upper(#)), ' ')",
+        "int(split(SECRET, '-')[1])",
+        "printf('%.6s', SECRET)",
+        r#"jet('[[ upper(kvGet("vault", "token")) ]]')"#,
+        r#"jet('[[ x := upper(kvGet("vault", "token")) ]][[ x[0:6] ]]')"#,
+        r#"jet('[[ raw: upper(kvGet("vault", "token")) ]]')"#,
+    ] {
+        let shown = shown_of_command(&format!("{{{{ {code} }}}}"), host()).to_lowercase();
+        assert!(shown.contains("/bin/true "), "{code}\n{shown}");
+        assert!(shown.contains("redacted"), "{code}\n{shown}");
+        let is_shown = shown.contains("canary") || shown.contains("true 4471");
+        assert!(!is_shown, "{code}\n{shown}");
+    }
+}
+
+#[test]
+fn the_public_words_around_a_secret_stay_readable() {
+    let script = "--verbose\n--token=[[ upper(kvGet(\"vault\", \"token\")) ]]\n";
+    for (code, wanted) in [
+        ("'--user=ann:' + SECRET", "--user=ann:REDACTED"),
+        ("shellQuote(SECRET)", "'REDACTED'"),
+        ("SECRET == 'x' ? '--test' : '--live'", "--live"),
+        ("trim(jet('/script.jet'))", "--verbose\\n--token=REDACTED"),
+    ] {
+        let host = host().with_file("/script.jet", script);
+        let shown = shown_of_command(&format!("{{{{ {code} }}}}"), host);
+        assert!(shown.contains(&format!("true {wanted}")), "{code}\n{shown}");
+    }
+}
