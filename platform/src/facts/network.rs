@@ -21,20 +21,22 @@ pub(super) const ADDRESS: &[Member] = &[Member::new("Addr", "addr")];
 
 pub(super) fn facts(wanted: bool) -> Value {
     let found = if wanted { interfaces() } else { Vec::new() };
-    let speaks_from = |near, far| {
-        if found.is_empty() {
-            None
-        } else {
-            source(near, far)
-        }
+    // No host has the first address, so it has no route of its own, as the name servers that
+    // watch an uplink do. The second one is for routers that reject all reserved addresses.
+    let speaks_from = |near, far: [IpAddr; 2]| {
+        let mut far = far.into_iter().filter(|_| !found.is_empty());
+        far.find_map(|far| source(near, far))
     };
     let default4 = speaks_from(
         Ipv4Addr::UNSPECIFIED.into(),
-        Ipv4Addr::new(1, 1, 1, 1).into(),
+        [[192, 88, 99, 254].into(), [1, 1, 1, 1].into()],
     );
     let default6 = speaks_from(
         Ipv6Addr::UNSPECIFIED.into(),
-        Ipv6Addr::new(0x2001, 0x4860, 0x4860, 0, 0, 0, 0, 0x8888).into(),
+        [
+            Ipv6Addr::new(0x2001, 0x10, 0, 0, 0, 0, 0, 1).into(),
+            Ipv6Addr::new(0x2001, 0x4860, 0x4860, 0, 0, 0, 0, 0x8888).into(),
+        ],
     );
     let shown = |address: Option<IpAddr>| {
         Value::from(

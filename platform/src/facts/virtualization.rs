@@ -30,17 +30,20 @@ fn evidence(roots: &Roots) -> Vec<Guest> {
     let exists = |base: &str, name: &str| Path::new(&format!("{base}/{name}")).exists();
     let proc = |name: &str| roots.proc(name).unwrap_or_default();
     let [groups, status, modules] = ["self/cgroup", "self/status", "modules"].map(proc);
+    let variables = proc("1/environ");
     let has_lxc = exists(&roots.root, "usr/bin/lxc-version") && roots.proc("self/cgroup").is_some();
     let cpus = roots.cpuinfo();
     #[rustfmt::skip]
     let rows = [
         ("docker",        "guest", exists(&roots.root, ".dockerenv")),
+        ("podman",        "guest", exists(&roots.root, "run/.containerenv")),
+        ("systemd-nspawn", "guest", variables.contains("container=systemd-nspawn")),
         ("rkt",           "host",  os_release(roots).get("ID") == "coreos"),
         ("lxc",           "guest", groups.contains("lxc")),
         ("docker",        "guest", groups.contains("docker")),
         ("rkt",           "guest", groups.contains("machine-rkt")),
         ("lxc",           "host",  has_lxc),
-        ("lxc",           "guest", proc("1/environ").contains("container=lxc")),
+        ("lxc",           "guest", variables.contains("container=lxc")),
         ("linux-vserver", "",      status.contains("s_context:") || status.contains("VxID:")),
         ("openvz",        "host",  exists(&roots.proc, "bc/0")),
         ("openvz",        "guest", exists(&roots.proc, "vz")),
