@@ -106,3 +106,9 @@ fn a_section_of_openwrt_is_an_existing_entry() {
     assert_eq!(host.text("/etc/config/fstab"), Some(&*wanted));
     assert_eq!(host.text("/etc/fstab"), None);
 }
+
+#[test]
+fn a_mount_point_with_the_escape_of_fstab_is_refused() {
+    let mount = r"mount: {name: '/srv/a\040b', device: /dev/sda1, fstype: ext4}";
+    assert!(refusal(mount).contains("write a space"));
+}

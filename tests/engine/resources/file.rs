@@ -617,3 +617,11 @@ fn a_source_can_be_on_a_server() {
         .to_string();
     assert!(error.contains(address), "{error}");
 }
+
+#[test]
+fn a_kernel_parameter_is_refused_before_it_is_written() {
+    let mut host = Memory::new().with_file("/proc/sys/vm/swappiness", "60\n");
+    let file = "file: {name: /proc/sys/vm/swappiness, content: '1'}";
+    assert!(failure(file, &mut host).contains("`sysctl`"));
+    assert_eq!(host.text("/proc/sys/vm/swappiness"), Some("60\n"));
+}

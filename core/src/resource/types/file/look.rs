@@ -64,6 +64,11 @@ pub(super) fn observe(
     }
     refuse_kind(wanted, path, &state)?;
     state.content = compare(wanted, common, &state, cache, host)?;
+    // The kernel shows no size, and respells values, so such a file would never be right.
+    if state.content == Bytes::Other && wanted.into.is_none() && path.starts_with("/proc/sys/") {
+        let text = format!("{path} is a kernel parameter: set it with the type `sysctl`");
+        return Err(Error::invalid(text));
+    }
     state.ids = (
         number(wanted.owner.as_deref(), |name| host.user(name))?,
         number(wanted.group.as_deref(), |name| host.group(name))?,

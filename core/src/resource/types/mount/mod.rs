@@ -151,6 +151,11 @@ impl Resource for Mount {
         if common.name.contains(['\n', '\r']) {
             return Err(common.name_fault("a mount point must be one line"));
         }
+        if read.ensure != Ensure::Absent && common.name.contains(r"\040") {
+            return Err(
+                common.name_fault(r"write a space instead of \040: ccm escapes it in fstab")
+            );
+        }
         let is_odd = |device: &str| device.starts_with(['-', '#']) || device.contains(['\n', '\r']);
         if read.device.as_deref().is_some_and(is_odd) {
             return Err(block.fault(
