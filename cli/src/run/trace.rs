@@ -366,6 +366,7 @@ impl Files for Traced<'_> {
         fn is_mount_point(&self, path: &str) -> Result<bool>;
         fn is_same_inode(&self, path: &str, other: &str) -> bool;
         fn journal(&self) -> Option<std::rc::Rc<dyn ccm_core::host::Journal>>;
+        fn masked_bits(&self, path: &str) -> Result<u32>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
         fn storage(&self, directory: &str) -> ccm_core::host::Storage;
         fn umask(&self) -> u32;

@@ -396,6 +396,14 @@ pub trait Files {
     /// When the file system does not report its free space.
     fn free(&self, path: &str) -> Result<u64>;
 
+    /// The permissions that the ACL of a path withholds from its group, whatever its mode shows.
+    ///
+    /// # Errors
+    /// When the ACL cannot be read.
+    fn masked_bits(&self, _path: &str) -> Result<u32> {
+        Ok(0)
+    }
+
     /// Returns `Some` if the file system containing `path` is known to store neither owners nor
     /// modes, like FAT.
     fn modeless(&self, path: &str) -> Option<Modeless>;

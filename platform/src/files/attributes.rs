@@ -12,6 +12,7 @@ use nix::sys::stat::{FchmodatFlags, Mode, fchmod, fchmodat};
 use nix::unistd::{Gid, Uid, fchownat};
 use rustix::io::Errno as XattrErrno;
 
+use super::extended::Holder;
 use super::target::Target;
 use super::temporary::Temporary;
 use super::{kind, mode};
@@ -79,6 +80,16 @@ impl Rights {
         owner == 0 || owner == self.uid
     }
 
+    /// Returns the rights that `wanted` starts from, if the file at `target` has these. Without
+    /// a wanted mode, the group gains nothing when a new owner makes the file lose its ACL.
+    pub(super) fn before(self, wanted: &Attributes, target: &Target<'_>) -> Result<Self> {
+        if wanted.mode.is_some() || self.with(wanted).trust(self.uid) {
+            return Ok(self);
+        }
+        let mode = self.mode & !masked_bits(target)?;
+        Ok(Self { mode, ..self })
+    }
+
     /// Lists the steps that change `self` into `goal`. Rights are removed before the owner changes
     /// and added after that, so that no user has more rights in between than before or after.
     fn steps_to(self, goal: Self) -> Vec<Step> {
@@ -111,6 +122,26 @@ impl Rights {
     }
 }
 
+/// The bits of the group that the ACL of a file withholds from it. With an ACL, the mode shows the
+/// mask in their place.
+pub(super) fn masked_bits(target: &Target<'_>) -> Result<u32> {
+    // Opening works without /proc, but would start a device.
+    let is_plain = |status| matches!(kind(&status), FileKind::Regular | FileKind::Directory);
+    let is_plain = target.stat()?.is_some_and(is_plain);
+    let file = is_plain.then(|| target.open(OFlag::O_RDONLY));
+    let all = match &file {
+        Some(Ok(file)) => Holder::Open(file.as_fd()).read(target.path)?,
+        Some(Err(_)) | None => Holder::at(target).read(target.path)?,
+    };
+    let mut all = all.iter();
+    let list = all.find(|(name, _)| name == ACCESS_LISTS[0].as_bytes());
+    // After the version, each entry has a tag, permissions and an ID, all little-endian.
+    let entries = list.and_then(|(_, list)| list.get(4..)).unwrap_or_default();
+    let mut entries = entries.as_chunks::<8>().0.iter();
+    let group = entries.find(|entry| entry[0] == ACL_GROUP_OBJ);
+    Ok(group.map_or(0, |entry| u32::from(!entry[2] & 7) << 3))
+}
+
 /// Sets attributes in place. A symlink is refused. Returns `false` if the file system ignores them.
 pub(super) fn set_in_place(target: &Target<'_>, wanted: &Attributes, sync: bool) -> Result<bool> {
     // O_PATH opens anything without an effect on it: a device is not started, a FIFO does not
@@ -125,13 +156,14 @@ pub(super) fn set_in_place(target: &Target<'_>, wanted: &Attributes, sync: bool)
     }
     refuse_foreign_hard_link(&target.directory, &before, "chmod", target.path)?;
     let inode = Inode::reference(target, &found);
+    let is_directory = kind(&before) == FileKind::Directory;
+    let before = Rights::of(&before).before(wanted, target)?;
     // If no mode is wanted, request a directory's current mode, so that it keeps its setgid bit.
-    let kept = (kind(&before) == FileKind::Directory).then(|| mode(&before));
+    let kept = is_directory.then_some(before.mode);
     let wanted = Attributes {
         mode: wanted.mode.or(kept),
         ..*wanted
     };
-    let before = Rights::of(&before);
     let set = set_or_learn(target, before.with(&wanted), &inode);
     if set.is_err() {
         // Restore the old rights. If that fails too, only the first error is reported.
@@ -309,6 +341,8 @@ impl<'a> Inode<'a> {
 
 /// Extended attributes with access lists: of the file itself, and for new files in a directory.
 const ACCESS_LISTS: [&str; 2] = ["system.posix_acl_access", "system.posix_acl_default"];
+/// The tag of the entry for the file's own group in an access list.
+const ACL_GROUP_OBJ: u8 = 4;
 
 /// File systems that store no owners or modes, or only with some servers and options.
 const FILE_SYSTEMS: [(u32, &str); 7] = [

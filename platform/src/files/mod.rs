@@ -416,6 +416,11 @@ impl Files for Linux {
         free(path.as_ref()).map_err(|errno| fault("examine", path, errno))
     }
 
+    fn masked_bits(&self, path: &str) -> Result<u32> {
+        self.reach(path)?;
+        attributes::masked_bits(&Target::or_root(path)?)
+    }
+
     fn modeless(&self, path: &str) -> Option<Modeless> {
         self.learned.modeless(path)
     }

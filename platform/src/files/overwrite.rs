@@ -28,7 +28,7 @@ pub(super) fn file(
 ) -> Result<Written> {
     let (file, old) = open(target)?;
     let new = Version {
-        rights: old.rights.with(wanted),
+        rights: old.rights.before(wanted, target)?.with(wanted),
         content,
     };
     if target.is_of_kernel() {

@@ -329,8 +329,11 @@ pub(super) fn set_attributes(
         None if replaces => target.stat()?,
         None => None,
     };
-    let now = old_status.map_or_else(|| inode.status(), Ok)?;
-    let mut goal = Rights::of(&now).with(wanted);
+    let now = match &old_status {
+        Some(status) => Rights::of(status).before(wanted, target)?,
+        None => inode.rights()?,
+    };
+    let mut goal = now.with(wanted);
     // Drop the ACL inherited from the directory if an untrusted user could have set it.
     let directory = fstat(&target.directory).map_err(fail)?;
     if !goal.trust(directory.st_uid) {

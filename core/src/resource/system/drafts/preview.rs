@@ -169,6 +169,7 @@ impl Files for Preview<'_> {
         ) -> Result<Vec<String>>;
         fn usage(&self, path: &str) -> Result<u8>;
         fn free(&self, path: &str) -> Result<u64>;
+        fn masked_bits(&self, path: &str) -> Result<u32>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
         fn umask(&self) -> u32;
         fn disks(&self) -> Option<&dyn Disks>;

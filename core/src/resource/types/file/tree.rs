@@ -494,7 +494,12 @@ impl Walk<'_> {
                 mode |= existing.map_or(inherited.setgid, |found| found.mode & SETGID);
             }
             if let Some(found) = existing {
-                mode = privacy::unopened(mode, found);
+                let mut found = found.clone();
+                // A user's ACL goes with that owner, and its mask must not pass to the group.
+                if found.uid != 0 && owner.uid.is_some_and(|uid| uid != found.uid) {
+                    found.mode &= !self.host.masked_bits(path)?;
+                }
+                mode = privacy::unopened(mode, &found);
             } else if found.is_some() && source.kind == FileKind::Regular {
                 // Another owner must not get the setuid of the source.
                 let kept = privacy::in_place_of_link(path, mode & 0o1777, *self.owner, self.host);
