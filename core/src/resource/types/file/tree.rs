@@ -31,6 +31,9 @@ use crate::value::{NameSet, Text};
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
 
+/// The directories that a copy never closes.
+const SYSTEM: [&str; 7] = ["/bin", "/etc", "/home", "/lib", "/sbin", "/usr", "/var"];
+
 /// The number of paths to write and to remove in a directory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Changes {
@@ -418,6 +421,7 @@ impl Walk<'_> {
         {
             return Err(setuid::refusal(from).about("source"));
         }
+        require_open_system(&path, from, found.as_ref(), &attributes)?;
         let operation = match (source.kind, &found) {
             (FileKind::Special(_), _) => {
                 let text = format!("{from} is a FIFO, socket or device, which is not copied");
@@ -597,6 +601,25 @@ impl Walk<'_> {
         let removed = steps.iter().filter(|step| path::parent(&step.path) == path);
         Ok(removed.count() == self.host.list(path)?.len())
     }
+}
+
+/// Refuses to close a directory that every user and daemon needs, as a source that was checked out
+/// under the umask 027 would.
+fn require_open_system(
+    path: &str,
+    from: &str,
+    found: Option<&Stat>,
+    wanted: &Attributes,
+) -> Result<()> {
+    let is_open = |mode: u32| mode & 0o001 != 0;
+    let closes = found.is_some_and(|found| is_open(found.mode)) && !wanted.mode.is_none_or(is_open);
+    if !closes || !SYSTEM.contains(&path) {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "the copy of {from} would close {path} to other users: check the source out with the \
+         umask 022, or open it with `chmod -R o+rX`"
+    )))
 }
 
 /// The mode for a copied entry. The caller handles files that keep their source's setuid or setgid
