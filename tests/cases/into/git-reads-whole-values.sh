@@ -19,3 +19,8 @@ reads 'C:\new\dir'
 reads '!echo \"a; b\"' '!echo "a; b"'
 reads '!grep \"a\s\\b\"' '!grep "a\s\b"'
 reads '"!grep \s; true"' '!grep \s; true'
+# With its own quotes, git would cut or reject these.
+reads '!f() { git commit -m "$1"; git push; }; f'
+reads '!printf "%s\n" "a \"b\"" ; true'
+reads '!echo "a;b" c#d'
+reads 'pa"ss;word'

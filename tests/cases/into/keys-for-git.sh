@@ -17,5 +17,5 @@ applies; stable
 theirs() { git config -f /srv/theirs.gitconfig "$@"; }
 theirs remote.origin.url 'https://h/a?b=c'; theirs --add remote.origin.fetch two; theirs --unset core.pager; theirs user.name 'Ann Lee'
 diff /srv/{ours,theirs}.gitconfig || fail "the files differ"
-sed -i 's/Ann Lee/a"b/' m.yaml
+sed -i 's/name: Ann Lee/bad_name: a/' m.yaml
 exits 4 ccm apply m.yaml >out.txt 2>&1 && cmp /srv/{ours,theirs}.gitconfig || fail "a file that git refuses was written"

@@ -8,12 +8,11 @@ manifest <<'EOF'
     - /srv/app.env: {values: {UNKNOWN: a b, FINE: a}}
     - /srv/app.ini: {values: {s: {fine: a b}}}
     - /etc/default/app: {values: {EXPANDED: $HOME/a, COMMAND: $(id), FINE: "a #b"}}
-    - /srv/a.service: {values: {Service: {Environment: "A=b%40c"}}}
     - /srv/journal.conf: {values: {elsewhere: null}}
     - /srv/rclone.conf: {values: {backup: {type: local}}}
 EOF
 applies
-for warning in 'UNKNOWN may need quotes' 'EXPANDED has a variable' 'COMMAND is written as plain text' 'write %%' 'elsewhere is not removed' 'backup is spelt [Backup]'; do
+for warning in 'UNKNOWN may need quotes' 'EXPANDED has a variable' 'COMMAND is written as plain text' 'elsewhere is not removed' 'backup is spelt [Backup]'; do
     grep -qF "$warning" out.txt || fail "no warning: $warning"
 done
 grep -i 'value of fine' out.txt && fail "a needless warning"

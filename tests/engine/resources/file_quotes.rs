@@ -1,6 +1,7 @@
 //! The quotes of `into: ini`. In tests/cases/into, the real programs judge them.
 
 use super::file_values::{after, resource};
+use super::{Memory, failure};
 
 /// Checks rows of an old value (or a commented default), a value, and its spelling in the file.
 #[track_caller]
@@ -137,4 +138,61 @@ fn other_files_get_the_quotes_that_they_had() {
     ];
     spelled("/a.conf", ("s", "a"), &rows);
     spelled("/a.conf", ("", "A"), &[("\"\"", "a $b", r#""a \$b""#)]);
+}
+
+#[test]
+fn text_that_replaces_a_string_of_toml_stays_a_string() {
+    let rows = [
+        ("\"0\"", "10010", "\"10010\""),
+        ("'no'", "true", "'true'"),
+        ("#\"0\"", "-1", "\"-1\""),
+        ("0", "10010", "10010"),
+        ("#0", "10010", "10010"),
+    ];
+    for path in ["/etc/a.toml", "/etc/crio/crio.conf.d/a.conf"] {
+        spelled(path, ("s", "a"), &rows);
+    }
+}
+
+#[test]
+fn a_name_of_toml_that_has_lost_its_quotes_is_refused() {
+    for (old, values) in [
+        ("\"a.b\" = 1\n", "{a.b: 2}"),
+        ("[p.\"a.b\"]\n", "{p.a.b.c: {d: 2}}"),
+    ] {
+        let mut host = Memory::new().with_file("/a.toml", old);
+        let error = failure(&resource("/a.toml", "ini", values), &mut host);
+        assert!(error.contains("differs only by its quotes"), "{error}");
+    }
+}
+
+#[test]
+fn systemd_gets_a_percent_sign_before_a_digit_doubled() {
+    let rows = [
+        ("A=b%40c", "A=b%40c", "A=b%%40c"),
+        ("A=x", "A=%i%%40%%%20", "A=%i%%40%%%%20"),
+        ("A=x", "A=b %2", "\"A=b %%2\""),
+    ];
+    spelled("/etc/a.service", ("Service", "Environment"), &rows);
+}
+
+#[test]
+fn git_keeps_a_comment_after_a_quoted_value() {
+    let rows = [("x", "\"a b\" ; why", "\"a b\" ; why")];
+    spelled("/etc/gitconfig", ("s", "a"), &rows);
+}
+
+#[test]
+fn a_variable_of_pam_cannot_extend_itself() {
+    for values in [
+        "{PATH: '/opt:${PATH}'}",
+        "{PATH: ['\"$PATH\"']}",
+        "{export PATH: $PATH}",
+    ] {
+        let values = format!("{values}, template: false");
+        let mut host = Memory::new().with_file("/etc/environment", "");
+        let error = failure(&resource("/etc/environment", "ini", &values), &mut host);
+        assert!(error.contains("has its own name"), "{error}");
+    }
+    spelled("/etc/environment", ("", "A"), &[("x", "$A_B", "$A_B")]);
 }

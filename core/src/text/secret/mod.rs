@@ -52,6 +52,10 @@ impl Secrets {
             }
             let new = new.get_or_insert_with(Table::new);
             new.push(text);
+            if text.contains('%') {
+                // The form in a unit of systemd.
+                new.push(&text.replace("%%", "%").replace('%', "%%"));
+            }
             if text.contains('\'') {
                 let mut form = String::from(text);
                 for _ in 0..shell::DEPTH {

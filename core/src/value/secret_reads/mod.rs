@@ -105,6 +105,18 @@ impl SecretReads {
         files.iter().take_while(|_| is_read).cloned().collect()
     }
 
+    /// The given secrets that occur in a text, without blanks at their ends. Short ones are left
+    /// out, since other texts have them too.
+    pub(crate) fn given_in(&self, text: &str) -> Vec<Text> {
+        let texts = self.texts.borrow();
+        let given = texts
+            .values()
+            .filter(|(_, origin)| *origin == Origin::Given);
+        let given = given.map(|(secret, _)| secret.trim());
+        let found = given.filter(|secret| secret.len() >= SHORTEST && text.contains(secret));
+        found.map(Text::from).collect()
+    }
+
     /// Runs an evaluation, and also returns whether it has read a scalar that `is_wanted`.
     pub(crate) fn search<T>(&self, is_wanted: Test, evaluate: impl FnOnce() -> T) -> (T, bool) {
         let outer = self.wanted.replace(Some(is_wanted));

@@ -30,6 +30,8 @@ pub(super) struct Edit<'a> {
     pub(super) removes: bool,
     /// Whether a probable slip is an error.
     pub(super) is_strict: bool,
+    /// The secrets with a `%` that the values contain.
+    pub(super) secrets: &'a [Text],
     /// For `into: words`, the variable that holds the word list.
     pub(super) variable: Option<&'a str>,
 }
@@ -41,6 +43,7 @@ impl<'a> Edit<'a> {
             members: values.members()?,
             removes: wanted.ensure == Ensure::Absent,
             is_strict: wanted.values.as_ref().is_some_and(|values| values.1),
+            secrets: wanted.values.as_ref().map_or(&[], |values| &values.2),
             variable: wanted.variable.as_deref(),
         })
     }

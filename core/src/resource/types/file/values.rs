@@ -20,6 +20,8 @@ pub(crate) struct Values<T = Text>(
     pub(super) Box<Setting>,
     /// Whether the manifest has `strict`.
     pub(super) bool,
+    /// The secrets with a `%` that the texts contain.
+    pub(super) Vec<Text>,
     PhantomData<T>,
 );
 
@@ -47,6 +49,7 @@ impl<T: TextValue> PropertyType for Values<T> {
         Ok(Self(
             Box::new(Setting::read(at, is_plain)?),
             false,
+            Vec::new(),
             PhantomData,
         ))
     }
@@ -54,9 +57,16 @@ impl<T: TextValue> PropertyType for Values<T> {
     fn resolve(&self, key: &'static str, env: &Env<'_>) -> Result<Values> {
         let setting = self.0.resolve(env);
         let setting = setting.map_err(|error| error.doing(resolving(key)))?;
+        let (slips, mut texts) = (&env.world().slips, Vec::new());
+        setting.collect_texts(&mut texts, &mut Secrets::default());
+        texts.retain(|text| text.contains('%'));
+        let given = |text| slips.secret_reads.given_in(text);
+        let mut secrets: Vec<Text> = texts.into_iter().flat_map(given).collect();
+        secrets.retain(|secret| secret.contains('%'));
         Ok(Values(
             Box::new(setting),
-            env.world().slips.is_strict,
+            slips.is_strict,
+            secrets,
             PhantomData,
         ))
     }
@@ -108,6 +118,15 @@ impl Setting {
 
     fn text(text: Text) -> Self {
         Self::Scalar(Value::Text(text.clone()), text)
+    }
+
+    /// Whether this is a text, or a list of texts.
+    pub(super) fn is_text(&self) -> bool {
+        match self {
+            Self::Scalar(value, _) => value.as_text().is_some(),
+            Self::List(items) => items.iter().all(Self::is_text),
+            Self::Null | Self::Map(_) | Self::Template(_) => false,
+        }
     }
 
     /// Converts the result of an expression into a setting.

@@ -14,6 +14,8 @@ pub(super) struct Dialect {
     ignores_case: bool,
     /// Whether new lines must be valid TOML.
     pub(super) is_toml: bool,
+    /// Whether PAM reads the file, which expands no variables.
+    pub(super) is_of_pam: bool,
     pub(super) program: Program,
 }
 
@@ -46,7 +48,8 @@ impl Dialect {
         );
         Self {
             program,
-            is_toml: file.ends_with(".toml"),
+            is_toml: is_toml(file),
+            is_of_pam: file == "/etc/environment",
             has_inline_comments: !is_whole_line && !file.ends_with(".desktop"),
             ignores_case: matches!(program, Program::Samba | Program::Git | Program::Sshd),
         }
@@ -90,7 +93,7 @@ impl Program {
         let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
         let is_in = |folders: &str| folders.split(' ').any(|folder| file.contains(folder));
         match ending {
-            "toml" => Self::Other,
+            _ if is_toml(file) => Self::Other,
             _ if name.ends_with("gitconfig") || file.ends_with("git/config") => Self::Git,
             _ if name == "smb.conf" => Self::Samba,
             _ if is_in("/systemd/") || is_one_of(ending, UNITS) => Self::Systemd,
@@ -120,10 +123,19 @@ impl Program {
     }
 }
 
+fn is_toml(file: &str) -> bool {
+    let is_in = |folder: &str| file.starts_with(folder);
+    // Quadlet's units and their drop-ins are files of systemd.
+    let has_toml = TOML_FOLDERS.split(' ').any(is_in) && !is_in("/etc/containers/systemd/");
+    file.ends_with(".toml") || (has_toml && file.ends_with(".conf"))
+}
+
 /// Whether a space-separated list contains `word`.
 pub(super) fn is_one_of(word: &str, list: &str) -> bool {
     list.split(' ').any(|known| known == word)
 }
 
+/// The folders in which `*.conf` is TOML.
+const TOML_FOLDERS: &str = "/etc/containers/ /etc/crio/ /etc/telegraf/ /etc/influxdb/";
 const UNITS: &str =
     "service socket timer mount automount path target slice network netdev link container";

@@ -306,7 +306,10 @@ impl<'a> Editor<'a> {
 
     /// Quotes a value for the file, and adds a warning if the program may misread it.
     fn spell<'v>(&mut self, key: &Key<'_>, value: &'v str, example: &[u8]) -> Cow<'v, str> {
-        let spelled = quoting::spell(key.syntax, (&key.name, value), example, &self.evidence);
+        let mut spelled = quoting::spell(key, value, example, &self.evidence);
+        if self.dialect.is_of_pam && value.contains('$') {
+            spelled.doubt = spelled.doubt.and(Some(warnings::NOT_EXPANDED));
+        }
         let is_cut = !key.syntax.handles_comments() && self.dialect.has_comment(&spelled.text);
         if let Some(doubt) = is_cut.then_some(warnings::COMMENT).or(spelled.doubt) {
             let warning = format!("the value of {} {doubt}", key.name);
@@ -370,7 +373,7 @@ impl<'a> Editor<'a> {
         let with_comment = line[parts.value.start..].trim_ascii();
         let old = &line[parts.value];
         let is = |text: &str| [old, with_comment].contains(&text.as_bytes());
-        let spelled = quoting::spell(key.syntax, (&key.name, value), old, &self.evidence);
+        let spelled = quoting::spell(key, value, old, &self.evidence);
         !self.items[at].is_continued && (is(&spelled.text) || (spelled.accepts_bare && is(value)))
     }
 

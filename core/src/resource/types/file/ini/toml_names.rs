@@ -1,7 +1,7 @@
 //! Refuses an edit that would define a name of a TOML file twice, or inside an array.
 //!
 //! The editor compares names as they are written. To TOML, `a.b`, `"a".'b'` and `b` below `[a]` are
-//! the same name.
+//! the same name. `"a.b"` is another one, so beside it a new `a.b` has probably lost its quotes.
 
 use alloc::format;
 use alloc::string::String;
@@ -25,6 +25,14 @@ enum Defined {
     Parent,
 }
 
+/// The names so far. Each is a path whose parts begin with a line break.
+#[derive(Default)]
+struct Names {
+    kinds: NameMap<Defined>,
+    /// The first path for each name with dots in the place of the line breaks.
+    spellings: NameMap<Option<String>>,
+}
+
 /// # Errors
 /// If a name of `new` is repeated or misplaced, and `old` has no such name.
 pub(super) fn require_unique(old: &[u8], new: &[u8]) -> Result<()> {
@@ -35,7 +43,7 @@ pub(super) fn require_unique(old: &[u8], new: &[u8]) -> Result<()> {
 }
 
 fn check(file: &[u8]) -> Result<()> {
-    let (mut names, mut table) = (NameMap::default(), String::new());
+    let (mut names, mut table) = (Names::default(), String::new());
     let (mut is_in_string, mut open) = (false, Vec::new());
     for (number, line) in String::from_utf8_lossy(file).lines().enumerate() {
         if !is_in_string {
@@ -87,12 +95,7 @@ fn statement(line: &str, number: usize) -> Option<(Defined, Vec<&str>)> {
 }
 
 /// Adds a name below `path`, and returns its whole path. Fails if TOML forbids that.
-fn define(
-    names: &mut NameMap<Defined>,
-    mut path: String,
-    parts: &[&str],
-    kind: Defined,
-) -> Result<String> {
+fn define(names: &mut Names, mut path: String, parts: &[&str], kind: Defined) -> Result<String> {
     use Defined::{Array, DottedKey, Header, Parent, Value};
     let above = if matches!(kind, Value) {
         DottedKey
@@ -106,7 +109,7 @@ fn define(
         } else {
             above
         };
-        let defined = match (names.get(&path).copied(), new) {
+        let defined = match (names.kinds.get(&path).copied(), new) {
             (None, _)
             | (Some(Parent), Header | DottedKey)
             | (Some(DottedKey), DottedKey)
@@ -114,7 +117,11 @@ fn define(
             (Some(old @ (DottedKey | Header | Array(_) | Parent)), Parent) => old,
             _ => return Err(fault(&parts.join("."), TWICE)),
         };
-        names.insert(path.as_str().into(), defined);
+        names.kinds.insert(path.as_str().into(), defined);
+        let spelling = names.spellings.or_default(&path.replace('\n', "."));
+        if *spelling.get_or_insert_with(|| path.clone()) != path {
+            return Err(fault(&parts.join("."), DOTS));
+        }
         if let Array(line) = defined {
             path += &format!("\r{line}");
         }
@@ -123,5 +130,7 @@ fn define(
 }
 
 const IN_ARRAY: &str = "would be added inside a nested TOML array: use `line` with `before`";
+const DOTS: &str = "differs only by its quotes from a name of the file, and dots outside of quotes \
+     make nested tables: write the name as the file does, as in '\"a.b\"'";
 const TWICE: &str = "would be defined twice, which TOML forbids: write the name as the file does, \
      or use `line` for an inline table or an array of tables";

@@ -39,6 +39,10 @@ pub(super) struct Key<'a> {
     pub(super) is_whole: bool,
     /// Whether the value is written `[]`.
     pub(super) is_empty_list: bool,
+    /// Whether the values are texts, and not numbers or booleans.
+    pub(super) is_text: bool,
+    /// The secrets with a `%` that the values may contain.
+    pub(super) secrets: &'a [Text],
     /// Whether the key is at the top level of `values`, where its section may have been forgotten.
     pub(super) is_at_top: bool,
     /// The items of the file with this key, and the offsets of their separators.
@@ -73,7 +77,7 @@ pub(super) fn sections<'a>(
         section.is_empty |= !section_name.is_empty() && is_empty_map(setting);
         for (name, setting) in keys {
             let mut key = Key::new(name, setting);
-            key.is_at_top = is_at_top;
+            (key.is_at_top, key.secrets) = (is_at_top, edit.secrets);
             if edit.removes {
                 (key.values, key.is_whole) = (Vec::new(), true);
             }
@@ -109,6 +113,8 @@ impl<'a> Key<'a> {
             values,
             is_whole,
             is_empty_list: matches!(setting, Setting::List(items) if items.is_empty()),
+            is_text: setting.is_text(),
+            secrets: &[],
             is_at_top: false,
             found: Vec::new(),
             commented: None,

@@ -52,6 +52,11 @@ impl Editor<'_> {
         if self.dialect.is_toml {
             self.require_toml(section)?;
         }
+        if self.dialect.is_of_pam
+            && let Some(key) = section.keys.iter().find(|key| extends_itself(key))
+        {
+            return Err(fault(&key.name, OWN_VARIABLE));
+        }
         self.require_one_record(section)?;
         if let Some(key) = section.keys.iter().find(|key| self.is_ambiguous(key)) {
             let problem = format!(
@@ -288,6 +293,18 @@ impl Editor<'_> {
     }
 }
 
+/// Whether a value names the variable that it sets, as in `PATH=$PATH:/opt/bin`.
+fn extends_itself(key: &Key<'_>) -> bool {
+    let name = exported(key.name.as_bytes()).unwrap_or(key.name.as_bytes());
+    let is_own = |rest: &str| {
+        let rest = rest.strip_prefix('{').unwrap_or(rest);
+        let is_end = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
+        rest.split(is_end).next().map(str::as_bytes) == Some(name)
+    };
+    let mut values = key.values.iter().flatten();
+    values.any(|value| value.split('$').skip(1).any(is_own))
+}
+
 /// Returns the first word of an entry that may have the form `key value`, such as `Port 22` or,
 /// outside sections, `SetEnv A=1`. Keys that contain spaces, such as Samba's `log file = a`, do not
 /// match.
@@ -313,6 +330,8 @@ pub(super) fn is_php_special(name: &[u8]) -> bool {
     name.starts_with(b"PATH=") || name.starts_with(b"HOST=")
 }
 
+const OWN_VARIABLE: &str = "has its own name after a $, which a login does not expand in \
+     /etc/environment: write the whole value, or extend it in a file of /etc/profile.d";
 const TOML_NAME: &str = "is not a valid name in TOML: include quotes in it, as in '\"a b\"'";
 const TOML_EMPTY: &str = "is an empty list, which would remove the key: write null for that, or the \
      text '[]' for a TOML array";
@@ -322,6 +341,10 @@ const TOML_LIST: &str = "is a list, which gives a line for each item and not a T
 /// The end of a warning that starts with "the value of KEY".
 pub(super) const COMMENT: &str = "has a # or ; that starts a comment in this file format: if it \
      belongs to the value, include quotes in the value, as in '\"a#b\"'";
+
+/// As [`COMMENT`], for `/etc/environment`.
+pub(super) const NOT_EXPANDED: &str = "has a $, which a login does not expand in this file: if it \
+     is meant literally, include single quotes in the value, as in \"'a$b'\"";
 
 /// Returns the name and desired lines of each setting. Two settings with the same name manage the
 /// same lines of the file.

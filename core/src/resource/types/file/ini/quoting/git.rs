@@ -1,13 +1,14 @@
 //! Values for git, which ends a value at `;` or `#`, and rejects its whole configuration for an
 //! unknown escape or an open quote.
 //!
-//! A value with double quotes of its own is in git's syntax already, and gets no further ones.
+//! A value with double quotes of its own is in git's syntax already, and gets no further ones. But
+//! if git would cut or reject it, it is plain text, and git gets each of its characters.
 
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 
-use super::{Spelled, imitate};
+use super::{Spelled, imitate, quote_of};
 
 /// What git finds in a value.
 #[derive(Default)]
@@ -16,16 +17,21 @@ struct Found {
     quotes: usize,
     has_escaped_quote: bool,
     has_bad_escape: bool,
+    /// The offset of the first `;` or `#` outside of quotes, at which git ends the value.
+    end: Option<usize>,
 }
 
 /// Formats a value. `quote` is the quote character of the old value.
 pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
     let found = Found::of(value);
-    if !found.quotes.is_multiple_of(2) {
+    let is_cut = found.end.is_some_and(|end| is_cut(value, end));
+    let is_open = found.end.is_none() && !found.quotes.is_multiple_of(2);
+    if is_open || (is_cut && found.quotes > 0) {
+        let escaped = value.replace('\\', r"\\").replace('"', "\\\"");
         return Spelled {
-            text: value.into(),
-            accepts_bare: true,
-            doubt: Some(OPEN_QUOTE),
+            text: format!("\"{escaped}\"").into(),
+            accepts_bare: false,
+            doubt: None,
         };
     }
     let escaped: Cow<'_, str> = if !found.has_bad_escape {
@@ -36,7 +42,7 @@ pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
         // One bad escape shows that all backslashes are literal, as in `C:\new\dir`.
         value.replace('\\', r"\\").into()
     };
-    let text = if found.quotes == 0 && is_cut(value) {
+    let text = if is_cut {
         format!("\"{escaped}\"")
     } else if escaped == value {
         return imitate(value, quote.filter(|quote| *quote == '"'), false);
@@ -50,11 +56,14 @@ pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
     }
 }
 
-/// Whether git would cut a value at a mark that is not meant as a comment, as in `#ff0000`.
-fn is_cut(value: &str) -> bool {
-    let is_inside =
-        |(before, after): (&str, &str)| !before.ends_with([' ', '\t']) && !after.starts_with(' ');
-    value.contains(';') || value.split_once('#').is_some_and(is_inside)
+/// Whether the mark at `end` is not meant as a comment, as in `#ff0000`, unlike `"a" ; why`.
+fn is_cut(value: &str, end: usize) -> bool {
+    let (before, rest) = value.split_at(end);
+    let is_spaced = before.ends_with([' ', '\t']);
+    if is_spaced && quote_of(before.trim_end().as_bytes()) == Some('"') {
+        return false;
+    }
+    rest.contains(';') || (!is_spaced && !rest.starts_with("# "))
 }
 
 fn with_bad_escapes_doubled(value: &str) -> String {
@@ -74,14 +83,17 @@ fn with_bad_escapes_doubled(value: &str) -> String {
 
 impl Found {
     fn of(value: &str) -> Self {
-        let (mut found, mut letters) = (Self::default(), value.chars());
-        while let Some(letter) = letters.next() {
+        let (mut found, mut letters) = (Self::default(), value.char_indices().peekable());
+        while let Some((at, letter)) = letters.next() {
             if letter == '"' {
                 found.quotes += 1;
             } else if letter == '\\' {
-                let next = letters.next();
-                found.has_escaped_quote |= next == Some('"');
-                found.has_bad_escape |= next.is_some_and(|next| !ESCAPED.contains(&next));
+                match letters.next_if(|(_, next)| ESCAPED.contains(next)) {
+                    Some((_, next)) => found.has_escaped_quote |= next == '"',
+                    None => found.has_bad_escape = true,
+                }
+            } else if matches!(letter, ';' | '#') && found.quotes.is_multiple_of(2) {
+                found.end.get_or_insert(at);
             }
         }
         found
@@ -90,4 +102,3 @@ impl Found {
 
 /// The characters that git accepts after a backslash.
 const ESCAPED: [char; 5] = ['"', '\\', 'n', 't', 'b'];
-const OPEN_QUOTE: &str = "has a \" that is not closed, so git rejects the file: write \\\"";

@@ -17,6 +17,7 @@ use alloc::string::String;
 
 use super::dialect::{Dialect, Program, is_one_of};
 use super::read::{Item, Kind, Parts, closing, exported, is_name, separator};
+use super::wanted::Key;
 use crate::text::escaping::Escaping;
 
 mod git;
@@ -141,24 +142,24 @@ impl Syntax {
 /// Formats a value for the file, quoting it if needed. `example` shows the existing style: it is
 /// the old value, or else the commented-out default.
 pub(super) fn spell<'v>(
-    syntax: Syntax,
-    (key, value): (&str, &'v str),
+    key: &Key<'_>,
+    value: &'v str,
     example: &[u8],
     file: &Evidence,
 ) -> Spelled<'v> {
-    let quote = quote_of(example);
+    let (syntax, quote) = (key.syntax, quote_of(example));
     let bare = match syntax {
         Syntax::Shell => shell::read(value, example),
         Syntax::Variable if quote.is_some() => shell::read(value, example),
-        Syntax::Php => php::read(key, value),
+        Syntax::Php => php::read(&key.name, value),
         Syntax::Postgres => postgres::read(value),
         Syntax::Environment => systemd::read(value),
         Syntax::Keyfile => read_keyfile(value),
         Syntax::Literal => Bare::Typed,
-        Syntax::Toml => return toml::spell(value, example),
+        Syntax::Toml => return toml::spell(value, key.is_text, example),
         Syntax::Git => return git::spell(value, quote),
         Syntax::Variable => {
-            let is_likely = file.has_quotes || !key.contains(char::is_lowercase);
+            let is_likely = file.has_quotes || !key.name.contains(char::is_lowercase);
             let is_risky = shell::read(value, example) > Bare::Expanded;
             let mut spelled = imitate(value, None, is_likely && is_risky);
             // Compose accepts an escaped quote.
@@ -175,7 +176,6 @@ pub(super) fn spell<'v>(
     };
     let is_quoted = bare >= Bare::Unclear || (bare == Bare::Plain && quote.is_some());
     let doubt = match bare {
-        _ if syntax == Syntax::Environment && systemd::has_bad_specifier(value) => Some(PERCENT),
         Bare::Expanded if syntax == Syntax::Keyfile => Some(ESCAPES),
         Bare::Expanded => Some(EXPANDED),
         Bare::Unclear => Some(AS_TEXT),
@@ -184,13 +184,18 @@ pub(super) fn spell<'v>(
         Bare::Misread if syntax == Syntax::MySql && value.contains(" # ") => Some(AS_TEXT),
         Bare::Plain | Bare::Typed | Bare::Misread => None,
     };
+    let escaped: Cow<'v, str> = if syntax == Syntax::Environment {
+        systemd::with_literal_percents(value, key.secrets).into()
+    } else {
+        value.into()
+    };
     Spelled {
+        accepts_bare: (bare != Bare::Misread || syntax == Syntax::Variable) && escaped == value,
         text: if is_quoted {
-            quoted(syntax, value, quote).into()
+            quoted(syntax, &escaped, quote).into()
         } else {
-            value.into()
+            escaped
         },
-        accepts_bare: bare != Bare::Misread || syntax == Syntax::Variable,
         doubt,
     }
 }
@@ -290,7 +295,6 @@ const ESCAPES: &str = "has backslashes that are read as escapes: write two for e
                        backslash";
 const AS_TEXT: &str = "is written as plain text, with quotes or escapes: to use a command, \
      variable, escape or comment in it, quote the value yourself as it should appear in the file";
-const PERCENT: &str = "has a % before a digit, so systemd ignores it: write %%";
 const DOLLAR: &str = "may need quotes, since a shell or Compose expands its $: to keep the $, \
      include single quotes in the value, as in \"'a$b'\"";
 const INNER_QUOTE: &str = "has a ' that ends its single quotes early: use double quotes, with the \

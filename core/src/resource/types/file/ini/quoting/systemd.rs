@@ -1,10 +1,12 @@
 //! How systemd reads the value of `Environment`: words of the form `NAME=value`.
 
 use alloc::string::String;
+use alloc::vec;
 
 use super::super::read::is_name;
 use super::Bare;
 use crate::text::words;
+use crate::value::Text;
 
 pub(super) fn read(value: &str) -> Bare {
     if !is_assignment(value) {
@@ -42,11 +44,32 @@ pub(in super::super) fn has_several_variables(value: &[u8]) -> bool {
     all.iter().skip(1).any(|word| is_assignment(word))
 }
 
-/// Whether a value contains `%` followed by a digit, such as `%40` in a URL, which is not a valid
-/// specifier.
-pub(super) fn has_bad_specifier(value: &str) -> bool {
-    let mut specifiers = value.split("%%").flat_map(|it| it.split('%').skip(1));
-    specifiers.any(|rest| rest.starts_with(|it: char| it.is_ascii_digit()))
+/// Doubles each lone `%` that cannot be meant as a specifier: in one of the `secrets`, or before a
+/// digit, as in the `%40` of a URL.
+pub(super) fn with_literal_percents(value: &str, secrets: &[Text]) -> String {
+    let mut is_secret = vec![false; value.len()];
+    for (at, secret) in secrets
+        .iter()
+        .flat_map(|secret| value.match_indices(&**secret))
+    {
+        is_secret[at..at + secret.len()].fill(true);
+    }
+    let (mut text, mut letters) = (String::new(), value.char_indices().peekable());
+    while let Some((at, letter)) = letters.next() {
+        text.push(letter);
+        let is_pair =
+            |&(next, other): &(usize, char)| other == '%' && is_secret[next] == is_secret[at];
+        if letter == '%'
+            && (letters.next_if(is_pair).is_some()
+                || is_secret[at]
+                || letters
+                    .peek()
+                    .is_some_and(|(_, next)| next.is_ascii_digit()))
+        {
+            text.push('%');
+        }
+    }
+    text
 }
 
 fn is_assignment(word: &str) -> bool {

@@ -11,7 +11,8 @@ use super::super::read::is_name;
 use super::{Spelled, imitate, is_remark, quote_of};
 
 /// Formats a value as typed or with the quotes of `example` if that is valid, and else as a string.
-pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
+/// A value that `is_text` never turns a string into a number or boolean.
+pub(super) fn spell<'v>(value: &'v str, is_text: bool, example: &[u8]) -> Spelled<'v> {
     let is_unchanged = value.as_bytes() == example;
     let is_variable = is_reference(value) && (is_unchanged || !value.contains(char::is_lowercase));
     let old = String::from_utf8_lossy(example);
@@ -21,7 +22,13 @@ pub(super) fn spell<'v>(value: &'v str, example: &[u8]) -> Spelled<'v> {
     }
     let (accepts_bare, string) = (is_value(value), quoted(value));
     let is_settled = !accepts_bare && string.as_bytes() == example;
-    let imitated = imitate(value, quote_of(example), false);
+    let mut imitated = imitate(value, quote_of(example), false);
+    if let Some(quote) = quote_of(example)
+        && is_text
+        && (is_number(value) || is_one_of(value, "true false"))
+    {
+        imitated.text = format!("{quote}{value}{quote}").into();
+    }
     if !is_settled && is_value(&imitated.text) {
         return Spelled {
             accepts_bare,
