@@ -12,10 +12,10 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use ccm_core::host::{
-    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disk, Disks,
-    DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, IsIgnored,
-    Modeless, NetlinkFilter, NetlinkRequest, Network, OnChange, Operation, Output, Owners,
-    PathChange, Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, Volume, Written,
+    AccountKind, AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disk,
+    Disks, DnsQuestion, FileKind, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest,
+    IsIgnored, Modeless, NetlinkFilter, NetlinkRequest, Network, OnChange, Operation, Output,
+    Owners, PathChange, Probes, Processes, Stat, Stop, Survey, Timestamp, Unpack, Volume, Written,
 };
 use ccm_core::text::secret::Secrets;
 use ccm_core::value::{Text, Value};
@@ -470,6 +470,7 @@ impl Accounts for Traced<'_> {
         fn group(&self, name: &str) -> Result<Option<u32>>;
         fn user_name(&self, uid: u32) -> Option<String>;
         fn group_name(&self, gid: u32) -> Option<String>;
+        fn directory_id(&self, kind: AccountKind, key: &str) -> Option<u32>;
         fn current(&self) -> (u32, u32);
         fn remote_login(&self) -> Option<String>;
         fn login_address(&self) -> Option<IpAddr>;

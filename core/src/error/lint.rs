@@ -53,6 +53,7 @@ lints! {
     CommandTries "command-tries" Warning,
     ComputedName "computed-name" FailsRun,
     DataInLevel "data-in-level" Warning,
+    DirectoryAccount "directory-account" FailsResource,
     DoubtfulMap "doubtful-map" FailsRun,
     EarlierValue "earlier-value" Warning,
     EmptyAddress "empty-address" FailsResource,

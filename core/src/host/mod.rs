@@ -52,6 +52,9 @@ impl<T: Files + Processes + Accounts + Clock + Network + Probes> Host for T {}
 pub trait Accounts {
     /// The id of a user. The name may also be an id in digits. `None` if the name is unknown.
     ///
+    /// A name that the account files lack may start a program, as [`Accounts::directory_id`] does.
+    /// So ask only for a name that is needed.
+    ///
     /// # Errors
     /// When the account files cannot be read.
     fn user(&self, name: &str) -> Result<Option<u32>>;
@@ -64,6 +67,11 @@ pub trait Accounts {
     fn user_name(&self, uid: u32) -> Option<String>;
     /// The name of a group, if it has one.
     fn group_name(&self, gid: u32) -> Option<String>;
+    /// The id of an account of a directory service, such as LDAP. `key` is a name or an id that the
+    /// account files lack. `None` also if the service does not answer.
+    fn directory_id(&self, _kind: AccountKind, _key: &str) -> Option<u32> {
+        None
+    }
     /// The effective user and group of this process.
     fn current(&self) -> (u32, u32);
     /// The home directory of a user.
@@ -86,6 +94,15 @@ pub trait Accounts {
     /// # Errors
     /// When another program does not release the account files in time.
     fn lock_accounts(&mut self) -> Result<AccountLock>;
+}
+
+/// A user or a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AccountKind {
+    /// An entry of the database `passwd`.
+    User,
+    /// An entry of the database `group`.
+    Group,
 }
 
 /// The lock on the account files.

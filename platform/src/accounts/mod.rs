@@ -2,8 +2,9 @@
 //!
 //! Each file is cached, and checked again only after a command has run or a file with the same name
 //! was written, since a run has no other way to change it. If the file is missing, `root` still
-//! resolves to 0.
+//! resolves to 0. [`directory`] knows the names that the files lack.
 
+pub(crate) mod directory;
 pub(crate) mod lock;
 
 use std::cell::RefCell;
@@ -11,7 +12,7 @@ use std::net::IpAddr;
 use std::os::unix::fs::MetadataExt;
 
 use ccm_core::Result;
-use ccm_core::host::AccountLock;
+use ccm_core::host::{AccountKind, AccountLock};
 use ccm_core::text::passwd::{self, ID, NAME};
 use ccm_core::value::NameMap;
 use nix::unistd::{getegid, geteuid};
@@ -27,6 +28,7 @@ use crate::root;
 pub(crate) struct Accounts {
     users: RefCell<Table>,
     groups: RefCell<Table>,
+    directory: directory::Directory,
 }
 
 impl Default for Accounts {
@@ -34,6 +36,7 @@ impl Default for Accounts {
         Self {
             users: Table::of("/etc/passwd").into(),
             groups: Table::of("/etc/group").into(),
+            directory: directory::Directory::default(),
         }
     }
 }
@@ -55,19 +58,26 @@ impl Accounts {
 
 impl ccm_core::host::Accounts for Linux {
     fn user(&self, name: &str) -> Result<Option<u32>> {
-        self.accounts.users.borrow_mut().number(name)
+        let local = self.accounts.users.borrow_mut().number(name)?;
+        Ok(local.or_else(|| self.directory_id(AccountKind::User, name)))
     }
 
     fn group(&self, name: &str) -> Result<Option<u32>> {
-        self.accounts.groups.borrow_mut().number(name)
+        let local = self.accounts.groups.borrow_mut().number(name)?;
+        Ok(local.or_else(|| self.directory_id(AccountKind::Group, name)))
     }
 
     fn user_name(&self, uid: u32) -> Option<String> {
-        self.accounts.users.borrow_mut().name(uid)
+        let local = self.accounts.users.borrow_mut().name(uid);
+        local.or_else(|| directory::known_user(self, uid, |user| Some(user.text(NAME).into())))
     }
 
     fn group_name(&self, gid: u32) -> Option<String> {
         self.accounts.groups.borrow_mut().name(gid)
+    }
+
+    fn directory_id(&self, kind: AccountKind, key: &str) -> Option<u32> {
+        directory::id(self, kind, key)
     }
 
     fn current(&self) -> (u32, u32) {
@@ -92,7 +102,10 @@ impl ccm_core::host::Accounts for Linux {
     }
 
     fn home(&self, uid: u32) -> Option<String> {
-        self.accounts.users.borrow_mut().by_id(uid)?.home.clone()
+        match self.accounts.users.borrow_mut().by_id(uid) {
+            Some(local) => local.home.clone(),
+            None => directory::known_user(self, uid, |user| user.home().map(str::to_owned)),
+        }
     }
 
     fn lock_accounts(&mut self) -> Result<AccountLock> {

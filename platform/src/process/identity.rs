@@ -5,12 +5,14 @@
 //! loses that ID on exec. Linux credentials are per thread, so other threads are unaffected.
 
 use ccm_core::Result;
-use ccm_core::text::passwd::{self, GID, ID};
+use ccm_core::text::passwd::{self, Entry, GID, ID, NAME};
 use nix::errno::Errno;
 use nix::unistd::getegid;
 use rustix::process::{Gid, Uid};
 use rustix::thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid};
 
+use crate::Linux;
+use crate::accounts::directory;
 use crate::os::errno::{fault, io_fault};
 
 /// A user with its groups.
@@ -21,28 +23,37 @@ pub(super) struct Identity {
 }
 
 impl Identity {
-    /// Looks up the groups of a user. A user missing from `/etc/passwd` gets a group ID equal to
-    /// its user ID.
-    pub(super) fn of(uid: u32) -> Result<Self> {
+    /// Looks up the groups of a user. An unknown user gets a group ID equal to its user ID.
+    pub(super) fn of(uid: u32, machine: &Linux) -> Result<Self> {
         let read = |path: &str| match std::fs::read(path) {
             Ok(bytes) => Ok(bytes),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Vec::new()),
             Err(error) => Err(io_fault("read", path, &error)),
         };
         let (users, groups) = (read("/etc/passwd")?, read("/etc/group")?);
-        let user = passwd::by_id(&users, uid).unwrap_or_default();
-        let gid = user.number(GID).unwrap_or(uid);
-        let groups = passwd::entries(&groups)
-            .filter(|group| group.includes(user))
-            .filter_map(|group| group.number(ID).filter(|other| *other != gid))
-            .map(Gid::from_raw);
+        let (gid, groups) = match passwd::by_id(&users, uid) {
+            Some(user) => {
+                let own = passwd::entries(&groups).filter(|group| group.includes(user));
+                let ids = own.filter_map(|group| group.number(ID));
+                (user.number(GID), ids.collect())
+            }
+            None => {
+                let read = |user: Entry<'_>| {
+                    let groups = directory::groups_of(machine, user.text(NAME));
+                    Some((user.number(GID), groups))
+                };
+                directory::known_user(machine, uid, read).unwrap_or_default()
+            }
+        };
+        let gid = gid.unwrap_or(uid);
+        let groups = groups.into_iter().filter(|other| *other != gid);
         if uid == u32::MAX || gid == u32::MAX {
             return Err(fault("run as", format!("user {uid}"), Errno::EINVAL));
         }
         Ok(Self {
             uid,
             gid,
-            groups: groups.chain([Gid::from_raw(gid)]).collect(),
+            groups: groups.chain([gid]).map(Gid::from_raw).collect(),
         })
     }
 

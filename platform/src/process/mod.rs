@@ -25,6 +25,7 @@ use crate::{Linux, environment, facts, root};
 #[cfg(feature = "ssh")]
 pub(crate) use family::tree_of;
 pub(crate) use family::{descendants, groups_from, remember_children};
+use identity::Identity;
 pub(crate) use tail::Sink;
 pub(crate) use watch::Patience;
 use watch::{End, Watch};
@@ -142,7 +143,11 @@ impl Linux {
         // With `--root`, give package managers working name servers. They are the only commands
         // that are uninterruptible.
         let _name_servers = command.uninterruptible.then(Cover::put);
-        let started = start::start(&program, command)?;
+        let identity = command
+            .user
+            .map(|uid| Identity::of(uid, self))
+            .transpose()?;
+        let started = start::start(&program, command, identity.as_ref())?;
         self.report_command(Some(RunningCommand {
             group: started.family.group(),
             is_package_manager: command.uninterruptible,

@@ -34,8 +34,12 @@ pub(super) struct Started {
     pub(super) stderr: PipeReader,
 }
 
-/// Starts a command.
-pub(super) fn start(program: &str, command: &Command) -> Result<Started> {
+/// Starts a command, as another user if `identity` is given.
+pub(super) fn start(
+    program: &str,
+    command: &Command,
+    identity: Option<&Identity>,
+) -> Result<Started> {
     let pipe = || std::io::pipe().map_err(|error| io_fault("pipe for", &*command.program, &error));
     let ((stdin, to_stdin), (from_stdout, stdout), (from_stderr, stderr)) =
         (pipe()?, pipe()?, pipe()?);
@@ -58,9 +62,8 @@ pub(super) fn start(program: &str, command: &Command) -> Result<Started> {
         let attributes = attributes(PosixSpawnFlags::POSIX_SPAWN_SETPGROUP)?;
         posix_spawn(program, &actions, &attributes, &words, &entries)
     };
-    let identity = command.user.map(Identity::of).transpose()?;
     let spawned = Family::start(|| {
-        in_directory(directory, || match &identity {
+        in_directory(directory, || match identity {
             Some(identity) => identity.act(spawn),
             None => spawn(),
         })

@@ -405,7 +405,7 @@ mod tests {
     fn the_time_of_grace_ends_with_the_last_process() {
         let is_gone = in_time(|| {
             let (command, signals) = (shell("sleep 0.05"), Signals::default());
-            let started = start("/bin/sh", &command).unwrap();
+            let started = start("/bin/sh", &command, None).unwrap();
             let mut watch = Watch::new(started, &command, &signals, None);
             watch.is_gone_by(FOREVER, 0, None, &mut [0]).unwrap()
         });
@@ -415,7 +415,7 @@ mod tests {
     #[test]
     fn output_is_read_although_the_time_for_it_has_passed() {
         let (command, signals) = (shell("echo late"), Signals::default());
-        let started = start("/bin/sh", &command).unwrap();
+        let started = start("/bin/sh", &command, None).unwrap();
         let mut watch = Watch::new(started, &command, &signals, None);
         wait_until("the end", || watch.status().unwrap().is_some());
         watch.read_rest(Instant::now(), &mut [0; 16]).unwrap();

@@ -31,12 +31,15 @@ impl Inherited {
         if let Some(name) = home_above(path).and_then(|home| home.strip_prefix(HOMES))
             && directory.uid != 0
             && host.current().0 == 0
-            && host.user(name)? == Some(directory.uid)
         {
             let users = text_file::read("/etc/passwd", host)?;
             let own = passwd::by_name(&users, name).and_then(|user| user.number(passwd::GID));
             let gid = own.filter(|_| setgid == 0).unwrap_or(directory.gid);
-            ids = Some((directory.uid, gid));
+            // Ask no directory service about a folder of another user.
+            let is_named = |owner| owner == name;
+            let may_be_home = own.is_some() || host.user_name(directory.uid).is_none_or(is_named);
+            let is_home = may_be_home && host.user(name)? == Some(directory.uid);
+            ids = is_home.then_some((directory.uid, gid));
         }
         Ok(Self { ids, setgid })
     }

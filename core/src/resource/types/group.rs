@@ -102,6 +102,7 @@ impl Resource for Group {
         self.require_whole_removal(cx.common, &found)?;
         let mut wanted = found.clone();
         self.change(name, &mut wanted, cx.cache, host)?;
+        wanted.require_apart(&found, cx.common, host)?;
         let exists = found.entry(File::Group, name).is_some();
         Ok(State {
             found,
@@ -321,9 +322,10 @@ impl Group {
                     .orphans
                     .for_group(name, is_declared, cache, host)?;
                 let rules = Rules::read(host)?;
-                let gid = match rules.former_id(File::Group, self.system, tables, &leftovers) {
+                let gid = match rules.former_id(File::Group, self.system, tables, &leftovers, host)
+                {
                     Some(gid) => gid,
-                    None => rules.free_id(File::Group, self.system, tables, &leftovers)?,
+                    None => rules.free_id(File::Group, self.system, tables, &leftovers, host)?,
                 };
                 tables.add_group(name, gid);
             }

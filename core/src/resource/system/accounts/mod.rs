@@ -17,6 +17,7 @@ use crate::resource::{Difference, RunCache, Writes};
 use crate::text::passwd::{Entry, GID, ID, MEMBERS, NAME, PASSWORD};
 use crate::value::{Map, NameSet, Text};
 
+mod directory;
 mod orphans;
 mod rules;
 mod table;

@@ -58,6 +58,7 @@ impl Rules {
         is_system: bool,
         tables: &Tables,
         leftovers: &Leftovers,
+        host: &dyn Host,
     ) -> Result<u32> {
         let ids = self.ids(file, is_system);
         let all = tables
@@ -65,7 +66,12 @@ impl Rules {
             .chain(tables.entries(File::Group));
         let mut used: Vec<u32> = all.filter_map(|entry| entry.number(ID)).collect();
         used.sort_unstable();
-        let is_free = |id: &u32| used.binary_search(id).is_err() && !leftovers.contains(*id);
+        let is_free = |id: &u32| {
+            let is_taken = |file| tables.is_taken(file, *id, host);
+            used.binary_search(id).is_err()
+                && !leftovers.contains(*id)
+                && ![File::Passwd, File::Group].into_iter().any(is_taken)
+        };
         let found = if is_system {
             ids.rev().find(is_free)
         } else {
@@ -88,10 +94,11 @@ impl Rules {
         is_system: bool,
         tables: &Tables,
         leftovers: &Leftovers,
+        host: &dyn Host,
     ) -> Option<u32> {
         let [uid, gid] = leftovers.own?;
         let id = if file == File::Group { gid } else { uid };
-        (self.ids(file, is_system).contains(&id) && tables.by_id(file, id).is_none()).then_some(id)
+        (self.ids(file, is_system).contains(&id) && !tables.is_taken(file, id, host)).then_some(id)
     }
 
     /// Allocates a new user's subordinate ids for rootless containers, after all ranges in use.

@@ -16,9 +16,9 @@ use super::Drafts;
 use crate::error::{Error, Result};
 use crate::forward_to_host;
 use crate::host::{
-    AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks, DnsQuestion,
-    FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, IsIgnored, Journal, Modeless,
-    NetlinkFilter, NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes,
+    AccountKind, AccountLock, Accounts, Archive, Attributes, Check, Clock, Command, Content, Disks,
+    DnsQuestion, FileLock, FileVersion, Files, Host, HttpAnswer, HttpRequest, IsIgnored, Journal,
+    Modeless, NetlinkFilter, NetlinkRequest, Network, OnChange, Output, Owners, PathChange, Probes,
     Processes, Stat, Stop, Storage, Survey, Timestamp, Unpack, Written,
 };
 use crate::text::secret::Secrets;
@@ -221,6 +221,7 @@ impl Accounts for Preview<'_> {
         fn group(&self, name: &str) -> Result<Option<u32>>;
         fn user_name(&self, uid: u32) -> Option<String>;
         fn group_name(&self, gid: u32) -> Option<String>;
+        fn directory_id(&self, kind: AccountKind, key: &str) -> Option<u32>;
         fn current(&self) -> (u32, u32);
         fn remote_login(&self) -> Option<String>;
         fn login_address(&self) -> Option<core::net::IpAddr>;

@@ -171,7 +171,8 @@ impl Resource for Archive {
         };
         let creates = self.creates.as_deref().map(|path| host.stat_target(path));
         let id = |name: &Option<Text>, find: &dyn Fn(&str) -> Result<Option<u32>>| {
-            name.as_deref().map_or(Ok(None), find)
+            let name = name.as_deref().filter(|_| self.ensure == Ensure::Present);
+            name.map_or(Ok(None), find)
         };
         let parent = self
             .extract_parent

@@ -38,7 +38,7 @@ mod users;
 
 pub(crate) use copies::SystemJobs;
 use daemon::{Daemon, Dialect};
-use place::{Place, users_in};
+use place::{Place, tables_in};
 use table::{Job, Table};
 pub(crate) use users::Users;
 
@@ -447,10 +447,16 @@ impl Cron {
         if let Some(folder) = daemon.tables {
             // Several users can each have a job of this name.
             let is_repeated = cx.cache.is_repeated_job(name);
-            for user in users_in(folder, host)? {
+            for user in tables_in(folder, host)? {
                 let is_shared = is_repeated || cx.cache.run.job_users.wants(name, &user);
-                if !is_shared || *user == *self.user {
-                    wrong.push(Place::read(name, Some((folder, user)), cx.cache, host)?);
+                if is_shared && *user != *self.user {
+                    continue;
+                }
+                // A file that is not named after a user is a backup or a temporary file. That is
+                // asked last, since an unknown name may start a program.
+                let place = Place::read(name, Some((folder, user.clone())), cx.cache, host);
+                if place.as_ref().map_or(true, Place::has_job) && host.user(&user)?.is_some() {
+                    wrong.push(place?);
                 }
             }
         }

@@ -198,13 +198,12 @@ impl<'a> Place<'a> {
     }
 }
 
-/// Lists the users with a crontab in `folder`. The list is empty if permission is denied.
-pub(super) fn users_in(folder: &str, host: &dyn Host) -> Result<Vec<String>> {
+/// Lists the regular files in `folder`. The list is empty if permission is denied.
+pub(super) fn tables_in(folder: &str, host: &dyn Host) -> Result<Vec<String>> {
     let names = unless_refused(host.list(folder))?.unwrap_or_default();
-    // A file that is not named after a user is a backup or a temporary file.
     filter(names, |name| {
         let file = unless_refused(target_optional(&format!("{folder}/{name}"), host))?.flatten();
-        Ok(file.is_some_and(|it| it.kind == FileKind::Regular) && host.user(name)?.is_some())
+        Ok(file.is_some_and(|it| it.kind == FileKind::Regular))
     })
 }
 

@@ -8,7 +8,7 @@ use super::User;
 use super::login::default_shell;
 use super::password::{NO_PASSWORD, SHADOWED};
 use crate::error::{Error, LackKind, Result};
-use crate::host::Host;
+use crate::host::{AccountKind, Host};
 use crate::resource::RunCache;
 use crate::resource::system::accounts::{File, Leftovers, Rules, Tables};
 use crate::text::passwd::{COMMENT, GID, HOME, ID, MEMBERS, NAME, SHELL};
@@ -27,7 +27,7 @@ impl User {
         let gid = self
             .group
             .as_deref()
-            .map(|group| gid_of(group, tables))
+            .map(|group| gid_of(group, tables, host))
             .transpose()?;
         let old = tables.entry(File::Passwd, name);
         let old_uid = old.and_then(|entry| entry.text(ID).parse().ok());
@@ -38,7 +38,7 @@ impl User {
         if old.is_none() {
             let home = self.home.as_deref();
             let leftovers = cache.run.orphans.for_user(name, home, host)?;
-            self.add(name, uid, &Rules::read(host)?, &leftovers, tables)?;
+            self.add(name, uid, &Rules::read(host)?, &leftovers, tables, host)?;
             tables.set(File::Passwd, name, SHELL, default_shell(host)?);
         }
         let uid = uid.map(|uid| uid.to_string());
@@ -66,24 +66,25 @@ impl User {
         rules: &Rules,
         leftovers: &Leftovers,
         tables: &mut Tables,
+        host: &dyn Host,
     ) -> Result<()> {
         let own_gid = self.own_group(name, tables)?;
-        let former = |file| rules.former_id(file, self.system, tables, leftovers);
+        let former = |file| rules.former_id(file, self.system, tables, leftovers, host);
         let uid = uid.or_else(|| former(File::Passwd));
         let former_gid = former(File::Group).filter(|_| self.uid.is_none() && uid.is_some());
         // Reuse the gid of the user's own group as the uid, if that uid is free.
         let is_free =
-            |id: &u32| tables.by_id(File::Passwd, *id).is_none() && !leftovers.contains(*id);
+            |id: &u32| !tables.is_taken(File::Passwd, *id, host) && !leftovers.contains(*id);
         let uid = match uid.or(own_gid.filter(is_free)) {
             Some(uid) => uid,
-            None => rules.free_id(File::Passwd, self.system, tables, leftovers)?,
+            None => rules.free_id(File::Passwd, self.system, tables, leftovers, host)?,
         };
         let mut gid = own_gid.or(former_gid).unwrap_or(uid);
         if self.group.is_none() && own_gid.is_none() {
             let is_allowed =
                 self.uid.is_some() || rules.ids(File::Group, self.system).contains(&gid);
-            if !is_allowed || tables.by_id(File::Group, gid).is_some() {
-                gid = rules.free_id(File::Group, self.system, tables, leftovers)?;
+            if !is_allowed || tables.is_taken(File::Group, gid, host) {
+                gid = rules.free_id(File::Group, self.system, tables, leftovers, host)?;
             }
             tables.add_group(name, gid);
         }
@@ -139,10 +140,10 @@ impl User {
 }
 
 /// Resolves `group`, a name or a number, to a gid.
-fn gid_of(group: &str, tables: &Tables) -> Result<String> {
+fn gid_of(group: &str, tables: &Tables, host: &dyn Host) -> Result<String> {
     let gid = match tables.entry(File::Group, group) {
         Some(entry) => entry.number(ID),
-        None => group.parse().ok(),
+        None => (group.parse().ok()).or_else(|| host.directory_id(AccountKind::Group, group)),
     };
     Ok(gid.ok_or_else(|| missing_group(group))?.to_string())
 }

@@ -87,6 +87,16 @@ properties! {
     /// A locked account stays locked with a new `password`, and ccm warns. `locked: false`
     /// unlocks it.
     ///
+    /// ## Directory services
+    ///
+    /// `user` and `group` manage only local accounts. If /etc/nsswitch.conf names another source,
+    /// such as LDAP or sssd, ccm asks `getent` for the names and new numbers that the files lack.
+    /// Such a name works as an `owner` or `group`, and as the `user` of a command or job. To add
+    /// such a user to a local group, list it in the group's `members`.
+    ///
+    /// A new account gets no number of the directory, and fails if the directory has its name.
+    /// With `--root`, or if `getent` fails or takes 10 seconds, only the files count.
+    ///
     /// ## SSH keys
     ///
     /// Keys go to ~/.ssh/authorized_keys, or for root on OpenWrt to
@@ -260,6 +270,7 @@ impl Resource for User {
             }
         } else {
             self.change(name, &mut wanted, cx.cache, host)?;
+            wanted.require_apart(&state.found, cx.common, host)?;
             let home = home_of(name, &wanted);
             state.is_homeless = self.needs_home(home) && host.stat_target(home)?.is_none();
             let login = Login::of(name, &wanted);
