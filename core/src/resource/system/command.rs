@@ -14,6 +14,9 @@ pub(crate) const TAIL: usize = 4096;
 /// How the C libraries and apt report a read-only file system.
 const READ_ONLY: [&str; 2] = ["Read-only file system", "read only lock file"];
 
+/// The variable that overrules all others of the locale, also those that `su` reads from /etc.
+const FIXED_LOCALE: &str = "LC_ALL=C";
+
 /// The environment of all commands. Of the environment of ccm itself, it has only
 /// `SOURCE_DATE_EPOCH`, and only with `--root`.
 pub(crate) fn environment(host: &dyn Host) -> Vec<String> {
@@ -27,7 +30,7 @@ pub(crate) fn environment_of(uid: u32, host: &dyn Host) -> Vec<String> {
     let mut variables = Vec::from([
         "PATH=/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin".to_string(),
         "LANG=C".to_string(),
-        "LC_ALL=C".to_string(),
+        FIXED_LOCALE.to_string(),
         format!("HOME={home}"),
         format!("USER={user}"),
         format!("LOGNAME={user}"),
@@ -37,6 +40,11 @@ pub(crate) fn environment_of(uid: u32, host: &dyn Host) -> Vec<String> {
             .map(|time| format!("SOURCE_DATE_EPOCH={time}")),
     );
     variables
+}
+
+/// Lets `LANG` and the variables `LC_*` take effect in a standard environment.
+pub(crate) fn free_locale(environment: &mut Vec<String>) {
+    environment.retain(|variable| variable != FIXED_LOCALE);
 }
 
 /// `XDG_RUNTIME_DIR` for a user who has that directory, as `systemctl --user` needs it. Root gets

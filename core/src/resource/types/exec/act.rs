@@ -9,7 +9,7 @@ use super::reboot::is_from_flags;
 use super::{Action, Exec, Shell, State, tries};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Command, Host, Output};
-use crate::resource::system::command::{TAIL, environment_of, runtime_variable, said};
+use crate::resource::system::command::{TAIL, environment_of, free_locale, runtime_variable, said};
 use crate::resource::system::relay;
 use crate::resource::{Common, Done, RunCache, property};
 use crate::text::{operators, path};
@@ -185,6 +185,10 @@ pub(super) fn command(
     environment.extend(runtime_variable(uid, host));
     if let Some(path) = wanted.path.as_deref() {
         environment.push(format!("PATH={path}"));
+    }
+    let is_locale = |variable: &str| variable.starts_with("LANG=") || variable.starts_with("LC_");
+    if wanted.environment.iter().any(|entry| is_locale(&entry.0)) {
+        free_locale(&mut environment);
     }
     environment.extend(wanted.environment.iter().map(|entry| entry.0.to_string()));
     let (main_line, in_folder) = (wanted.command.or(name), wanted.in_folder);

@@ -73,6 +73,9 @@ properties! {
     /// program itself is searched in ccm's own `PATH`, and then in the
     /// [usual directories](environment.md).
     ///
+    /// For another locale, set `LANG` or a variable `LC_*` in `environment`. The command inherits
+    /// the umask of ccm.
+    ///
     /// To run a command as another user, set `user`. A user other than root also gets
     /// `XDG_RUNTIME_DIR` if /run/user/UID exists. So `systemctl --user` works while that user
     /// is logged in, or after `loginctl enable-linger NAME` and `systemctl start user@UID`.
