@@ -126,11 +126,16 @@ const IN_CASES: &[(&str, &str)] = &[
     ("lost-write", "root/write-through-a-link-into-run"),
     ("new-protocol", "openwrt/new-protocol-needs-a-restart"),
     ("old-hostname", "manifest/allowed-warnings"),
+    ("old-unit", "service/changed-unit-is-silent"),
     ("packed-secret", "bundles/secrets-that-a-bundle-would-carry"),
     ("program-output", "root/warnings-of-a-command"),
     ("skipped-fact", "manifest/allowed-warnings"),
     ("skipped-role", "reboots/skipped-role-does-not-run-again"),
     ("ssh-socket", "service/listen-address-is-ignored-silently"),
+    (
+        "static-unit",
+        "service/unit-without-install-is-never-enabled",
+    ),
     (
         "unmounted-partition",
         "root/partitions-that-are-not-mounted",

@@ -125,3 +125,96 @@ fn the_lines_of_systemd_do_not_displace_those_of_the_daemon() {
         "{said}"
     );
 }
+
+const UNIT: &str = "/etc/systemd/system/web.service";
+
+/// systemd with the running service `web`, whose main process is `pid`.
+fn running(pid: u32) -> Memory {
+    crate::machine::machine()
+        .with_file(UNIT, "[Service]\n")
+        .with_directory("/etc/systemd/system/web.service.d")
+        .with_command("systemctl is-active *", Reply::says("active"))
+        .with_command("systemctl is-enabled *", Reply::says("static"))
+        .with_command(
+            "systemctl show --system --property=MainPID *",
+            Reply::says(&format!("MainPID={pid}")),
+        )
+        .with_command("systemctl *", Reply::exits(0))
+}
+
+fn has_called(start: &str, host: &Memory) -> bool {
+    host.calls().iter().any(|call| call.starts_with(start))
+}
+
+#[test]
+fn a_reload_becomes_a_restart_only_for_a_process_that_follows_its_own_unit() {
+    for (path, to, pid, verb) in [
+        (UNIT, "file#unit", 7, "restart"),
+        (UNIT, "file#/etc/*", 7, "restart"),
+        (
+            "/etc/systemd/system/web.service.d/a.conf",
+            "file#unit",
+            7,
+            "restart",
+        ),
+        (UNIT, "file#unit", 0, "reload"),
+        (UNIT, "file#/etc/web.conf", 7, "reload"),
+        ("/etc/systemd/system/web2.service", "file#unit", 7, "reload"),
+    ] {
+        let mut host = running(pid);
+        let text = format!(
+            "ccm: {{resources: [file: {{name: {path}, alias: unit, content: new}}, \
+             file: {{name: /etc/web.conf, content: new}}, \
+             service: {{name: web, on_change: reload, subscribe: ['{to}']}}]}}"
+        );
+        let said = said(&text, &mut host);
+        let has_acted = has_called(&format!("systemctl {verb} "), &host);
+        assert!(has_acted, "{path} {to} {pid}: {said}");
+    }
+}
+
+#[test]
+fn a_unit_that_changes_after_its_service_gets_a_warning_if_a_process_has_the_old_one() {
+    let text = format!(
+        "ccm: {{resources: [service: {{name: web}}, file: {{name: {UNIT}, content: new}}]}}"
+    );
+    for (pid, warns) in [(7, true), (0, false)] {
+        let said = said(&text, &mut running(pid));
+        assert_eq!(said.contains("keeps its old unit"), warns, "{said}");
+    }
+}
+
+#[test]
+fn a_changed_unit_is_loaded_without_a_service_if_systemd_runs() {
+    let text = format!("ccm: {{resources: [file: {{name: {UNIT}, content: new}}]}}");
+    let booted = || running(7).with_directory("/run/systemd/system");
+    for (mut host, loads) in [
+        (booted(), true),
+        (booted().offline(), false),
+        (running(7), false),
+    ] {
+        said(&text, &mut host);
+        assert_eq!(has_called("systemctl daemon-reload", &host), loads);
+    }
+}
+
+#[test]
+fn a_converged_static_unit_that_another_wants_needs_no_further_command() {
+    let shown = "LoadState=loaded\nActiveState=active\nUnitFileState=static\n\
+                 NeedDaemonReload=no\nWantedBy=app.service\n";
+    let mut host = running(7);
+    host.now_answers("systemctl show *", Reply::says(&[shown, shown].join("\n")));
+    let text = "ccm: {resources: [service: {name: web, enable: true}, service: {name: app}]}";
+    let said = said(text, &mut host);
+    assert!(!said.contains("failed"), "{said}");
+    assert_eq!(host.calls().len(), 1, "{:?}", host.calls());
+}
+
+#[test]
+fn a_failed_health_check_shows_the_log_of_a_service_that_was_left_alone() {
+    let mut host =
+        running(7).with_command("journalctl *", Reply::says("8.0 box web[7]: disk full"));
+    let text = "ccm: {resources: [service: {name: web, health_checks: [command: /bin/false]}]}";
+    let said = said(text, &mut host);
+    assert!(said.contains("log: disk full"), "{said}");
+}

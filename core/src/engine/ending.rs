@@ -83,7 +83,11 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         }
     }
     if event.noop && event.outcome.changed {
-        stage.session.cache.skip_change();
+        let resource = match &event.properties {
+            Some(Properties::Resolved(resource)) => Some(resource),
+            Some(Properties::Written(_)) | None => None,
+        };
+        stage.session.cache.skip_change(resource, &*stage.host);
     }
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;

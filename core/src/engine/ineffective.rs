@@ -71,6 +71,10 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
     let mut of_run = (stage.session.cache.run.review).findings(is_complete, &*stage.host);
     let all = core::mem::take(&mut stage.session.watched).reported;
     let put_back = (stage.session.cache.run.review.sshd).put_back(&mut *stage.host);
+    // A finding may ask the init system, which must have the last files.
+    if let Err(error) = stage.session.cache.load_new_units(&mut *stage.host) {
+        stage.observer.note(&Note::Fault(&error));
+    }
     let (rejection, causes) = put_back.unzip();
     let (causes, mut is_told) = (causes.unwrap_or_default(), false);
     for (index, (mut reported, watch)) in all.into_iter().enumerate() {

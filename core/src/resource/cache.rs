@@ -11,7 +11,7 @@ use alloc::collections::BTreeSet;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 use core::any::Any;
-use core::cell::{OnceCell, RefCell};
+use core::cell::{Cell, OnceCell, RefCell};
 use core::fmt::Debug;
 
 use super::conflicts::RunConflicts;
@@ -77,6 +77,9 @@ pub(crate) struct RunState {
     pub(super) new_files: NewFiles,
     pub(super) rename: hostname::Rename,
     pub(super) orphans: Orphans,
+    pub(super) units: service::WrittenUnits,
+    /// Whether systemd has refreshed sshd.
+    pub(super) has_refreshed_ssh: Cell<bool>,
     /// The OpenWrt UCI sections that any resource declares.
     pub(super) sections: uci::Declared,
     /// The users of the cron jobs.
@@ -131,7 +134,15 @@ impl RunCache {
     /// end of the run.
     pub(crate) fn end_change(&self, resource: &Ready, host: &dyn Host) -> Option<FollowUp> {
         let mut later = later::of(self);
-        later.note_change(resource.kind.name, &|| resource.writes(self, host));
+        match resource.kind.name {
+            "service" => {}
+            "exec" | "package" => later.note_command(),
+            _ => {
+                let writes = resource.writes(self, host);
+                later.note_files(service::has_units(&writes));
+                self.run.units.note(&writes, false);
+            }
+        }
         later.take()
     }
 
@@ -140,9 +151,13 @@ impl RunCache {
         self.run.rename.names(host)
     }
 
-    /// Notes that a dry run has left out a change.
-    pub(crate) fn skip_change(&self) {
+    /// Notes that a dry run has left out a change. `resource` is `None` if it cannot be evaluated
+    /// yet.
+    pub(crate) fn skip_change(&self, resource: Option<&Ready>, host: &dyn Host) {
         self.services.may_be_outdated.set(true);
+        if let Some(resource) = resource.filter(|resource| resource.kind.name != "service") {
+            self.run.units.note(&resource.writes(self, host), true);
+        }
     }
 
     /// Whether the current resource has deferred its change to the end of the run.
@@ -156,11 +171,17 @@ impl RunCache {
         self.services.is_ahead.take()
     }
 
-    /// Makes the init system load new units, and cleans apt's cache. Called after the last resource
-    /// and before any [`FollowUp`].
+    /// Makes systemd load the unit files that have changed.
+    pub(crate) fn load_new_units(&self, host: &mut dyn Host) -> Result<()> {
+        later::of(self).load_new_units(host)
+    }
+
+    /// Makes the init system load new units, notes the processes of daemons, and cleans apt's
+    /// cache. Called after the last resource and before any [`FollowUp`].
     pub(crate) fn end_run(&self, host: &mut dyn Host) -> Result<()> {
         self.packages.end_run(host);
-        later::of(self).load_new_units(host)
+        later::of(self).record_daemons(host);
+        self.load_new_units(host)
     }
 
     /// Registers a resource name, for types that query the state of all their resources at once.

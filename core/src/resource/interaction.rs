@@ -12,7 +12,7 @@ use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
 use super::{Common, Context, DesiredState, Planned, Ready, Resource, RunCache, Writes};
 use crate::error::{Error, Result};
-use crate::host::{Files, Host};
+use crate::host::{Files, Host, Timestamp};
 use crate::value::Text;
 
 /// The questions that a resource answers for other resources and for the checks.
@@ -110,6 +110,17 @@ pub(crate) trait Interaction: Resource {
     /// resource. A file that cannot be read gives no finding.
     fn findings(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> Vec<Error> {
         Vec::new()
+    }
+
+    /// Adds what may explain a failed health check to its `error`. The checks began at `since`.
+    fn explain_check(
+        error: Error,
+        _since: Timestamp,
+        _common: &Common,
+        _known: &RunCache,
+        _host: &dyn Host,
+    ) -> Error {
+        error
     }
 
     /// Called for each managed resource of a manifest that was read, perhaps long before it runs.
@@ -227,6 +238,7 @@ pub(crate) struct InteractionTable {
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
     pub(crate) is_watched: fn(&Ready, &RunCache, &dyn Host) -> bool,
     pub(crate) findings: fn(&Ready, &RunCache, &dyn Host) -> Vec<Error>,
+    pub(crate) explain_check: fn(Error, Timestamp, &Common, &RunCache, &dyn Host) -> Error,
     pub(crate) on_read: fn(&Planned, &Resolve<'_>, &RunCache),
     pub(crate) on_name: fn(&Text, &RunCache),
     pub(crate) on_begin: fn(&Planned, &Resolve<'_>, &RunCache),
@@ -277,6 +289,7 @@ impl InteractionTable {
                 let own = resource.own::<R>();
                 own.map_or_else(Vec::new, |own| own.findings(&resource.common, cache, host))
             },
+            explain_check: R::explain_check,
             on_read: R::on_read,
             on_name: R::on_name,
             on_begin: R::on_begin,
@@ -299,6 +312,7 @@ impl InteractionTable {
             copied_directory: |_| None,
             is_watched: |_, _, _| false,
             findings: |_, _, _| Vec::new(),
+            explain_check: |error, _, _, _, _| error,
             on_read: |_, _, _| {},
             on_name: |_, _| {},
             on_begin: |_, _, _| {},

@@ -11,3 +11,5 @@ has_variable() {
     within 10 test -e /srv/variables || fail "the service has not run"
     grep -qxF -- "$1" /srv/variables || fail "the service gets '$(grep "^${1%%=*}=" /srv/variables)', not '$1'"
 }
+# runs_with NAME=VALUE: whether the process of app has that variable.
+runs_with() { inside grep -qzx -- "$1" "/proc/$(main_pid)/environ"; }

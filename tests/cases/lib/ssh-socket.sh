@@ -49,3 +49,12 @@ are_running() {
     stopped=$(paste <(printf '%s\n' "$@") <(systemctl is-active "$@") | grep -v $'\tactive$')
     [ -z "$stopped" ] || fail "not running: $stopped"
 }
+# mixed_case_sshd: a stand-in for OpenSSH 10.6, whose `sshd -T` prints keywords in mixed case.
+mixed_case_sshd() {
+    mv /usr/sbin/sshd /usr/sbin/sshd.real
+    install /dev/stdin /usr/sbin/sshd <<'EOF'
+#!/bin/sh
+[ "$1" = -T ] || exec /usr/sbin/sshd.real "$@"
+/usr/sbin/sshd.real "$@" | sed 's/^listenaddress/ListenAddress/; s/^port /Port /; s/^passwordauthentication/PasswordAuthentication/'
+EOF
+}

@@ -294,7 +294,12 @@ pub(crate) fn uptime(host: &dyn Host) -> Result<Option<u64>> {
 /// Extracts a process's start time, in seconds since boot, from the contents of `/proc/PID/stat`.
 fn started(stat: &str) -> Option<u64> {
     const TICKS_PER_SECOND: u64 = 100;
-    Some(field(stat, 19)? / TICKS_PER_SECOND)
+    Some(start_ticks(stat)? / TICKS_PER_SECOND)
+}
+
+/// As [`started`], in clock ticks.
+pub(crate) fn start_ticks(stat: &str) -> Option<u64> {
+    field(stat, 19)
 }
 
 /// Parses a numeric field of `/proc/PID/stat`, counting from after the command name, which may

@@ -44,7 +44,7 @@ impl Related {
 }
 
 /// Visits the paths of the resources that `references` match, and of the children of an `apply`.
-fn visit_paths(
+pub(crate) fn visit_paths(
     references: &[Reference],
     cache: &RunCache,
     host: &dyn Host,

@@ -163,7 +163,7 @@ pub(super) fn carry_out(
             None => return Ok(Done::default()),
         }
     }
-    let mut unit = Unit::find(name, init, host)?;
+    let mut unit = Unit::find(name, init, host)?.with_status(wanted.has_status);
     (unit.related, unit.allowed) = (Related::of(cx.common), cx.common.allowed);
     // runit can only start a service that is enabled.
     if matches!(init.boots, Boots::Watched) {

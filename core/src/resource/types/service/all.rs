@@ -26,8 +26,8 @@ pub(crate) struct ServiceCache {
     pub(super) was_remarked: Cell<bool>,
     /// Whether the boot has yet to reach the current service.
     pub(crate) is_ahead: Cell<bool>,
-    /// Whether the current service is that of sshd, and systemd has refreshed it.
-    pub(super) has_changed_ssh: Cell<bool>,
+    /// Whether the current service must be examined after the last resource.
+    pub(super) is_watched: Cell<bool>,
     /// The warnings from the check of the current service.
     pub(super) checked: RefCell<Vec<String>>,
     /// Whether a dry run has skipped a change, so that a configuration check may see outdated
@@ -40,6 +40,8 @@ pub(crate) struct ServiceCache {
 pub(super) struct Reported {
     pub(super) runs: Option<Report>,
     pub(super) boots: Option<Report>,
+    /// Whether systemd is known to have a unit that wants, requires or triggers this one.
+    pub(super) is_pulled_in: bool,
 }
 
 /// A command that reports the state of many services.
@@ -185,9 +187,11 @@ fn object(text: &str, names: &[Text]) -> NameMap<Reported> {
 
 fn each(names: &[Text], runs: impl Fn(&Text) -> Option<Report>) -> NameMap<Reported> {
     let state = |name: &Text| {
-        let boots = None;
-        let runs = runs(name);
-        (name.clone(), Reported { runs, boots })
+        let reported = Reported {
+            runs: runs(name),
+            ..Reported::default()
+        };
+        (name.clone(), reported)
     };
     names.iter().map(state).collect()
 }

@@ -14,10 +14,10 @@ use alloc::vec::Vec;
 
 use super::action::Verb;
 use super::all::Reported;
-use super::init::{Answer, Report};
+use super::init::{Answer, Init, Report};
 use super::inits::{INITS, procd};
 use super::state::{self, State};
-use super::unit::{Unit, text_of};
+use super::unit::{Unit, status_property, text_of};
 use super::{Ensure, Service, later, mark};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Content, Host};
@@ -29,8 +29,8 @@ use crate::value::NameMap;
 
 pub use crate::resource::system::boot::await_end;
 
-/// The directory of notes: one file per service, with its init system and its desired state after
-/// the boot.
+/// The directory of notes: one file per service, with its init system, its desired state after the
+/// boot, and `has_status` if that is set.
 const NOTES: &str = "/var/run/ccm-boot";
 /// The service is enabled, but the boot may have listed the links before this link was made.
 pub(super) const LINKED: Report = Report::new("not started yet", Answer::Partly);
@@ -54,17 +54,17 @@ pub(super) fn check_preconditions(
         return Ok(seen);
     };
     // An enabled job is reported as done even before the boot has run it, so check its marker file.
-    let is_job = init.rules.is_job(&unit, host)?;
+    let is_job = seen.runs == mark::HAS_RUN;
     let is_done = matches!(seen.runs.answer, Answer::Yes | Answer::Ended);
     let has_started = is_done && (!is_job || mark::has_run(&unit, host)?);
     if has_started && wanted.ensure != Some(Ensure::Stopped) {
         return Ok(seen);
     }
-    let runs = if let Some((_, is_due)) = read(name, host)? {
-        if is_due { DUE } else { NOT_DUE }
+    let runs = if let Some(note) = read(name, host)? {
+        if note.is_due { DUE } else { NOT_DUE }
     } else {
         match cx.cache.boot.turn(&script, !cx.options.noop, host)? {
-            Turn::Ahead { .. } if is_job && seen.is_enabled() && is_done => DUE,
+            Turn::Ahead { .. } if is_job && seen.is_enabled() => DUE,
             Turn::Ahead { .. } if seen.is_enabled() => LINKED,
             Turn::Ahead { is_late: false } => seen.runs,
             // It is safe to act now: the boot will not start this service, and has started
@@ -80,7 +80,8 @@ pub(super) fn check_preconditions(
 
 /// Records whether `unit` must run after the boot, instead of starting or stopping it now.
 pub(super) fn leave(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
-    let note = format!("{} {}", unit.init.info.name, word(verb != Verb::Stop));
+    let mut note = format!("{} {}", unit.init.info.name, word(verb != Verb::Stop));
+    note.extend(unit.has_status.map(|flag| format!(" {flag}")));
     host.make_directories(NOTES, &Attributes::of_mode(0o755))?;
     let (path, mode) = (path(&unit.name), Attributes::of_mode(0o644));
     host.write(&path, Content::Bytes(note.as_bytes()), &mode)
@@ -122,15 +123,18 @@ pub fn finish(host: &mut dyn Host) -> Vec<Error> {
 fn take(name: &str, host: &mut dyn Host) -> Result<Option<(String, (Unit, bool))>> {
     let note = read(name, host)?;
     host.remove(&path(name))?;
-    let init = |provider: &str| INITS.iter().find(|it| it.info.name == provider);
-    let Some((Some(init), is_due)) = note.map(|(provider, is_due)| (init(&provider), is_due))
+    let Some(Note {
+        init,
+        is_due,
+        has_status,
+    }) = note
     else {
         return Ok(None);
     };
     let unit = match Unit::find(name, init, host) {
         // Nothing to stop: the script is gone, for example because an undo has removed it.
         Err(error) if !is_due && error.missing().is_some() => return Ok(None),
-        unit => unit?,
+        unit => unit?.with_status(has_status),
     };
     let turn = init.rules.turn(&unit, host)?.unwrap_or_default();
     Ok(Some((turn, (unit, is_due))))
@@ -142,18 +146,32 @@ fn reach(unit: &Unit, is_due: bool, cache: &RunCache, host: &mut dyn Host) -> Re
         return Ok(());
     }
     let (provider, ensure) = (unit.init.info.name, word(is_due));
-    let properties = format!("{{provider: {provider}, ensure: {ensure}}}");
+    let more = status_property(unit.has_status);
+    let properties = format!("{{provider: {provider}, ensure: {ensure}{more}}}");
     ensure_resource((Service::NAME, &unit.name), properties, false, cache, host)?;
     // Drops the follow-up check of the service, since no run waits for its result.
     let _ = later::of(cache).take();
     Ok(())
 }
 
-/// Reads a service's note file, and returns its init system and whether it must run.
-fn read(name: &str, host: &dyn Host) -> Result<Option<(String, bool)>> {
+/// The content of a service's note file.
+struct Note {
+    init: &'static Init,
+    /// Whether the service must run.
+    is_due: bool,
+    has_status: Option<bool>,
+}
+
+fn read(name: &str, host: &dyn Host) -> Result<Option<Note>> {
     let note = text_of(&path(name), host)?;
-    let note = note.split_once(' ');
-    Ok(note.map(|(provider, state)| (provider.into(), state == word(true))))
+    let mut words = note.split(' ');
+    let [provider, state, has_status] = [(); 3].map(|()| words.next().unwrap_or_default());
+    let init = INITS.iter().find(|init| init.info.name == provider);
+    Ok(init.map(|init| Note {
+        init,
+        is_due: state == word(true),
+        has_status: has_status.parse().ok(),
+    }))
 }
 
 fn word(is_due: bool) -> &'static str {

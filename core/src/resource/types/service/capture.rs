@@ -13,6 +13,7 @@ pub(crate) fn capture(name: &str, host: &dyn Host, answer: &mut Answer<'_>) -> R
         ensure: None,
         enable: None,
         mask: None,
+        has_status: None,
         on_change: OnChange::Restart,
     };
     let init = choose(inits::INITS, None, host)?;

@@ -12,10 +12,12 @@ use core::time::Duration;
 use super::action::Verb;
 use super::init::{Answer, Init, Report};
 use super::inits::systemd;
+use super::process;
 use super::unit::{POLL_INTERVAL, Unit, has_passed};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::{RunCache, Writes};
+use crate::resource::RunCache;
+use crate::resource::system::optional::{any, leads_somewhere};
 use crate::value::Text;
 
 /// How long a daemon must have run before its start counts as a success.
@@ -38,9 +40,10 @@ pub(crate) struct Later {
     loaded: Option<&'static Init>,
     /// Whether a unit file has changed since the last reload.
     has_new_units: bool,
-    /// The name and init system of an arbitrary service whose init system is running. Reloading the
-    /// unit files needs such a service.
-    online: Option<(Text, &'static Init)>,
+    /// The name of an arbitrary service for which a running systemd has answered.
+    online: Option<Text>,
+    /// The services with a script that a real run has seen.
+    scripts: Vec<Unit>,
     /// How many resources have run commands that may stop or restart any service.
     commands: usize,
 }
@@ -86,17 +89,21 @@ pub(crate) fn of(cache: &RunCache) -> RefMut<'_, Later> {
 }
 
 impl Later {
-    /// Records that the service's init system is running.
-    pub(super) fn note_online(&mut self, name: &Text, init: &'static Init) {
-        self.online = Some((name.clone(), init));
+    /// Records that a running systemd has answered for the service `name`.
+    pub(super) fn note_online(&mut self, name: &Text) {
+        self.online = Some(name.clone());
     }
 
-    /// Notes that a resource may have changed the machine. `writes` lists its paths.
-    pub(crate) fn note_change(&mut self, kind: &str, writes: &dyn Fn() -> Writes) {
-        match kind {
-            "service" => {}
-            "exec" | "package" => self.note_command(),
-            _ => self.note_files(self.has_new_units || systemd::has_units(&writes())),
+    /// Notes a service for [`Later::record_daemons`].
+    pub(super) fn note_script(&mut self, unit: Unit) {
+        self.scripts.push(unit);
+    }
+
+    /// Records the processes in the pid files of the noted services.
+    pub(crate) fn record_daemons(&mut self, host: &mut dyn Host) {
+        for unit in core::mem::take(&mut self.scripts) {
+            // Ignore errors: without a record, a living process counts as the daemon.
+            let _ = process::record(&unit, host);
         }
     }
 
@@ -107,7 +114,7 @@ impl Later {
     }
 
     /// Notes that files have changed, and whether a unit file is among them.
-    pub(super) fn note_files(&mut self, has_units: bool) {
+    pub(crate) fn note_files(&mut self, has_units: bool) {
         self.loaded = None;
         self.has_new_units |= has_units;
     }
@@ -172,14 +179,19 @@ impl Later {
         self.current.take()
     }
 
-    /// Makes the init system reload its unit files, if any have changed since the last reload.
+    /// Makes a running systemd reload its unit files, if any have changed since the last reload.
     pub(crate) fn load_new_units(&mut self, host: &mut dyn Host) -> Result<()> {
-        match (&self.online, core::mem::take(&mut self.has_new_units)) {
-            (Some((name, init)), true) => {
-                init.rules.load_files(&Unit::find(name, init, host)?, host)
-            }
-            _ => Ok(()),
+        if !core::mem::take(&mut self.has_new_units) || host.is_offline() {
+            return Ok(());
         }
+        let init = &systemd::INIT;
+        let is_running = self.online.is_some()
+            || (any(init.info.home, |home| leads_somewhere(home, host))? && !host.is_in_chroot());
+        if !is_running {
+            return Ok(());
+        }
+        let name = self.online.as_deref().unwrap_or("default.target");
+        init.rules.load_files(&Unit::find(name, init, host)?, host)
     }
 }
 

@@ -8,10 +8,37 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::inits::INITS;
 use super::unit::Unit;
-use crate::host::{Command, Host, Output};
+use super::{later, secrets};
+use crate::error::Error;
+use crate::host::{Command, Host, Output, Timestamp};
 use crate::resource::system::command;
+use crate::resource::system::related::Related;
+use crate::resource::{Common, RunCache, provider};
 use crate::text::printed::condensed;
+
+/// Adds the log of a service to the error of its health check. The log begins where ccm has acted
+/// on the service, or else at `since`.
+pub(super) fn add_to(
+    error: Error,
+    since: Timestamp,
+    common: &Common,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Error {
+    let init = provider::choose(INITS, common.provider.as_deref(), host);
+    let Ok(unit) = init.and_then(|init| Unit::find(&common.name, init, host)) else {
+        return error;
+    };
+    let started = later::of(cache).latest().filter(|it| it.name == unit.name);
+    let log = started.unwrap_or(Unit { since, ..unit }).explain(host);
+    let Some(log) = log.strip_prefix("; ") else {
+        return error;
+    };
+    let related = Related::of(common);
+    secrets::redact(error.with_hint(log), &common.name, &related, cache, host)
+}
 
 /// The daemon's lines in the journal. Falls back to systemd's lines about the daemon, and then to
 /// the output of `systemctl status`.

@@ -1,4 +1,5 @@
 //! Tracks whether a one-shot job has run since boot, for init systems that do not track this.
+//! Also keeps the record of a daemon's process, for `process`.
 
 use alloc::format;
 use alloc::string::String;
@@ -12,7 +13,7 @@ use crate::host::{Attributes, Content, Host};
 
 /// The directory with a marker file for each job. Not every system has `/run`.
 const MARKS: &str = "/var/run/ccm-jobs";
-const HAS_RUN: Report = Report::new("has run", Answer::Yes);
+pub(super) const HAS_RUN: Report = Report::new("has run", Answer::Yes);
 const STOPPED: Report = Report::new("not started", Answer::No);
 /// The state of a disabled job without a marker file: somebody may have started it by hand.
 const UNTRACKED: Report = Report::new("not tracked", Answer::Partly);
@@ -72,10 +73,28 @@ fn read(unit: &Unit, host: &dyn Host) -> Result<Option<Report>> {
 }
 
 fn write(unit: &Unit, report: Report, host: &mut dyn Host) -> Result<()> {
+    write_file(&path(unit), report.word, host)
+}
+
+/// The record of the process of `unit`; empty if there is none.
+pub(super) fn process(unit: &Unit, host: &dyn Host) -> Result<String> {
+    text_of(&process_path(unit), host)
+}
+
+pub(super) fn set_process(unit: &Unit, record: &str, host: &mut dyn Host) -> Result<()> {
+    write_file(&process_path(unit), record, host)
+}
+
+fn write_file(path: &str, text: &str, host: &mut dyn Host) -> Result<()> {
     host.make_directories(MARKS, &Attributes::of_mode(0o755))?;
-    let word = Content::Bytes(report.word.as_bytes());
-    host.write(&path(unit), word, &Attributes::of_mode(0o644))
+    let text = Content::Bytes(text.as_bytes());
+    host.write(path, text, &Attributes::of_mode(0o644))
         .map(drop)
+}
+
+/// No service's name starts with a dot.
+fn process_path(unit: &Unit) -> String {
+    format!("{MARKS}/.{}", unit.name)
 }
 
 fn path(unit: &Unit) -> String {

@@ -16,7 +16,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{Files, Host};
+use crate::host::{Files, Host, Timestamp};
 use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
@@ -59,12 +59,13 @@ pub(crate) use capture::capture;
 pub use hook::Hook;
 pub(crate) use init::Init;
 pub(crate) use inits::systemd::ssh::running_dependents;
+pub(crate) use inits::systemd::{WrittenUnits, has_units};
 pub(crate) use state::State;
 pub(crate) use undo::{Before, Services, load_units};
 
 use action::{Boot, Verb};
 use init::Answer;
-use inits::systemd::{preset, ssh};
+use inits::systemd::{self, preset, ssh};
 
 properties! {
     /// Starts or stops a service, now and at boot.
@@ -81,18 +82,29 @@ properties! {
     ///
     /// Without `ensure`, the service is `running`, unless it has `enable: false` or `mask: true`.
     ///
+    /// With systemd, `enable: true` needs an `[Install]` section in a unit of your own, unless
+    /// another unit wants or triggers it. Otherwise a service that should run fails.
+    ///
     /// ## Init systems
     ///
     /// ccm detects the init system. To choose one, set `provider` to `systemd`, `openrc`,
     /// `procd`, `runit`, or `sysv` for SysV and BusyBox. OpenRC enables a service in its former
     /// runlevels, or else usually in `default`.
     ///
+    /// With `sysv`, ccm [reads the script](../project/targets.md#init-scripts) to learn whether it
+    /// has the action `status`. If ccm is wrong, set `has_status`.
+    ///
     /// ## Restart and reload
     ///
     /// A change in `subscribe` restarts the service. `on_change: reload` needs a unit or script
-    /// that can reload; runit sends HUP. A changed unit or script needs a restart. ccm runs
-    /// `systemctl daemon-reload` by itself. If a run fails before the restart, the next run
-    /// does the restart.
+    /// that can reload; runit sends HUP. If a run fails before the restart, the next run does
+    /// the restart.
+    ///
+    /// Subscribe to the service's unit and drop-ins too, since a running process keeps the old
+    /// ones. Their change restarts the service even with `on_change: reload`, unless it has no
+    /// main process, like a firewall. Without that subscription, ccm only warns. It runs
+    /// `systemctl daemon-reload` by itself. An init script gets neither this restart nor the
+    /// warning.
     ///
     /// On OpenWrt, ccm restarts two services where a reload would keep old settings: `dnsmasq`
     /// after any change but that of a file in /etc/config, and `firewall` once a set has lost an
@@ -107,8 +119,9 @@ properties! {
     /// ## Failures
     ///
     /// A failed service shows up to 20 lines that its daemon has logged, from systemd's journal
-    /// or OpenWrt's `logread`. Other init systems show the script's output. Secrets are hidden.
-    /// So is the content of a private file that the service subscribes to or requires.
+    /// or OpenWrt's `logread`. Other init systems show the script's output. A failed health check
+    /// shows the same. Secrets are hidden. So is the content of a private file that the service
+    /// subscribes to or requires.
     ///
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.
@@ -146,7 +159,7 @@ properties! {
     /// - A unit that wraps others, such as Debian's `postfix`, stays active when they die: add
     ///   a health check.
     /// - If an init script names neither a pid file nor a process, ccm does not notice that
-    ///   somebody has started or stopped it.
+    ///   somebody has started or stopped it, unless it has `status`.
     pub(crate) struct Service {
         /// whether it runs now; left alone with `unmanaged`, or with only `enable: false`
         ensure: Option<Ensure>,
@@ -154,6 +167,8 @@ properties! {
         enable: Option<bool>,
         /// whether nothing can start it, not even another service; only for systemd
         mask: Option<bool>,
+        /// whether its init script answers `status`; only for sysv, and guessed by default
+        has_status: Option<bool>,
         /// what a change in `subscribe` does to the running service
         on_change: OnChange = OnChange::Restart,
     }
@@ -238,6 +253,7 @@ impl Resource for Service {
         next_boot::first_program(host)?;
         let reported = all::reported(name, cx.provider, cx.cache, host);
         cx.cache.services.is_ahead.set(false);
+        cx.cache.services.is_watched.set(false);
         let seen = state::observe(self, name, cx.provider, reported, host)?;
         let mut seen = boot::check_preconditions(self, cx, seen, host)?;
         // Before the first login only the socket of sshd runs, and it needs the refresh too.
@@ -254,7 +270,11 @@ impl Resource for Service {
             && cx.provider.rules.needs_restart(cx, host);
         seen.lacks_preset = !preset::edits(self, cx, host)?.is_empty();
         if seen.runs.answer != Answer::Unknown {
-            later::of(cx.cache).note_online(name, cx.provider);
+            self.prepare_end(cx, &seen, host)?;
+        }
+        let seems_stopped = self.ensure == Some(Ensure::Stopped) && seen.runs.answer == Answer::No;
+        if seems_stopped && *cx.provider == systemd::INIT {
+            systemd::refuse_script(name, host)?;
         }
         let warnings = check::run(self, cx, &seen, host);
         let warnings = secrets::hide(
@@ -281,7 +301,9 @@ impl Resource for Service {
         let mut done = done.map_err(|it| secrets::hide_in(it, cx, host))?;
         done.warnings = secrets::hide(done.warnings, cx, host);
         let is_ssh = ssh::is_service(&cx.common.name) && cx.provider.info.name == "systemd";
-        (cx.cache.services.has_changed_ssh).set(is_ssh && cx.options.refresh);
+        if is_ssh && cx.options.refresh {
+            cx.cache.run.has_refreshed_ssh.set(true);
+        }
         let written = preset::edits(self, cx, host)?.write(cx.cache, host)?;
         done.warnings.extend(written.warnings);
         Ok(done)
@@ -293,10 +315,16 @@ impl Resource for Service {
         action: &Action,
         host: &dyn Host,
     ) -> Result<()> {
+        let unit = || unit::Unit::find(&cx.common.name, cx.provider, host);
+        let turns_on = action.run.is_some_and(|verb| verb != Verb::Stop)
+            || action.enable == Some(Boot::Enable);
+        if turns_on && self.mask != Some(false) && *cx.provider == systemd::INIT {
+            systemd::require_unmasked(&unit()?.name, host)?;
+        }
         if action.run.is_none() || !cx.provider.has_scripts {
             return Ok(());
         }
-        unit::Unit::find(&cx.common.name, cx.provider, host)?.require_executable(host)
+        unit()?.require_executable(host)
     }
 
     fn undo(
@@ -413,17 +441,45 @@ impl Resource for Service {
     }
 }
 
+impl Service {
+    /// Notes what the end of the run must do for a service of a running init system.
+    fn prepare_end(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Result<()> {
+        let mut later = later::of(cx.cache);
+        if *cx.provider == systemd::INIT {
+            later.note_online(&cx.common.name);
+            // A dry run would find the old unit in a process that the real run replaces.
+            let run = self.decide(cx, seen).and_then(|action| action.run);
+            let is_replaced = cx.options.noop && matches!(run, Some(Verb::Restart | Verb::Stop));
+            cx.cache.services.is_watched.set(!is_replaced);
+        } else if cx.provider.has_scripts && !cx.options.noop && !seen.is_missing() {
+            let unit = unit::Unit::find(&cx.common.name, cx.provider, host)?;
+            later.note_script(unit.with_status(self.has_status));
+        }
+        Ok(())
+    }
+}
+
 impl Interaction for Service {
     const LISTS_VOLATILE_PATHS: bool = true;
     const RESTARTS: bool = true;
     const OF_THE_SYSTEM: bool = true;
 
     fn is_watched(&self, _: &Common, cache: &RunCache, _: &dyn Host) -> bool {
-        cache.services.has_changed_ssh.take()
+        cache.services.is_watched.take()
     }
 
-    fn findings(&self, _: &Common, _: &RunCache, host: &dyn Host) -> Vec<Error> {
-        Vec::from_iter(ssh::finding(host))
+    fn findings(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+        systemd::findings(self, common, cache, host)
+    }
+
+    fn explain_check(
+        error: Error,
+        since: Timestamp,
+        common: &Common,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Error {
+        log::add_to(error, since, common, cache, host)
     }
 
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {

@@ -6,6 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::action::Verb;
 use super::process;
 use super::script::Script;
 use super::unit::{Unit, succeed, text_of};
@@ -54,10 +55,10 @@ fn program(line: &str) -> &str {
 }
 
 /// Starts a command that outlives this process and its service.
-pub(super) fn detach(unit: &Unit, line: &str, host: &mut dyn Host) -> Result<()> {
+pub(super) fn detach(unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
     let is_in_group = text_of(CONTROL_GROUPS, host)?.contains(&unit.name);
     let script = [if is_in_group { LEAVE_GROUP } else { "" }, DETACH].concat();
-    let mut command = unit.command(line, host);
+    let mut command = unit.action(verb, host);
     let program = core::mem::replace(&mut command.program, "/bin/sh".into());
     let program = host.find(&program).unwrap_or(program);
     let mut arguments = Vec::from(["-c".into(), script, "sh".into(), program]);

@@ -5,10 +5,12 @@ use alloc::string::{String, ToString};
 use core::time::Duration;
 
 use super::init::{Answer, Question, Report, Sign};
+use super::mark;
 use super::script::{Script, Status};
 use super::unit::{POLL_INTERVAL, Unit, has_passed};
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::system::boot::start_ticks;
 use crate::resource::system::optional::{any, exists, filter, leads_somewhere, unless_refused};
 use crate::resource::system::processes::{self, has_name, is_running};
 use crate::resource::system::real_path;
@@ -21,6 +23,12 @@ const LAUNCHERS: [&str; 16] = [
     "busybox", "chpst", "chroot", "chrt", "daemon", "ionice", "nice", "nohup", "runuser",
     "setpriv", "setsid", "stdbuf", "su", "sudo", "taskset", "unshare",
 ];
+
+/// A pid file, and the process id in it.
+struct PidFile {
+    path: String,
+    pid: u32,
+}
 
 /// The process id in a pid file.
 pub(super) fn recorded(pid_file: &str, host: &dyn Host) -> Result<Option<u32>> {
@@ -53,7 +61,7 @@ fn is_absent(program: &str, host: &dyn Host) -> Result<bool> {
 /// is one, and otherwise the process name.
 pub(super) fn runs_unaided(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Report> {
     match in_pid_file(&unit.name, script, host)? {
-        Some(pid) if is_alive(pid, host)? && !is_foreign(pid, script, host)? => {
+        Some(file) if has_daemon(&file, unit, script, host)? => {
             Ok(Report::new("running", Answer::Yes))
         }
         Some(_) => Ok(Report::DEAD),
@@ -83,6 +91,49 @@ fn names<'a>(unit: &Unit, script: &'a Script) -> &'a [String] {
     main.map_or(&script.processes, core::slice::from_ref)
 }
 
+/// Whether the process in a pid file lives, and is the one for which the file was written.
+fn has_daemon(file: &PidFile, unit: &Unit, script: &Script, host: &dyn Host) -> Result<bool> {
+    if !is_alive(file.pid, host)? || is_foreign(file.pid, script, host)? {
+        return Ok(false);
+    }
+    let Some((written, ticks)) = identity(file, host)? else {
+        return Ok(true);
+    };
+    let record = mark::process(unit, host)?;
+    Ok(record
+        .strip_prefix(&written)
+        .is_none_or(|first| first == ticks))
+}
+
+/// The number and date of a pid file, and the start of its process. The date is never compared with
+/// the start, since the clock may have stepped between them.
+fn identity(file: &PidFile, host: &dyn Host) -> Result<Option<(String, String)>> {
+    let ticks = start_ticks(&processes::text(&file.pid, "stat", host)?);
+    let date = host.stat_target(&file.path)?.map(|found| found.modified);
+    Ok(date.zip(ticks).map(|(date, ticks)| {
+        let written = format!("{} {}.{:09} ", file.pid, date.seconds, date.nanos);
+        (written, ticks.to_string())
+    }))
+}
+
+/// Records the process in a new pid file, unless [`is_foreign`] can tell it from a later one with
+/// the same number.
+pub(super) fn record(unit: &Unit, host: &mut dyn Host) -> Result<()> {
+    // `enable` may have renamed the script.
+    let script = Unit::find(&unit.name, unit.init, host)?.read_script(host)?;
+    let has_binary = |program: &String| binary(program, host).is_some();
+    let has_binaries = !script.programs.is_empty() && script.programs.iter().all(has_binary);
+    if !has_binaries
+        && unit.init.rules.reads_pid_file(unit, &script)
+        && let Some(file) = in_pid_file(&unit.name, &script, host)?
+        && let Some((written, ticks)) = identity(&file, host)?
+        && !mark::process(unit, host)?.starts_with(&written)
+    {
+        mark::set_process(unit, &(written + &ticks), host)?;
+    }
+    Ok(())
+}
+
 /// Whether another program has taken the number in a stale pid file. That is only known if the
 /// script starts binaries: the process of a wrapper has another name.
 fn is_foreign(pid: u32, script: &Script, host: &dyn Host) -> Result<bool> {
@@ -102,27 +153,35 @@ fn is_foreign(pid: u32, script: &Script, host: &dyn Host) -> Result<bool> {
     if is_named(path::name(&running)) || is_named(processes::text(&pid, "comm", host)?.trim()) {
         return Ok(false);
     }
-    let is_other_binary = |program: &String| {
-        let found = host
-            .find(program)
-            .and_then(|path| real_path::of(&path, host).ok());
-        found.is_some_and(|real| {
-            real != running && !LAUNCHERS.contains(&path::name(program)) && is_binary(&real, host)
-        })
-    };
+    let is_other_binary =
+        |program: &String| binary(program, host).is_some_and(|real| real != running);
     Ok(script.programs.iter().all(is_other_binary))
 }
 
-fn is_binary(path: &str, host: &dyn Host) -> bool {
-    host.read_start(path, 4)
-        .is_ok_and(|start| start == b"\x7fELF")
+/// The real path of a program, if it is a binary that runs under its own name.
+fn binary(program: &str, host: &dyn Host) -> Option<String> {
+    let real = real_path::of(&host.find(program)?, host).ok()?;
+    let is_binary = host.read_start(&real, 4).ok()? == b"\x7fELF";
+    (is_binary && !LAUNCHERS.contains(&path::name(program))).then_some(real)
+}
+
+/// The living process of a script's daemon, from its pid file.
+pub(super) fn recorded_daemon(
+    unit: &Unit,
+    script: &Script,
+    host: &dyn Host,
+) -> Result<Option<u32>> {
+    let Some(file) = in_pid_file(&unit.name, script, host)? else {
+        return Ok(None);
+    };
+    Ok(has_daemon(&file, unit, script, host)?.then_some(file.pid))
 }
 
 /// The living process of a script's daemon, from its pid file or else by its name.
 pub(super) fn living(unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
     let script = unit.read_script(host)?;
-    if let Some(pid) = in_pid_file(&unit.name, &script, host)? {
-        return Ok((is_alive(pid, host)? && !is_foreign(pid, &script, host)?).then_some(pid));
+    if in_pid_file(&unit.name, &script, host)?.is_some() {
+        return recorded_daemon(unit, &script, host);
     }
     if is_ssh_server(&script) || !script.has_daemon() {
         return Ok(None);
@@ -157,18 +216,21 @@ pub(super) fn await_end(unit: &Unit, old: u32, limit: Duration, host: &dyn Host)
 
 /// The process id in the pid file of a script-based service.
 pub(super) fn of_script(unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
-    in_pid_file(&unit.name, &unit.read_script(host)?, host)
+    let file = in_pid_file(&unit.name, &unit.read_script(host)?, host)?;
+    Ok(file.map(|file| file.pid))
 }
 
-/// The process id in a pid file that the script names, falling back to `NAME.pid` in `/run` or
+/// The first pid file with a number that the script names, falling back to `NAME.pid` in `/run` or
 /// `/var/run`.
-fn in_pid_file(name: &str, script: &Script, host: &dyn Host) -> Result<Option<u32>> {
+fn in_pid_file(name: &str, script: &Script, host: &dyn Host) -> Result<Option<PidFile>> {
     let usual = ["/run", "/var/run"].map(|folder| format!("{folder}/{name}.pid"));
-    let files = script.pid_files.iter().chain(&usual);
-    files
-        .map(|file| recorded(file, host))
-        .find_map(Result::transpose)
-        .transpose()
+    for path in script.pid_files.iter().chain(&usual) {
+        if let Some(pid) = recorded(path, host)? {
+            let path = path.clone();
+            return Ok(Some(PidFile { path, pid }));
+        }
+    }
+    Ok(None)
 }
 
 /// Whether a process exists and is not a zombie. A daemon that ccm has started is ccm's child, so

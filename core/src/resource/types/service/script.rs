@@ -124,7 +124,8 @@ impl Script {
             _ => None,
         };
         Ok(Self {
-            knows_status: knows_status(text) || (pid_files.is_empty() && forwards_status(text)),
+            knows_status: knows_status(text)
+                || (pid_files.is_empty() && forwards_status(text, &variables)),
             pid_files,
             processes,
             status: only,
@@ -197,18 +198,52 @@ fn knows_status(text: &str) -> bool {
 }
 
 /// Whether a script seems to leave `status` to another program. Even a comment counts, so a pid
-/// file is the better evidence.
-fn forwards_status(text: &str) -> bool {
+/// file is the better evidence. A doubt means no, since a question runs the script.
+fn forwards_status(text: &str, variables: &Variables) -> bool {
     let lowercase = text.to_ascii_lowercase();
     let mentions = |action| lowercase.contains(action);
     let calls_status =
         |command: &str| words::split(command).is_ok_and(|all| all.iter().any(|it| it == "status"));
     let forwards = if has_label(text, "start") {
         default_branches(text).any(|branch| passes_action_on(branch) || acts(branch, calls_status))
+    } else if mentions("start") && mentions("stop") {
+        passes_action_on(text)
     } else {
-        mentions("start") && mentions("stop") && passes_action_on(text)
+        is_wrapper(text, variables)
     };
     mentions("status") && forwards
+}
+
+/// Whether a program gets the script's action as an argument. In a function, `$1` is the action
+/// only if the code outside of all functions has passed it.
+fn is_wrapper(text: &str, variables: &Variables) -> bool {
+    let has_action = |command: &str| {
+        let command = expand(command, variables).replace('"', "");
+        let is_action = |word: &str| ["$@", "$*", "$1"].contains(&word) || word.starts_with("${1");
+        command.split_whitespace().skip(1).any(is_action)
+    };
+    let calls_program = |command: &str| {
+        let first = command.split_whitespace().next().unwrap_or_default();
+        let is_function = ["()", " ()"]
+            .iter()
+            .any(|end| text.contains(&[first, end].concat()));
+        has_action(command) && !is_function && !["for", "set"].contains(&first)
+    };
+    acts(&outside_braces(text), has_action) && acts(text, calls_program)
+}
+
+/// The commands that are not in a function or in another group, each in a line.
+fn outside_braces(text: &str) -> String {
+    let (mut outside, mut depth) = (String::new(), 0_usize);
+    for command in words::commands(&words::without_labels(text)) {
+        let words = || command.bare.split_whitespace();
+        depth += words().filter(|word| word.ends_with('{')).count();
+        if depth == 0 {
+            outside.extend([command.text, "\n"]);
+        }
+        depth = depth.saturating_sub(words().filter(|word| *word == "}").count());
+    }
+    outside
 }
 
 /// The lines that are not comments.
@@ -236,10 +271,13 @@ fn passes_action_on(code: &str) -> bool {
 /// Whether the code has a command that passes `test`. Comparisons and messages do not count.
 fn acts(code: &str, test: impl Fn(&str) -> bool) -> bool {
     let is_other = |program: &str| {
-        ["[", "[[", "case", "die", "echo", "log", "logger", "test"].contains(&program)
-            || program.starts_with("log_")
+        let known = [
+            "[", "[[", "case", "die", "echo", "log", "logger", "printf", "test",
+        ];
+        let is_message = program.starts_with("log_")
             || program.starts_with("print")
-            || program.contains("usage")
+            || program.contains("usage");
+        known.contains(&path::name(program)) || (is_message && !program.contains('/'))
     };
     let code = words::without_labels(code);
     words::commands(&code).iter().any(|command| {
@@ -249,7 +287,7 @@ fn acts(code: &str, test: impl Fn(&str) -> bool) -> bool {
         let is_syntax =
             |word: &&str| ["!", ">&2", "elif", "else", "if", "then", "{"].contains(word);
         let program = text.split_whitespace().find(|word| !is_syntax(word));
-        test(text) && program.is_some_and(|program| !is_other(path::name(program)))
+        test(text) && program.is_some_and(|program| !is_other(program))
     })
 }
 
@@ -389,8 +427,16 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("start) up ;;\nstat*) ask ;;", true),
             ("start) up ;;\n*) echo status is unknown ;;", false),
             ("# exit status\nload() { modprobe $1; }\nload a", false),
-            ("# Lights the status LED\nexec led \"$@\"", false),
-            ("job $1 || status=1", false),
+            ("# Also answers status.\nexec ctl \"$@\"", true),
+            ("# start, stop or status\n/opt/printctl \"$1\"", true),
+            ("# status\nACTION=$1\nexec ctl \"$ACTION\"", true),
+            ("# status\nmain() {\nctl \"$1\"\n}\nmain \"$@\"", true),
+            ("# status LED\nmain() { wipe; }\nmain \"$@\"", false),
+            ("# status LED\nACTION=$1\nwipe", false),
+            ("# status LED\nWIPE=/bin/wipe\n$WIPE", false),
+            ("# status LED\nfor word in \"$@\"; do wipe; done", false),
+            ("# status LED\n/usr/bin/printf %s \"$1\"\nwipe", false),
+            ("exec ctl \"$@\"", false),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),

@@ -106,7 +106,7 @@ pub(super) fn observe(
     let may_miss = is_unwanted && !must_run && wanted.enable != Some(true);
     let mut unit = match Unit::find(name, init, host) {
         Err(error) if may_miss && error.missing().is_some() => return Ok(State::missing(init)),
-        unit => unit?,
+        unit => unit?.with_status(wanted.has_status),
     };
     let exists = |report: Report| match report.answer {
         Answer::Missing if may_miss => Ok(Report::MISSING),

@@ -11,11 +11,11 @@ use alloc::vec::Vec;
 use super::action::{Action, Boot, Verb};
 use super::init::{Answer, Init, SCRIPTS};
 use super::inits::{INITS, runit, systemd};
-use super::unit::Unit;
+use super::unit::{Unit, status_property};
 use super::{OnChange, Service, State, all, boot, later, links, state};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::system::optional::{any, leads_somewhere};
+use crate::resource::system::optional::leads_somewhere;
 use crate::resource::undo::{Stored, ensure_resource, texts};
 use crate::resource::{Ready, Resource, RunCache, access, provider};
 use crate::value::{Map, NameMap};
@@ -32,6 +32,7 @@ pub(crate) struct Before {
     was_enabled: Option<bool>,
     was_masked: Option<bool>,
     pub(crate) reloads: bool,
+    has_status: Option<bool>,
     /// Whether the change creates the symlink that makes runit supervise the service.
     is_new_link: bool,
     /// The socket, timer and path units that can start the service and were also inactive before
@@ -59,6 +60,7 @@ impl Before {
             was_enabled: action.enable.map(|boot| boot != Boot::Enable),
             was_masked: action.mask.map(|_| seen.is_masked()),
             reloads: wanted.on_change == OnChange::Reload && !seen.needs_restart,
+            has_status: wanted.has_status,
             is_new_link: seen.runs.answer == Answer::Unwatched && is_turned_on,
             triggers: Vec::new(),
         }
@@ -128,6 +130,7 @@ impl Before {
             ("enabled", self.was_enabled),
             ("masked", self.was_masked),
             ("reload", Some(self.reloads)),
+            ("has_status", self.has_status),
             ("new_link", self.is_new_link.then_some(true)),
         ] {
             if let Some(flag) = flag {
@@ -147,6 +150,7 @@ impl Before {
             was_enabled: step.flag("enabled"),
             was_masked: step.flag("masked"),
             reloads: step.flag("reload")?,
+            has_status: step.flag("has_status"),
             is_new_link: step.flag("new_link") == Some(true),
             triggers: step.texts("triggers"),
         })
@@ -167,7 +171,7 @@ impl Before {
     /// Stops a refreshed service that only applies settings. This happens before the files are
     /// restored, because `ifdown` and `ufw` need the new files to tear down what they set up.
     fn take_down(&self, cache: &RunCache, host: &mut dyn Host) -> Result<()> {
-        let unit = Unit::find(&self.name, self.init, host)?;
+        let unit = Unit::find(&self.name, self.init, host)?.with_status(self.has_status);
         let rules = self.init.rules;
         if unit.runs(host)?.answer != Answer::Yes
             || !rules.only_sets_up(&unit, host)?
@@ -228,6 +232,7 @@ impl Before {
         if !is_managed && more.is_empty() {
             return Ok(());
         }
+        more += &status_property(self.has_status);
         let on_change = if reloads { "reload" } else { "restart" };
         let provider = self.init.info.name;
         let properties =
@@ -428,14 +433,7 @@ pub(crate) fn load_units<'a>(
     cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<()> {
-    let init = &systemd::INIT;
-    if !any(init.info.home, |home| leads_somewhere(home, host))? || host.is_in_chroot() {
-        return Ok(());
-    }
     let mut later = later::of(cache);
-    if paths.any(systemd::is_unit_path) {
-        later.note_online(&"default.target".into(), init);
-        later.note_files(true);
-    }
+    later.note_files(paths.any(systemd::is_unit_path));
     later.load_new_units(host)
 }

@@ -24,6 +24,8 @@ pub(super) struct Unit {
     pub(super) init: &'static Init,
     /// Whether the start may be skipped if a condition of the unit is not met.
     pub(super) may_be_skipped: bool,
+    /// Whether the script has the action `status`, if the manifest says so.
+    pub(super) has_status: Option<bool>,
     /// The path of the init script: `/etc/init.d/name`, or `/etc/init.d/S50name` on BusyBox
     /// systems.
     pub(super) script: String,
@@ -59,6 +61,7 @@ impl Unit {
             name: name.into(),
             init,
             may_be_skipped: false,
+            has_status: None,
             script: format!("{SCRIPTS}/{name}"),
             since: host.now(),
             allowed: Allowed::default(),
@@ -75,6 +78,10 @@ impl Unit {
             unit.script = format!("{SCRIPTS}/{entry}");
         }
         init.rules.resolve(unit, host)
+    }
+
+    pub(super) fn with_status(self, has_status: Option<bool>) -> Self {
+        Self { has_status, ..self }
     }
 
     /// Whether the service runs.
@@ -183,9 +190,18 @@ impl Unit {
         self.init.act.replace("<verb>", self.init.rules.words(verb))
     }
 
+    /// The command that performs `verb`. As at boot, a script chooses the locale of its daemon.
+    pub(super) fn action(&self, verb: Verb, host: &dyn Host) -> Command {
+        let mut action = self.command(&self.line(verb), host);
+        if self.init.has_scripts && !matches!(verb, Verb::Stop | Verb::Reload) {
+            command::free_locale(&mut action.environment);
+        }
+        action
+    }
+
     /// Runs the command that starts, stops, restarts or reloads the service.
     pub(super) fn act(&self, verb: Verb, host: &mut dyn Host) -> Result<Output> {
-        let output = self.try_run(&self.line(verb), host)?;
+        let output = host.run(&self.action(verb, host))?;
         self.judge(verb, output, host)
     }
 
@@ -214,11 +230,7 @@ impl Unit {
 
     /// The error for a failed start, stop, restart or reload command.
     pub(super) fn failure(&self, verb: Verb, output: &Output, host: &dyn Host) -> Error {
-        refused(
-            &self.command(&self.line(verb), host),
-            output,
-            &self.explain(host),
-        )
+        refused(&self.action(verb, host), output, &self.explain(host))
     }
 
     /// The output and the log of a service that could not be started or stopped.
@@ -279,6 +291,11 @@ impl Unit {
             ..Command::default()
         }
     }
+}
+
+/// `has_status` as a further entry of a YAML map; empty if it is not set.
+pub(super) fn status_property(has_status: Option<bool>) -> String {
+    has_status.map_or_else(String::new, |flag| format!(", has_status: {flag}"))
 }
 
 /// Whether to stop waiting, because `time` has elapsed or the run was asked to stop.

@@ -12,6 +12,7 @@ use core::fmt::Debug;
 use super::action::Verb;
 use super::init::{Init, Report};
 use super::later::Started;
+use super::script::Script;
 use super::unit::Unit;
 use super::{Service, check, own};
 use crate::error::Result;
@@ -78,6 +79,11 @@ pub(super) trait Rules: Debug + Sync {
     /// The PID of the main process of `unit`, if known.
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>>;
 
+    /// Whether ccm may have to tell from a pid file if `unit` runs.
+    fn reads_pid_file(&self, _unit: &Unit, _script: &Script) -> bool {
+        false
+    }
+
     /// How often the init system has restarted `unit` since its start, if it counts that.
     fn respawns(&self, _unit: &Unit, _host: &dyn Host) -> Result<Option<u32>> {
         Ok(None)
@@ -129,7 +135,7 @@ pub(super) trait Rules: Debug + Sync {
 
     /// Like [`Rules::act`], but runs in the background and continues after this process exits.
     fn act_detached(&self, unit: &Unit, verb: Verb, host: &mut dyn Host) -> Result<()> {
-        own::detach(unit, &unit.line(verb), host)
+        own::detach(unit, verb, host)
     }
 
     /// How `verb` is written in this init system's command lines.

@@ -155,6 +155,10 @@ impl Rules for Procd {
         Ok(is_job(&unit.read_script(host)?))
     }
 
+    fn reads_pid_file(&self, _: &Unit, script: &Script) -> bool {
+        !uses_procd(script)
+    }
+
     fn process(&self, unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
         let listed = process::after(PID, &unit.printed(INIT.runs.line, host));
         listed.map_or_else(|| process::of_script(unit, host), |pid| Ok(Some(pid)))

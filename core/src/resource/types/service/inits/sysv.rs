@@ -13,7 +13,8 @@ use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::init::Answer::{No, Yes};
 use crate::resource::types::service::init::Sign::Code;
 use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
-use crate::resource::types::service::unit::{Unit, is_started_in, order};
+use crate::resource::types::service::script::Script;
+use crate::resource::types::service::unit::{Unit, is_started_in, order, refused};
 use crate::resource::types::service::{Service, check, links, log, mark, process};
 use crate::resource::{Done, ProviderInfo};
 use crate::text::path;
@@ -82,16 +83,13 @@ impl Rules for SysV {
         let script = unit.read_script(host)?;
         let is_without_server =
             process::needs_pid_file(&script) && process::of_script(unit, host)?.is_none();
-        if script.knows_status && !is_without_server {
-            let proven = script
-                .status
-                .map_or(Ok(None), |status| process::proven(&status, host))?;
-            return unit.ask_runs(proven, host);
+        if !is_without_server && let Some(report) = status(unit, &script, host)? {
+            return Ok(report);
         }
         let report = process::runs_unaided(unit, &script, host)?;
         if report.answer != No || report == Report::DEAD {
             Ok(report)
-        } else if self.is_job(unit, host)? {
+        } else if looks_like_job(unit, &script, host)? {
             mark::state(unit, &script, host)
         } else if !script.names_daemon() && unit.boots(host)?.answer == Yes {
             Ok(Report::UNPROVEN)
@@ -100,16 +98,13 @@ impl Rules for SysV {
         }
     }
 
-    /// Whether the service is a one-shot job. A program of the same name may daemonize itself, so
-    /// such a script counts only once a refresh has left no process.
     fn is_job(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
         let script = unit.read_script(host)?;
-        if script.knows_status || script.names_daemon() {
-            return Ok(false);
-        }
-        let has_program = !TOOLS.contains(&&*unit.name)
-            && (host.find(&unit.name).is_some() || script.has_program(&unit.name));
-        Ok((!script.has_daemon() && !has_program) || mark::exists(unit, host)?)
+        Ok(looks_like_job(unit, &script, host)? && status(unit, &script, host)?.is_none())
+    }
+
+    fn reads_pid_file(&self, unit: &Unit, script: &Script) -> bool {
+        !unit.has_status.unwrap_or(script.knows_status)
     }
 
     fn turn(&self, unit: &Unit, _: &dyn Host) -> Result<Option<String>> {
@@ -126,7 +121,7 @@ impl Rules for SysV {
         let is_refresh = matches!(verb, Verb::Restart | Verb::Reload);
         let old = is_refresh.then(|| process::living(unit, host));
         let old = old.transpose()?.flatten();
-        let output = unit.try_run(&unit.line(verb), host)?;
+        let output = host.run(&unit.action(verb, host))?;
         let output = match old {
             Some(old) if is_overtaken(unit, old, verb, &output, host)? => {
                 unit.act(Verb::Start, host)?
@@ -196,6 +191,37 @@ impl Rules for SysV {
         }
         host.remove(&unit.script)
     }
+}
+
+/// The answer of the script's `status`. `None` if the script lacks that action, as a usage shows.
+fn status(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Option<Report>> {
+    if !unit.has_status.unwrap_or(script.knows_status) {
+        return Ok(None);
+    }
+    if let Some(status) = &script.status
+        && let Some(report) = process::proven(status, host)?
+    {
+        return Ok(Some(report));
+    }
+    let command = unit.question(INIT.runs.line, host);
+    let output = host.ask(&command)?;
+    match (is_usage(&output), INIT.runs.answer(&unit.name, &output)) {
+        (true, _) if unit.has_status.is_none() => Ok(None),
+        (true, _) => Err(refused(&command, &output, "").with_hint("remove `has_status: true`")),
+        (false, None) => Err(refused(&command, &output, "")),
+        (false, report) => Ok(report),
+    }
+}
+
+/// Whether a script without `status` is a one-shot job. A program of the same name may daemonize
+/// itself, so such a script counts only once a refresh has left no process.
+fn looks_like_job(unit: &Unit, script: &Script, host: &dyn Host) -> Result<bool> {
+    if script.names_daemon() {
+        return Ok(false);
+    }
+    let has_program = !TOOLS.contains(&&*unit.name)
+        && (host.find(&unit.name).is_some() || script.has_program(&unit.name));
+    Ok((!script.has_daemon() && !has_program) || mark::exists(unit, host)?)
 }
 
 /// The path of a script such as `S50name` once it is enabled or disabled. BusyBox starts every
@@ -279,11 +305,20 @@ pub(super) fn is_linked(script: &str, host: &dyn Host) -> Result<bool> {
 /// Whether the script really supports `reload`, judging by its text and by the output of a `reload`
 /// that exited with 0.
 fn has_reloaded(script: &str, output: &Output) -> bool {
-    let is_usage = |stream: &[u8]| {
-        let text = String::from_utf8_lossy(stream).to_ascii_lowercase();
-        text.starts_with("usage") && text.contains("start")
-    };
     let has_no_branch =
         script.contains("start)") && !script.contains("reload") && !script.contains("*)");
-    !has_no_branch && !is_usage(&output.stdout) && !is_usage(&output.stderr)
+    !has_no_branch && !is_usage(output)
+}
+
+/// Whether a script has printed its usage. A success needs more evidence, since a status may
+/// report the usage of memory.
+fn is_usage(output: &Output) -> bool {
+    [&output.stdout, &output.stderr].into_iter().any(|stream| {
+        let text = String::from_utf8_lossy(stream).to_ascii_lowercase();
+        let begins = |line: &str| line.trim_start_matches([' ', '*']).starts_with("usage");
+        match output.code {
+            0 => begins(&text) && text.contains("start"),
+            _ => text.lines().any(begins),
+        }
+    })
 }

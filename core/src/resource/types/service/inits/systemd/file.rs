@@ -143,7 +143,7 @@ pub(in crate::resource::types::service) fn is_unit_path(path: &str) -> bool {
 }
 
 /// Whether `writes` may include a unit file. An archive may unpack one anywhere in its directory.
-pub(in crate::resource::types::service) fn has_units(writes: &Writes) -> bool {
+pub(crate) fn has_units(writes: &Writes) -> bool {
     UNITS.iter().any(|folder| writes.covers(folder))
 }
 
@@ -184,7 +184,7 @@ pub(super) fn aliased(name: &str, host: &dyn Host) -> Result<Option<String>> {
 }
 
 /// The possible paths of a unit file, in order of precedence.
-fn candidates(name: &str) -> Vec<String> {
+pub(super) fn candidates(name: &str) -> Vec<String> {
     let names = [name.to_string()].into_iter().chain(template(name));
     names
         .flat_map(|name| UNITS.map(|folder| format!("{folder}/{name}")))

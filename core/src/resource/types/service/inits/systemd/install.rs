@@ -7,9 +7,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::LOAD;
 use super::file::{self, LOCAL, RUNTIME, UNITS, UnitFile};
-use crate::error::Result;
+use super::{LOAD, show, value};
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
 use crate::resource::system::optional::{any, exists, filter, link_optional, list_optional};
 use crate::resource::types::service::init::Answer;
@@ -21,6 +21,9 @@ pub(super) const KEYS: [(&str, &str); 3] = [
     ("[Install]RequiredBy", "requires"),
     ("[Install]UpheldBy", "upholds"),
 ];
+
+/// The properties that list the units which start a unit.
+const STARTERS: &str = "WantedBy,RequiredBy,UpheldBy,BoundBy,TriggeredBy";
 
 /// Refines the output of `is-enabled` by checking the unit's links. `None` keeps its usual meaning.
 pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Result<Option<Answer>> {
@@ -44,6 +47,31 @@ pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Result<Option<A
         }
         _ => None,
     })
+}
+
+/// Whether only /etc has the unit, and it has no `[Install]` section. A static unit of a package
+/// may be started by udev or D-Bus, which systemd does not show.
+pub(super) fn is_local_and_static(name: &str, host: &dyn Host) -> Result<bool> {
+    let files = filter(file::candidates(&file::full_name(name)), |path| {
+        exists(path, host)
+    })?;
+    Ok(!files.is_empty()
+        && files.iter().all(|path| path.starts_with(LOCAL))
+        && super::links::word(name, host)? == "static")
+}
+
+/// Whether the output of `systemctl show` names a unit that starts this one.
+pub(super) fn is_pulled_in(shown: &str) -> bool {
+    STARTERS.split(',').any(|key| !value(shown, key).is_empty())
+}
+
+/// The finding that no boot starts a static unit. `None` also if systemd does not answer.
+pub(super) fn finding(unit: &Unit, host: &dyn Host) -> Option<Error> {
+    let shown = show(unit, STARTERS, host);
+    let text = "no boot starts this unit, because it has no [Install] section: add one with \
+                `WantedBy=multi-user.target`";
+    (shown.contains("WantedBy=") && !is_pulled_in(&shown))
+        .then(|| Error::invalid(text).named(Lint::StaticUnit).about("enable"))
 }
 
 /// Disables a unit, and also removes the links of `enable --runtime`.

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::file::{self, LOCAL, UNITS, UnitFile};
 use super::install::{self, KEYS};
-use crate::error::{Error, Result};
+use crate::error::{Error, LackKind, Result};
 use crate::host::{FileKind, Host};
 use crate::resource::system::optional::{
     any, exists, find, leads_somewhere, link_optional, list_optional,
@@ -64,6 +64,24 @@ pub(super) fn word(name: &str, host: &dyn Host) -> Result<&'static str> {
     } else {
         "static"
     })
+}
+
+/// Fails if the unit `name` is masked. The error names what would remove the mask, so that a dry
+/// run can expect that of an earlier resource.
+pub(in crate::resource::types::service) fn require_unmasked(
+    name: &str,
+    host: &dyn Host,
+) -> Result<()> {
+    if word(name, host)? != "masked" {
+        return Ok(());
+    }
+    let mask = file::find(&file::full_name(name), host)?.unwrap_or_default();
+    Err(Error::invalid(format!("service {name} is masked"))
+        .with_hint("to unmask it, write `mask: false`")
+        .lacking(LackKind::Path, &mask)
+        .or_missing(LackKind::Removal, &format!("file#{mask}"))
+        .or_missing(LackKind::Removal, &format!("link#{mask}"))
+        .or_missing(LackKind::Removal, &format!("service#{name}")))
 }
 
 /// Creates the `[Install]` links for a unit and the units listed in its `Also=`.

@@ -4,7 +4,7 @@
 //! finds out whether a start would wait for this run. `links` does the work of `systemctl` for a
 //! system that is not running, and `preset` keeps its first boot from undoing that. `socket` starts a
 //! socket whose service runs, and `ssh` refreshes an sshd that has a socket. Both ask `dependents`
-//! what else they stop.
+//! what else they stop. `changed` finds the unit files that are newer than their process.
 //!
 //! `enable: true` adds missing links and removes none. It also turns an unmet `Condition…=` of the
 //! unit from an error into a warning.
@@ -14,7 +14,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Rules;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::all::{Layout, Overview, Reported};
@@ -22,13 +22,14 @@ use crate::resource::types::service::init::Answer::{
     Always, Ended, Missing, No, Skipped, Soon, Unknown, Yes,
 };
 use crate::resource::types::service::init::Sign::{Holds, Word};
-use crate::resource::types::service::init::{Boots, Init, Question, Report};
+use crate::resource::types::service::init::{Boots, Init, Question, Report, SCRIPTS};
 use crate::resource::types::service::later::Started;
 use crate::resource::types::service::log;
 use crate::resource::types::service::unit::Unit;
-use crate::resource::types::service::{Service, mark, own};
-use crate::resource::{Done, ProviderInfo};
+use crate::resource::types::service::{Ensure, Service, all, mark, own, process};
+use crate::resource::{Common, Context, Done, ProviderInfo, Reference, RunCache};
 
+mod changed;
 mod dependents;
 mod file;
 mod install;
@@ -38,9 +39,11 @@ pub(in crate::resource::types::service) mod preset;
 mod socket;
 pub(in crate::resource::types::service) mod ssh;
 
+pub(crate) use changed::WrittenUnits;
 use file::UnitFile;
-pub(in crate::resource::types::service) use file::{has_units, is_template, is_unit_path};
-pub(in crate::resource::types::service) use links::mask;
+pub(crate) use file::has_units;
+pub(in crate::resource::types::service) use file::{is_template, is_unit_path};
+pub(in crate::resource::types::service) use links::{mask, require_unmasked};
 
 pub(in crate::resource::types::service) const INIT: Init = Init {
     info: ProviderInfo {
@@ -71,7 +74,8 @@ pub(in crate::resource::types::service) const INIT: Init = Init {
     all: Some(Overview {
         line: "systemctl show --system \
                --property=LoadState,ActiveState,UnitFileState,NeedDaemonReload \
-               --property=ExecMainCode,ExecMainStatus <names>",
+               --property=ExecMainCode,ExecMainStatus \
+               --property=WantedBy,RequiredBy,UpheldBy,BoundBy,TriggeredBy <names>",
         layout: Layout::Paragraphs,
     }),
     explain: Some(log::journal),
@@ -199,6 +203,12 @@ impl Rules for Systemd {
             || value(&shown, "SubState").starts_with("auto-restart"))
     }
 
+    fn needs_restart(&self, cx: &Context<'_, Service>, host: &dyn Host) -> bool {
+        let causes: Vec<Reference> = cx.refreshers().filter_map(Reference::parse).collect();
+        Unit::find(&cx.common.name, &INIT, host)
+            .is_ok_and(|unit| changed::needs_restart(&unit, &causes, cx.cache, host))
+    }
+
     /// Whether stopping the unit would kill this run. With `KillMode=process`, as for sshd and
     /// cron, only the main process is killed.
     fn is_own(&self, unit: &Unit, host: &dyn Host) -> Result<bool> {
@@ -274,7 +284,61 @@ pub(in crate::resource::types::service) fn reported(shown: &str) -> Reported {
         Some(INACTIVE) if has_succeeded(shown) => Some(ENDED),
         runs => runs,
     };
-    Reported { runs, boots }
+    let is_pulled_in = install::is_pulled_in(shown);
+    Reported {
+        runs,
+        boots,
+        is_pulled_in,
+    }
+}
+
+/// Why a service has no effect, after the last resource.
+pub(in crate::resource::types::service) fn findings(
+    wanted: &Service,
+    common: &Common,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Vec<Error> {
+    let Ok(unit) = Unit::find(&common.name, &INIT, host) else {
+        return Vec::new();
+    };
+    let mut findings = Vec::from_iter(changed::finding(&unit, common, cache, host));
+    if wanted.enable == Some(true)
+        && wanted.ensure == Some(Ensure::Running)
+        && !cache.run.units.has_predicted()
+        && install::is_local_and_static(&unit.name, host).unwrap_or(false)
+        && !all::reported(&common.name, &INIT, cache, host).is_pulled_in
+    {
+        findings.extend(install::finding(&unit, host));
+    }
+    if ssh::is_service(&common.name)
+        && cache.run.has_refreshed_ssh.get()
+        && !common.subscribe.is_empty()
+    {
+        findings.extend(ssh::finding(host));
+    }
+    findings
+}
+
+/// Fails if a service without a unit has an init script whose daemon runs. Since version 260,
+/// systemd ignores such scripts, and so cannot stop that daemon.
+pub(in crate::resource::types::service) fn refuse_script(
+    name: &str,
+    host: &dyn Host,
+) -> Result<()> {
+    if file::find(&file::full_name(name), host)?.is_some() {
+        return Ok(());
+    }
+    let unit = Unit::find(name.trim_end_matches(".service"), &INIT, host)?;
+    let script = unit.read_script(host)?;
+    if !script.has_daemon() || process::recorded_daemon(&unit, &script, host)?.is_none() {
+        return Ok(());
+    }
+    Err(Error::invalid(format!(
+        "the daemon of {SCRIPTS}/{0} runs outside of systemd, which cannot stop it: run \
+         `{SCRIPTS}/{0} stop` with `exec`",
+        unit.name
+    )))
 }
 
 /// Interprets a state printed by `systemctl is-enabled`.

@@ -84,7 +84,7 @@ pub(in crate::resource::types::service) fn is_service(name: &str) -> bool {
 }
 
 /// The finding that the socket ignores a setting of sshd.
-pub(in crate::resource::types::service) fn finding(host: &dyn Host) -> Option<Error> {
+pub(super) fn finding(host: &dyn Host) -> Option<Error> {
     let unit = Unit::find(SERVICE, &INIT, host).ok()?;
     let settings = has_socket(&unit, host).then(|| unit.printed("/usr/sbin/sshd -T", host))?;
     let text = ignored_setting(&settings, &unit.printed(SHOW, host))?;
@@ -94,6 +94,8 @@ pub(in crate::resource::types::service) fn finding(host: &dyn Host) -> Option<Er
 /// A message if the socket does not listen where sshd is configured to. `settings` is the output of
 /// `sshd -T`, and `socket` that of [`SHOW`].
 fn ignored_setting(settings: &str, socket: &str) -> Option<String> {
+    // OpenSSH 10.6 prints its keywords in mixed case.
+    let settings = &settings.to_ascii_lowercase();
     let is_any = |address: &str| matches!(address, "0.0.0.0" | "[::]");
     let (mut wanted, mut open) = (
         endpoints(settings, "listenaddress "),

@@ -1,0 +1,15 @@
+# A daemon of an init script runs, and should be stopped. As with systemd 260 and later, no generator makes a unit of the script.
+# Right: the resource fails, and says how to stop the daemon. Once it is stopped, the script alone is no reason to fail.
+. "$LIB/program.sh"
+. "$LIB/systemd.sh"
+need start-stop-daemon; boot_systemd
+program /etc/init.d/meter <<'EOF'
+case $1 in
+start) start-stop-daemon -S -b -m -p /run/meter.pid -x /bin/sleep -- infinity ;;
+stop) start-stop-daemon -K -R 60 -p /run/meter.pid ;;
+esac
+EOF
+quietly inside /etc/init.d/meter start; within 10 test -s /run/meter.pid
+manifest <<<'- service: [meter: {ensure: stopped}]'
+refuses 4 '/etc/init.d/meter stop'
+quietly inside /etc/init.d/meter stop; stable
