@@ -326,3 +326,20 @@ fn an_absent_section_has_no_options() {
     uci("network.lan.dns: {ensure: absent, values: [a]}").stops("the whole list");
     uci("defaults: {options: {dns: a}}, network.wan: {ensure: absent}").runs();
 }
+
+#[test]
+fn a_local_account_repeats_none_of_a_directory_service() {
+    let beside = |resource| site(resource).on(|host| host.with_directory_account("member", 1000));
+    for resource in [
+        "- user: {name: member}",
+        "- user: {name: app, uid: 1000}",
+        "- group: {name: member}",
+        "- group: {name: app, gid: 1000}",
+    ] {
+        beside(resource).fails("[directory-account]");
+        beside(resource).allowing("directory-account").runs();
+    }
+    beside("- user: {name: member, ensure: absent}").runs();
+    let group = beside("- group: {name: app, members: [member]}").runs();
+    group.has("/etc/group", "app:x:1001:member\n");
+}

@@ -15,7 +15,8 @@ use core::cell::{Cell, RefCell};
 use core::time::Duration;
 
 use super::{
-    AccountLock, Accounts, Clock, Files, HttpAnswer, HttpRequest, Network, Probes, Stop, Timestamp,
+    AccountKind, AccountLock, Accounts, Clock, Files, HttpAnswer, HttpRequest, Network, Probes,
+    Stop, Timestamp,
 };
 use crate::error::{Cause, Error, Kind, RenderFault, Result, System};
 use crate::text::secret::Secrets;
@@ -37,6 +38,8 @@ pub struct Memory {
     devices: BTreeMap<String, bool>,
     users: Vec<(String, u32)>,
     groups: Vec<(String, u32)>,
+    /// The users and groups of a directory service.
+    directory: Vec<(String, u32)>,
     commands: Vec<Scripted>,
     zones: BTreeMap<String, Vec<u8>>,
     /// Values by `bucket/key`.
@@ -83,6 +86,7 @@ impl Memory {
             devices: BTreeMap::new(),
             users: Vec::from([("root".to_owned(), 0), ("daemon".to_owned(), 1)]),
             groups: Vec::from([("root".to_owned(), 0), ("daemon".to_owned(), 1)]),
+            directory: Vec::new(),
             commands: Vec::new(),
             zones: BTreeMap::new(),
             key_values: BTreeMap::new(),
@@ -217,6 +221,13 @@ impl Memory {
     pub fn with_account(mut self, name: &str, id: u32) -> Self {
         self.add_account(name, id);
         self
+    }
+
+    /// As [`Memory::with_account`], for an account of a directory service.
+    #[must_use]
+    pub fn with_directory_account(mut self, name: &str, id: u32) -> Self {
+        self.directory.push((name.to_owned(), id));
+        self.with_account(name, id)
     }
 
     /// Like [`Memory::with_account`], but in place, to simulate a command's side effect.
@@ -368,6 +379,10 @@ impl Accounts for Memory {
 
     fn group_name(&self, gid: u32) -> Option<String> {
         name(&self.groups, gid)
+    }
+
+    fn directory_id(&self, _: AccountKind, key: &str) -> Option<u32> {
+        number(&self.directory, key).filter(|id| name(&self.directory, *id).is_some())
     }
 
     fn current(&self) -> (u32, u32) {
