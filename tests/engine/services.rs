@@ -203,7 +203,7 @@ fn a_converged_static_unit_that_another_wants_needs_no_further_command() {
     let shown = "LoadState=loaded\nActiveState=active\nUnitFileState=static\n\
                  NeedDaemonReload=no\nWantedBy=app.service\n";
     let mut host = running(7);
-    host.now_answers("systemctl show *", Reply::says(&[shown, shown].join("\n")));
+    host.now_answers("systemctl *", Reply::says(&[shown, shown].join("\n")));
     let text = "ccm: {resources: [service: {name: web, enable: true}, service: {name: app}]}";
     let said = said(text, &mut host);
     assert!(!said.contains("failed"), "{said}");

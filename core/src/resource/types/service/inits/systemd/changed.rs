@@ -102,8 +102,9 @@ pub(super) fn finding(
         return None;
     }
     let text = format!(
-        "the running process keeps its old unit, since the service does not subscribe to {path}: \
-         restart it, and add that file to `subscribe`"
+        "the process of service#{} keeps its old unit, since it does not subscribe to {path}: \
+         restart the service, and add that file to `subscribe`",
+        common.name
     );
     Some(Error::invalid(text).named(Lint::OldUnit))
 }
