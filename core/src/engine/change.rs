@@ -10,7 +10,7 @@ use super::{
 };
 use crate::error::{Lint, Result};
 use crate::host::Host;
-use crate::resource::system::tunnel::Tunnel;
+use crate::resource::programs::Tunnel;
 use crate::resource::system::volatile;
 use crate::resource::{
     Deltas, Listener, Ready, StepContext, StepOptions, StepResult, Undo, contents,
@@ -39,7 +39,7 @@ pub(super) fn make(
         session: stage.session,
         observer: stage.observer,
         is_recorded: false,
-        tunnel: mesh::tunnel(resource, &*stage.host),
+        tunnel: Tunnel::of(&resource.common, &*stage.host),
         changes_contents: false,
         edits: Vec::new(),
     };
@@ -141,7 +141,7 @@ struct Change<'a> {
     observer: &'a mut dyn Observer,
     /// Whether the journal has an entry for the change.
     is_recorded: bool,
-    /// The WireGuard interface that follows the resource.
+    /// The interface of a mesh that follows the resource.
     tunnel: Option<Tunnel>,
     /// See [`contents::differ`].
     changes_contents: bool,

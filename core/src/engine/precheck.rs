@@ -20,6 +20,7 @@ use crate::host::{FileKind, Host};
 use crate::render::{Env, Evaluated, Slip};
 use crate::resource::{Common, Planned, Ready};
 use crate::text::address::has_scheme;
+use crate::text::folder::is_in;
 use crate::text::path;
 use crate::value::Text;
 
@@ -357,7 +358,7 @@ impl<'a, 's> Precheck<'a, 's> {
         let missing = path::resolve(&directory, missing);
         let is_related = |earlier: &Arc<Common>| {
             let earlier = path::clean(&earlier.name);
-            is_within(&missing, &earlier) || is_within(&earlier, &missing)
+            is_in(&missing, &earlier) || is_in(&earlier, &missing)
         };
         self.paths.iter().any(is_related)
     }
@@ -386,11 +387,6 @@ fn is_of_site(name: &str, env: &Env<'_>, host: &dyn Host) -> bool {
         && !name.starts_with(['/', '~'])
         && (matches!(extension, None | Some("yaml" | "yml" | "json")) || is_folder())
         && !child::is_pipe(name, env, host)
-}
-
-fn is_within(path: &str, folder: &str) -> bool {
-    let rest = path.strip_prefix(folder);
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// The maximum number of errors that are listed.

@@ -191,7 +191,7 @@ impl Step {
     }
 
     /// Whether the step repeats a refresh that calls `sshd -t`.
-    pub(crate) fn checks_sshd(&self) -> bool {
+    pub(crate) fn checks_ssh_server(&self) -> bool {
         matches!(self, Self::Refresh(command) if access::checks_sshd(&command.line()))
     }
 

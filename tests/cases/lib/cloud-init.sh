@@ -8,3 +8,5 @@ cloud_machine() {
     printf '%s\n' '#cloud-config' "$@" >/var/lib/cloud/instance/cloud-config.txt
     printf '%s\n' "$@" | sed 's/\(.*\): \(.*\)/"\1": "\2"/; s/"true"/true/' | paste -sd, | sed 's/.*/{&}/' >/run/cloud-init/combined-cloud-config.json
 }
+# meta_data_names NAME: the meta data has this host name.
+meta_data_names() { echo "{\"ds\": {\"meta_data\": {\"instance-id\": \"a\", \"local-hostname\": \"$1\"}}}" >/run/cloud-init/instance-data.json; }

@@ -30,3 +30,28 @@ END
 new_key() { key_manifest "$1"; applies m.yaml --confirm-within 10m; }
 warns() { grep -q 'nothing reloads' out.txt; }
 in_use() { grep -qx "$1" /run/nm/active; }
+
+# netplan_board [FILE]: as `board`, for Ubuntu 26.04 and Raspberry Pi OS 13, which store the profile as YAML. Each activation adds a line to /run/nm/activations.
+UUID=0d3a7c1e-5b52-4a7e-9f41-6c2f0e8b7a10
+netplan_board() {
+    board; rm $PROFILE; PROFILE=/etc/netplan/${1:-90-NM-$UUID.yaml}
+    install -D -m 600 /dev/stdin $PROFILE <<'END'
+network:
+  wifis:
+    wlan0:
+      access-points:
+        "Home Net":
+          psk: right-key
+          networkmanager:
+            name: "home"
+END
+    cp $PROFILE /run/nm/loaded; cp $PROFILE /run/nm/active; : >/run/nm/activations
+    install /dev/stdin /usr/local/bin/nmcli <<END
+#!/bin/sh
+case "\$*" in
+    c*" reload") cp $PROFILE /run/nm/loaded ;;
+    c*" mod"*) sed -i "s/ \${4##*.}: .*/ \${4##*.}: \$5/" $PROFILE /run/nm/loaded ;;
+    c*" up "* | d*" reapply "*) cp /run/nm/loaded /run/nm/active; echo "\$*" >>/run/nm/activations ;;
+esac
+END
+}

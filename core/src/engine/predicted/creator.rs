@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 
 use crate::resource::Type;
 use crate::resource::effects::{Guess, creates_any_path};
-use crate::resource::system::managed::with_parents;
+use crate::resource::programs::Hooks;
+use crate::text::folder::is_in;
 use crate::text::path::has_word;
 use crate::value::Text;
 
@@ -29,8 +30,8 @@ impl Change {
     /// Whether `missing` may be among the effects that are not listed. `is_local` means that it is
     /// a file beside the manifest.
     pub(super) fn may_create(&self, missing: &str, is_local: bool) -> bool {
-        // A `user` resource creates only a home directory, which may be anywhere, and Dropbear keys.
-        let is_setting = missing.starts_with("/etc/") && !missing.starts_with("/etc/dropbear");
+        // A `user` resource creates only a home directory, which may be anywhere, and keys.
+        let is_setting = missing.starts_with("/etc/") && !Hooks::is_for_keys(missing);
         let fits =
             |guess: Guess| self.path.as_deref() == Some(missing) || guess(&self.name, missing);
         (!is_local || !self.kind.is_of_the_system)
@@ -41,7 +42,6 @@ impl Change {
     /// Whether the change has a home directory at, above or below `path`.
     fn has_home_at(&self, path: &str) -> bool {
         let home = self.path.as_deref().unwrap_or("/home");
-        let is_in = |inner: &str, outer: &str| with_parents(inner).any(|parent| parent == outer);
         self.kind.interaction.has_home && (is_in(path, home) || is_in(home, path))
     }
 

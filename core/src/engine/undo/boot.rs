@@ -3,18 +3,16 @@
 use super::{Stored, read_step};
 use crate::engine::Session;
 use crate::error::{Error, Result};
+use crate::resource::programs::drop_in;
 use crate::resource::system::managed::is_of_hook;
 use crate::resource::undo::{Step, Undo};
-use crate::roster::wireguard::DROP_IN;
 
 /// Whether a boot must do more than restore a path, to undo what a journal entry records.
 #[must_use]
 pub fn needs_ccm_at_boot(entry: Stored<'_>) -> bool {
     // The drop-in of a mesh cannot keep its interface from starting.
     let is_read_early = |path: &str| {
-        READ_BEFORE_HOOK.iter().any(|it| path.starts_with(it))
-            && !path.ends_with("/wg-quick@mesh0.service.d")
-            && path != DROP_IN
+        READ_BEFORE_HOOK.iter().any(|it| path.starts_with(it)) && !drop_in::has_path(path)
     };
     match entry.get("step").and_then(read_step) {
         Some(step) => outlasts_boot(&step),
@@ -86,7 +84,7 @@ mod tests {
             entry.insert("path", path);
             needs_ccm_at_boot(Stored::new(&Value::from(entry)))
         };
-        assert!(!needs_ccm(DROP_IN) && !needs_ccm(&path::parent(DROP_IN)));
-        assert!(needs_ccm(&DROP_IN.replace("ccm-key", "other")));
+        assert!(!needs_ccm(drop_in::PATH) && !needs_ccm(&path::parent(drop_in::PATH)));
+        assert!(needs_ccm(&drop_in::PATH.replace("ccm-key", "other")));
     }
 }

@@ -18,7 +18,6 @@ mod decide;
 mod etc;
 mod files;
 mod fstab;
-mod keys;
 mod network;
 mod new_files;
 mod reason;
@@ -37,20 +36,19 @@ use super::wildcard;
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
 use crate::resource::access;
+use crate::resource::programs::Tunnel;
 use crate::resource::rollback::Passes;
-use crate::resource::system::tunnel::Tunnel;
 use crate::resource::undo::Step;
-use crate::roster::wireguard;
 use crate::value::{NameMap, NameSet, Text, Value};
 
 pub use crate::resource::access::is_for_login;
+pub use crate::resource::programs::key_paths;
 pub use crate::resource::undo::{Stored, texts};
 pub use boot::{needs_ccm_at_boot, require_not_hook};
 pub use decide::{EndedRun, Ending, Extent, OpenRun, Phase, Recovery};
 pub(crate) use etc::Preserve;
 pub use etc::{Etc, LeftOut, account_entry};
 pub use files::{back_up, size};
-pub use keys::key_paths;
 pub use reason::Reason;
 pub use redaction::Redaction;
 pub use steps::{Options, Undone, reboot};
@@ -85,7 +83,7 @@ pub struct Change {
     acts: bool,
     /// Whether the change is a refresh that subscribes only to files which the run has created.
     has_new_files: bool,
-    /// The calls of nmcli to repeat for the restored profiles.
+    /// The activations to repeat for the restored network profiles.
     activations: Vec<String>,
     /// The effect of the resource's command on `/etc`.
     etc: Etc,
@@ -132,7 +130,7 @@ pub struct Changes {
     keys: Vec<String>,
     /// The digests of the account fields that the run has edited outside its account resources.
     own_edits: NameSet,
-    /// Whether the run has changed the WireGuard file of a mesh.
+    /// Whether the run has changed the file of a mesh's tunnel.
     has_tunnel: bool,
 }
 
@@ -216,7 +214,7 @@ impl Changes {
         let has_effect = |at: &usize| changes.all.get(*at).is_some_and(|it| !it.is_cancelled);
         let changed = names.iter().filter(|(_, all)| all.iter().any(has_effect));
         let changed: NameSet = changed.map(|(name, _)| name.clone()).collect();
-        changes.has_tunnel = changed.contains(wireguard::REFERENCE);
+        changes.has_tunnel = changed.contains(Tunnel::REFERENCE);
         let has_changed = |pattern: &String| wildcard::matching(&changed, pattern).next().is_some();
         for entry in subscribers.iter().map(Stored::new) {
             let latest = entry.text("place").and_then(|it| narrowed.get(it));
@@ -288,7 +286,7 @@ impl Changes {
             .find(|part| crate::parts::lacks(part))
     }
 
-    /// Notes the mesh's WireGuard file before it is restored, so that the interface can follow.
+    /// Notes the file of a mesh's tunnel before it is restored, so that the interface can follow.
     fn save_tunnel(&self, host: &mut dyn Host) -> Option<Tunnel> {
         let mut tunnel = self.has_tunnel.then(|| Tunnel::open(host))??;
         tunnel.save(host);

@@ -8,11 +8,11 @@ use super::network::Snapshot;
 use super::{Change, Changes, Etc, Preserve};
 use crate::error::{Error, Result};
 use crate::host::{Host, Rollback};
-use crate::resource::programs::{fw4, netifd, network_manager};
+use crate::resource::access;
+use crate::resource::programs::Hooks;
 use crate::resource::rollback::Passes;
 use crate::resource::system::command;
 use crate::resource::undo::Step;
-use crate::resource::{RunCache, access};
 use crate::value::NameSet;
 
 /// The result of an undo.
@@ -45,8 +45,7 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
     let mut passes = changes.passes();
     passes.is_network_saved = network.is_some_and(|it| it.gap().is_none());
     let tunnel = changes.save_tunnel(machine.host());
-    let netifd = netifd::Loaded::watch(&RunCache::default(), machine.host());
-    let fw4 = fw4::Loaded::watch(&RunCache::default(), machine.host());
+    let hooks = Hooks::before_undo(machine.host());
     let mut errors = backwards(changes, &mut passes, machine);
     let host = machine.host();
     let mut warnings = Vec::new();
@@ -72,12 +71,12 @@ pub(super) fn take(changes: &Changes, options: Options, machine: &mut dyn Rollba
             .warnings
             .extend(access::reload_network(stale, host));
     }
-    if let Some(netifd) = netifd {
-        errors.extend(renew_peers(netifd, reloads, changes, host).err());
-    }
-    if let Some(fw4) = fw4 {
-        errors.extend(complete_firewall(fw4, changes, host).err());
-    }
+    let steps: Vec<&Step> = changes
+        .all
+        .iter()
+        .flat_map(|change| &change.steps)
+        .collect();
+    errors.extend(hooks.after_undo(&steps, &changes.subscribers, reloads, host));
     if !options.has_booted {
         errors.extend(activate_profiles(changes, host));
     }
@@ -144,41 +143,13 @@ fn backwards(changes: &Changes, passes: &mut Passes, machine: &mut dyn Rollback)
     errors
 }
 
-/// Puts the restored peers of OpenWrt's WireGuard to use, if the undo has reloaded the network: by
-/// its steps, or by itself with `has_reloaded`.
-fn renew_peers(
-    mut netifd: netifd::Loaded,
-    has_reloaded: bool,
-    changes: &Changes,
-    host: &mut dyn Host,
-) -> Result<()> {
-    if has_reloaded {
-        netifd.note_reload(host);
-    }
-    let steps = changes.all.iter().flat_map(|change| &change.steps);
-    for step in steps.chain(&changes.subscribers) {
-        netifd.note_step(step, host);
-    }
-    netifd.renew_peers(host)
-}
-
-/// Removes the run's entries from OpenWrt's firewall, if a command of the undo has only reloaded it.
-fn complete_firewall(mut fw4: fw4::Loaded, changes: &Changes, host: &mut dyn Host) -> Result<()> {
-    for step in changes.all.iter().flat_map(|change| &change.steps) {
-        if let Step::Refresh(command) = step {
-            fw4.note_command(&command.line(), host);
-        }
-    }
-    fw4.finish(host)
-}
-
-/// Connects NetworkManager with the restored profiles that the run has activated.
+/// Connects with the restored network profiles that the run has activated.
 fn activate_profiles(changes: &Changes, host: &mut dyn Host) -> Vec<Error> {
     let restored: Vec<&str> = paths(changes).collect();
     let mut errors = Vec::new();
     for change in &changes.all {
         for activation in &change.activations {
-            let repeated = network_manager::repeat(activation, &restored, host);
+            let repeated = Hooks::repeat_activation(activation, &restored, host);
             errors.extend(repeated.err().map(|error| change.blame(error)));
         }
     }
@@ -197,8 +168,9 @@ struct Forwards<'a> {
     passes: Passes,
     /// The indices of the changes whose steps still have to run.
     left: Vec<usize>,
-    /// The changes whose `sshd -t` has failed. They are repeated once sshd runs again, because the
-    /// check needs `/run/sshd`, which goes with the service. `None` during that last attempt.
+    /// The changes whose check of the ssh server has failed. They are repeated once it runs again,
+    /// because the check needs a directory that goes with the service.
+    /// `None` during that last attempt.
     checks: Option<Vec<usize>>,
     warnings: Vec<String>,
 }
@@ -223,7 +195,7 @@ impl Forwards<'_> {
                              once that system has booted): {error}"
                         ));
                     }
-                    Err(_) if self.checks.is_some() && step.checks_sshd() => {
+                    Err(_) if self.checks.is_some() && step.checks_ssh_server() => {
                         self.checks.get_or_insert_default().push(at);
                     }
                     Err(_) if change.has_new_files => self.warn_of(change),
@@ -248,11 +220,7 @@ impl Forwards<'_> {
         host: &mut dyn Host,
     ) -> Result<()> {
         let change = &self.changes.all[at];
-        if matches!(step, Step::Refresh(command) if network_manager::activates_unread(&command.line()))
-            && paths(self.changes).any(network_manager::is_profile)
-        {
-            network_manager::reload(host);
-        }
+        Hooks::before_step(step, paths(self.changes), host);
         let writes = matches!(step, Step::Refresh(_)) && change.etc != Etc::Same;
         let Some(preserve) = self.options.preserve.filter(|_| writes) else {
             return self.passes.forwards(at, step, host);

@@ -12,7 +12,7 @@ use super::{Changes, boot};
 use crate::engine::{Session, wildcard};
 use crate::host::Host;
 use crate::resource::access::{self, Effect, Programs};
-use crate::resource::programs::network_manager;
+use crate::resource::programs::Hooks;
 use crate::resource::system::fstab::FSTAB;
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{Ready, Writes};
@@ -172,11 +172,7 @@ impl Uses {
                 } else {
                     ""
                 };
-                let how = if network_manager::is_profile(path) {
-                    ", as `nmcli connection up NAME` does"
-                } else {
-                    ""
-                };
+                let how = Hooks::how_to_reload(path);
                 format!("{path}{place} changes, but nothing reloads the program that reads it{how}")
             })
             .collect();

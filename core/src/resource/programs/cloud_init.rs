@@ -14,6 +14,7 @@ use crate::resource::review::{Caused, finding};
 use crate::resource::system::optional::exists;
 use crate::resource::system::text_file;
 use crate::resource::{Ready, RunCache};
+use crate::value::json;
 
 /// The files that cloud-init may write.
 #[derive(Debug)]
@@ -83,7 +84,7 @@ impl Files {
         }
         let of_hosts = self.hosts.cause(host).filter(|_| !self.has_new_template);
         let of_name = self.hostname.cause(host);
-        let of_name = of_name.filter(|_| !is_among("preserve_hostname:", YES, host));
+        let of_name = of_name.filter(|_| !keeps_name(host));
         let found = |number, file: &File, reason: &str, has_evidence| {
             let verb = if has_evidence { "will" } else { "may" };
             let text = format!(
@@ -139,14 +140,26 @@ fn writes_hosts(host: &dyn Host) -> bool {
     is_among("manage_etc_hosts:", &[YES, " template"].concat(), host)
 }
 
-/// Whether the settings give another name than `wanted`. cloud-init sets it again when `/etc/hosts`
-/// leads to another full name.
+/// Whether cloud-init leaves a new host name alone. It sets its own again only when the full name
+/// changes, and takes that from the running machine only if no setting or meta data has one.
+fn keeps_name(host: &dyn Host) -> bool {
+    is_among("preserve_hostname:", YES, host)
+        || effective("fqdn:", host).is_some()
+        || effective("hostname:", host).is_some_and(|name| name.contains('.'))
+        || name_in_meta_data(host).is_some_and(|name| !name.is_empty())
+}
+
+fn name_in_meta_data(host: &dyn Host) -> Option<String> {
+    let all = json::parse(&String::from_utf8_lossy(&read(INSTANCE_DATA, host))).ok()?;
+    let mut keys = ["ds", "meta_data", "local-hostname"].into_iter();
+    let name = keys.try_fold(&all, |value, key| value.as_map()?.get(key))?;
+    name.as_text().map(String::from)
+}
+
+/// Whether the settings give another name than `wanted`.
 fn sets_other_name(wanted: &[u8], host: &dyn Host) -> bool {
     let wanted = String::from_utf8_lossy(wanted);
-    // Most distributions store only the first label of a full name.
-    let is_wanted =
-        |name: &str| [Some(name), name.split('.').next()].contains(&Some(wanted.trim()));
-    effective("hostname:", host).is_some_and(|name| !is_wanted(&name))
+    effective("hostname:", host).is_some_and(|name| name != wanted.trim())
 }
 
 fn is_among(key: &str, words: &str, host: &dyn Host) -> bool {
@@ -200,4 +213,5 @@ const YES: &str = "true yes on 1";
 const SETTINGS: &str = "/etc/cloud/cloud.cfg";
 const DROP_INS: &str = "/etc/cloud/cloud.cfg.d";
 const USER_DATA: &str = "/var/lib/cloud/instance/cloud-config.txt";
+const INSTANCE_DATA: &str = "/run/cloud-init/instance-data.json";
 const DISABLED: &str = "/etc/cloud/cloud-init.disabled";

@@ -1,5 +1,5 @@
 //! What a reload of OpenWrt's firewall does not remove. fw4 replaces the rules, but keeps the entries
-//! of sets, and the sets and chains of `/etc/nftables.d`. Only a restart drops them: nft cannot
+//! of sets, and the sets and chains of included files. Only a restart drops them: nft cannot
 //! delete an entry that it has merged with its neighbour. A restart also empties the sets that
 //! other programs fill, so a reload stays where nothing was removed.
 //!
@@ -115,21 +115,29 @@ fn recorded(host: &dyn Host) -> NameSet {
 fn items(host: &dyn Host) -> NameSet {
     let mut items = NameSet::default();
     let file = |path: &str| format!("{path} {}", host.digest(path).unwrap_or_default());
-    for name in host.list(INCLUDES).unwrap_or_default() {
-        if name.ends_with(".nft") {
-            items.add(&file(&format!("{INCLUDES}/{name}")));
+    for folder in INCLUDES {
+        for name in host.list(folder).unwrap_or_default() {
+            if name.ends_with(".nft") {
+                items.add(&file(&format!("{folder}/{name}")));
+            }
         }
     }
     let text = text_file::read(&uci::path(SERVICE), host).unwrap_or_default();
     let config = uci::parse(&text).unwrap_or_default();
-    for set in config
-        .sections
-        .iter()
-        .filter(|section| section.kind == "ipset")
-    {
-        if config.flag(set, "enabled") == Some(false) {
-            continue;
+    let enabled = |kind: &'static str| {
+        let own = config
+            .sections
+            .iter()
+            .filter(move |section| section.kind == kind);
+        own.filter(|section| config.flag(section, "enabled") != Some(false))
+    };
+    for include in enabled("include") {
+        let option = |name| config.value(include, name).unwrap_or_default();
+        if option("type").starts_with("nft") && !option("position").starts_with("chain") {
+            items.add(&file(option("path")));
         }
+    }
+    for set in enabled("ipset") {
         let name = config.value(set, "name").unwrap_or_default();
         for entry in config
             .values(set, "entry")
@@ -145,6 +153,13 @@ fn items(host: &dyn Host) -> NameSet {
     items
 }
 
-const INCLUDES: &str = "/etc/nftables.d";
+/// The files that fw4 includes within a chain are left out: they have only rules.
+const INCLUDES: [&str; 5] = [
+    "/etc/nftables.d",
+    "/usr/share/nftables.d/ruleset-pre",
+    "/usr/share/nftables.d/table-pre",
+    "/usr/share/nftables.d/table-post",
+    "/usr/share/nftables.d/ruleset-post",
+];
 /// One item in each line.
 const RECORD: &str = "/var/run/ccm-firewall";

@@ -3,6 +3,8 @@
 //! NetworkManager connects with the profile that it has in memory. So ccm makes it read the files
 //! before a command that activates a profile, and at no other time: a reload drops a removed
 //! profile at once, although a site may mean that change for the next boot.
+//!
+//! On Ubuntu and Raspberry Pi OS, NetworkManager keeps its profiles as YAML files of netplan.
 
 use alloc::format;
 use alloc::string::String;
@@ -11,9 +13,14 @@ use alloc::vec::Vec;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::{acting, command, text_file};
+use crate::span::Source;
 use crate::text::{folder, words};
+use crate::yaml::{self, Limits, Node};
 
 pub(crate) const DIRECTORY: &str = "/etc/NetworkManager/system-connections";
+const NETPLAN: &str = "/etc/netplan";
+/// The start of the path of a profile that NetworkManager has stored there. Its uuid follows.
+const IN_NETPLAN: &str = "/etc/netplan/90-NM-";
 /// Ends a stored activation whose failure the user's command handles.
 const MAY_FAIL: &str = "\n||";
 
@@ -23,19 +30,21 @@ pub(crate) struct Stored(Vec<String>);
 
 impl Stored {
     pub(crate) fn read(host: &dyn Host) -> Self {
-        let describe = |name: &String| {
-            let path = format!("{DIRECTORY}/{name}");
+        let describe = |path: String| {
             let mode = host
                 .stat(&path)
                 .ok()
                 .flatten()
                 .map(|found| (found.mode, found.uid));
-            format!("{name} {mode:?} {:?}", host.digest(&path).ok())
+            format!("{path} {mode:?} {:?}", host.digest(&path).ok())
+        };
+        let paths = |folder| {
+            let names = host.list(folder).unwrap_or_default().into_iter();
+            names.map(move |name| format!("{folder}/{name}"))
         };
         Self(
-            host.list(DIRECTORY)
-                .unwrap_or_default()
-                .iter()
+            paths(DIRECTORY)
+                .chain(paths(NETPLAN))
                 .map(describe)
                 .collect(),
         )
@@ -92,13 +101,10 @@ pub(crate) fn repeat(activation: &str, restored: &[&str], host: &mut dyn Host) -
     let arguments: Vec<&str> = activation.split('\n').collect();
     let is_its_file = |path: &&str| {
         let text = text_file::read(path, host).unwrap_or_default();
-        let text = String::from_utf8_lossy(&text);
-        let settings = text.lines().filter_map(|line| line.split_once('='));
-        let ids = settings.filter(|(key, _)| matches!(key.trim(), "id" | "uuid"));
-        let mut names = ids.map(|(_, name)| name.trim()).chain([*path]);
+        let names = names(path, &String::from_utf8_lossy(&text));
+        let is_named = |name: &String| arguments[1..].contains(&name.as_str());
         // A device chooses its profile by itself.
-        !text.is_empty()
-            && (is_word(arguments[0], "device") || names.any(|name| arguments[1..].contains(&name)))
+        !text.is_empty() && (is_word(arguments[0], "device") || names.iter().any(is_named))
     };
     let mut profiles = restored.iter().copied().filter(|path| is_profile(path));
     if host.is_offline() || !profiles.any(|path| is_its_file(&path)) {
@@ -108,8 +114,58 @@ pub(crate) fn repeat(activation: &str, restored: &[&str], host: &mut dyn Host) -
     command::run(&[&["nmcli"], &*arguments].concat(), host)
 }
 
+/// The names and uuids of the profiles in a file.
+fn names(path: &str, text: &str) -> Vec<String> {
+    if folder::is_in(path, NETPLAN) {
+        let uuid = path
+            .strip_prefix(IN_NETPLAN)
+            .and_then(|rest| rest.strip_suffix(".yaml"));
+        let mut names = names_in_netplan(text).unwrap_or_default();
+        names.extend(uuid.map(String::from));
+        return names;
+    }
+    let settings = text.lines().filter_map(|line| line.split_once('='));
+    let ids = settings.filter(|(key, _)| matches!(key.trim(), "id" | "uuid"));
+    ids.map(|(_, name)| name.trim())
+        .chain([path])
+        .map(String::from)
+        .collect()
+}
+
+/// netplan makes a profile for each device, or for each of its access points. It is called
+/// `netplan-DEVICE` or `netplan-DEVICE-SSID`, unless the map `networkmanager` has a name.
+fn names_in_netplan(text: &str) -> Option<Vec<String>> {
+    let document = yaml::read(&Source::anonymous(text), &Limits::default()).ok()?;
+    let mut names = Vec::new();
+    let mut add = |name: String, profile: &Node| {
+        names.push(name);
+        if let Some(own) = profile.get("networkmanager") {
+            let given = ["name", "uuid"]
+                .into_iter()
+                .filter_map(|key| own.get(key)?.text());
+            names.extend(given.map(String::from));
+        }
+    };
+    let kinds = document.root().get("network")?.entries()?.iter();
+    for device in kinds.filter_map(|kind| kind.value.entries()).flatten() {
+        let name = format!("netplan-{}", device.key);
+        let points = device.value.get("access-points").and_then(Node::entries);
+        for point in points.unwrap_or_default() {
+            add(format!("{name}-{}", point.key), &point.value);
+        }
+        add(name, &device.value);
+    }
+    Some(names)
+}
+
+/// Whether a file may hold profiles.
 pub(crate) fn is_profile(path: &str) -> bool {
-    folder::is_in(path, DIRECTORY)
+    folder::is_in(path, DIRECTORY) || folder::is_in(path, NETPLAN)
+}
+
+/// Whether a file is certain to be NetworkManager's. Other files of netplan may be for networkd.
+pub(super) fn is_own_file(path: &str) -> bool {
+    folder::is_in(path, DIRECTORY) || path.starts_with(IN_NETPLAN)
 }
 
 /// The arguments of each call of nmcli, from its object on, as in `connection up home`.

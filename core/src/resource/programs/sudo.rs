@@ -1,4 +1,4 @@
-//! Finds a drop-in that sudo skips, because of its name or its owner.
+//! The files that sudo reads, and the drop-ins that it skips for their name, owner or mode.
 
 use alloc::format;
 
@@ -8,6 +8,30 @@ use crate::resource::Ready;
 use crate::resource::review::finding;
 use crate::resource::system::text_file;
 use crate::text::{lines, path};
+
+/// Whether `file` is sudo's main file, is among its usual drop-ins, or is included by the main file.
+pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
+    // The name alone rules out most files, which saves reading the main file.
+    if !file.contains("sudo") {
+        return false;
+    }
+    let (directory, name) = (path::parent(file), path::name(file));
+    let is_drop_in = !name.contains('.') && !name.ends_with('~');
+    let includes = |line: &[u8]| {
+        let line = lines::text(line);
+        let mut words = line.split([' ', '\t', '"']).filter(|word| !word.is_empty());
+        let keyword = words.next().and_then(|word| word.strip_prefix(['@', '#']));
+        let named = words.next().map(|word| path::resolve("/etc", word));
+        match keyword {
+            Some("include") => named.as_deref() == Some(file),
+            Some("includedir") => is_drop_in && named.as_ref() == Some(&directory),
+            _ => false,
+        }
+    };
+    file == MAIN
+        || (is_drop_in && directory == "/etc/sudoers.d")
+        || lines::split(&text_file::read(MAIN, host).unwrap_or_default()).any(includes)
+}
 
 /// Whether a resource writes a file among the drop-ins of sudo.
 pub(crate) fn is_drop_in(resource: &Ready) -> bool {
@@ -59,6 +83,8 @@ pub(crate) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
         "does not belong to root: remove `owner`"
     } else if found.mode & 0o002 != 0 {
         "can be written by everybody: write `mode: \"0440\"`"
+    } else if found.mode & 0o020 != 0 && found.gid != 0 && host.current().0 == 0 {
+        "can be written by a group other than root: write `mode: \"0440\"`"
     } else {
         return None;
     };

@@ -2,7 +2,7 @@
 //!
 //! These programs also reject right parts of a configuration: a setting before its partner, a
 //! missing include, or the first of two repairs. So only an error that names a new or changed line
-//! counts. `review/sshd.rs` judges the files of sshd as a whole.
+//! counts. `programs/sshd/guard.rs` judges the files of sshd as a whole.
 //!
 //! To add a program, add a row to [`CHECKERS`].
 
@@ -18,7 +18,7 @@ use super::text_file;
 use super::validate::{TIMEOUT, Validate, secrets_of};
 use crate::error::{Cause, Error, Result};
 use crate::host::{Attributes, Check, Command, Host, Output};
-use crate::resource::programs::sshd;
+use crate::resource::programs::{dnsmasq, sshd, sudo};
 use crate::resource::{Planned, RunCache, access};
 use crate::text::{lines, path};
 
@@ -51,14 +51,21 @@ const CHECKERS: [Checker; 3] = [
     Checker {
         program: "visudo",
         arguments: &["-c", "-f"],
-        reads: is_of_sudo,
-        warnings: &["Warning:", "but not defined", ": unused ", ": cycle in "],
+        reads: sudo::reads,
+        warnings: &[
+            "Warning:",
+            "but not defined",
+            ": unused ",
+            ": cycle in ",
+            // For sudo-rs, a missing include is an error of its line.
+            "cannot open sudoers file",
+        ],
         without_path: &[],
     },
     Checker {
         program: "dnsmasq",
         arguments: &["--test", "-C"],
-        reads: is_of_dnsmasq,
+        reads: dnsmasq::reads,
         // A later resource may bring the feature or the interface.
         warnings: &["recompile with", "compiled with", "bad interface name"],
         without_path: &[],
@@ -322,51 +329,6 @@ fn is_new_line(number: usize, new: &[u8], old: &[u8]) -> bool {
     (statement.iter()).any(|line| count(new, line) > count(old, line))
 }
 
-/// Whether `file` is sudo's main file, is among its usual drop-ins, or is included by the main file.
-fn is_of_sudo(file: &str, host: &dyn Host) -> bool {
-    const MAIN: &str = "/etc/sudoers";
-    // The name alone rules out most files, which saves reading the main file.
-    if !file.contains("sudo") {
-        return false;
-    }
-    let (directory, name) = (path::parent(file), path::name(file));
-    let is_drop_in = !name.contains('.') && !name.ends_with('~');
-    let includes = |line: &[u8]| {
-        let line = lines::text(line);
-        let mut words = line.split([' ', '\t', '"']).filter(|word| !word.is_empty());
-        let keyword = words.next().and_then(|word| word.strip_prefix(['@', '#']));
-        let named = words.next().map(|word| path::resolve("/etc", word));
-        match keyword {
-            Some("include") => named.as_deref() == Some(file),
-            Some("includedir") => is_drop_in && named.as_ref() == Some(&directory),
-            _ => false,
-        }
-    };
-    file == MAIN
-        || (is_drop_in && directory == "/etc/sudoers.d")
-        || lines::split(&text_file::read(MAIN, host).unwrap_or_default()).any(includes)
-}
-
-/// Whether `file` is dnsmasq's main file, or a drop-in of Debian or OpenWrt.
-fn is_of_dnsmasq(file: &str, host: &dyn Host) -> bool {
-    let directory = path::parent(file);
-    let is_confdir = |line: &[u8]| {
-        let line = lines::text(line);
-        let mut words = line
-            .split([' ', '\t', '"', '\'', ','])
-            .filter(|word| !word.is_empty());
-        words.nth(1) == Some("confdir")
-            && words
-                .next()
-                .is_some_and(|named| path::clean(named) == directory)
-    };
-    file.ends_with(".conf")
-        && (file == "/etc/dnsmasq.conf"
-            || matches!(&*directory, "/etc/dnsmasq.d" | "/tmp/dnsmasq.d")
-            || lines::split(&text_file::read("/etc/config/dhcp", host).unwrap_or_default())
-                .any(is_confdir))
-}
-
 /// Whether a resource of the run removes lines from a file that `counts`.
 fn loses_lines(counts: &dyn Fn(&str) -> bool, cache: &RunCache) -> bool {
     let removes = |Planned { common, .. }: &Planned| {
@@ -398,6 +360,7 @@ mod tests {
             (visudo, "/new:12:27: syntax error", Some(12)),
             (visudo, ">>> /new: syntax error near line 3 <<<", Some(3)),
             (visudo, "parse error at line 5 of /new", Some(5)),
+            (visudo, "/new:1:2: cannot open sudoers file '/a'", None),
             (visudo, "/new:1:9: \"A\" referenced but not defined", None),
         ] {
             assert_eq!(checker.line_of(message, "/new"), line, "{message}");

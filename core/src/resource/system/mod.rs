@@ -81,7 +81,6 @@ pub mod submodule;
 pub(crate) mod sweep;
 pub(crate) mod sysupgrade;
 pub(crate) mod text_file;
-pub(crate) mod tunnel;
 pub(crate) mod uci;
 pub(crate) mod validate;
 pub(crate) mod volatile;

@@ -14,12 +14,12 @@ use crate::host::{Attributes, Content, FileKind, Host};
 use crate::resource::programs::sshd;
 use crate::resource::system::command::locate;
 use crate::resource::system::default_validate::ask_sshd;
-use crate::resource::system::managed::with_parents;
 use crate::resource::system::paths::make_parents;
 use crate::resource::system::validate::secrets_of;
 use crate::resource::system::{diff, real_path, text_file};
 use crate::resource::types::line::Line;
 use crate::resource::{Ready, RunCache, access};
+use crate::text::folder::is_in;
 use crate::text::secret::Secrets;
 use crate::yaml::Node;
 
@@ -59,7 +59,7 @@ impl Guard {
     /// Saves the files of sshd that a resource is about to change.
     pub(crate) fn before_change(&self, resource: &Ready, cache: &RunCache, host: &dyn Host) {
         // The path alone rules out most resources, which saves listing their files.
-        let is_near = |top: &&str| is_within(top, DIRECTORY) || is_within(DIRECTORY, top);
+        let is_near = |top: &&str| is_in(top, DIRECTORY) || is_in(DIRECTORY, top);
         let Some(top) = top_of(resource).filter(is_near) else {
             return;
         };
@@ -69,7 +69,7 @@ impl Guard {
         let written = writes.files().filter(|file| sshd::reads(file, host));
         let existing = existing.iter().map(String::as_str);
         let own_check = resource.common.node("validate").and_then(Node::text);
-        for file in written.chain(existing.filter(|file| is_within(file, top))) {
+        for file in written.chain(existing.filter(|file| is_in(file, top))) {
             // A removal runs no `validate`, but is excused by one too. That of a key says nothing
             // about its mode.
             let is_key = keys.iter().any(|key| key == file);
@@ -116,7 +116,7 @@ impl Guard {
             return false;
         }
         let real = real_path::of(top, host).unwrap_or_default();
-        let is_own = |(path, _): &(String, Saved)| is_within(path, top) || *path == real;
+        let is_own = |(path, _): &(String, Saved)| is_in(path, top) || *path == real;
         let is_cause = saved.iter().any(is_own);
         if is_cause {
             self.causes.borrow_mut().push(number);
@@ -310,10 +310,6 @@ fn may_get_keys(host: &dyn Host) -> bool {
 
 fn has_content(key: &str, host: &dyn Host) -> bool {
     matches!(host.stat_target(key), Ok(Some(found)) if found.size > 0)
-}
-
-fn is_within(path: &str, top: &str) -> bool {
-    with_parents(path).any(|above| above == top)
 }
 
 const NO_KEY: &str = "no file of `HostKey` exists";

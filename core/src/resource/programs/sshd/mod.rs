@@ -1,5 +1,7 @@
-//! Finds the settings that sshd ignores, because it takes the first value of most keywords.
+//! OpenSSH's server. `settings` reads its files, `keys` knows where it looks for keys, and `guard`
+//! keeps it able to start.
 //!
+//! This file finds the settings that sshd ignores, because it takes the first value of most keywords.
 //! `search` finds the earlier lines, and `others` says what the rest of the run does to them. A
 //! real run looks after its last resource, since any resource or command may add or remove a line.
 //!
@@ -19,11 +21,14 @@ use crate::text::ssh_config::{self, Reader};
 use crate::text::{lines, path};
 
 mod guard;
+mod keys;
 mod others;
 mod search;
 mod settings;
 
 pub(crate) use guard::Guard;
+pub(crate) use keys::key_file;
+pub use keys::key_paths;
 pub(crate) use search::{Entry, before, rivals};
 pub(crate) use settings::{Config, files, host_keys, reads};
 

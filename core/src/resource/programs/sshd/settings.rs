@@ -19,36 +19,55 @@ pub(crate) struct Config {
 impl Config {
     /// Reads `sshd_config` and the files that it includes. `None` if it does not exist.
     pub(crate) fn read(host: &dyn Host) -> Option<Self> {
-        host.stat_target(MAIN).ok()??;
+        let exists = |path: &&str| matches!(host.stat_target(path), Ok(Some(_)));
+        // openSUSE has the main file below /usr, and only its drop-ins in /etc.
+        let main = [MAIN, "/usr/etc/ssh/sshd_config"]
+            .into_iter()
+            .find(exists)?;
         Some(Self {
-            global: search::settings(MAIN, false, host),
-            all: search::settings(MAIN, true, host),
+            global: search::settings(main, false, host),
+            all: search::settings(main, true, host),
         })
     }
 
     /// The values of all global lines with a keyword, which must be in lower case.
     pub(crate) fn values(&self, keyword: &'static str) -> impl Iterator<Item = &String> {
-        values(&self.global, keyword)
+        lines(&self.global, keyword).flatten()
+    }
+
+    /// As [`Config::values`], with those of `Match` blocks.
+    pub(super) fn values_anywhere(&self, keyword: &'static str) -> impl Iterator<Item = &String> {
+        lines(&self.all, keyword).flatten()
+    }
+
+    /// The values of the first global line with a keyword.
+    pub(super) fn first(&self, keyword: &'static str) -> Option<&[String]> {
+        lines(&self.global, keyword).next()
     }
 
     /// Whether the global value of a keyword, or its value in some `Match` block, passes `test`.
-    /// `test` gets lower case.
+    /// `test` gets lower case, with one space between words.
     pub(crate) fn may_be(
         &self,
         (keyword, default): (&'static str, &str),
         test: &dyn Fn(&str) -> bool,
     ) -> bool {
-        let passes = |value: &&String| test(&value.to_ascii_lowercase());
-        let count = |settings| values(settings, keyword).filter(passes).count();
-        let first = self.values(keyword).next();
-        first.map_or_else(|| test(default), |value| passes(&value))
+        let passes = |values: &&[String]| test(&values.join(" ").to_ascii_lowercase());
+        let count = |settings| lines(settings, keyword).filter(passes).count();
+        (self.first(keyword)).map_or_else(|| test(default), |values| passes(&values))
             || count(&self.all) > count(&self.global)
+    }
+
+    /// Whether sshd checks the owner and mode of the files of all accounts.
+    pub(crate) fn has_strict_modes(&self) -> bool {
+        self.may_be(("strictmodes", "yes"), &|value| value != "no")
     }
 }
 
-fn values<'a>(settings: &'a [Setting], keyword: &'static str) -> impl Iterator<Item = &'a String> {
+/// The values of each line with a keyword.
+fn lines<'a>(settings: &'a [Setting], keyword: &'static str) -> impl Iterator<Item = &'a [String]> {
     let own = settings.iter().filter(move |line| line.keyword == keyword);
-    own.flat_map(|line| &line.values)
+    own.map(|line| &*line.values)
 }
 
 /// The files that sshd reads now.

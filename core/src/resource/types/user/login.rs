@@ -12,10 +12,9 @@ use super::home::{home_of, owner_of};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::RunCache;
+use crate::resource::programs::sshd::{Config, key_file};
 use crate::resource::system::accounts::{File, Tables};
-use crate::resource::system::layout::BootFiles;
-use crate::resource::system::optional::{find, leads_somewhere, read_optional, unless_refused};
-use crate::resource::system::text_file;
+use crate::resource::system::optional::{find, leads_somewhere, read_optional};
 use crate::text::passwd::{ID, NAME};
 use crate::text::{lines, path};
 
@@ -69,11 +68,8 @@ impl<'a> Login<'a> {
     pub(super) fn searched_paths(&self, cache: &RunCache, host: &dyn Host) -> Result<Vec<String>> {
         let mut paths = self.key_paths(cache, host)?;
         if paths.pop_if(|path| *path == self.keys_at_home()).is_some() {
-            let setting = sshd_setting("authorizedkeysfile", host)?;
-            let setting = setting.unwrap_or_else(|| format!("{KEYS} {KEYS}2"));
-            for pattern in setting.split_whitespace() {
-                let file = pattern.trim_matches('"').replace("%u", self.name);
-                paths.push(path::resolve(self.home, &file.replace("%h", self.home)));
+            for pattern in Config::read(host).unwrap_or_default().key_patterns() {
+                paths.push(key_file(pattern, self.name, self.owner.uid, self.home));
             }
         }
         Ok(paths)
@@ -122,7 +118,7 @@ impl<'a> Login<'a> {
             found.mode &= !0o020;
         }
         let mut fault = self.fault(home, &found, host);
-        if fault.is_some() && sshd_setting("strictmodes", host)?.as_deref() == Some("no") {
+        if fault.is_some() && !Config::read(host).unwrap_or_default().has_strict_modes() {
             fault = None;
         }
         Ok(fault.map(|fault| format!("SSH ignores the keys of {name}, because {home} {fault}")))
@@ -218,31 +214,7 @@ fn is_listed(shell: &str, host: &dyn Host) -> Result<bool> {
     Ok(lines::split(&shells).any(|line| lines::text(line).trim() == shell))
 }
 
-/// The first value of an `sshd_config` keyword outside `Match` blocks, in lower case.
-fn sshd_setting(keyword: &str, host: &dyn Host) -> Result<Option<String>> {
-    let mut paths = BootFiles::Folders(&["/etc/ssh/sshd_config.d"], ".conf").paths(None, host)?;
-    paths.push("/etc/ssh/sshd_config".into());
-    for path in paths {
-        // Skip unreadable files: on Fedora only root can read them. sshd's default is then assumed,
-        // which is the stricter setting.
-        let file = unless_refused(text_file::read(&path, host))?;
-        let file = file.unwrap_or_default().to_ascii_lowercase();
-        for line in lines::split(&file).map(lines::text) {
-            match line.trim().split_once(SEPARATORS) {
-                Some(("match", _)) => break,
-                Some((word, value)) if word == keyword => {
-                    return Ok(Some(value.trim_matches(SEPARATORS).into()));
-                }
-                _ => {}
-            }
-        }
-    }
-    Ok(None)
-}
-
 /// The file of public keys, below the home directory.
 pub(super) const KEYS: &str = ".ssh/authorized_keys";
 pub(super) const OPENSSH: &str = "/usr/sbin/sshd";
 const DROPBEAR: &str = "/usr/sbin/dropbear";
-/// The characters that can separate an `sshd_config` keyword from its value.
-const SEPARATORS: [char; 3] = [' ', '\t', '='];

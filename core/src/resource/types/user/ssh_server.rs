@@ -8,14 +8,12 @@ use alloc::vec::Vec;
 use super::password::{SHADOWED, password_of};
 use crate::host::Host;
 use crate::resource::RunCache;
+use crate::resource::programs::dropbear::Dropbear;
 use crate::resource::programs::sshd::Config;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::command::locate;
-use crate::resource::system::optional::is_visible;
-use crate::resource::system::text_file;
-use crate::resource::system::uci::{Selector, UciFile};
+use crate::text::glob;
 use crate::text::passwd::{GID, ID, NAME};
-use crate::text::{glob, lines};
 
 /// The ssh servers that are installed.
 pub(super) struct Servers {
@@ -32,44 +30,26 @@ pub(super) struct Account<'a> {
     pub(super) has_key: bool,
 }
 
-/// The logins that an instance of Dropbear allows.
-struct Dropbear {
-    root: bool,
-    passwords: bool,
-    root_password: bool,
-}
-
 impl Servers {
     pub(super) fn read(cache: &RunCache, host: &dyn Host) -> Self {
         let openssh = locate("sshd", host).map(|_| Config::read(host).unwrap_or_default());
-        // Without its directory of host keys, the program is not in use as a server.
-        let has_dropbear = locate("dropbear", host).is_some()
-            && is_visible("/etc/dropbear", host).unwrap_or(false);
-        let dropbear = has_dropbear.then(|| Dropbear::instances(cache, host));
         Self {
             openssh,
-            dropbear: dropbear.unwrap_or_default(),
+            dropbear: Dropbear::instances(cache, host),
         }
     }
 
     /// Whether sshd accepts keys that are in no file of an account.
     pub(super) fn has_other_keys(&self) -> bool {
-        let is_set = |value: &str| value != "none";
-        self.openssh.as_ref().is_some_and(|config| {
-            config.may_be(("authorizedkeyscommand", "none"), &is_set)
-                || config.may_be(("trustedusercakeys", "none"), &is_set)
-        })
+        self.openssh.as_ref().is_some_and(Config::has_other_keys)
     }
 
     /// Whether a server lets an account in, with its key or its password.
     pub(super) fn admit(&self, account: Account<'_>) -> bool {
         let (password, is_root) = (account.password(), account.is_root());
-        let by_dropbear = |server: &Dropbear| {
-            // OpenWrt's Dropbear also accepts an empty password.
-            let has_password = password.is_empty() || is_usable(&password);
-            let takes_password = server.passwords && (server.root_password || !is_root);
-            (server.root || !is_root) && (account.has_key || (has_password && takes_password))
-        };
+        // OpenWrt's Dropbear also accepts an empty password.
+        let has_password = password.is_empty() || is_usable(&password);
+        let by_dropbear = |server: &Dropbear| server.admits(is_root, account.has_key, has_password);
         let by_openssh = |config: &Config| openssh_admits(account, config);
         self.openssh.iter().any(by_openssh) || self.dropbear.iter().any(by_dropbear)
     }
@@ -141,47 +121,5 @@ impl Account<'_> {
         };
         passes("allowusers", "denyusers", &is_user)
             && passes("allowgroups", "denygroups", &is_group)
-    }
-}
-
-impl Dropbear {
-    fn instances(cache: &RunCache, host: &dyn Host) -> Vec<Self> {
-        let mut all = Vec::new();
-        if let Ok(UciFile { config, .. }) = UciFile::read("dropbear", cache, host) {
-            let sections = (0..).map_while(|at| config.find(Selector::Numbered("dropbear", at)));
-            for section in sections {
-                let is_on = |option| {
-                    let value = config.value(section, option);
-                    !matches!(value, Some("0" | "off" | "no" | "false" | "disabled"))
-                };
-                all.push(Self {
-                    root: is_on("RootLogin"),
-                    passwords: is_on("PasswordAuth"),
-                    root_password: is_on("RootPasswordAuth"),
-                });
-            }
-        }
-        if all.is_empty() {
-            all.push(Self::of_arguments(host));
-        }
-        all
-    }
-
-    /// Reads the flags in the variables of the init script.
-    fn of_arguments(host: &dyn Host) -> Self {
-        let mut flags = String::new();
-        for path in ["/etc/default/dropbear", "/etc/conf.d/dropbear"] {
-            let file = text_file::read(path, host).unwrap_or_default();
-            for line in lines::split(&file).map(lines::text) {
-                let words = line.split([' ', '\t', '=', '"', '\'']);
-                let code = words.take_while(|word| !word.starts_with('#'));
-                flags.extend(code.filter(|word| word.starts_with('-')));
-            }
-        }
-        Self {
-            root: !flags.contains('w'),
-            passwords: !flags.contains('s'),
-            root_password: !flags.contains('g'),
-        }
     }
 }

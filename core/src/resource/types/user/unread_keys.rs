@@ -1,7 +1,7 @@
 //! Finds keys that sshd does not read, because its `AuthorizedKeysFile` names other files.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::User;
@@ -28,12 +28,10 @@ pub(super) fn examine(wanted: &User, name: &str, host: &dyn Host) -> Option<Erro
             .ok()
             .filter(|keys| !keys.is_empty())
     };
-    let (keys, uid) = (read(&own), uid.unwrap_or_default().to_string());
+    let keys = read(&own);
     let has_keys = |patterns: &Vec<String>| {
         patterns.iter().any(|pattern| {
-            let file = pattern.replace("%u", name).replace("%U", &uid);
-            let file = file.replace("%h", &home).replace("~/", "");
-            let file = path::resolve(&home, &file);
+            let file = sshd::key_file(pattern, name, uid, &home);
             // The other file may be a link or a copy.
             file == own || (keys.is_some() && read(&file) == keys)
         })

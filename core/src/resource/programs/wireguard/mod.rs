@@ -7,6 +7,7 @@
 //! the interface has been seen to follow, so the next run finishes what this one could not.
 
 mod config;
+pub(crate) mod drop_in;
 mod plan;
 
 use alloc::format;
@@ -16,12 +17,13 @@ use core::time::Duration;
 
 use self::config::{Config, Prefixes};
 use self::plan::{Live, Plan, SET_PORT};
-use super::command;
-use super::optional::{exists, read_optional};
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Command, Content, Host};
 use crate::parts;
-use crate::roster::wireguard::PATH;
+use crate::resource::Common;
+use crate::resource::system::command;
+use crate::resource::system::optional::{exists, read_optional};
+use crate::roster::wireguard::{self, ALIAS, PATH};
 use crate::value::Text;
 
 /// The versions of the file that the interface may still have.
@@ -33,6 +35,15 @@ pub(crate) struct Tunnel {
 }
 
 impl Tunnel {
+    /// The reference to the resource that writes the file.
+    pub(crate) const REFERENCE: &str = wireguard::REFERENCE;
+
+    /// The interface that follows `resource`, if that writes the file.
+    pub(crate) fn of(resource: &Common, host: &dyn Host) -> Option<Self> {
+        let is_own = resource.alias.as_deref() == Some(ALIAS) && &*resource.name == PATH;
+        is_own.then(|| Self::open(host))?
+    }
+
     /// Reads the backlog. `None` if the network belongs to another system.
     pub(crate) fn open(host: &dyn Host) -> Option<Self> {
         (!host.is_in_chroot()).then(|| Self {
@@ -236,15 +247,6 @@ impl Tunnel {
             self.warnings.push(text);
         }
     }
-}
-
-/// Makes systemd read the mesh's drop-in for `wg-quick@mesh0`. Returns a warning if that fails.
-pub(crate) fn load_drop_in(host: &mut dyn Host) -> Option<String> {
-    if host.is_in_chroot() || !exists("/run/systemd/system", host).ok()? {
-        return None;
-    }
-    let error = command::run(&["systemctl", "daemon-reload"], host).err()?;
-    Some(format!("systemd has not read this file: {error}"))
 }
 
 /// Does what the `PostUp` of a new hub would. A former hub keeps forwarding, as after a restart.
