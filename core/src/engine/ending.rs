@@ -8,7 +8,7 @@ use super::event::Properties;
 use super::{Event, Note, Run, Stage, Tally, ineffective, pending};
 use crate::error::Error;
 use crate::resource::cache::FollowUp;
-use crate::resource::programs::{fw4, netifd};
+use crate::resource::programs::Hooks;
 use crate::resource::{Planned, Ready};
 use crate::value::Text;
 
@@ -78,7 +78,7 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
         && let Some(Properties::Resolved(resource)) = &event.properties
     {
         ineffective::note_event(resource, event, run, stage);
-        if netifd::can_reload(resource) || fw4::can_reload(resource) {
+        if Hooks::can_reload(resource) {
             stage.session.reloader = Some(Reported::new(resource, event, run));
         }
     }

@@ -4,7 +4,7 @@
 //! They fail then, which changes only the result of the run: nothing is held back or undone. A run
 //! that has left out resources only warns. So does a dry run, at the turn of the resource.
 //!
-//! Files that sshd rejects are an exception: they are put back, so their resources always fail.
+//! Files that the ssh server rejects are an exception: they are put back, so their resources always fail.
 //!
 //! [`crate::resource::review`] has the findings, and says how to add one.
 
@@ -16,6 +16,7 @@ use super::ending::Reported;
 use super::id::EventId;
 use super::{Event, Note, Run, Stage, Tally, announce};
 use crate::error::{Error, Result};
+use crate::resource::programs::Hooks;
 use crate::resource::review::{Moment, Watch};
 use crate::resource::{Ready, StepResult};
 
@@ -70,7 +71,7 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
     let moment = if is_whole { Moment::End } else { Moment::Early };
     let mut of_run = (stage.session.cache.run.review).findings(is_complete, &*stage.host);
     let all = core::mem::take(&mut stage.session.watched).reported;
-    let put_back = (stage.session.cache.run.review.sshd).put_back(&mut *stage.host);
+    let put_back = Hooks::put_back(&stage.session.cache, &mut *stage.host);
     // A finding may ask the init system, which must have the last files.
     if let Err(error) = stage.session.cache.load_new_units(&mut *stage.host) {
         stage.observer.note(&Note::Fault(&error));

@@ -1,5 +1,5 @@
 //! Keeps the resource types out of generic code. What generic code must ask of a type belongs in
-//! the trait `Interaction`.
+//! the trait `Interaction`. Also keeps other programs out of the engine.
 
 use super::{code, paths};
 
@@ -24,6 +24,9 @@ const NETWORK: &str = "core/src/engine/undo/network/";
 const REGISTRY: &str = include_str!("../../../core/src/resource/mod.rs");
 /// The engine may not even import these types.
 const REFUSED: [&str; 2] = ["service", "package"];
+/// The programs that the engine may not name, in lower case.
+const PROGRAMS: &str = "cloud-init cloud_init dnsmasq docker dropbear fw4 lbu netifd netplan \
+                        network_manager networkmanager nmcli sshd sudo wg-quick wireguard";
 
 pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
     let (file, is_engine) = (name.strip_prefix(RESOURCE), name.starts_with(ENGINE));
@@ -46,6 +49,21 @@ pub fn check(name: &str, text: &str, faults: &mut Vec<String>) {
             }
             let lines = code(text).filter(|(_, line)| spellings.iter().any(|it| line.contains(it)));
             lines.for_each(|(number, _)| refuse(number, kind));
+        }
+    }
+}
+
+/// goss examines any program, and the undo of the network must know who else writes rules.
+pub fn programs(name: &str, text: &str, faults: &mut Vec<String>) {
+    if !name.starts_with(ENGINE) || name.starts_with(GOSS) || name.starts_with(NETWORK) {
+        return;
+    }
+    for (number, line) in code(text) {
+        let line = line.to_ascii_lowercase();
+        for program in PROGRAMS.split(' ').filter(|program| line.contains(program)) {
+            faults.push(format!(
+                "{name}:{number}: the engine may not name {program}; add a hook to resource/programs"
+            ));
         }
     }
 }
@@ -86,6 +104,30 @@ mod tests {
             1
         );
         assert_eq!(faults("use crate::resource::service::Hook;"), 1);
+    }
+
+    #[test]
+    fn a_program_is_refused_in_the_engine_but_for_goss_and_the_network() {
+        let count = |file: &str, text: &str| {
+            let mut faults = Vec::new();
+            programs(&format!("{SOURCE}{file}"), text, &mut faults);
+            faults.len()
+        };
+        for text in [
+            "use crate::resource::programs::fw4;",
+            "step.checks_sshd()",
+            "f(\"/etc/NetworkManager\")",
+        ] {
+            assert_eq!(count("engine/undo/steps.rs", text), 1, "{text}");
+            for file in [
+                "engine/goss/a.rs",
+                "engine/undo/network/a.rs",
+                "resource/a.rs",
+            ] {
+                assert_eq!(count(file, text), 0, "{file}");
+            }
+        }
+        assert_eq!(count("engine/step.rs", "// As for sshd.\nHooks::f()"), 0);
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! - A module of `core` or of the NATS client uses only modules above it in their tables, never its
 //!   neighbours.
 //! - A resource type does not use another type.
-//! - The engine knows neither services nor packages.
+//! - The engine knows neither services nor packages, and names no other program.
 //! - No file is too long.
 //! - No condition mixes `&&` and `||` without parentheses.
 //! - Only `platform` names the operating system, only `cli` prints.
@@ -101,6 +101,7 @@ pub fn run() -> Outcome {
                 "core" => {
                     types::check(&name, &text, &types, &mut faults);
                     engine::check(&name, &text, &mut faults);
+                    engine::programs(&name, &text, &mut faults);
                     rooms(&name, &text, &mut faults);
                     system(&name, &text, &[], &mut faults);
                     printing(&name, &text, &mut faults);

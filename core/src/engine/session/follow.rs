@@ -13,6 +13,7 @@ use crate::engine::pending::Resolved;
 use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
+use crate::resource::programs::Hooks;
 use crate::resource::{Identity, Planned, Ready, Reference, contents, edits};
 use crate::roster::aliases_of;
 use crate::text::secret::{hide_credentials, hide_user_info};
@@ -320,9 +321,7 @@ impl Session {
         plan: &Plan,
         host: &mut dyn Host,
     ) -> Result<()> {
-        let review = &self.cache.run.review;
-        review.begin(&self.cache, host);
-        review.sshd.before_change(resource, &self.cache, host);
+        Hooks::before_change(resource, &self.cache, host);
         let number = |name: &str, depth| {
             Some(
                 scope::at_depth(&self.history, &self.scopes, depth)

@@ -1,20 +1,42 @@
 //! The moments of a run and of an undo at which the engine turns to the programs.
+//!
+//! What a run remembers of them is in its [`Review`](crate::resource::review::Review), which also
+//! collects their findings.
 
 use alloc::vec::Vec;
-use core::cell::RefCell;
 
 use super::{dropbear, fw4, netifd, network_manager};
 use crate::error::{Error, Result};
 use crate::host::Host;
-use crate::resource::RunCache;
 use crate::resource::undo::Step;
+use crate::resource::{Ready, RunCache};
 
-/// What a run or an undo must remember of the programs. A part is `None` on a machine that it does
-/// not concern.
-#[derive(Debug, Default)]
+/// What an undo must remember of the programs. A part is `None` on a machine that it does not
+/// concern.
+#[derive(Debug)]
 pub(crate) struct Hooks {
-    netifd: RefCell<Option<netifd::Loaded>>,
-    fw4: RefCell<Option<fw4::Loaded>>,
+    netifd: Option<netifd::Loaded>,
+    fw4: Option<fw4::Loaded>,
+}
+
+/// The hooks of a run.
+impl Hooks {
+    /// Notes what the programs have loaded, and saves the files that may have to be put back.
+    pub(crate) fn before_change(resource: &Ready, cache: &RunCache, host: &mut dyn Host) {
+        cache.run.review.begin(cache, host);
+        cache.run.review.sshd.before_change(resource, cache, host);
+    }
+
+    /// Whether a resource makes a reload that the end of the run may have to complete.
+    pub(crate) fn can_reload(resource: &Ready) -> bool {
+        netifd::can_reload(resource) || fw4::can_reload(resource)
+    }
+
+    /// Puts back the files that a program rejects as a whole. Returns the error, with the numbers
+    /// of the resources that it concerns.
+    pub(crate) fn put_back(cache: &RunCache, host: &mut dyn Host) -> Option<(Error, Vec<usize>)> {
+        cache.run.review.sshd.put_back(host)
+    }
 }
 
 /// The hooks of an undo.
@@ -22,8 +44,8 @@ impl Hooks {
     /// Notes what the programs have loaded. Call this before the files are restored.
     pub(crate) fn before_undo(host: &mut dyn Host) -> Self {
         Self {
-            netifd: netifd::Loaded::watch(&RunCache::default(), host).into(),
-            fw4: fw4::Loaded::watch(&RunCache::default(), host).into(),
+            netifd: netifd::Loaded::watch(&RunCache::default(), host),
+            fw4: fw4::Loaded::watch(&RunCache::default(), host),
         }
     }
 
@@ -50,7 +72,7 @@ impl Hooks {
         host: &mut dyn Host,
     ) -> Vec<Error> {
         let mut errors = Vec::new();
-        if let Some(mut netifd) = self.netifd.take() {
+        if let Some(mut netifd) = self.netifd {
             if has_reloaded {
                 netifd.note_reload(host);
             }
@@ -59,7 +81,7 @@ impl Hooks {
             }
             errors.extend(netifd.renew_peers(host).err());
         }
-        if let Some(mut fw4) = self.fw4.take() {
+        if let Some(mut fw4) = self.fw4 {
             for step in steps {
                 if let Step::Refresh(command) = step {
                     fw4.note_command(&command.line(), host);
