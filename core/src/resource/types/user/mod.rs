@@ -126,7 +126,8 @@ properties! {
     /// In any run, the resource also fails if it closes the machine's last way in over ssh.
     /// Another way is a password that the server accepts, a key that an account has or gets in
     /// this run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not
-    /// count. Images, and machines without OpenSSH or Dropbear, are exempt. Where the resource
+    /// count, nor does the `userdbctl` command that systemd sets by itself.
+    /// Images, and machines without OpenSSH or Dropbear, are exempt. Where the resource
     /// does not fail, ccm warns of all these changes but the lock.
     ///
     /// To close a login on purpose, write a literal `authorized_keys: []` with `only_keys: true`, a
