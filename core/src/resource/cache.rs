@@ -85,6 +85,7 @@ pub(crate) struct RunState {
     /// The users of the cron jobs.
     pub(super) job_users: cron::Users,
     pub(super) system_jobs: cron::SystemJobs,
+    pub(super) beside_jobs: cron::Others,
     /// The desired state of the resources so far, for conflict detection.
     pub(crate) conflicts: RefCell<RunConflicts>,
     pub(crate) review: Review,

@@ -1,6 +1,7 @@
 //! Each kind of slip has a wrong site, and the nearest right one. `site` has what they demand.
 
 mod checks;
+mod cron;
 mod documents;
 mod effect;
 mod keys;

@@ -6,6 +6,7 @@
 //! INI and the default checkers are rows of tables.
 
 pub(crate) mod cloud_init;
+pub(crate) mod cron;
 pub(crate) mod dnsmasq;
 pub(crate) mod dropbear;
 pub(crate) mod fw4;

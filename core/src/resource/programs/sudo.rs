@@ -5,7 +5,7 @@ use alloc::format;
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
 use crate::resource::Ready;
-use crate::resource::review::finding;
+use crate::resource::review::{finding, is_parked};
 use crate::resource::system::text_file;
 use crate::text::{lines, path};
 
@@ -47,9 +47,7 @@ pub(crate) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
     let file = is_drop_in(resource).then_some(&*resource.common.name)?;
     let found = host.stat_target(file).ok()??;
     let name = path::name(file);
-    let ending = name.rsplit_once('.').map(|(_, ending)| ending);
-    let is_parked = |ending: &str| PARKED.split(' ').any(|known| known == ending);
-    if found.kind != FileKind::Regular || name.starts_with('.') || ending.is_some_and(is_parked) {
+    if found.kind != FileKind::Regular || is_parked(name) {
         return None;
     }
     host.stat_target(MAIN).ok()??;
@@ -77,7 +75,7 @@ pub(crate) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
                 .iter()
                 .any(|it| leads_here(&path::join(&[FOLDER, it])))
     };
-    let remedy = if ending.is_some() && !is_named() {
+    let remedy = if name.contains('.') && !is_named() {
         "has a dot in its name: rename it"
     } else if found.uid != 0 && host.current().0 == 0 {
         "does not belong to root: remove `owner`"
@@ -94,5 +92,3 @@ pub(crate) fn unread(resource: &Ready, host: &dyn Host) -> Option<Error> {
 
 const MAIN: &str = "/etc/sudoers";
 const FOLDER: &str = "/etc/sudoers.d/";
-/// The endings of files that are not meant to be read.
-const PARKED: &str = "bak disabled example md new off old orig sample tmp txt";

@@ -20,7 +20,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use super::programs::sshd::{self, Settings};
-use super::programs::{cloud_init, fw4, netifd, network_manager, sudo};
+use super::programs::{cloud_init, cron, fw4, netifd, network_manager, sudo};
 use super::system::volatile;
 use super::{Deltas, Ready, RunCache, access};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
@@ -89,6 +89,13 @@ pub(super) fn finding(lint: Lint, text: String, has_evidence: bool) -> Error {
     Error::invalid(text).named(lint).with_severity(severity)
 }
 
+/// Whether the name of a drop-in says that it is not meant to be read.
+pub(super) fn is_parked(name: &str) -> bool {
+    const ENDINGS: &str = "bak disabled example md new off old orig sample tmp txt";
+    let ending = name.rsplit_once('.').map(|(_, ending)| ending);
+    name.starts_with('.') || ENDINGS.split(' ').any(|known| Some(known) == ending)
+}
+
 impl Watch {
     /// Call this once, after the turn of the resource. `None` if it needs no further look.
     pub(crate) fn of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option<Self> {
@@ -97,7 +104,8 @@ impl Watch {
             .flatten();
         let is_watched = (resource.kind.interaction.is_watched)(resource, cache, host);
         let lost = volatile::lost_write(resource, cache, host);
-        (is_watched || sshd.is_some() || lost.is_some() || sudo::is_drop_in(resource))
+        let is_drop_in = sudo::is_drop_in(resource) || cron::is_drop_in(resource);
+        (is_watched || sshd.is_some() || lost.is_some() || is_drop_in)
             .then_some(Self { sshd, lost })
     }
 
@@ -114,6 +122,9 @@ impl Watch {
             findings.append(&mut settings.findings(resource, moment, cache, host));
         }
         findings.extend(sudo::unread(resource, host));
+        if parts::WRITES_FILES && moment != (Moment::Dry { is_pending: true }) {
+            findings.append(&mut cron::unread(resource, cache, host));
+        }
         // A dry run still sees a symlink that an earlier resource would remove.
         let is_real = !matches!(moment, Moment::Dry { .. });
         findings.extend(self.lost.iter().filter(|_| is_real).map(Error::copy));

@@ -151,7 +151,7 @@ impl Manifest {
     }
 
     /// The resources whose `ensure` is not `absent`.
-    pub(super) fn present(&self) -> impl Iterator<Item = &Planned> {
+    pub(crate) fn present(&self) -> impl Iterator<Item = &Planned> {
         let all = self.resources.iter();
         all.filter(|it| &*it.common.ensure != "absent")
     }

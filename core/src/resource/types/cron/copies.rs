@@ -8,10 +8,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
-use super::daemon::{Daemon, Dialect, FOLDER};
+use super::daemon::{Daemon, Dialect};
 use super::table::Table;
-use super::{Cron, is_name_letter, schedule};
+use super::{Cron, schedule};
 use crate::host::Host;
+use crate::resource::programs::cron::{FOLDER, LONGER_PATH, is_name_letter};
 use crate::resource::system::text_file::TextFile;
 use crate::resource::{Context, RunCache};
 use crate::value::NameMap;
@@ -89,7 +90,8 @@ pub(super) fn key_of_line(line: &str) -> Option<String> {
     for _ in 0..fields {
         rest = rest.split_once([' ', '\t'])?.1.trim_ascii_start();
     }
-    key(all.strip_suffix(rest)?.trim_ascii_end(), rest)
+    let schedule = all.strip_suffix(rest)?.trim_ascii_end();
+    key(schedule, &rest.replacen(LONGER_PATH, "", 1))
 }
 
 /// A text that is equal for the spellings of one job. `rest` is what follows the schedule.

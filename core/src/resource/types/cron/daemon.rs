@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use crate::error::{Error, LackKind, Lint, Result};
 use crate::host::Host;
 use crate::resource::RunCache;
+use crate::resource::programs::cron::{DEBIAN, FOLDER};
 use crate::resource::review::finding;
 use crate::resource::system::layout::Settings;
 use crate::resource::system::optional::{find, is_visible, target_optional, unless_refused};
@@ -138,9 +139,6 @@ fn contains(code: &[u8], text: &str) -> bool {
     code.windows(text.len()).any(|part| part == text.as_bytes())
 }
 
-/// The directory of system crontabs, whose jobs can run as any user.
-pub(super) const FOLDER: &str = "/etc/cron.d";
-const DEBIAN: &str = "/usr/sbin/cron";
 const BUSYBOX: &str = "/bin/busybox";
 const OTHERS: [&str; 5] = [
     "/usr/sbin/crond",

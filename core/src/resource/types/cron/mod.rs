@@ -17,6 +17,9 @@ use alloc::vec::Vec;
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
 use crate::resource::interaction::{Interaction, Resolve};
+use crate::resource::programs::cron::{
+    FOLDER, LONGER_PATH, LONGEST_COMMAND, is_name_letter, misses_program,
+};
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::system::accounts::check_name;
@@ -31,6 +34,7 @@ use crate::value::Text;
 mod command;
 mod copies;
 mod daemon;
+mod others;
 mod place;
 mod schedule;
 mod table;
@@ -38,6 +42,7 @@ mod users;
 
 pub(crate) use copies::SystemJobs;
 use daemon::{Daemon, Dialect};
+pub(crate) use others::Others;
 use place::{Place, tables_in};
 use table::{Job, Table};
 pub(crate) use users::Users;
@@ -70,8 +75,16 @@ properties! {
     ///
     /// ccm does not start the daemon. On OpenWrt, add a `service` for cron after the first job.
     ///
+    /// ## Programs
+    ///
+    /// Except with BusyBox, cron searches only /usr/bin and /bin. If a word of the command names a
+    /// program of /usr/sbin, /sbin, /usr/local/bin or /usr/local/sbin instead, the job's line adds
+    /// these folders to `PATH`. A `PATH` above the job in its file stays as it is.
+    ///
     /// ## Limits
     ///
+    /// - A script that the job calls must set its own `PATH`.
+    /// - Install a program's package before its job, or only the next run extends `PATH`.
     /// - Only with BusyBox can jobs of several users share a name.
     /// - ccm refuses a command of more than 998 bytes for Debian's cron, and `@reboot` for most
     ///   builds of BusyBox.
@@ -249,12 +262,7 @@ impl Interaction for Cron {
 
     fn things(&self, common: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         let name = &*common.name;
-        to.system_entry(
-            "job",
-            name,
-            &format!("{}/{name}", daemon::FOLDER),
-            self.ensure,
-        );
+        to.system_entry("job", name, &format!("{}/{name}", FOLDER), self.ensure);
     }
 
     fn is_watched(&self, _: &Common, cache: &RunCache, host: &dyn Host) -> bool {
@@ -279,7 +287,7 @@ impl Interaction for Cron {
         let daemon = Daemon::of(cx.cache, host)?;
         match daemon.tables.filter(|_| !daemon.reads_folder) {
             Some(folder) => to.followed(&format!("{folder}/{}", self.user), host)?,
-            None => to.followed(&format!("{}/{}", daemon::FOLDER, cx.common.name), host)?,
+            None => to.followed(&format!("{}/{}", FOLDER, cx.common.name), host)?,
         }
         if let Some(folder) = daemon.tables {
             to.file(format!("{folder}/{}", crontabs::UPDATES));
@@ -293,16 +301,15 @@ impl Interaction for Cron {
 
     fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let (name, is_present) = (&*common.name, self.ensure == Ensure::Present);
-        let line = self.line(Dialect::Debian, true).ok().filter(|_| is_present);
+        let line = self
+            .line(Dialect::Debian, true, "")
+            .ok()
+            .filter(|_| is_present);
         to.value(
             format!("the job {name}\n{}", self.user),
             line.unwrap_or_default(),
         );
-        to.entry(
-            &format!("{}/{name}", daemon::FOLDER),
-            Self::NAME,
-            is_present,
-        );
+        to.entry(&format!("{}/{name}", FOLDER), Self::NAME, is_present);
         to.entry(&format!("/etc/crontabs/{}", self.user), Self::NAME, false);
     }
 
@@ -313,16 +320,18 @@ impl Interaction for Cron {
         old: &[u8],
         _: Option<&dyn Files>,
     ) -> Option<Vec<u8>> {
-        let has_own_file = path.starts_with(daemon::FOLDER);
+        let has_own_file = path.starts_with(FOLDER);
         let dialect = if has_own_file {
             Dialect::Debian
         } else {
             Dialect::BusyBox
         };
-        let line = (self.ensure == Ensure::Present).then(|| self.line(dialect, has_own_file));
+        let line = (self.ensure == Ensure::Present).then(|| self.line(dialect, has_own_file, ""));
         let job = Job {
             name: &common.name,
             has_own_file,
+            // The simulation starts with an empty file only if another resource writes it too.
+            is_shared: old.is_empty(),
             key: line
                 .as_ref()
                 .and_then(|_| self.key(false))
@@ -369,17 +378,28 @@ impl Cron {
             return Ok(place);
         }
         self.require_support(daemon, cx, host)?;
-        place.job.line = Some(self.line(daemon.dialect, tables.is_none())?);
+        let others = || cx.cache.run.beside_jobs.paths(cx.cache, host);
+        place.job.is_shared =
+            tables.is_none() && others().shared.contains(&["file#", &place.path].concat());
+        place.job.line = Some(self.line(daemon.dialect, tables.is_none(), "")?);
         place.job.key = tables.and_then(|_| self.key(false));
         let typed = self.command.as_deref().unwrap_or_default();
         if host.private_values().hide(typed) != typed {
             place.make_private();
         }
+        let mut start = String::new();
+        if daemon.dialect != Dialect::BusyBox
+            && misses_program(typed, &|path| others().programs.contains(path), host)
+            && !place.table.sets_path(&place.job)
+        {
+            start = format!("{LONGER_PATH} ");
+            place.job.line = Some(self.line(daemon.dialect, tables.is_none(), &start)?);
+        }
         let command = self.command(daemon.dialect)?;
-        let length = command.len() + place.table.mark_length(&place.job);
-        if daemon.dialect == Dialect::Debian && length > LONGEST_ON_DEBIAN {
+        let length = start.len() + command.len() + place.table.mark_length(&place.job);
+        if daemon.dialect == Dialect::Debian && length > LONGEST_COMMAND {
             let text = format!(
-                "`command` is {length} bytes long, but this cron reads only {LONGEST_ON_DEBIAN}: \
+                "`command` is {length} bytes long, but this cron reads only {LONGEST_COMMAND}: \
                  put it in a script"
             );
             return Err(Error::invalid(text).about("command"));
@@ -387,16 +407,16 @@ impl Cron {
         Ok(place)
     }
 
-    /// The line of the job. Only a file in `/etc/cron.d` names the user.
-    fn line(&self, dialect: Dialect, has_user: bool) -> Result<String> {
+    /// The line of the job, with `start` before the command. Only a file in `/etc/cron.d` names the user.
+    fn line(&self, dialect: Dialect, has_user: bool, start: &str) -> Result<String> {
         let typed = self.schedule.as_deref().unwrap_or_default();
         let schedule = schedule::translate(typed, dialect)
             .ok_or_else(|| Error::invalid(schedule::expected()))?;
         let command = self.command(dialect)?;
         Ok(if has_user {
-            format!("{schedule} {} {command}", self.user)
+            format!("{schedule} {} {start}{command}", self.user)
         } else {
-            format!("{schedule} {command}")
+            format!("{schedule} {start}{command}")
         })
     }
 
@@ -485,11 +505,3 @@ impl Cron {
         })
     }
 }
-
-fn is_name_letter(letter: u8) -> bool {
-    letter.is_ascii_alphanumeric() || b"_-".contains(&letter)
-}
-
-/// The maximum command length in bytes. Debian's cron ignores the whole file if a command is
-/// longer.
-const LONGEST_ON_DEBIAN: usize = 998;

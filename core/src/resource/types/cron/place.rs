@@ -6,10 +6,10 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::daemon::FOLDER;
 use super::table::{Job, Table, command_of, digest_of};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
+use crate::resource::programs::cron::FOLDER;
 use crate::resource::system::crontabs::announce;
 use crate::resource::system::document::Revision;
 use crate::resource::system::optional::{filter, target_optional, unless_refused};
@@ -53,6 +53,7 @@ impl<'a> Place<'a> {
             job: Job {
                 name,
                 has_own_file: owner.is_none(),
+                is_shared: false,
                 line: None,
                 key: None,
                 digest: None,

@@ -13,6 +13,7 @@ use alloc::vec::Vec;
 use super::copies::{key_of_line, split_comment};
 use crate::error::Result;
 use crate::resource::Deltas;
+use crate::resource::programs::cron::{LONGER_PATH, is_job, is_name_letter};
 use crate::resource::system::document::{Bytes, Document};
 use crate::text::pieces::Pieces;
 use crate::text::{lines, sha256};
@@ -34,6 +35,8 @@ pub(super) struct Job<'a> {
     pub(super) name: &'a str,
     /// Whether the file is named after the job.
     pub(super) has_own_file: bool,
+    /// Whether another resource adds lines to that file, so that the job needs its marker at once.
+    pub(super) is_shared: bool,
     /// The job's line, without marker or line ending; `None` if the job must be absent.
     pub(super) line: Option<String>,
     /// The key of the unmarked lines that are adopted.
@@ -133,7 +136,7 @@ impl Table {
         }
         let wanted = job.line.as_deref()?;
         let is_similar =
-            |at: &usize| is_job(&text(at)) && after_schedule(&text(at)).eq(after_schedule(wanted));
+            |at: &usize| is_job(&text(at)) && typed_words(&text(at)).eq(typed_words(wanted));
         match &*(0..self.lines.len()).filter(is_similar).collect::<Vec<_>>() {
             [only] => Some(*only),
             several => several.iter().copied().find(|at| text(at) == wanted),
@@ -179,6 +182,15 @@ impl Table {
     /// Whether the file is a single job line, as ccm writes it.
     pub(super) fn is_lone_job(&self) -> bool {
         is_lone_job(&self.to_bytes())
+    }
+
+    /// Whether a variable above `job` gives it a `PATH`.
+    pub(super) fn sets_path(&self, job: &Job<'_>) -> bool {
+        let end = self.lines_of(job).first().copied();
+        (0..end.unwrap_or(self.lines.len())).any(|at| {
+            let line = lines::text(self.lines.get(at));
+            (line.split_once('=')).is_some_and(|(name, _)| name.trim() == "PATH")
+        })
     }
 
     /// Whether any line is a job.
@@ -254,7 +266,8 @@ impl Table {
     /// job is recognisable as the only line of its own file.
     fn written(&self, job: &Job<'_>, line: &str, numbers: &[usize]) -> String {
         let bare = format!("{line}\n");
-        if job.has_own_file && numbers.len() == self.lines.len() && is_lone_job(bare.as_bytes()) {
+        let is_alone = job.has_own_file && !job.is_shared && numbers.len() == self.lines.len();
+        if is_alone && is_lone_job(bare.as_bytes()) {
             return bare;
         }
         format!("{line} {MARK}{}\n", job.name)
@@ -275,20 +288,12 @@ impl Table {
 /// Splits `line` at its `# ccm NAME` marker into the preceding text and the name.
 fn split_mark(line: &str) -> Option<(&str, &str)> {
     let parts = line.trim_end().rsplit_once(MARK);
-    parts.filter(|(_, name)| name.bytes().all(super::is_name_letter))
+    parts.filter(|(_, name)| name.bytes().all(is_name_letter))
 }
 
 /// Whether `line` consists only of a `# ccm NAME` marker.
 fn is_mark(line: &str) -> bool {
     split_mark(line).is_some_and(|(before, _)| before.is_empty())
-}
-
-/// Whether a line is neither empty, nor a comment, nor a variable.
-fn is_job(line: &str) -> bool {
-    let line = line.trim_start();
-    let is_variable =
-        line.starts_with(|first: char| first.is_alphabetic() || first == '_') && line.contains('=');
-    !line.is_empty() && !line.starts_with('#') && !is_variable
 }
 
 /// Whether the file is a single job line without tabs. Tabs suggest that it was written by hand.
@@ -306,9 +311,14 @@ fn after_schedule(line: &str) -> impl Iterator<Item = &str> {
     line.split_ascii_whitespace().skip(fields)
 }
 
+/// As [`after_schedule`], without the `PATH` that ccm may have added.
+fn typed_words(line: &str) -> impl Iterator<Item = &str> {
+    after_schedule(line).filter(|word| *word != LONGER_PATH)
+}
+
 /// The command of a line in `/etc/cron.d`, with single spaces.
 pub(super) fn command_of(line: &str) -> String {
-    let words: Vec<&str> = after_schedule(line).skip(1).collect();
+    let words: Vec<&str> = typed_words(line).skip(1).collect();
     words.join(" ")
 }
 

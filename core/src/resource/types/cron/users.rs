@@ -5,8 +5,8 @@ use alloc::format;
 use core::cell::RefCell;
 
 use super::Cron;
-use super::daemon::FOLDER;
 use crate::error::{Error, Result};
+use crate::resource::programs::cron::FOLDER;
 use crate::resource::property::Ensure;
 use crate::resource::{Context, Ready};
 use crate::value::{NameMap, Text};

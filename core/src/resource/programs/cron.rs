@@ -1,0 +1,132 @@
+//! Debian's cron: the lines that are jobs, where it finds their programs, and the files that it
+//! skips.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::error::{Error, Lint};
+use crate::host::{FileKind, Host};
+use crate::resource::review::{finding, is_parked};
+use crate::resource::system::{real_path, text_file};
+use crate::resource::types::file::File;
+use crate::resource::{Ready, RunCache};
+use crate::text::{folder, lines, path};
+
+/// Whether a line of a crontab is neither empty, nor a comment, nor a variable.
+pub(crate) fn is_job(line: &str) -> bool {
+    let line = line.trim_start();
+    let is_variable =
+        line.starts_with(|first: char| first.is_alphabetic() || first == '_') && line.contains('=');
+    !line.is_empty() && !line.starts_with('#') && !is_variable
+}
+
+/// Whether cron and `run-parts` accept a letter in the name of a file.
+pub(crate) fn is_name_letter(letter: u8) -> bool {
+    letter.is_ascii_alphanumeric() || b"_-".contains(&letter)
+}
+
+/// Whether a command has a word that names a program which `exec` finds, and a job does not.
+/// `is_coming` says whether a resource of the run writes a path.
+pub(crate) fn misses_program(
+    command: &str,
+    is_coming: &dyn Fn(&str) -> bool,
+    host: &dyn Host,
+) -> bool {
+    let is_program = |path: &str| {
+        let found = host.stat_target(path).ok().flatten();
+        found.is_some_and(|file| file.kind == FileKind::Regular && file.mode & 0o111 != 0)
+    };
+    // Any word counts, since `nice`, `flock` and `sh -c` take the program as an argument.
+    let words =
+        command.split(|letter: char| letter.is_whitespace() || ";&|()<>`'\"".contains(letter));
+    let mut names = words.filter(|word| !word.is_empty() && !word.contains('/'));
+    names.any(|name| {
+        let mut others = UNSEARCHED.iter().map(|folder| path::join(&[folder, name]));
+        others.any(|path| is_program(&path) || is_coming(&path))
+            && !(SEARCHED.iter()).any(|folder| is_program(&path::join(&[folder, name])))
+    })
+}
+
+/// Whether a resource may give content to a file that cron reads.
+pub(crate) fn is_drop_in(resource: &Ready) -> bool {
+    let name = resource.common.name.trim_end_matches('/');
+    let is_near = |own: &&str| folder::is_in(name, own) || folder::is_in(own, name);
+    (resource.kind.interaction.renders_files
+        || resource.own::<File>().is_some_and(File::manages_content))
+        && &*resource.common.ensure != "absent"
+        && SCRIPTS.iter().chain(&[FOLDER]).any(is_near)
+}
+
+/// The findings for those files of a resource that cron skips.
+pub(crate) fn unread(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec<Error> {
+    if !is_drop_in(resource) || !matches!(host.stat_target(DEBIAN), Ok(Some(_))) {
+        return Vec::new();
+    }
+    let (writes, has_mode) = (resource.writes(cache, host), resource.common.gives("mode"));
+    let unread = writes.files().filter_map(|file| {
+        let text = format!(
+            "cron skips {file}, because {}",
+            remedy(file, has_mode, host)?
+        );
+        Some(finding(Lint::UnreadDropIn, text, true))
+    });
+    unread.collect()
+}
+
+/// Why cron skips a file, and what to do. `has_mode` says that its mode is on purpose.
+fn remedy(file: &str, has_mode: bool, host: &dyn Host) -> Option<&'static str> {
+    let (folder, name) = (path::parent(file), path::name(file));
+    if is_parked(name) || (folder != FOLDER && !SCRIPTS.contains(&&*folder)) {
+        return None;
+    }
+    let text = text_file::read(file, host).ok()?;
+    if folder == FOLDER {
+        let last = lines::split(&text).last()?;
+        return (!last.ends_with(b"\n") && is_job(&lines::text(last)))
+            .then_some("its last job has no line end: add one, as `content: |` does");
+    }
+    if !text.starts_with(b"#!") {
+        None
+    } else if !name.bytes().all(is_name_letter) {
+        (!is_called(file, host))
+            .then_some("its name has more than letters, digits, `_` and `-`: rename it")
+    } else {
+        (!has_mode && host.stat_target(file).ok()??.mode & 0o111 == 0)
+            .then_some("it is not executable: write `mode: \"0755\"`")
+    }
+}
+
+/// Whether a file that cron does read names a script, or is a link to it.
+fn is_called(script: &str, host: &dyn Host) -> bool {
+    let mut files = SCRIPTS.iter().chain(&[FOLDER]).flat_map(|folder| {
+        let names = host.list(folder).unwrap_or_default().into_iter();
+        let read = names.filter(|name| name.bytes().all(is_name_letter));
+        read.map(move |name| path::join(&[folder, &name]))
+    });
+    files.any(|other| {
+        let text = text_file::read(&other, host).unwrap_or_default();
+        real_path::of(&other, host).is_ok_and(|target| target == script)
+            || String::from_utf8_lossy(&text).contains(path::name(script))
+    })
+}
+
+pub(crate) const DEBIAN: &str = "/usr/sbin/cron";
+/// The directory of system crontabs, whose jobs can run as any user.
+pub(crate) const FOLDER: &str = "/etc/cron.d";
+/// The directories whose scripts `run-parts` starts.
+const SCRIPTS: [&str; 4] = [
+    "/etc/cron.hourly",
+    "/etc/cron.daily",
+    "/etc/cron.weekly",
+    "/etc/cron.monthly",
+];
+/// The maximum command length in bytes. cron ignores the whole file if a command is longer.
+pub(crate) const LONGEST_COMMAND: usize = 998;
+/// The `PATH` of a job.
+const SEARCHED: [&str; 2] = ["/usr/bin", "/bin"];
+/// The rest of the `PATH` of an `exec`.
+pub(crate) const UNSEARCHED: [&str; 4] =
+    ["/usr/sbin", "/sbin", "/usr/local/bin", "/usr/local/sbin"];
+/// The command that gives a job those directories. A variable of the file would reach other jobs.
+pub(crate) const LONGER_PATH: &str = "PATH=$PATH:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin;";
