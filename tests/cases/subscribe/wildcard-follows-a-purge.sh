@@ -47,4 +47,4 @@ scaffold='scaffold: [/srv/sites: {ensure: present, source: base, purge: true}]'
 site "$scaffold" "$(entries 'blog, staging')" "$reload"; applies; served 'blog new staging'
 site "$scaffold" "$(entries blog)" "$reload"; applies; served 'blog new'; stable
 echo newer >base/default.conf; applies; served 'blog newer'
-printf -- '- %s\n' "$scaffold" "$reload" | manifest; warns 'matches no earlier resource'
+printf -- '- %s\n' "$scaffold" "$reload" | manifest; applies; lacks 'matches no earlier resource'
