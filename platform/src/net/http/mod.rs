@@ -256,11 +256,11 @@ impl Transfer<'_> {
         url: &Url,
         wanted: Wanted,
     ) -> std::result::Result<Response<Body>, Failure> {
-        let proxy = proxy::from_environment(&url.address);
+        let proxy = proxy::from_environment(&url.uri());
         let proxy = proxy.map_err(|error| self.refused(&error.to_string()))?;
         let request = match wanted {
-            Wanted::Content => self.agent.get(&url.address),
-            Wanted::Headers => self.agent.head(&url.address),
+            Wanted::Content => self.agent.get(url.uri()),
+            Wanted::Headers => self.agent.head(url.uri()),
         };
         let cache = proxy::cache_header(proxy.as_ref(), url);
         let mut request = request.config().proxy(proxy).build();
@@ -353,11 +353,7 @@ impl Transfer<'_> {
             }
             _ => Err(Failure {
                 text: format!("HTTP request to {} failed with status {status}", self.url),
-                is_temporary: status.is_server_error()
-                    || matches!(
-                        status,
-                        StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS
-                    ),
+                is_temporary: reason::is_busy(status),
             }),
         }
     }
@@ -419,12 +415,8 @@ impl Transfer<'_> {
 
     /// Describes an error of the connection.
     fn failure(&self, error: &ureq::Error) -> Failure {
-        let may_pass = matches!(
-            error,
-            ureq::Error::Io(_) | ureq::Error::Timeout(_) | ureq::Error::ConnectionFailed
-        );
         Failure {
-            is_temporary: may_pass && reason::of_tls(error).is_none(),
+            is_temporary: reason::is_temporary(error),
             ..self.refused(&reason::of(error))
         }
     }

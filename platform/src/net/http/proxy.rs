@@ -64,7 +64,8 @@ pub(super) fn parse(name: &str, address: &str) -> Result<Proxy> {
             "{name} must be the address of a proxy, such as http://proxy.example.net:3128"
         ))
     };
-    let proxy = Proxy::new(address).map_err(|_| wrong())?;
+    // Without a scheme, `ureq` refuses an address that ends with a slash.
+    let proxy = Proxy::new(address.trim_end_matches('/')).map_err(|_| wrong())?;
     match proxy.protocol() {
         ProxyProtocol::Http | ProxyProtocol::Https => Ok(proxy),
         _ => Err(wrong()),
@@ -176,6 +177,8 @@ mod tests {
             ("https://a.net/", &all[..], Some("secure")),
             ("http://a.net/", &all[..], Some("plain")),
             ("http://a.net/", &all[..1], None),
+            ("http://a.net/", &[("http_proxy", "p:3128/")], Some("p")),
+            ("http://a.net/", &[("http_proxy", "me:pw@p/")], Some("p")),
             ("http://a.net/", &all[2..], Some("rest")),
             ("http://a.net/", &[("HTTP_PROXY", "")], None),
         ] {

@@ -112,11 +112,9 @@ impl Query {
     fn send(&self, agent: &Agent, time: Duration) -> IoResult<Response<Body>> {
         let proxy = match &self.proxy {
             Some(proxy) => Some(proxy.clone()),
-            None => proxy::from_environment(&self.url.address).map_err(IoError::other)?,
+            None => proxy::from_environment(&self.url.uri()).map_err(IoError::other)?,
         };
-        let mut head = Request::builder()
-            .method(&self.method)
-            .uri(&self.url.address);
+        let mut head = Request::builder().method(&self.method).uri(self.url.uri());
         let cache = proxy::cache_header(proxy.as_ref(), &self.url);
         for (name, value) in cache.into_iter().chain(self.url.all_headers()) {
             head = head.header(name, value);

@@ -10,8 +10,9 @@ use percent_encoding::{AsciiSet, CONTROLS, percent_encode};
 /// An `http` or `https` address.
 #[derive(Clone)]
 pub(crate) struct Url {
-    /// The address without credentials.
-    pub(super) address: String,
+    /// The address without credentials. It is not encoded, so that a secret in it is recognized
+    /// and hidden in messages.
+    address: String,
     /// The value of the header `Authorization`.
     pub(super) authorization: Option<String>,
     /// More headers: names and values.
@@ -59,10 +60,15 @@ impl Url {
         // The fragment is not sent.
         let path = path.split('#').next().unwrap_or(path);
         Ok(Some(Self {
-            address: format!("{scheme}://{host}{}", encoded(path.as_bytes())),
+            address: format!("{scheme}://{host}{path}"),
             authorization,
             headers: Vec::new(),
         }))
+    }
+
+    /// The address as it is sent.
+    pub(super) fn uri(&self) -> String {
+        encoded(self.address.as_bytes())
     }
 
     /// The same address with more headers. An `Authorization` among them replaces the credentials.
@@ -149,7 +155,7 @@ impl Url {
 
 /// Percent-encodes the bytes that are not allowed in a URL, as browsers do.
 pub(super) fn encoded(bytes: &[u8]) -> String {
-    const NOT_ALLOWED: &AsciiSet = &CONTROLS.add(b' ').add(b'<').add(b'>').add(b'`');
+    const NOT_ALLOWED: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`');
     percent_encode(bytes, NOT_ALLOWED).collect()
 }
 
@@ -196,6 +202,15 @@ mod tests {
     }
 
     #[test]
+    fn every_character_can_be_sent_in_a_path_and_in_a_query() {
+        for character in ('\0'..='ÿ').filter(|character| *character != '#') {
+            let url = Url::parse(&format!("http://host/{character}?q={character}"));
+            let address = url.unwrap().unwrap().uri();
+            assert!(address.parse::<ureq::http::Uri>().is_ok(), "{address}");
+        }
+    }
+
+    #[test]
     fn a_redirect_keeps_secrets_for_the_same_host_only() {
         let url = Url::parse("https://me:pw@host/a/b?c=/d").unwrap().unwrap();
         let url = url.with_headers(&[("X-Token".to_owned(), "secret".to_owned())]);
@@ -213,7 +228,7 @@ mod tests {
             ("http://host/x", "http://host/x", false),
         ] {
             let next = url.redirected(location).unwrap().unwrap();
-            assert_eq!(next.address, address);
+            assert_eq!(next.uri(), address);
             let has_all = next.authorization.is_some() && !next.headers.is_empty();
             let has_none = next.authorization.is_none() && next.headers.is_empty();
             assert!(if is_kept { has_all } else { has_none }, "{location}");
