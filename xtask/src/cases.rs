@@ -20,6 +20,8 @@ const SKIPPED: i32 = 77;
 const SYSTEM_PATH: [&str; 5] = ["/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 /// The value of `--on` for copies of this machine.
 const MACHINE: &str = "machine";
+/// The suite in which sudo-rs is `sudo` and uutils are the coreutils, as on Ubuntu.
+pub const LIKE_UBUNTU: &str = "forky";
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -186,7 +188,12 @@ fn debian_system(suite: &str) -> Result<PathBuf> {
         let tarball = tree.with_extension("tar");
         let partial = tree.with_extension("partial");
         let packages = needs::missing_packages("", &|_| false).join(",");
-        debian::bootstrap(suite, "minbase", &packages, &tarball)?;
+        let mut make = Command::new("mmdebstrap");
+        if suite == LIKE_UBUNTU {
+            make.args(["--include", "sudo-rs,rust-coreutils", "--hook-dir"]);
+            make.arg(shell::root().join("tests/support").join(suite));
+        }
+        debian::bootstrap_with(make, suite, "minbase", &packages, &tarball)?;
         machine::unpack(&tarball, &partial)?;
         std::fs::remove_file(tarball)?;
         std::fs::rename(partial, &tree)?;

@@ -40,6 +40,10 @@ logins() { grep -c '^Accepted' /opt/log/$1; }
 share_connections() { printf 'Host *\n  ControlMaster auto\n  ControlPath /run/ssh-%%n\n  ControlPersist 100\n' >>~/.ssh/config; }
 # installed: the targets have this ccm in their PATH, so none is sent.
 installed() { ln -s "$build" /opt/box/ccm; }
+# The original sudo, for a setting that sudo-rs lacks. It has another name where sudo-rs is the usual one.
+ORIGINAL_SUDO=$(command -v sudo.ws || command -v sudo)
+# uses_sudo PATH: this is the sudo of the targets.
+uses_sudo() { ln -sf "$1" /opt/box/sudo; }
 # terminals: lets programs create terminals.
 terminals() { mkdir /dev/pts; mount -t devpts -o newinstance,ptmxmode=666 none /dev/pts; ln -s pts/ptmx /dev/ptmx; mknod -m 666 /dev/tty c 5 0; }
 # wrapper: writes ./via, a script for --ssh.

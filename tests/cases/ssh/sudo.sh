@@ -6,7 +6,7 @@ terminals
 echo '127.0.0.1 one two' >>/etc/hosts
 target one 2201; target two 2202
 useradd -m -s /bin/sh ann; echo ann:0pen-sesame | chpasswd
-install -D -o ann ~/.ssh/id_ed25519.pub ~ann/.ssh/authorized_keys; ln -s /usr/bin/sudo /opt/box/
+install -D -o ann ~/.ssh/id_ed25519.pub ~ann/.ssh/authorized_keys; uses_sudo /usr/bin/sudo
 rule() { printf '%s\n' 'Defaults secure_path=/opt/box, !fqdn, !pam_session' "$@" >/etc/sudoers; }
 manifest <<<'- file: [/srv/a: {ensure: present, content: a}]'
 # typing PASSWORD ARGUMENTS: applies on a terminal, and answers the prompt.
@@ -15,9 +15,9 @@ typing() { rm -f tty.txt; { within 20 grep -qs 'Password for' tty.txt; echo "$1"
 rule 'ann ALL=(ALL) NOPASSWD: ALL'
 applies --host ann@one --sudo m.yaml
 [[ $(copies one) == /tmp/ccm-0/*/ccm && -z $(on one find /tmp /srv -user ann) ]] || fail "root has run: $(copies one)"
-rule 'Defaults requiretty' 'ann ALL=(ALL) NOPASSWD: ALL'
+rule 'Defaults requiretty' 'ann ALL=(ALL) NOPASSWD: ALL'; uses_sudo $ORIGINAL_SUDO
 one_line 1 'sudo has refused: sudo: sorry, you must have a tty' --host ann@one --sudo m.yaml
-rule 'ann ALL=(ALL) ALL'
+rule 'ann ALL=(ALL) ALL'; uses_sudo /usr/bin/sudo
 ends 1 setsid -w ccm apply --host ann@one --sudo m.yaml; says 'sudo needs a password'
 installed
 ends 0 typing 0pen-sesame --host ann@one --host ann@two m.yaml

@@ -94,6 +94,10 @@ pub fn bootstrap_with(
     fs::create_dir_all(tarball.with_file_name(""))?;
     let partial = tarball.with_extension("partial.tar");
     make.args(["--quiet", "--dpkgopt=force-unsafe-io"]);
+    // A machine whose archive is a snapshot accepts old lists, and the new system must do the same.
+    let expiry =
+        shell::output(Command::new("apt-config").args(["dump", "Acquire::Check-Valid-Until"]))?;
+    make.args(expiry.lines().map(|line| format!("--aptopt={line}")));
     make.args(["--variant", variant, "--include", packages, suite]);
     shell::run(make.arg(&partial).arg(archive()?))?;
     Ok(fs::rename(partial, tarball)?)

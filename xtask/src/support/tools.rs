@@ -22,7 +22,7 @@ pub struct Tool {
 pub const NATS: Tool = Tool {
     name: "nats",
     module: "github.com/nats-io/natscli/nats",
-    version: "0.5.0",
+    version: "0.5.1",
     variable: "NATS",
 };
 
@@ -30,7 +30,7 @@ pub const NATS: Tool = Tool {
 pub const NATS_SERVER: Tool = Tool {
     name: "nats-server",
     module: "github.com/nats-io/nats-server/v2",
-    version: "2.12.1",
+    version: "2.15.4",
     variable: "NATS_SERVER",
 };
 

@@ -68,6 +68,7 @@ const SYSTEM: &[Part] = &[
     ("crates", &[], || crates::run(Tier::System)),
     ("cases", cases::NEEDS, || cases::run(read(&["--system"])?)),
     ("cases-trixie", cases::NEEDS, || cases::run(read(&["--on", "trixie"])?)),
+    ("cases-forky", cases::NEEDS, || cases::run(read(&["--on", cases::LIKE_UBUNTU])?)),
     ("docker", cases::NEEDS, docker),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
     ("judge", &[], || judge::run(read(&[])?)),
