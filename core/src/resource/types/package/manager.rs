@@ -189,10 +189,11 @@ const APT: Manager = Manager {
         method: Method::Archives,
     },
     cache: None,
-    // Allow downgrades, since an apt preference (pin) may require one.
+    // Allow downgrades, since an apt preference (pin) may require one. The default solver
+    // of apt 3.3 silently keeps back an upgrade that conflicts with a manually installed package.
     upgrades: Ok(Upgrades {
-        all: "dist-upgrade --allow-downgrades",
-        careful: Some("upgrade --with-new-pkgs --allow-downgrades"),
+        all: "dist-upgrade --allow-downgrades -o APT::Solver=internal",
+        careful: Some("upgrade --with-new-pkgs --allow-downgrades -o APT::Solver=internal"),
         autoremove: Some("autoremove"),
         with_autoremove: Some("--autoremove"),
         simulate: "-s -q=1 -o APT::Cmd::Pattern-Only=true",
