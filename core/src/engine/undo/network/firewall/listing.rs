@@ -82,7 +82,8 @@ pub(super) fn settings(table: &str) -> Vec<&str> {
             || (line.starts_with("flags ") && line.contains("dynamic"));
         let first = line.strip_prefix("elements = {");
         let Some(elements) = first.or(is_in_elements.then_some(line)) else {
-            parts.push(line);
+            // nft 1.1 notes after the size of a set how many elements it has now.
+            parts.push(line.split_once("\t# count ").map_or(line, |(size, _)| size));
             continue;
         };
         is_in_elements = !line.ends_with('}');
@@ -111,6 +112,7 @@ mod tests {
         let lines = settings(tables.get("inet a").unwrap());
         assert_eq!(lines.len(), 8);
         assert_eq!(lines[5], "192.0.2.3");
+        assert_eq!(settings("\t\tsize 65535\t# count 2"), ["size 65535"]);
     }
 
     #[test]
