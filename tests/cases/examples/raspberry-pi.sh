@@ -32,7 +32,7 @@ mkdir -p /run/sshd; quietly /usr/sbin/sshd -f /dev/null -h "$PWD/host" -o Listen
 ends 0 ssh -F /dev/null -i key -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null ann@127.0.0.1 id -nG
 grep -qw i2c out.txt || fail "the user cannot use the bus"
 grep -rqx 'i2c.dev' /etc/modules* || fail "the module is not loaded at boot"
-grep -A1 -x '#Storage=auto' /etc/systemd/journald.conf | grep -qx Storage=volatile || fail "journald.conf"
+grep -A1 '^#Storage=' /etc/systemd/journald.conf | grep -qx Storage=volatile || fail "journald.conf"
 [ "$(systemctl show -P MainPID systemd-journald)" != "$journal" ] || fail "the journal was not restarted"
 [ "$(cat /boot/firmware/cmdline.txt)" = "$line panic=10" ] || fail "cmdline.txt"
 [ "$(findmnt -s -n -O ro -o SOURCE | xargs)" = 'PARTUUID=0a-01 PARTUUID=0a-02' ] || fail "fstab: $(cat /etc/fstab)"

@@ -17,7 +17,7 @@ grep -q 'is kept' first.txt || fail "not kept: $(tail -2 first.txt)"
 stable --host root@nas nas.yaml
 quietly ccm bundle keygen -s site.key -p site.pub; ends 0 ccm bundle create nas.yaml -o nas.ccm --key site.key
 ends 0 ccm check nas.ccm --key site.pub
-inside /usr/sbin/sshd -T | grep -qx 'maxauthtries 6' || fail "sshd has not the setting"
+inside /usr/sbin/sshd -T | grep -qix 'maxauthtries 6' || fail "sshd has not the setting"
 key=$(age -d -i ~/.config/choria/ccm/identity secrets/common.age | cut -d "'" -f 2)
 found=$(inside find /case /dev /etc /root/.config /run /srv /tmp /var -type f -newer began -exec grep -slF -- "$key" {} +)
 [ "$found" = /etc/wpa_supplicant/wpa_supplicant.conf ] || fail "the key is in: $found"

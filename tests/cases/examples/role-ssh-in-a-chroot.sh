@@ -7,5 +7,5 @@ quietly ssh-keygen -A; calls ssh ''
 . "$LIB/debian-card.sh"
 rm -rf card/run/sshd
 ends 0 enter ccm apply --not-booted /case/m.yaml
-enter sh -c 'mkdir -p /run/sshd; sshd -T' | grep -qx 'x11forwarding no' || fail "sshd lacks the settings"
+enter sh -c 'mkdir -p /run/sshd; sshd -T' | grep -qix 'x11forwarding no' || fail "sshd lacks the settings"
 rmdir card/run/sshd; stable --root card m.yaml; ends 0 ccm apply --noop --detailed-exitcodes --root card m.yaml

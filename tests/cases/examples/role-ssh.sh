@@ -12,14 +12,14 @@ login() { ssh -F /dev/null -o StrictHostKeyChecking=no -o UserKnownHostsFile=/de
 by_password() { SSH_ASKPASS=$PWD/ask SSH_ASKPASS_REQUIRE=force login "$1" -o PubkeyAuthentication=no -o NumberOfPasswordPrompts=1; }
 by_key() { login "$1" -i key -o BatchMode=yes; }
 is_denied() { ! "$@" && grep -q 'Permission denied' ssh.txt; }
-has() { sshd -T | grep -qx "$1" || fail "sshd -T has no '$1'"; }
+has() { sshd -T | grep -qix "$1" || fail "sshd -T has no '$1'"; }
 
 site ssh "{ssh_admin: ops, ssh_key: '$(cat key.pub)'}"; foresees_without openssh-server
 
 site ssh '{ssh_root_login: false}'; applies; stable
 within 5 by_password ops || fail "locked out by default: $(cat ssh.txt)"
 has 'x11forwarding no'; has 'allowtcpforwarding no'
-sshd -T | grep '^macs' | grep -qE 'sha1|umac-64' && fail "weak MACs stay"
+sshd -T | grep -i '^macs' | grep -qE 'sha1|umac-64' && fail "weak MACs stay"
 
 site ssh "{ssh_admin: ops, ssh_key: '$(cut -c1-60 key.pub)'}"; refuses 4 'not a public key'
 has 'passwordauthentication yes'
@@ -45,4 +45,4 @@ hold_timers
 site ssh "{ssh_key: '$(cat key.pub)', ssh_forwarding: true}"; applies --confirm-within 2s m.yaml
 has 'allowtcpforwarding yes'
 release_timers
-within 20 sh -c 'sshd -T | grep -qx "allowtcpforwarding no"' || fail "the trial is not undone"
+within 20 sh -c 'sshd -T | grep -qix "allowtcpforwarding no"' || fail "the trial is not undone"

@@ -9,6 +9,6 @@ manifest <<'EOF'
     - /etc/sysctl.d: {ensure: directory, source: tree, recurse: true, purge: true}
 EOF
 applies
-sysctl -qw net.ipv4.ip_forward=0; sysctl -q --system --pattern '^net.ipv4.ip_forward$' >/dev/null
+sysctl -qw net.ipv4.ip_forward=0; sysctl -q --system --pattern ip_forward >/dev/null
 [ "$(sysctl -n net.ipv4.ip_forward)" = 1 ] || fail "the run exits 0, and forwarding is off after a boot; /etc/sysctl.d has: $(ls /etc/sysctl.d)"
 stable

@@ -10,4 +10,4 @@ site <<'END'
 - file: [/etc/ssh/sshd_config.d/90-site.conf: {content: "PasswordAuthentication no\n"}]
 - file: [/etc/ssh/sshd_config.d/50-image.conf: {ensure: absent}]
 END
-applies; "$(command -v sshd)" -T | grep -qx 'passwordauthentication no' || fail "sshd takes passwords"
+applies; "$(command -v sshd)" -T | grep -qix 'passwordauthentication no' || fail "sshd takes passwords"

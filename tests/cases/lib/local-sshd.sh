@@ -13,7 +13,7 @@ server() {
 }
 new_key() { ssh-keygen -q -t ed25519 -N '' -f "$1"; }
 logs_in() { ssh box true 2>/dev/null; }
-takes_passwords() { /usr/sbin/sshd -T | grep -qx 'passwordauthentication yes'; }
+takes_passwords() { /usr/sbin/sshd -T | grep -qix 'passwordauthentication yes'; }
 # sshd_service: as `server`, with the init script `sshd`. Its restart and its reload check nothing, and end the old server.
 sshd_service() {
     server; echo 'KbdInteractiveAuthentication no' >>/etc/ssh/sshd_config; install /dev/null /etc/init.d/rcS

@@ -2,7 +2,7 @@
 # Right: the general setting changes, and the block stays.
 need sshd ssh-keygen
 ssh-keygen -qt ed25519 -N '' -f key; mkdir -p /run/sshd
-setting() { sshd -T -f /srv/conf -h "$PWD/key" -C "user=$1" | sed -n 's/^passwordauthentication //p'; }
+setting() { sshd -T -f /srv/conf -h "$PWD/key" -C "user=$1" | sed -n 's/^passwordauthentication //Ip'; }
 for more in '' ', before: "^Match "'; do
     for exception in yes no; do
         printf '%s\n' '#PasswordAuthentication yes' 'Match User x' "PasswordAuthentication $exception" >/srv/conf

@@ -9,7 +9,7 @@ main=/etc/ssh/sshd_config
 given() { rm -rf $main.d; mkdir $main.d; printf '%s\n' "$@" >$main; }
 site() { printf -- '- %s\n' "$@" | manifest; echo '  strict: true' >>m.yaml; }
 set_line() { echo "line: [${2:-$main}: {create: true, line: '$1'${3:+, $3}}]"; }
-uses() { sshd -T -C user=git,host=a,addr=127.0.0.1 | grep -qx "$1" || fail "sshd lacks '$1' with: $(cat $main)"; }
+uses() { sshd -T -C user=git,host=a,addr=127.0.0.1 | grep -qix "$1" || fail "sshd lacks '$1' with: $(cat $main)"; }
 # loses PLACE SETTING: the dry run and two runs name that place, and sshd uses that setting.
 loses() { names "$1" --noop; names "$1"; uses "$2"; names "$1"; }
 # wins SETTING: these runs are silent, and sshd uses that setting.

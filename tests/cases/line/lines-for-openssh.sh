@@ -2,7 +2,7 @@
 # Right: they hold for all users and hosts, the blocks stay, and an indented line goes into its block.
 need sshd ssh
 mkdir -p /run/sshd /srv/sshd_config.d; ssh-keygen -q -t ed25519 -N '' -f /srv/key
-server() { sshd -T -h /srv/key -f "$file" -C "user=$1,host=a,addr=127.0.0.1" | grep -qx "$2" || fail "$1 lacks '$2': $(cat "$file")"; }
+server() { sshd -T -h /srv/key -f "$file" -C "user=$1,host=a,addr=127.0.0.1" | grep -qix "$2" || fail "$1 lacks '$2': $(cat "$file")"; }
 for file in /srv/sshd_config.d/a.conf /srv/other; do
     printf 'UsePAM yes\n\n# uploads\nmatch user up\n\tMaxSessions 1\n\t#MaxAuthTries 9\nMatch all\nBanner none\nMATCH User up\n' >$file
     manifest <<EOF

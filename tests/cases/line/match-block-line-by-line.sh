@@ -2,7 +2,7 @@
 # Right: its settings hold for that group only. Root keeps its shell.
 need sshd
 mkdir -p /run/sshd; ssh-keygen -A >/dev/null; groupadd sftp; useradd -G sftp upload
-has() { sshd -T -C "user=$1,host=a,addr=127.0.0.1" | grep -qx "$2" || fail "$1 lacks '$2': $(cat /etc/ssh/sshd_config)"; }
+has() { sshd -T -C "user=$1,host=a,addr=127.0.0.1" | grep -qix "$2" || fail "$1 lacks '$2': $(cat /etc/ssh/sshd_config)"; }
 manifest <<'END'
 - line:
     name: /etc/ssh/sshd_config

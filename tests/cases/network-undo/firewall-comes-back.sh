@@ -12,7 +12,7 @@ EOF
 iptables-nft -A INPUT -m conntrack --ctstate ESTABLISHED -m comment --comment 'a "b" [1:2]' -j ACCEPT
 iptables-legacy -A INPUT -p tcp --dport 23 -j REJECT
 view() {
-    nft list tables | sort; nft -s -t list table inet own
+    nft list tables | sort; nft -s -t list table inet own | sed 's/\t# count .*//'
     { iptables-nft-save; ip6tables-nft-save; iptables-legacy-save -t filter; } 2>/dev/null | sed '/^#/d; s/ \[[0-9:]*\]$//'
 }
 is_taken_back view 'nft flush ruleset; nft "table ip filter { chain in { type filter hook input priority 0; policy drop; }; }"'

@@ -9,6 +9,6 @@ check() {
     index main; busybox httpd -f -vv -p 127.0.0.1:8099 -h /srv/main 2>requests.log &
     listens 8099
     wants "$(from_file tool)" "$(from_file second)"; applies; has tool || fail "tool is missing"
-    exits 1 grep url: requests.log || fail "dnf has asked the mirror"
+    exits 1 grep response: requests.log || fail "dnf has asked the mirror"
 }
 with dnf

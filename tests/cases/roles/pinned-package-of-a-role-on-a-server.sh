@@ -14,4 +14,4 @@ END
 applies
 grep -q 'package#db' out.txt || fail "the child has not run"
 ! grep -q 'installed db:all 2' /var/log/dpkg.log || fail "the database was upgraded, and then downgraded"
-[ "$(grep -c url:/db.yaml requests)" = 1 ] || fail "not fetched once: $(cat requests)"
+[ "$(grep -c /db.yaml requests)" = 1 ] || fail "not fetched once: $(cat requests)"

@@ -4,7 +4,7 @@
 need busybox; mkdir -p www files /etc/config; echo "config defaults" >/etc/config/firewall
 busybox httpd -f -vv -p 127.0.0.1:8099 -h www 2>>requests.log &
 listens 8099
-downloads() { [ "$(grep -c url: requests.log)" = "$1" ] || fail "$sweep: $(grep -c url: requests.log) downloads, not $1"; : >requests.log; }
+downloads() { [ "$(grep -cE 'url:|GET ' requests.log)" = "$1" ] || fail "$sweep: $(grep -cE 'url:|GET ' requests.log) downloads, not $1"; : >requests.log; }
 manifest www/setup.yaml <<<'- file: [/srv/app/key: {ensure: present, content: x, replace: false, owner: root}]'
 ROLE="- apply: ['http://127.0.0.1:8099/setup.yaml': {control: {unless: \"fileExists('/srv')\"}}]"
 for sweep in 'file: [/srv/app: {ensure: directory, source: files, recurse: true, purge: true}]' \

@@ -6,8 +6,8 @@ server; machines a
     fail "set-up: bucket"
 cat >modules/m/module.yaml <<'END'
 resources:
-  - exec: {name: join the network, command: "/bin/date --token={{ kvGet('SECRETS', 'a.token') }}"}
-  - exec: {name: "/bin/date --password={{ fromJSON(kvGet('SECRETS', 'a.db')).password }}", logoutput: true}
+  - exec: {name: join the network, command: "/bin/sleep --token={{ kvGet('SECRETS', 'a.token') }}"}
+  - exec: {name: "/bin/sleep --password={{ fromJSON(kvGet('SECRETS', 'a.db')).password }}", logoutput: true}
   - file: {name: /srv/token, ensure: present, content: "{{ kvGet('SECRETS', 'a.token') }}"}
 END
 ends 0 ccm mesh publish FLEET
@@ -16,5 +16,5 @@ mv out.txt log.txt
 [ "$(cat /srv/token)" = tok-4711-example ] || fail "the file has $(cat /srv/token)"
 nats kv get FLEET_STATUS a --raw >report.txt
 status; shows '^a *failed.*--token=REDACTED'
-grep -qF 'exec#/bin/date --password=REDACTED' report.txt || fail "the report is $(cat report.txt)"
+grep -qF 'exec#/bin/sleep --password=REDACTED' report.txt || fail "the report is $(cat report.txt)"
 ! grep -m1 tok-4711 log.txt report.txt out.txt >found.txt || fail "the secret is in $(cat found.txt)"

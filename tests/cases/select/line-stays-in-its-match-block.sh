@@ -9,5 +9,5 @@ manifest <<'END'
     - empty: {path: /etc/ssh/sshd_config, line: PermitEmptyPasswords yes}
 END
 applies m.yaml --select 'line#empty'
-allows() { sshd -T -h "$PWD/key" -C "user=$1,host=h,addr=127.0.0.1" | sed -n 's/^permitemptypasswords //p'; }
+allows() { sshd -T -h "$PWD/key" -C "user=$1,host=h,addr=127.0.0.1" | sed -n 's/^permitemptypasswords //Ip'; }
 [ "$(allows backup) $(allows root)" = 'yes no' ] || fail "the line has left its block: $(cat /etc/ssh/sshd_config)"

@@ -6,6 +6,8 @@ printf 'UID_MIN\t3000\nGID_MIN 0x1000\nPASS_MAX_DAYS 60\nPASS_MIN_DAYS 2\nPASS_W
 echo old:100000:65536 | tee /etc/subuid >/etc/subgid
 account() { grep -h ^ann: /etc/{passwd,shadow,group,gshadow,subuid,subgid}; stat -c '%a %u %g' /home/ann; }
 useradd -m -p '*' -s /bin/sh ann; account >wanted; userdel -r ann 2>/dev/null
+# The useradd of shadow 4.20 ignores PASS_MIN_DAYS. ccm still follows it.
+sed -Ei 's/^(ann:\*:[0-9]+):(:60:)/\1:2\2/' wanted
 mv /etc/shadow /srv/hashes; ln -s /srv/hashes /etc/shadow
 echo '- user: [ann: {}]' | manifest; applies; stable
 account | diff wanted - >diff.txt || fail "not as from useradd: $(cat diff.txt)"

@@ -160,6 +160,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("pg_ctlcluster", ForCases("postgresql")),
     ("pgrep", ForCases("procps")),
     ("php", ForCases("php-cli")),
+    ("pivot_root", ForCases("util-linux-extra")),
     ("python3", ForCases("python3")),
     ("python3-venv", ForCases("python3-venv")),
     ("rpmbuild", ForCases("rpm")),
