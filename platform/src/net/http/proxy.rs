@@ -65,7 +65,8 @@ pub(super) fn parse(name: &str, address: &str) -> Result<Proxy> {
         ))
     };
     // Without a scheme, `ureq` refuses an address that ends with a slash.
-    let proxy = Proxy::new(address.trim_end_matches('/')).map_err(|_| wrong())?;
+    let bare = address.strip_suffix('/').filter(|bare| !bare.contains('/'));
+    let proxy = Proxy::new(bare.unwrap_or(address)).map_err(|_| wrong())?;
     match proxy.protocol() {
         ProxyProtocol::Http | ProxyProtocol::Https => Ok(proxy),
         _ => Err(wrong()),
