@@ -10,6 +10,22 @@ use crate::text::nearest::hint;
 use crate::yaml::pitfalls::odd_space_hint;
 
 impl Resolved {
+    /// Warns of a document whose values are at the top level, where they have no effect. Manifests
+    /// are exempt, since they need no data section.
+    pub(super) fn warn_of_plain_data(&mut self, root: Part<'_>, data_key: &str) {
+        let sections = [data_key, "hierarchy", "overrides", "ccm"];
+        if sections.iter().any(|section| root.get(section).is_some()) {
+            return;
+        }
+        if let Some((first, _)) = root.members().unwrap_or_default().first() {
+            let text = format!(
+                "no {data_key}, hierarchy or overrides: this document is ignored; put \
+                 \"{data_key}:\" above {first}"
+            );
+            self.warn_of_ignored(text, root.site(), true);
+        }
+    }
+
     /// Warns of unknown and misplaced keys in and around the sections.
     pub(super) fn warn_of_layout(&mut self, root: Part<'_>) {
         // A manifest has its own test, and a document without any section has its own warning.

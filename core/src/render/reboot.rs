@@ -7,10 +7,26 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use crate::error::Result;
+use super::Env;
+use super::functions::between;
+use crate::error::{RenderFault, Result};
 use crate::host::{Command, Host};
+use crate::names::Fuel;
+use crate::value::Value;
 
-pub(super) fn is_required(host: &dyn Host) -> Result<bool> {
+impl Env<'_> {
+    pub(super) fn reboot_required(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        let function = "rebootRequired";
+        between(function, "no arguments", arguments, &[0, 0])?;
+        let host = self.machine.ok_or(RenderFault::Unavailable { function })?;
+        self.require_machine("rebootRequired()")?;
+        // Charge extra fuel, since the check may start a process.
+        fuel.step(10_000)?;
+        is_required(host).map(Value::from)
+    }
+}
+
+fn is_required(host: &dyn Host) -> Result<bool> {
     if host.is_offline() {
         return Ok(false);
     }
