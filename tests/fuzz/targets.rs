@@ -398,10 +398,6 @@ fn expression(text: &str) {
     let source = Source::anonymous(text);
     if let Ok(program) = Program::compile(&source, &scope) {
         let _ = program.evaluate_value(&scope);
-        let printed = expr::reprint(&source).expect("what compiles prints");
-        let again =
-            expr::reprint(&Source::anonymous(printed.as_str())).expect("what was printed parses");
-        assert_eq!(printed, again, "printing what was printed gives the same");
     }
 }
 

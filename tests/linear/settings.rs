@@ -22,15 +22,6 @@ const MANY: &[[&str; 5]] = &[
     ["/etc/x", "", "", "", "into: json, values: {a: {b: {k@: {c: 1}}}}"],
     ["/etc/x", "{", "\"k@\": 0,", "\"z\": 0}", "into: json, values: {k@: 1}"],
     ["/etc/x", "{", "\"k@\": 0,", "\"z\": 0}", "into: json, values: {k@: null}"],
-    ["/etc/x", "", "", "", "into: words, values: {k@: 1}"],
-    ["/etc/x", "", "k@ ", "-- z\n", "into: words, values: {k@: null}"],
-    ["/etc/grub", "GRUB_X=\"$GRUB_X", " k@=0", "\"\n", "into: words, variable: GRUB_X, values: {k@: 1}"],
-    ["/etc/x", "", "", "", "into: block, content: k@"],
-    ["/etc/x", "a\r\n", "", "", "into: block, content: k@, position: start"],
-    ["/etc/x", "a\nz\n", "", "", "into: block, content: a@, after: ^a"],
-    ["/etc/x", "a\nz\n", "", "", "into: block, content: k@, before: ^z"],
-    ["/etc/sshd_config", "", "# BEGIN ccm b@\n# END ccm b@\n", "Match User a\n", "into: block, content: Port 1@"],
-    ["/etc/x", "a\n", "# BEGIN ccm b@\n# END ccm b@\n", "", "into: block, ensure: absent"],
 ];
 
 pub(crate) fn shapes() -> Vec<Shape> {

@@ -117,7 +117,6 @@ pub(super) enum Node {
     Sequence(Children),
     /// `if`, or the operator `?:`.
     If {
-        ternary: bool,
         condition: Id,
         yes: Id,
         no: Id,
@@ -502,9 +501,7 @@ impl Ast {
                 take(*base);
                 from.iter().chain(to).for_each(|&id| take(id));
             }
-            Node::If {
-                condition, yes, no, ..
-            } => [*condition, *yes, *no].into_iter().for_each(take),
+            Node::If { condition, yes, no } => [*condition, *yes, *no].into_iter().for_each(take),
             Node::Call(children)
             | Node::Compare(children)
             | Node::Builtin(_, children)

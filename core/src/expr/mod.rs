@@ -26,8 +26,8 @@
 //!
 //! `lexer` reads tokens, `parser` builds a syntax tree (`ast`), `check` checks names and static
 //! types ([`types`]), `fold` rewrites the tree, and `eval` and `loops` evaluate it. `ops` and
-//! `access` implement operators and members for the values of the language ([`val`]), [`builtins`]
-//! contains its functions, and `print` writes a tree as text.
+//! `access` implement operators and members for the values of the language ([`val`]), and
+//! [`builtins`] contains its functions.
 //!
 //! Static types matter although data is only known at run time: `1 == "1"` is an error when it is
 //! compiled, and `Data.i == "1"` is false. This checker infers no more than the Go implementation
@@ -65,7 +65,6 @@ mod lexer;
 mod loops;
 mod ops;
 mod parser;
-mod print;
 mod reads;
 mod show;
 pub mod types;
@@ -179,33 +178,6 @@ impl core::fmt::Debug for Program {
 /// The operator `in`, for jet.
 pub(crate) fn contains(item: &Value, all: &Value, fuel: &crate::names::Fuel) -> Result<bool> {
     ops::contains(&Val::Plain(item.clone()), &Val::Plain(all.clone()), fuel)
-}
-
-/// Parses an expression and prints it again. The output parses to the same tree.
-///
-/// # Errors
-/// An invalid expression.
-pub fn reprint(source: &Source) -> Result<alloc::string::String> {
-    let ast = printed(source)?;
-    Ok(ast.root.map_or_else(Default::default, |root| {
-        print::print(&ast, root, source.text())
-    }))
-}
-
-/// Whether two expressions have the same tree, even if they are written differently.
-///
-/// # Errors
-/// An invalid expression.
-pub fn same_tree(a: &Source, b: &Source) -> Result<bool> {
-    Ok(print::same(
-        (&printed(a)?, a.text()),
-        (&printed(b)?, b.text()),
-    ))
-}
-
-fn printed(source: &Source) -> Result<Ast> {
-    parser::parse_printed(source.text())
-        .map_err(|fault| crate::Error::from(fault.0).at(source.at(fault.1)))
 }
 
 fn parsed(source: &Source) -> Result<Ast> {
@@ -366,16 +338,8 @@ mod tests {
                     10, 30, 48, 70, 99, 100, 101, 149, 150, 151, 1000, 4000, 20_000,
                 ] {
                     let text = format!("{}{core}{}", open.repeat(depth), close.repeat(depth));
-                    if run(&text).is_ok() {
-                        let source = Source::anonymous(text);
-                        let again = Source::anonymous(reprint(&source).unwrap());
-                        assert_eq!(
-                            same_tree(&source, &again).ok(),
-                            Some(true),
-                            "{}",
-                            again.text()
-                        );
-                    }
+                    // The test fails by the overflow itself.
+                    _ = run(&text);
                 }
             }
         };

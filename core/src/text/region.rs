@@ -130,16 +130,11 @@ pub(crate) fn holds(existing: &[u8], region: &Region<'_>, content: &[u8]) -> Res
 }
 
 /// The offset for a new region; `None` if it is appended.
-pub(crate) fn place(file: &[u8], region: &Region<'_>, anchor: Option<Anchor<'_>>) -> Option<usize> {
+fn place(file: &[u8], region: &Region<'_>, anchor: Option<Anchor<'_>>) -> Option<usize> {
     match anchor.and_then(|anchor| anchor.offset(file)) {
         Some(at) => Some(at.max(start(file)?)).filter(|at| *at < file.len()),
         None => start(file).filter(|_| region.position == Position::Start),
     }
-}
-
-/// The lines that begin and end a region; `None` if its id or its comment is not valid.
-pub(crate) fn marks(region: &Region<'_>) -> Option<[String; 2]> {
-    Marks::of(region).ok().map(|marks| [marks.begin, marks.end])
 }
 
 /// Removes the region.
@@ -330,7 +325,7 @@ pub(crate) fn begins(comment: &[u8]) -> Option<bool> {
 }
 
 /// As [`begins`], for a line with any kind of comment.
-pub(crate) fn has_mark(line: &[u8]) -> Option<bool> {
+fn has_mark(line: &[u8]) -> Option<bool> {
     let has = |mark: &[u8]| {
         line.windows(mark.len())
             .any(|it| it[0] == b' ' && it == mark)
@@ -342,7 +337,7 @@ pub(crate) fn has_mark(line: &[u8]) -> Option<bool> {
 }
 
 /// Trims the whitespace around a line, for comparison with a marker line.
-pub(crate) fn trimmed(line: &[u8]) -> &[u8] {
+fn trimmed(line: &[u8]) -> &[u8] {
     let blank = |byte: &u8| matches!(byte, b' ' | b'\t' | b'\r' | b'\n');
     let Some(first) = line.iter().position(|byte| !blank(byte)) else {
         return &[];

@@ -222,15 +222,6 @@ pub(crate) fn is_match(line: &[u8]) -> bool {
     starts_block(words(line)[0], false)
 }
 
-/// Whether a line starts a block in the configuration of `reader`. If the reader is unknown,
-/// whether the line identifies the file as sshd's.
-pub(crate) fn shows_blocks(line: &[u8], reader: Option<Reader>) -> bool {
-    reader.map_or_else(
-        || is_typical(line),
-        |reader| starts_block(words(line)[0], reader == Reader::Client),
-    )
-}
-
 fn starts_block(keyword: &[u8], is_client: bool) -> bool {
     keyword.eq_ignore_ascii_case(b"match") || (is_client && keyword.eq_ignore_ascii_case(b"host"))
 }

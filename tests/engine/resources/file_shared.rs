@@ -1,5 +1,5 @@
-//! Many `into` resources in one file. In one run they work on excerpts of it, and in a run for each
-//! on the whole text: both must give the same bytes and messages.
+//! Many `into` resources in one file. In one run they work on a cached copy or an excerpt, and in a run
+//! for each on the whole file: both must give the same bytes and messages.
 
 use ccm_core::engine::Mode;
 use ccm_core::host::memory::Memory;

@@ -157,9 +157,7 @@ impl Checker<'_> {
             Node::Pointer(pointer) => self.pointer(id, *pointer),
             Node::Let { value, body } => self.declare(id, *value, *body),
             Node::Sequence(all) => self.visit_all(self.ast.list(*all)),
-            Node::If {
-                condition, yes, no, ..
-            } => self.conditional(*condition, *yes, *no),
+            Node::If { condition, yes, no } => self.conditional(*condition, *yes, *no),
             Node::Elvis(condition, no) => self.conditional(*condition, *condition, *no),
             Node::List(items) => self.list(*items),
             Node::Map(pairs) => self.visit_all(self.ast.list(*pairs)).map(|_| Type::MAP),

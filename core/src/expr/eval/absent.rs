@@ -162,9 +162,7 @@ fn guards(ast: &Ast, optional_roots: &[Option<Id>]) -> Vec<Guard> {
             | Node::Matches(left, _)
             | Node::InSet { left, .. }
             | Node::InRange { left, .. } => set(left, Guard::Choice),
-            Node::If {
-                condition, yes, no, ..
-            } => {
+            Node::If { condition, yes, no } => {
                 set(condition, Guard::Choice);
                 set(yes, own);
                 set(no, own);

@@ -221,9 +221,7 @@ impl<'a> Evaluator<'a> {
                 .and_then(|val| self.usable(id, val)),
             Node::Let { value, body } => self.declare(id, *value, *body),
             Node::Sequence(all) => self.sequence(*all),
-            Node::If {
-                condition, yes, no, ..
-            } => self.conditional(id, *condition, *yes, *no),
+            Node::If { condition, yes, no } => self.conditional(id, *condition, *yes, *no),
             Node::Elvis(condition, no) => self.elvis(id, *condition, *no),
             Node::List(items) => self.list(id, *items).and_then(|val| self.bounded(id, val)),
             Node::Map(pairs) => self.map(id, *pairs).and_then(|val| self.bounded(id, val)),

@@ -14,9 +14,9 @@
 
 use core::num::Wrapping;
 
+use super::same::same;
 use super::{Folder, Literal};
 use crate::expr::ast::{Binary, Children, Id, Loop, Node, Pointer};
-use crate::expr::print::print;
 
 /// The parts of a [`Node::Loop`].
 #[derive(Clone, Copy)]
@@ -146,8 +146,7 @@ impl Folder<'_> {
         let (.., inside) = MERGES.iter().find(|(kind, between, _)| {
             [left.kind, right.kind] == [*kind; 2] && between.contains(&operator)
         })?;
-        let written = |list| print(self.ast, list, self.source.text());
-        if written(left.list) != written(right.list) {
+        if !same(self.ast, self.source.text(), left.list, right.list) {
             return None;
         }
         self.joined(left, *inside, right.body?, id)

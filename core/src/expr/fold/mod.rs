@@ -19,6 +19,7 @@ use super::check::Types;
 use super::types::Type;
 
 mod loops;
+mod same;
 
 /// Applies all rewrites to a tree, children before their parents.
 pub(super) fn fold(ast: &mut Ast, types: &mut Types, source: &Source) -> Result<()> {

@@ -56,16 +56,6 @@ type Parsed<T = Id> = Result<T, Fault>;
 
 /// Parses an expression.
 pub(super) fn parse(text: &str) -> Result<Ast, Fault> {
-    parse_within(text, DEPTH)
-}
-
-/// Parses an expression that `print` has written. Allows twice the usual nesting depth, since
-/// printing adds parentheses.
-pub(super) fn parse_printed(text: &str) -> Result<Ast, Fault> {
-    parse_within(text, 2 * DEPTH)
-}
-
-fn parse_within(text: &str, most: usize) -> Result<Ast, Fault> {
     let mut cursor = Cursor::new(text);
     let current = lexer::token(&mut cursor)?;
     let mut parser = Parser {
@@ -75,7 +65,6 @@ fn parse_within(text: &str, most: usize) -> Result<Ast, Fault> {
         ast: Ast::for_text(text.len()),
         nodes: 0,
         depth: 0,
-        most,
         in_predicate: false,
     };
     let root = parser.sequence()?;
@@ -95,8 +84,6 @@ struct Parser<'a> {
     /// The number of nodes that the reference's tree would have, which is a bit larger than ours.
     nodes: usize,
     depth: usize,
-    /// The maximum allowed value of `depth`.
-    most: usize,
     /// Whether this is inside a predicate, where `#` and `.name` are allowed.
     in_predicate: bool,
 }
@@ -190,7 +177,7 @@ impl Parser<'_> {
     /// Enters a nested construct. After an error [`Self::leave`] need not be called.
     fn enter(&mut self) -> Parsed<()> {
         self.depth += 1;
-        if self.depth > self.most {
+        if self.depth > DEPTH {
             Err(self.here(ExprFault::Depth(DEPTH)))
         } else {
             Ok(())
@@ -241,7 +228,6 @@ impl Parser<'_> {
     fn conditional(&mut self) -> Parsed {
         let keyword = self.advance()?.span;
         let node = Node::If {
-            ternary: false,
             condition: self.expression()?,
             yes: self.block()?,
             no: self.alternative()?,

@@ -24,7 +24,6 @@ impl Parser<'_> {
                 (_, false) => return Err(self.unexpected()),
                 (None, true) => Node::Elvis(value, self.expression()?),
                 (Some(yes), true) => Node::If {
-                    ternary: true,
                     condition: value,
                     yes,
                     no: self.expression()?,

@@ -88,11 +88,8 @@ const WORDS: Format = Format {
     check: words::check,
     claims: words::claims,
     put: words::put,
-    index: words::excerpt::index,
-    splices: |text, index, edit| Ok(words::excerpt::splices(text, index, edit)),
-    warnings: |text, index, edit| match index {
-        Some(index) => Ok(words::excerpt::warnings(index, edit)),
-        None => words::warnings(text, edit),
-    },
+    index: |_, _| None,
+    splices: |_, _, _| Ok(None),
+    warnings: |text, _, edit| words::warnings(text, edit),
     overridden: words::grub::examine,
 };

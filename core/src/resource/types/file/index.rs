@@ -1,4 +1,4 @@
-//! An index of the offsets of keys, words or markers in a text, kept up to date across edits.
+//! An index of the offsets of keys in a text, kept up to date across edits.
 //!
 //! Each file format labels the offsets with tags. After a [`Splice`], only the changed range is
 //! tagged again.
@@ -103,10 +103,6 @@ impl Index {
 }
 
 impl Places<'_> {
-    pub(super) fn len(self) -> usize {
-        self.list.len()
-    }
-
     pub(super) fn is_empty(self) -> bool {
         self.list.is_empty()
     }

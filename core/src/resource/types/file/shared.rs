@@ -1,6 +1,6 @@
 //! A cached file that is shared by several resources, each managing one part.
 //!
-//! Each format has one editor, which works on a whole text. With an [`Index`], a format gives that
+//! Each format has one editor, which works on a whole text. With an [`Index`], INI and JSON give that
 //! editor only an excerpt: the parts that decide the result. So a resource costs about the same in
 //! a file of any size. Where an excerpt could give another result, the whole text is edited.
 
@@ -170,5 +170,5 @@ const MAX_SPLICES: usize = 64;
 /// The number of requests after which a file gets an index. Building it costs about as much as that
 /// many requests.
 const WITHOUT_INDEX: usize = 3;
-/// The maximum number of indexes per file. Each `after` or `before` pattern needs one.
+/// The maximum number of indexes per file. Each format and dialect needs one.
 const MAX_INDEXES: usize = 8;

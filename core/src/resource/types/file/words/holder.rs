@@ -221,22 +221,6 @@ impl<'a> Holder<'a> {
         self.new_start.is_none() && self.lines.first().is_some_and(drops)
     }
 
-    /// Returns the range of the words and their enclosing shell quote, if they are all in one line
-    /// that [`Holder::to_bytes`] would reproduce exactly.
-    pub(super) fn only_line(&self) -> Option<(Range<usize>, Option<u8>)> {
-        let ([line], None) = (&self.lines[..], &self.new_start) else {
-            return None;
-        };
-        let Range { start, end } = line.range;
-        match &self.file[start..end] {
-            _ if !self.is_shell => Some((start..end, None)),
-            old @ [quote @ (b'"' | b'\''), ..] if quoting::write(&line.pieces(), old) == old => {
-                Some((start + 1..end - 1, Some(*quote)))
-            }
-            _ => None,
-        }
-    }
-
     /// Returns the file's content with the changed lines rewritten.
     pub(super) fn to_bytes(&self) -> Vec<u8> {
         let (mut new, mut at) = (Vec::new(), 0);

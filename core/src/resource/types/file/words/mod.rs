@@ -4,7 +4,6 @@
 //! - `holder` finds the lines or assignments of a file that have the words.
 //! - `script` and `quoting` parse shell scripts, for `variable`.
 //! - `grub` finds other GRUB settings that override the edit.
-//! - `excerpt` chooses the words that matter in a file that many resources share.
 
 use alloc::format;
 use alloc::string::String;
@@ -17,7 +16,6 @@ use crate::text::nearest::nearest;
 use crate::text::path;
 use crate::value::{NameMap, NameSet, Text, Value};
 
-pub(super) mod excerpt;
 pub(super) mod grub;
 mod holder;
 mod line;
@@ -182,11 +180,6 @@ fn spell(name: &str, value: Option<&str>, old: Option<&Found>) -> Vec<u8> {
 /// name.
 pub(super) fn warnings(file: &[u8], edit: Edit<'_>) -> Result<Vec<String>> {
     let holder = Holder::of(file, edit)?;
-    let has_hidden = !holder.hidden.is_empty();
-    Ok(warnings_for(edit, holder.has_ignored_lines, has_hidden))
-}
-
-fn warnings_for(edit: Edit<'_>, has_ignored_lines: bool, has_hidden: bool) -> Vec<String> {
     let (path, mut warnings) = (edit.path, Vec::new());
     if let Some(name) = edit.variable.filter(|it| !VARIABLES.contains(it))
         && let Some(usual) = nearest(name, VARIABLES)
@@ -195,7 +188,7 @@ fn warnings_for(edit: Edit<'_>, has_ignored_lines: bool, has_hidden: bool) -> Ve
             "the boot loader may not read {name}: did you mean {usual}?"
         ));
     }
-    if has_ignored_lines {
+    if holder.has_ignored_lines {
         warnings.push(format!(
             "{path} has several lines: only the first one is changed, since a Raspberry Pi \
              ignores the rest"
@@ -203,7 +196,7 @@ fn warnings_for(edit: Edit<'_>, has_ignored_lines: bool, has_hidden: bool) -> Ve
     }
     for (name, setting) in edit.members.iter().filter(|_| !edit.removes) {
         match setting {
-            Setting::Null if has_hidden => warnings.push(format!(
+            Setting::Null if !holder.hidden.is_empty() => warnings.push(format!(
                 "{name} is only removed from the text in {path}: a variable or command there may \
                  still add it"
             )),
@@ -215,7 +208,7 @@ fn warnings_for(edit: Edit<'_>, has_ignored_lines: bool, has_hidden: bool) -> Ve
             _ => {}
         }
     }
-    warnings
+    Ok(warnings)
 }
 
 /// Refuses to create a boot command line file without a `root` parameter.

@@ -23,8 +23,6 @@ use crate::text::lines;
 use crate::text::region::{self, Anchor, Region, Rest};
 use crate::text::ssh_config::{self, Blocks, Reader};
 
-mod excerpt;
-
 /// Maximum size of a file with a region.
 pub(super) const LIMIT: u64 = 16 << 20;
 
@@ -82,11 +80,12 @@ pub(super) fn differs(
         return settings::differs(wanted, &values.0, &common.name, &file);
     }
     let (bytes, region) = (file.bytes(), region_of(wanted, common));
-    Ok(match excerpt::splices(wanted, common, &file, false) {
-        Some(splices) => !splices.is_empty(),
-        None if wanted.ensure == Ensure::Absent => region::content(bytes, &region)?.is_some(),
-        None if !wanted.replace && region::content(bytes, &region)?.is_some() => false,
-        None => !region::holds(bytes, &region, content_of(wanted).as_bytes())?,
+    Ok(match wanted.ensure {
+        Ensure::Absent => region::content(bytes, &region)?.is_some(),
+        _ if !wanted.replace && region::content(bytes, &region)?.is_some() => false,
+        Ensure::Present | Ensure::Directory => {
+            !region::holds(bytes, &region, content_of(wanted).as_bytes())?
+        }
     })
 }
 
@@ -98,7 +97,7 @@ pub(super) fn splices(
 ) -> Result<Option<Vec<Splice>>> {
     match &wanted.values {
         Some(values) => settings::splices(wanted, &values.0, &common.name, file),
-        None => Ok(excerpt::splices(wanted, common, file, true)),
+        None => Ok(None),
     }
 }
 
@@ -110,12 +109,8 @@ pub(super) fn change(
     file: &mut SharedFile,
     exists: bool,
 ) -> Result<()> {
-    let indexes = match &wanted.values {
-        Some(_) => settings::index_name(wanted, &common.name),
-        None => excerpt::INDEXES.into(),
-    };
     match splices(wanted, common, file)? {
-        Some(splices) => file.splice(&splices, &indexes),
+        Some(splices) => file.splice(&splices, &settings::index_name(wanted, &common.name)),
         None => match changed(wanted, common, exists.then(|| file.bytes()))? {
             After::Same => {}
             After::Bytes(bytes) => file.replace(bytes),
@@ -136,8 +131,7 @@ pub(super) fn is_gone(
         return Ok(false);
     }
     let file = SharedFile::at(&common.name, cache, host)?;
-    Ok(excerpt::splices(wanted, common, &file, false).is_none()
-        && changed(wanted, common, Some(file.bytes()))? == After::Gone)
+    Ok(changed(wanted, common, Some(file.bytes()))? == After::Gone)
 }
 
 /// Like [`differs`], but returns the edited content.
@@ -236,9 +230,6 @@ pub(super) fn warning(
     // elsewhere.
     let file = SharedFile::at(path, cache, host).ok()?;
     let region = region_of(wanted, common);
-    if excerpt::is_unconditional(&file, &region, reader) {
-        return None;
-    }
     let line = region::first_line(file.bytes(), &region)?;
     let condition = Blocks::of(file.bytes(), Some(reader)).condition(line)?;
     Some(format!(
