@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, rust, cases, slips, linear]
+        job: [lint, rust, cases, slips]
     runs-on: ubuntu-latest
     # The cases copy this Debian 12, and mount file systems.
     container:

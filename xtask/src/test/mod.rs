@@ -55,11 +55,9 @@ const USUAL: &[Part] = &[
 /// The parts of `--slow`. They replace usual parts of the same name.
 #[rustfmt::skip]
 const SLOW: &[Part] = &[
-    ("linear", &["valgrind"], linear::run),
     ("crates", &[], || crates::run(Tier::Slow)),
     ("cases", cases::NEEDS, || cases::run(read(&["--slow"])?)),
     ("slips", slips::NEEDS, || slips::run(read(&[])?)),
-    ("slips-strict", slips::NEEDS, || slips::run(read(&["--strict"])?)),
 ];
 
 /// The parts of `--system`. They replace usual and slow parts of the same name.
@@ -71,6 +69,8 @@ const SYSTEM: &[Part] = &[
     ("cases-forky", cases::NEEDS, || cases::run(read(&["--on", cases::LIKE_UBUNTU])?)),
     ("docker", cases::NEEDS, docker),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
+    ("linear", &["valgrind"], linear::run),
+    ("slips-strict", slips::NEEDS, || slips::run(read(&["--strict"])?)),
     ("judge", &[], || judge::run(read(&[])?)),
     ("regressions", regressions::NEEDS, || regressions::run(read(&[])?)),
     ("nats-clients", &["nats-server"], crates::nats_clients),
