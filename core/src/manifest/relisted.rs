@@ -16,7 +16,7 @@ use super::reads::Reads;
 use super::shared::{SharedFile, Step};
 use super::suspects::{differ_at, differences, entries, find, insert};
 use crate::error::{Error, Lint, Result};
-use crate::host::Files;
+use crate::hiera::Part;
 use crate::render::{Layer, Shared, Suspect};
 use crate::value::{Map, NameSet, Value, merge};
 use crate::yaml::{Document, Node};
@@ -36,7 +36,7 @@ pub(super) fn build_again(
     let (mut shared, inputs) = (Rc::clone(inherited), context.inputs);
     for step in steps.iter().filter(|step| !step.reads.0.is_empty()) {
         let Some(at) = step.file.layer else { continue };
-        let seen = current_view(step, at, steps, inherited, &shared, inputs.host);
+        let seen = current_view(step, at, steps, inherited, &shared);
         let finals = current_finals(&shared.layers[at], &shared, inputs);
         if seen == shared.layers[at].seen && finals == shared.layers[at].finals {
             continue;
@@ -61,14 +61,14 @@ pub(super) fn build_again(
         let may_have_changed = |path: &[String]| {
             differ_at(&layer.seen, &seen, path) || differ_at(&layer.finals, &Map::new(), path)
         };
-        let outdated = keys_reading(&step.file.yaml, &may_have_changed, inputs.host);
+        let outdated = keys_reading(&step.file.yaml, &may_have_changed);
         let mut data = match resolved {
             Ok(resolved) => {
                 layer.finals = resolved.finals;
                 resolved.data
             }
             Err(error) => {
-                suspect_outdated(shared, at, &outdated, &is_listed, &error, inputs.host);
+                suspect_outdated(shared, at, &outdated, &is_listed, &error);
                 continue;
             }
         };
@@ -154,7 +154,6 @@ fn suspect_outdated(
     outdated: &NameSet,
     is_listed: &dyn Fn(usize) -> bool,
     error: &Error,
-    files: &dyn Files,
 ) {
     let mut found: Vec<Rc<Suspect>> = Vec::new();
     for (at, layer) in shared.layers.iter().enumerate().skip(first) {
@@ -169,7 +168,7 @@ fn suspect_outdated(
         };
         let keys = match &layer.file {
             _ if at == first => outdated.clone(),
-            Some(file) if is_listed(at) => keys_reading(file, &is_outdated, files),
+            Some(file) if is_listed(at) => keys_reading(file, &is_outdated),
             _ => NameSet::default(),
         };
         // A value that this layer replaces is up to date from here on.
@@ -207,7 +206,6 @@ fn current_view(
     steps: &[Step<'_>],
     inherited: &Shared,
     shared: &Shared,
-    files: &dyn Files,
 ) -> Map {
     let layer = &shared.layers[at];
     let [old_below, new_below] = [inherited, shared].map(|shared| merged(&shared.layers[..at]));
@@ -227,7 +225,7 @@ fn current_view(
                 find(&shared.data, &path).filter(|value| is_new(value) || !is_listed())
             };
             if let Some(value) = value
-                && !is_circular(&path, step, &shared.layers[at + 1..], files)
+                && !is_circular(&path, step, &shared.layers[at + 1..])
             {
                 insert(&mut changes, &path, value.clone());
             }
@@ -237,7 +235,7 @@ fn current_view(
 }
 
 /// Whether the `later` layers build the value at `path` from what the file of `step` builds from it.
-fn is_circular(path: &[String], step: &Step<'_>, later: &[Layer], files: &dyn Files) -> bool {
+fn is_circular(path: &[String], step: &Step<'_>, later: &[Layer]) -> bool {
     let sets = |layer: &Layer| find(&layer.data, path).is_some();
     let (Some(last), [key, below @ ..]) = (later.iter().rposition(sets), path) else {
         return false;
@@ -247,9 +245,9 @@ fn is_circular(path: &[String], step: &Step<'_>, later: &[Layer], files: &dyn Fi
     };
     let is_in =
         |keys: &NameSet, read: &[String]| read.first().is_some_and(|first| keys.contains(first));
-    let mut built = keys_reading(&step.file.yaml, &|read| read.first() == Some(key), files);
+    let mut built = keys_reading(&step.file.yaml, &|read| read.first() == Some(key));
     for file in later[..last].iter().flat_map(|layer| &layer.file) {
-        for next in keys_reading(file, &|read| is_in(&built, read), files).iter() {
+        for next in keys_reading(file, &|read| is_in(&built, read)).iter() {
             built.insert(next.clone());
         }
     }
@@ -261,21 +259,21 @@ fn is_circular(path: &[String], step: &Step<'_>, later: &[Layer], files: &dyn Fi
                 .try_fold(&entry.value, |node, key| node.get(key))
         });
     // Within one map, the top-level keys do not tell which values depend on each other.
-    !built.contains(key) && nodes.any(|node| reads(node, &|read| is_in(&built, read), files))
+    !built.contains(key) && nodes.any(|node| reads(source, node, &|read| is_in(&built, read)))
 }
 
 /// The top-level keys of a file that read a `wanted` path, also through the file's hierarchy.
-fn keys_reading(file: &Document, wanted: &dyn Fn(&[String]) -> bool, files: &dyn Files) -> NameSet {
+fn keys_reading(file: &Document, wanted: &dyn Fn(&[String]) -> bool) -> NameSet {
     let are_all = file
         .root()
         .get("hierarchy")
-        .is_some_and(|levels| reads(levels, wanted, files));
-    let found = entries(file).filter(|entry| are_all || reads(&entry.value, wanted, files));
+        .is_some_and(|levels| reads(file, levels, wanted));
+    let found = entries(file).filter(|entry| are_all || reads(file, &entry.value, wanted));
     found.map(|entry| entry.key.clone()).collect()
 }
 
-fn reads(node: &Node, wanted: &dyn Fn(&[String]) -> bool, files: &dyn Files) -> bool {
-    let Reads(paths) = Reads::of_data(node, files);
+fn reads(file: &Document, node: &Node, wanted: &dyn Fn(&[String]) -> bool) -> bool {
+    let Reads(paths) = Reads::of_part(Part::Yaml(file, node));
     paths.iter().any(|path| wanted(path))
 }
 

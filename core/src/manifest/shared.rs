@@ -17,7 +17,6 @@ use super::unused_keys::visit_leaves;
 use super::{Inputs, SecretFile, relisted, suspects};
 use crate::error::{Error, Lint, Result, Severity};
 use crate::hiera::{self, Options, Origins, Part, Resolved};
-use crate::host::Files;
 use crate::render::{Env, Layer, Shared, Slips, Target};
 use crate::span::Source;
 use crate::text::path;
@@ -308,13 +307,13 @@ impl SharedFiles {
         manifest: &mut Unit<'_>,
         context: Context<'_>,
     ) -> Result<(Shared, Vec<Step<'_>>)> {
-        let (inherited, host) = (context.inherited, context.inputs.host);
+        let inherited = context.inherited;
         let (mut data, mut keys) = (inherited.data.clone(), inherited.keys.clone());
         let (own, mut built_keys) = (&mut manifest.draft.resolved, inherited.built_keys.clone());
         let mut merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
         let (mut steps, warnings) = (Vec::new(), &mut manifest.warnings_of_files);
         for (file, unit) in self.0.iter().zip(units) {
-            let reads = Reads::of_data(file.yaml.root(), host);
+            let reads = Reads::of_part(Part::Yaml(&file.yaml, file.yaml.root()));
             let unseen = unit.missed_value(&merged);
             warnings.extend(unseen.as_ref().map(Error::copy));
             let mut step = Step {
@@ -341,7 +340,7 @@ impl SharedFiles {
             data = merge::only_maps(data, resolved.data);
             Value::Map(data.clone()).check_extent()?;
             merged = merge::only_maps(data.clone(), picked(&own.data, &keys));
-            step.stale = stale_reads(&step, &merged, host);
+            step.stale = stale_reads(&step, &merged);
             warnings.extend(step.stale.iter().map(|(_, slip)| slip.copy()));
             steps.push(step);
         }
@@ -383,7 +382,7 @@ fn paths_of_secrets(slips: &Slips) -> Vec<String> {
 
 /// The values in a file's `data` that read the earlier value of another key, although the file
 /// changes that key.
-fn stale_reads(step: &Step<'_>, after: &Map, files: &dyn Files) -> Vec<(Vec<String>, Rc<Error>)> {
+fn stale_reads(step: &Step<'_>, after: &Map) -> Vec<(Vec<String>, Rc<Error>)> {
     let (file, mut found) = (&step.file.yaml, Vec::new());
     let is_earlier = |key: &str| step.file.is_of_target || step.earlier_keys.get(key).is_some();
     let mut visit = |own: &[String], entry: &Entry| {
@@ -393,7 +392,7 @@ fn stale_reads(step: &Step<'_>, after: &Map, files: &dyn Files) -> Vec<(Vec<Stri
                 && !step.has_final(path)
                 && suspects::find(&step.seen, path) != suspects::find(after, path)
         };
-        let mut reads = Reads::of_data(&entry.value, files).0.into_iter();
+        let mut reads = Reads::of_part(Part::Yaml(file, &entry.value)).0.into_iter();
         if let Some(path) = reads.find(is_stale).filter(|_| found.len() < MOST_WARNINGS) {
             let text = format!(
                 "{} does not see the {} of its own file: move it to a later file",

@@ -151,7 +151,7 @@ impl<'a> Search<'a> {
         let mut copies = NameSet::default();
         for (step, again) in self.steps.iter().zip(&meant.steps) {
             let changed = |node: &Node| {
-                let reads = Reads::of_data(node, self.inputs.host).0;
+                let reads = Reads::of_part(Part::Yaml(&step.file.yaml, node)).0;
                 (reads.into_iter()).find(|path| is_changed(step, again, path))
             };
             let of_levels = step.file.yaml.root().get("hierarchy").and_then(changed);

@@ -11,4 +11,9 @@ ccm:
 END
 cat >m.yaml <<<'ccm: {strict: true, shared_data: [data/all.yaml, data/dmz.yaml], resources: [apply: [ssh: {}]]}'
 refuses 1 "admins loses the caller's value"; [ ! -e /srv/ssh ] || fail "the role has written $(cat /srv/ssh)"
+# The word `data` in a text is not a read of the earlier values.
+cat >data/all.yaml <<<"data: {admins: [ops, guest], test: '[[ -d /srv/data ]]'}"
+refuses 1 "admins loses the caller's value"
+cat >data/all.yaml <<<"data: {admins: [ops, guest], home: '{{ \"/srv/data/\" + \"ops\" }}'}"
+refuses 1 "admins loses the caller's value"
 sed -i 's/strict: true/&, allow_warnings: [role-resets-value]/' m.yaml; applies; has_text /srv/ssh '22 ops,guest'

@@ -41,7 +41,7 @@ impl Reads {
         search.reads
     }
 
-    /// Searches the expressions in a file of data.
+    /// Searches a file of data, also its texts in `[[ ]]`, which a resource may pass to `jet`.
     pub(super) fn of_data(root: &Node, files: &dyn Files) -> Self {
         let folder = Folder::default();
         let mut search = Search::new(&folder, files);
