@@ -1,10 +1,8 @@
-# A command reboots without `reboots: true`, as the last resource of a role.
-# Right: it runs with a warning if nothing follows. If a resource of the caller would race it, it fails, also in a dry run.
+# A command reboots without `reboots: true`, as the last resource of a role. The case makes only dry runs.
+# Right: it gets a warning if nothing follows. If a resource of the caller would race it, it fails.
 . "$LIB/slips.sh"
-printf '#!/bin/sh\ntouch /srv/rebooted\n' >/srv/reboot; chmod +x /srv/reboot
-manifest role.yaml <<<'- exec: [/srv/reboot: {}]'
+manifest role.yaml <<<'- exec: [reboot: {}]'
 manifest <<<$'- apply: [role.yaml: {}]\n- file: [/srv/last: {content: x}]'
 refuses 4 '[unmarked-reboot]' --noop m.yaml
-refuses 4 '[unmarked-reboot]'; [ ! -e /srv/rebooted ] || fail "the command has run"
 manifest <<<'- apply: [role.yaml: {}]'
-warns '[unmarked-reboot]'; [ -e /srv/rebooted ] || fail "the command has not run"
+warns '[unmarked-reboot]' --noop m.yaml

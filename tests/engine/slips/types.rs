@@ -111,6 +111,32 @@ fn a_due_reboot_must_be_marked() {
 }
 
 #[test]
+fn only_a_whole_reboot_is_an_error() {
+    let shell = |line: &str, more: &str| {
+        exec(&format!(
+            "provider: shell, command: '${{ Data.line }}'{more}"
+        ))
+        .with(&format!("data: {{line: \"{line}\"}}"))
+    };
+    for line in [
+        " reboot\\n",
+        "/usr/bin/systemctl  reboot",
+        "shutdown -r now",
+    ] {
+        shell(line, "").fails("reboots: false").lacks("/ran");
+        shell(line, ", reboots: false").runs().has("/ran", "x");
+    }
+    for line in [
+        "sync; reboot",
+        "/opt/modem/reboot",
+        "systemctl --host=nas reboot",
+    ] {
+        shell(line, "").warns("reboots: false").has("/ran", "x");
+        shell(line, ", reboots: false").runs();
+    }
+}
+
+#[test]
 fn a_label_of_case_is_no_reboot() {
     let shell = |script: &str| exec(&format!("provider: shell, command: \"{script}\""));
     for label in ["reboot)", "(reboot)", "reboot | halt)", "halt|reboot)"] {
@@ -130,7 +156,7 @@ fn a_label_of_case_is_no_reboot() {
         "a && { reboot; }",
         "reboot -k",
     ] {
-        shell(script).fails("reboots: true").lacks("/ran");
+        shell(script).warns("reboots: true").has("/ran", "x");
     }
 }
 

@@ -1,6 +1,6 @@
 //! Finds the mistakes in the command lines of an `exec` that show without running them.
 
-use super::{Exec, has_shell};
+use super::{Exec, has_shell, reboot};
 use crate::error::{Error, Result, Severity};
 use crate::render::Env;
 use crate::resource::Common;
@@ -8,7 +8,9 @@ use crate::text::{operators, words};
 use crate::yaml::Node;
 
 /// Refuses an unclosed quote, an operator without a shell, and a guard whose script is missing.
+/// Warns of a reboot.
 pub(super) fn check(exec: &Exec, common: &Common, env: &Env<'_>) -> Result<()> {
+    reboot::warn_of_computed(exec, common, env);
     for (property, line) in exec.lines(common) {
         if let Some(error) = mistake(property, line, common) {
             // A value of the machine is not the cause if the line is wrong as it is written.

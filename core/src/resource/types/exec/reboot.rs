@@ -9,11 +9,12 @@ use super::{Exec, SHELLS};
 use crate::error::{Error, Lint, Result};
 use crate::host::{Command, Host};
 use crate::need;
-use crate::render::Field;
+use crate::render::{Env, Field};
 use crate::resource::property::read::Block;
 use crate::resource::{Common, Context, Planned, Ready, provider};
 use crate::text::{path, words};
 use crate::value::Text;
+use crate::yaml::Node;
 
 /// A command that is kept until the run has ended.
 #[derive(Debug)]
@@ -108,18 +109,24 @@ fn warn_of_plain_reboot(exec: &Exec<Field<Text>>, common: &Common, block: &Block
         "" => ("name", &*common.name),
         line => ("command", line),
     };
-    if is_unmarked(line, When::Ever, common) {
+    if has_reboot(line) && is_unmarked(common) {
         block.reading().warn(unmarked().at(common.place(key)));
     }
 }
 
-/// Refuses a due command that reboots at once, if later resources would race the reboot.
+/// Warns of a reboot that shows only after the templates of `command` are evaluated.
+pub(super) fn warn_of_computed(exec: &Exec, common: &Common, env: &Env<'_>) {
+    let written = || common.node("command").and_then(Node::text).unwrap_or("");
+    if has_reboot(exec.command.or("")) && !has_reboot(written()) && is_unmarked(common) {
+        env.slip(unmarked().at(common.place("command")));
+    }
+}
+
+/// Refuses a due command that is nothing but a reboot, if later resources would race it.
 pub(super) fn refuse_unmarked(exec: &Exec, cx: &Context<'_, Exec>) -> Result<()> {
-    let line = exec.command.or(&cx.common.name);
-    // A here-document may only be written to a file.
-    let line = line.split("<<").next().unwrap_or(line);
     if cx.options.has_later
-        && is_unmarked(line, When::Now, cx.common)
+        && is_only_a_reboot(exec.command.or(&cx.common.name))
+        && is_unmarked(cx.common)
         && !cx.common.allowed.has(Lint::UnmarkedReboot)
     {
         return Err(unmarked());
@@ -127,27 +134,32 @@ pub(super) fn refuse_unmarked(exec: &Exec, cx: &Context<'_, Exec>) -> Result<()>
     Ok(())
 }
 
-fn is_unmarked(line: &str, when: When, common: &Common) -> bool {
-    has_reboot(line, when) && !common.gives("reboots") && !is_from_flags(common)
+fn is_unmarked(common: &Common) -> bool {
+    !common.gives("reboots") && !is_from_flags(common)
 }
 
 #[cold]
 fn unmarked() -> Error {
-    let text = "this command reboots in the middle of the run, even after a failure, and may do so \
-                at each start: add `reboots: true`";
+    let text = "this command may reboot in the middle of the run, even after a failure, and again \
+                at each start: add `reboots: true`, or `reboots: false` to run it as it is";
     Error::invalid(text).named(Lint::UnmarkedReboot)
 }
 
-/// Which reboots count.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum When {
-    Now,
-    /// Also those for a later time, such as `shutdown -r +5`.
-    Ever,
+/// Whether the whole line certainly reboots this machine at once. Any other flag, folder or command
+/// may change that, and gets only the warning.
+fn is_only_a_reboot(line: &str) -> bool {
+    let mut folders = ["/sbin/", "/bin/", "/usr/sbin/", "/usr/bin/"].iter();
+    let line = line.trim_start();
+    let bare = folders.find_map(|folder| line.strip_prefix(folder));
+    let words = bare.unwrap_or(line).split_whitespace();
+    ["reboot", "systemctl reboot", "shutdown -r now"]
+        .iter()
+        .any(|known| words.clone().eq(known.split(' ')))
 }
 
-/// Whether a line has a command that reboots. What follows a pipe is more likely part of a pattern.
-fn has_reboot(line: &str, when: When) -> bool {
+/// Whether a line seems to have a command that reboots. This guess errs in both directions, so it
+/// only warns. What follows a pipe is more likely part of a pattern.
+fn has_reboot(line: &str) -> bool {
     // Most lines need no closer look.
     if !line.contains("reboot") && !line.contains("shutdown") {
         return false;
@@ -155,18 +167,18 @@ fn has_reboot(line: &str, when: When) -> bool {
     let line = words::without_labels(line);
     let commands = words::commands(&line);
     let pipelines = commands.split_inclusive(|command| !command.is_piped);
-    (pipelines.filter_map(<[_]>::first)).any(|first| is_reboot(first.text, when))
+    (pipelines.filter_map(<[_]>::first)).any(|first| is_reboot(first.text))
 }
 
 /// Whether a simple command is `reboot`, `systemctl reboot` or `shutdown -r`, or passes a script
 /// with one of them to a shell. Each level of quotes at least doubles the quotes or backslashes of
 /// the next, which bounds the recursion.
-fn is_reboot(command: &str, when: When) -> bool {
+fn is_reboot(command: &str) -> bool {
     const PREFIXES: &str = "bash busybox do else exec nohup sh sudo systemctl then {";
     const REHEARSALS: [&str; 4] = ["--dry-run", "--help", "--wtmp-only", "-w"];
     let is_script = |word: &str| word.contains(' ') || words::commands(word).len() > 1;
     let Ok(words) = words::split(command) else {
-        return has_reboot(&words::without_quotes(command), when);
+        return has_reboot(&words::without_quotes(command));
     };
     // Any program may start the shell. Without a sequence of commands, `-c` may as well be grep's.
     let is_sequence = |word: &str| {
@@ -177,7 +189,7 @@ fn is_reboot(command: &str, when: When) -> bool {
             .any(|it| !it.is_piped)
     };
     let is_wrapped = |at| words::follows_script_flag(&words, at) && is_sequence(&words[at]);
-    if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at], when)) {
+    if (0..words.len()).any(|at| is_wrapped(at) && has_reboot(&words[at])) {
         return true;
     }
     let defines_function = words.iter().take(2).any(|word| word.contains("()"));
@@ -198,13 +210,11 @@ fn is_reboot(command: &str, when: When) -> bool {
     let is_arithmetic = command.trim_start().starts_with("((") && command.contains("))");
     match path::name(first) {
         _ if assigns || is_arithmetic || words.clone().next() == Some("=") => false,
-        _ if is_script(first) => has_reboot(first, when),
+        _ if is_script(first) => has_reboot(first),
         _ if defines_function || has(|word| REHEARSALS.contains(&word)) => false,
-        "reboot" => when == When::Ever || !has(|word| word.starts_with("--when")),
+        "reboot" => true,
         "shutdown" => {
-            has(|word| word.starts_with("-r") || word == "--reboot")
-                && !has(|word| word == "-k")
-                && (when == When::Ever || has(|word| matches!(word, "now" | "+0" | "0")))
+            has(|word| word.starts_with("-r") || word == "--reboot") && !has(|word| word == "-k")
         }
         _ => false,
     }
