@@ -252,7 +252,7 @@ impl NewMode {
     }
 }
 
-/// `mode` without what it would add for the group and others, if the path `found` is private.
+/// `mode` without the access that it would add, if the path `found` is private.
 pub(crate) fn unopened(mode: u32, found: &Stat) -> u32 {
     unopened_bits(mode, found.mode, found.kind == FileKind::Directory)
 }
@@ -263,9 +263,13 @@ pub(crate) fn unopened_bits(mode: u32, found: u32, is_directory: bool) -> u32 {
     if denied & 0o007 == 0 || denied & mode == 0 {
         return mode;
     }
-    // Allow x for those who can already read the file.
-    let running = if is_directory { 0 } else { 0o011 };
-    mode & (0o7700 | found | (found >> 2 & running))
+    // A file gets no r or w, and x only for its owner and for those who can already read it.
+    let added = if is_directory {
+        0o700
+    } else {
+        0o100 | (found >> 2 & 0o011)
+    };
+    mode & (0o7000 | found | added)
 }
 
 /// Gives `wanted` the mode for a new path. If that replaces a symlink to a private path, it is as
@@ -280,7 +284,7 @@ pub(crate) fn in_place_of_link(
     if let Ok(Some(target)) = host.stat_target(path)
         && target.mode & 0o004 == 0
     {
-        wanted.mode = Some(unopened(mode, &target));
+        wanted.mode = Some(unopened(mode, &target) | (mode & 0o700));
         // Otherwise a user could get the content by planting a symlink to a file of their own.
         if host.current().0 == 0 && real_path::trusted(path, host).is_ok() {
             wanted.uid = wanted.uid.or(Some(target.uid));
