@@ -122,7 +122,6 @@ const IN_CASES: &[(&str, &str)] = &[
     ("env-reference", "manifest/allowed-warnings"),
     ("foreign-home", "user/home-that-was-there"),
     ("ignored-file", "file/copy-of-an-ignored-path"),
-    ("lists-ahead", "package/lists-dated-after-the-clock"),
     ("lost-write", "root/write-through-a-link-into-run"),
     ("new-protocol", "openwrt/new-protocol-needs-a-restart"),
     ("old-hostname", "manifest/allowed-warnings"),

@@ -2,7 +2,7 @@
 //!
 //! A check that a correct manifest can meet gets a line in `lints!`, and a row in
 //! `docs/reference/slips.md`. Its message stays beside the check. A lock-out, a failure or a leak on the
-//! machine gets no name. A released name stays, also when its check is gone.
+//! machine gets no name. A name goes with its check.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -78,7 +78,6 @@ lints! {
     KeptFromRole "kept-from-role" Warning,
     LateChange "late-change" Warning,
     LevelFact "level-fact" Warning,
-    ListsAhead "lists-ahead" Warning,
     LiteralWildcard "literal-wildcard" Warning,
     LoadedAtBoot "loaded-at-boot" FailsResource,
     LoneDefaults "lone-defaults" Warning,

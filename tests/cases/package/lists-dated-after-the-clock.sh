@@ -16,5 +16,3 @@ for entry in 'tool: {ensure: latest}' 'tool: {ensure: latest, refresh: 1h}' '"*"
     is_quiet "the second run of $entry"
 done
 stop_serving; late_clock; stable; warned 'lists may be old'
-# The name of a retired warning is still known.
-echo '  allow_warnings: [lists-ahead]' >>m.yaml; stable; unwarned
