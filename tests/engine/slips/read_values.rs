@@ -149,6 +149,27 @@ fn a_misplaced_fact_fails_where_the_right_one_gives_another_answer() {
 }
 
 #[test]
+fn an_optional_fact_may_be_missing_in_a_comparison() {
+    for test in [
+        "Facts?.platform == 'debian'",
+        "'debian' == Facts?.platform",
+        "Facts?.platform in ['debian', 'ubuntu']",
+        "Facts?.platform startsWith 'deb'",
+        "Facts?.platform matches '^deb'",
+    ] {
+        only_if(test).runs().lacks("/a");
+    }
+    only_if("Facts?.relaese == '4.19'").fails("Facts.release");
+    for test in [
+        "Facts.platform == Facts?.host.info.platform",
+        "Facts?.rack == 'a' || Facts.platform == 'debian'",
+        "let name = Facts.platform; name == 'debian'",
+    ] {
+        only_if(test).fails("another answer");
+    }
+}
+
+#[test]
 fn the_division_and_the_trim_mark_of_jinja_stop_the_run() {
     let data = "data: {n: 8, by: 2, half: '{{ Data.n // 2 }}'}";
     for wrong in [

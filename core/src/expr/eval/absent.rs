@@ -112,6 +112,19 @@ impl Evaluator<'_> {
         }
     }
 
+    /// Reports that the comparison `id` has got nil from `operand`, unless `?.` has asked for that.
+    pub(super) fn missing_operand(
+        &self,
+        id: Id,
+        operand: Id,
+        changes: &dyn Fn(&Value) -> bool,
+    ) -> Result<()> {
+        match self.ast.node(operand) {
+            Node::Chain(_) => Ok(()),
+            _ => self.notice(id, Notice::MissingOperand(changes)),
+        }
+    }
+
     #[inline(never)]
     pub(super) fn notice(&self, id: Id, notice: Notice<'_>) -> Result<()> {
         self.scope

@@ -149,7 +149,13 @@ impl Evaluator<'_> {
             let [one, other] = [left, right].map(|it| if ops::is_nil(it) { meant } else { it });
             answer(one, other).is_some_and(|new| answer(left, right) == Some(!new))
         };
-        self.notice(id, Notice::MissingOperand(&changes))
+        match *self.ast.node(id) {
+            Node::Binary(_, one, other) => {
+                let operand = if ops::is_nil(left) { one } else { other };
+                self.missing_operand(id, operand, &changes)
+            }
+            _ => self.notice(id, Notice::MissingOperand(&changes)),
+        }
     }
 
     pub(super) fn add(&mut self, id: Id, left: &Val, right: &Val) -> Result<Val> {
@@ -213,7 +219,7 @@ impl Evaluator<'_> {
                 _ => false,
             };
             let changes = |meant: &Value| items.iter().any(|item| is_item(meant, *item));
-            self.notice(id, Notice::MissingOperand(&changes))?;
+            self.missing_operand(id, left, &changes)?;
         }
         let found = match (&needle, texts) {
             (Val::Plain(Value::Text(_) | Value::Null), true) => {
@@ -256,7 +262,7 @@ impl Evaluator<'_> {
             let changes = |meant: &Value| {
                 matches(&Val::Plain(meant.clone()), pattern, self.scope.fuel).unwrap_or(false)
             };
-            self.notice(id, Notice::MissingOperand(&changes))?;
+            self.missing_operand(id, left, &changes)?;
         }
         matches(&subject, pattern, self.scope.fuel)
             .map(Into::into)
