@@ -130,6 +130,7 @@ fn fetch_manifest(order: &Order, config: &Config, host: &Linux) -> Result<Report
             }
             checked?;
             Document::read(&Source::new(&*loaded.name, &*loaded.text), Unknown::Warn)
+                .and_then(|document| document.require_resources())
                 .inspect_err(|_| is_final = true)?;
             let version = seen.revision.version.clone();
             Cache::open(&config.cache_dir)?.keep(&order.source, loaded, version)

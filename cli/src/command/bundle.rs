@@ -159,7 +159,7 @@ fn contents(new: &NewBundle<'_>, host: &Linux, console: &Console) -> Result<Cont
     }
     let mut collection = Collection::new(&file, Site::of_file(host, &file, path::name(&file))?)?;
     let manifest = Source::of_file(file.clone(), collection.site.text().ok_or_else(not_local)?);
-    Document::read(&manifest, unknown_keys())?;
+    Document::read(&manifest, unknown_keys())?.require_resources()?;
     let top = top_of(&manifest, &folder, host, console)?;
     let unsent = collection.add_files(&manifest, &new.left_out(), host)?;
     unsent.require_usable(&|file| collection.has(file))?;

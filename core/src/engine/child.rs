@@ -142,7 +142,8 @@ pub(super) fn is_mistyped(
     let Ok(Loaded { source, .. }) = (stage.load)(env.world().directory(), name) else {
         return false;
     };
-    let items = match Document::read(&source, run.unknown).map(|document| document.resources) {
+    let read = Document::read(&source, run.unknown);
+    let items = match read.and_then(|own| own.require_resources().map(|()| own.resources)) {
         Ok(Resources::Inline(items)) => items.list,
         Ok(Resources::Jet { .. }) => return false,
         Err(_) => return true,

@@ -124,6 +124,27 @@ impl Document {
         }
     }
 
+    /// Refuses a manifest that would do nothing. This is not a part of reading it, since the
+    /// modules of a mesh are enough, and only the top of a run knows them.
+    ///
+    /// # Errors
+    /// If the manifest has neither resources nor modules.
+    pub fn require_resources(&self) -> Result<()> {
+        let source = self.yaml.source();
+        let (Resources::Inline(_), Some(ccm), None) = (
+            &self.resources,
+            self.yaml.root().get("ccm"),
+            source.modules(),
+        ) else {
+            return Ok(());
+        };
+        let list = ccm.get("resources").unwrap_or(ccm);
+        if list.items().is_some_and(|items| !items.is_empty()) {
+            return Ok(());
+        }
+        Err(Error::invalid("the manifest must contain resources").at(source.at(list.span)))
+    }
+
     /// Whether the manifest has `strict: true`.
     #[must_use]
     pub fn is_strict(&self) -> bool {
@@ -266,9 +287,12 @@ impl Resources {
                 })?;
                 Ok(Self::Jet { file, site })
             }
-            (None, None) => {
-                Err(Error::invalid("the manifest must contain resources").at(source.at(ccm.span)))
-            }
+            (None, None) => Ok(Self::Inline(Items::numbered(
+                &[],
+                source,
+                |_| false,
+                faults,
+            ))),
         }
     }
 }
@@ -278,11 +302,6 @@ impl Items {
         let items = list
             .items()
             .ok_or_else(|| mistakes::not_a_list(list, source))?;
-        if items.is_empty() {
-            return Err(
-                Error::invalid("the manifest must contain resources").at(source.at(list.span))
-            );
-        }
         Ok(Self::numbered(items, source, |_| false, faults))
     }
 
@@ -514,7 +533,8 @@ mod tests {
     }
 
     fn refused(text: &str) -> String {
-        read(text).unwrap_err().to_string()
+        let result = read(text).and_then(|document| document.require_resources());
+        result.unwrap_err().to_string()
     }
 
     fn items(text: &str) -> Vec<Item> {

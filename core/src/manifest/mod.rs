@@ -139,10 +139,11 @@ impl Manifest {
         target: Option<Rc<Target>>,
         enforce: &mut dyn FnMut(&hiera::Resolved) -> Result<()>,
     ) -> Result<Self> {
-        let slips = slips::begin(&document, inputs, call)?;
+        document.require_resources()?;
         let inherited = call.and_then(|call| call.caller.shared.clone());
         let before = inherited.clone().unwrap_or_default();
         let mut files = SharedFiles::beside(&document.yaml, &before, inputs, target.as_deref())?;
+        let slips = slips::begin(&document, &files, inputs, call)?;
         if slips.allowed.has(Lint::UnsafeTag) {
             document.ignore_unsafe_tags()?;
             files.ignore_unsafe_tags()?;
@@ -335,7 +336,7 @@ pub(crate) fn message(
         if !slip.spoils_result() {
             slip.ceiling = match slip.error.severity().min(slip.ceiling) {
                 Severity::FailsResource => Severity::Warning,
-                _ => Severity::FailsCheck,
+                _ => slip.ceiling.min(Severity::FailsCheck),
             };
         }
     });

@@ -6,7 +6,7 @@
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
-use super::{Call, Document, Inputs, allowed, flaws, paths};
+use super::{Call, Document, Inputs, SharedFiles, allowed, flaws, paths};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
 use crate::hiera;
 use crate::host::{Files, Host};
@@ -20,6 +20,7 @@ use crate::value::{Map, Value};
 /// If the site names a fact or a variable that is still encrypted.
 pub(super) fn begin(
     document: &Document,
+    files: &SharedFiles,
     inputs: &Inputs<'_>,
     call: Option<&Call<'_>>,
 ) -> Result<Rc<Slips>> {
@@ -29,8 +30,9 @@ pub(super) fn begin(
     (slips.reads).watch_inputs(inputs.facts, inputs.environ, of_caller);
     slips.reads.external = inputs.external().filter(|data| !data.is_empty()).cloned();
     slips.reads.given = call.map(flaws::given_of_machine).unwrap_or_default();
+    slips.reads.has_file_of_target = files.0.iter().any(|file| file.is_of_target)
+        || of_caller.is_some_and(|reads| reads.has_file_of_target);
     slips.is_strict = document.is_strict();
-    slips.keys.given = call.and_then(|call| call.written).cloned();
     let inherited = call.map(|call| call.allowed).unwrap_or_default();
     slips.allowed = inherited.join(allowed::of_manifest(&document.yaml));
     if let Some(caller) = &slips.caller {

@@ -11,7 +11,7 @@ use crate::error::{Error, Lint, Severity};
 use crate::host::Files;
 use crate::span::Location;
 use crate::text::folder::Folder;
-use crate::text::nearest::{is_misspelt_key, is_one_edit, nearest};
+use crate::text::nearest::{is_misspelt_key, is_typo, nearest};
 use crate::value::{Map, Text};
 use crate::yaml::Node;
 
@@ -90,7 +90,7 @@ impl Comparison<'_> {
                 if entry.is_some() || near.is_some() {
                     let site = &self.given.site;
                     let is_similar = |near| match entry {
-                        Some(_) => is_one_edit(key, near),
+                        Some(_) => is_typo(key, near),
                         None => is_misspelt_key(key, near),
                     };
                     let severity = match near {

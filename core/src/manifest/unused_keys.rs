@@ -20,7 +20,7 @@ use crate::host::{FileKind, Files};
 use crate::render::Suspect;
 use crate::span::Source;
 use crate::text::folder::Folder;
-use crate::text::nearest::{is_misspelt_key, is_one_edit};
+use crate::text::nearest::{is_misspelt_key, is_one_edit, is_typo};
 use crate::text::path;
 use crate::value::{Map, NameSet, Text, Value};
 use crate::yaml::{self, Entry, Limits, Node};
@@ -114,7 +114,8 @@ fn in_overrides(
                     level: Some(level.key.clone()),
                     path: [above, &[String::from(&*entry.key)]].concat(),
                     value: entry.value.to_value(),
-                    meant: near.filter(|_| !reads_all).map(String::from),
+                    meant: (near.filter(|near| !reads_all && is_typo(&entry.key, near)))
+                        .map(String::from),
                     slip: slip(
                         entry,
                         near.filter(|_| !source.is_private()),

@@ -10,7 +10,9 @@ use super::{Env, Missing};
 use crate::error::{Error, Lint, RenderFault, Result, Severity};
 use crate::names::{ITEM, Usage};
 use crate::span::{Location, Source, Span};
-use crate::text::nearest::{has_same_letters, hint, is_misspelt_key, is_one_edit, nearest};
+use crate::text::nearest::{
+    has_same_letters, hint, is_misspelt_key, is_one_edit, is_variant, nearest,
+};
 use crate::value::{Map, NameSet, Shape, Value};
 
 /// The read of a fact that does not exist.
@@ -147,8 +149,12 @@ impl Env<'_> {
                 .take(if is_null { 0 } else { COMPARED })
                 .map(|(key, _)| key)
         };
-        let near = keys()
-            .find(|key| is_one_edit(name, key) && self.is_evidence(map, key, name))
+        let misspelt = keys().find(|key| self.is_misspelling(map, key, name));
+        // After a default, only a warning tells of another word that nothing reads.
+        let other_word =
+            || keys().find(|key| usage == Usage::Optional && self.is_near(map, key, name));
+        let near = misspelt
+            .or_else(other_word)
             // A computed name cannot be misspelt, and neither is a key of another override.
             .filter(|_| lookup.is_none() || self.caller.has_path_with(name))
             .filter(|_| !self.is_of_override(root, name));
@@ -207,13 +213,21 @@ impl Env<'_> {
         let hint = meant.map_or_else(String::new, |path| format!("did you mean {path}? If not, "));
         let error = Error::advising(format!("{parent}.{name} {state}"), &(hint + remedy));
         let error = self.for_role(error, &[parent, name].join("."));
-        let error = placed(error).named(self.lint_of(lookup.is_some()));
+        let is_other_word = near.is_some() && misspelt.is_none();
+        let lint = if is_other_word {
+            Lint::UnusedKey
+        } else {
+            self.lint_of(lookup.is_some())
+        };
+        let error = placed(error).named(lint);
         let mut slip = Slip::new(error.with_severity(severity));
         slip.usage = Some(usage);
         let may_stop = near.is_some() || severity == Severity::FailsRun;
-        if self.is_level {
+        if is_other_word {
+            slip.ceiling = Severity::Warning;
+        } else if self.is_level {
             slip.ceiling = Severity::FailsCheck;
-        } else if may_stop && is_of_machine {
+        } else if may_stop && (is_of_machine || self.is_of_target(root, near.map(|key| &**key))) {
             slip.ceiling = Severity::FailsResource;
         } else if usage == Usage::Read
             && similar.is_none()
@@ -253,8 +267,7 @@ impl Env<'_> {
         let (parent, name) = (&fact.parent, &fact.name);
         let path = format!("{parent}.{name}");
         let mut keys = fact.map.outline().iter().take(COMPARED).map(|(key, _)| key);
-        let near =
-            keys.find(|key| is_one_edit(name, key) && self.is_evidence(&fact.map, key, name));
+        let near = keys.find(|key| self.is_misspelling(&fact.map, key, name));
         let near = near.map(|key| format!("{parent}.{key}"));
         let Some(meant) = near.or_else(|| self.world.misplaced_fact(&path)) else {
             return;
@@ -273,25 +286,35 @@ impl Env<'_> {
     fn is_of_override(&self, root: &str, name: &str) -> bool {
         let shared = self.world.shared.as_ref();
         matches!(variable_of(root), Some("data") | None)
-            && (self.written_keys().overridden.contains(name)
+            && (self.overridden_keys().contains(name)
                 || shared.is_some_and(|shared| shared.keys.get(name).is_some()))
     }
 
-    /// Whether the similar `key` of `map` suggests that `name` is misspelt. Most built-in facts and
-    /// environment variables are never read, so an unread `cpu` does not make `gpu` a slip.
-    fn is_evidence(&self, map: &Map, key: &str, name: &str) -> bool {
+    /// Whether a file of the target is the likely cause of a missing name: it has the `near` key,
+    /// or no key is near.
+    fn is_of_target(&self, root: &str, near: Option<&str>) -> bool {
+        let reads = &self.world.slips.reads;
+        let has = |key| reads.flaws().is_some_and(|all| all.of_machine.has(&[key]));
+        reads.has_file_of_target && variable_of(root) == Some("data") && near.is_none_or(has)
+    }
+
+    /// Whether the missing `name` looks like a misspelling of this `key` of `map`.
+    fn is_misspelling(&self, map: &Map, key: &str, name: &str) -> bool {
+        is_misspelt_key(name, key) && self.is_near(map, key, name)
+    }
+
+    /// Whether `key` of `map` is one edit away from `name`, and an author may have meant it. Most
+    /// facts and environment variables are never read, so `cpu` is not near `gpu`.
+    fn is_near(&self, map: &Map, key: &str, name: &str) -> bool {
         let is = |variable: &Value| variable.as_map().is_some_and(|own| own.is(map));
         if is(self.world.environ()) {
             // Variables such as `http_proxy` come in both cases.
-            return has_same_letters(name, key) && !name.eq_ignore_ascii_case(key);
+            has_same_letters(name, key) && !name.eq_ignore_ascii_case(key)
+        } else if is(self.world.facts()) && (BUILT_IN.contains(&key) || is_variant(name, key)) {
+            has_same_letters(name, key)
+        } else {
+            is_one_edit(name, key)
         }
-        if has_same_letters(name, key) {
-            return true;
-        }
-        // A fact, or a key of another file, may serve other manifests.
-        let is_fact = is(self.world.facts());
-        let is_own = || !is_fact && (self.written_keys().own.contains(key) || self.is_in_each(key));
-        !(is_fact && BUILT_IN.contains(&key)) && (is_misspelt_key(name, key) || is_own())
     }
 
     /// Whether any entry that is written in the current `each` has this key.

@@ -164,6 +164,20 @@ impl Flaws {
         }
     }
 
+    /// Makes the values of these top-level `keys` the machine's, so that a slip in them fails only
+    /// the resources that read it.
+    pub(crate) fn assign_to_machine(&mut self, keys: &Map) {
+        for (key, _) in keys.iter() {
+            self.of_machine.add_path(&[key]);
+        }
+        for Flaw { mark, slip, .. } in &mut self.list {
+            slip.ceiling = slip.ceiling.min(Severity::FailsResource);
+            if let Mark::Number(number) = mark {
+                number.ceiling = Severity::FailsResource;
+            }
+        }
+    }
+
     /// Follows the merge of `over` with its `flaws` into `base`, which has these flaws.
     pub(crate) fn merge(&mut self, base: &Map, over: &Map, flaws: &Self) {
         self.list.retain(|flaw| !flaw.is_replaced_by(over));

@@ -77,9 +77,10 @@ impl ChangedNumber {
         let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
         let is_notation = whole.is_empty()
             || digits.contains(|letter: char| letter.is_alphabetic() || letter == '_');
-        let is_ratio = !fraction.is_empty()
-            && fraction.bytes().all(|digit| digit == b'0')
-            && (whole == "0" || !whole.starts_with('0'));
+        // `0.60` does not count as a ratio, since the tag `1.30` looks the same.
+        let is_round = !fraction.is_empty() && fraction.bytes().all(|digit| digit == b'0');
+        let is_ratio =
+            (is_round || fraction.len() >= 4) && (whole == "0" || !whole.starts_with('0'));
         let stem = before.strip_suffix(['-', '_', '@']).unwrap_or(before);
         let is_in_name = stem.ends_with(char::is_alphanumeric) || before.ends_with('/');
         let error = Error::invalid(Self::MESSAGE).at(self.site.clone());
@@ -87,9 +88,7 @@ impl ChangedNumber {
         if is_notation || (is_ratio && !is_in_name) || self.is_field_of_cron(before) {
             slip.error.set_severity(Severity::Warning);
         }
-        if self.is_fact {
-            slip.ceiling = Severity::FailsResource;
-        }
+        slip.ceiling = self.ceiling;
         slip
     }
 

@@ -41,6 +41,9 @@ pub(crate) struct MarkedReads {
     /// The data of `secrets` and `--hiera`. It counts as the machine's, since a check of the site
     /// may not have it.
     pub(crate) external: Option<Map>,
+    /// Whether the manifest or a caller lists a shared file with an absolute path. A check of the
+    /// site does not know which keys that file gives.
+    pub(crate) has_file_of_target: bool,
     /// Whether the manifest has a `resources_jet_file` that has read the machine.
     pub(crate) has_list_of_machine: Cell<bool>,
 }

@@ -12,7 +12,6 @@ use core::cell::{Cell, OnceCell, RefCell};
 
 use super::absent::MissingFact;
 use super::ciphertext::Ciphertext;
-use super::keys::WrittenKeys;
 use super::unevaluated::{text_mistake, unclosed};
 use super::{Env, MarkedReads, Suspect, jet_comments, quoted_code};
 use crate::error::{Allowed, Error, Lint, Result, Severity};
@@ -28,7 +27,7 @@ use crate::value::{Map, NameMap, NameSet, SecretReads, Text, Value};
 pub(crate) struct Slip {
     pub(crate) error: Error,
     /// An existing name that is one edit away from a missing name, such as `data.port` or a field
-    /// `port`. If nothing reads the existing name, the slip stops the run.
+    /// `port`. If nothing reads the existing name, the slip rises to its `ceiling`.
     pub(crate) near: Option<Text>,
     /// For a missing name: what the code does with it.
     pub(crate) usage: Option<Usage>,
@@ -139,7 +138,8 @@ pub(crate) struct Slips {
     pub(crate) prints_secret: Cell<bool>,
     /// The paths of the templates that the current resource has read.
     pub(crate) templates: RefCell<NameSet>,
-    pub(crate) keys: WrittenKeys,
+    /// See [`Env::overridden_keys`]: while the data is resolved, and afterwards.
+    pub(super) overridden: [OnceCell<NameSet>; 2],
     pub(crate) reads: MarkedReads,
     /// The missing names that have let the manifest's current `apply` run.
     pub(crate) of_role: RefCell<Vec<Slip>>,

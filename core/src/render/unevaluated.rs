@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::scan::expressions;
-use super::{Env, Known};
+use super::{Env, Known, variable_of};
 use crate::error::{Error, Lint, Severity};
 use crate::names::KEY;
 use crate::span::{Source, Span};
@@ -273,7 +273,8 @@ fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<
     }
     if (left, right) == BRACES {
         let inner = line.trim_start_matches(['$', '{', ' ']);
-        let is_expression = STARTS.iter().any(|start| inner.starts_with(start));
+        let is_expression = STARTS.iter().any(|start| inner.starts_with(start))
+            && (is_opened || !is_foreign_lookup(inner));
         // `$Data.name` is a variable of PowerShell.
         let has_mark = is_opened || line.starts_with('{') || line.starts_with("$ ");
         let is_pattern = inner.starts_with("(?") || inner.starts_with('\\');
@@ -293,6 +294,21 @@ fn code_length(line: &str, depth: usize, (left, right): (&str, &str)) -> Option<
     let has_bracket = inner.contains(half) || inner.contains(right.chars().last()?);
     let is_unbalanced = depth == 0 && !inner.ends_with('\\') && !has_bracket;
     (is_code && (is_unbalanced || names_variable(inner))).then(|| until(right))
+}
+
+/// Whether `code` calls the `lookup` of another program, such as Puppet: it has no path or variable
+/// of ccm, and is not closed by `}}`.
+fn is_foreign_lookup(code: &str) -> bool {
+    let Some(rest) = code.strip_prefix("lookup(") else {
+        return false;
+    };
+    let (call, after) = rest.split_once('}').unwrap_or((rest, ""));
+    let path = call.trim_start_matches([' ', '"', '\'', '`']);
+    let root = path.split(['.', '"', '\'', '`']).next().unwrap_or("");
+    variable_of(root).is_none()
+        && root != "item"
+        && !names_variable(call)
+        && !after.starts_with('}')
 }
 
 /// The length of the unclosed expression with which `line` starts, if any. A shell has no space
@@ -361,6 +377,10 @@ mod tests {
             ("$ Data.port }", BRACES),
             ("{ template('a') }}", BRACES),
             ("{ upper(Item) }}", BRACES),
+            ("{ lookup('facts.rack') }", BRACES),
+            ("{ lookup(Data.path) }", BRACES),
+            ("{ lookup('rack') }}", BRACES),
+            ("${ lookup('rack')", BRACES),
             ("{ .data.port }}", BRACES),
             ("{% for a in Data.all %}", BRACES),
             ("[ Item.name ]]", JET),
@@ -384,6 +404,7 @@ mod tests {
             ),
             ("a {\n b { c }}", BRACES),
             ("a {{ b", BRACES),
+            (r#"{"a": {"b": "%{lookup('database.host')}"}}"#, BRACES),
             ("{{/* don't */}}", BRACES),
             ("{{ `{ Data.port }}` }}", BRACES),
             ("{% if is_state('a') %}{{ states('b') }}{% endif %}", JET),

@@ -67,42 +67,40 @@ pub(crate) fn is_one_edit(name: &str, other: &str) -> bool {
 /// Whether two names differ only in case, by a swap or by a doubled letter. Any other edit often
 /// gives another word, as in `lan` and `wan`, or `user` and `users`.
 pub(crate) fn has_same_letters(name: &str, other: &str) -> bool {
-    edit_between(name, other).is_some_and(|edit| edit != Edit::OtherLetter)
+    edit_between(name, other).is_some_and(|edit| edit < Edit::Lost)
 }
 
-/// As [`is_one_edit`], for a key that may serve other manifests. Such a key is another word if only
-/// the first letter or the final `s` of a word differs, as with `wan` and `https_port`. So is
-/// a key with another common abbreviation, as with `ssh_port` and `ssl_port`.
+/// As [`is_one_edit`], but a replaced letter makes another word, as in `wan_ip` and `wan_if`.
+pub(crate) fn is_typo(name: &str, other: &str) -> bool {
+    edit_between(name, other).is_some_and(|edit| edit < Edit::Replaced)
+}
+
+/// As [`is_typo`], for a key that may have another use: a [variant](is_variant) is another word too.
 pub(crate) fn is_misspelt_key(name: &str, other: &str) -> bool {
-    let Some(edit) = edit_between(name, other) else {
-        return false;
+    has_same_letters(name, other) || (is_typo(name, other) && !is_variant(name, other))
+}
+
+/// Whether two similar names differ in the first letter or the final `s` of a word, as `wan` and
+/// `lan` do, or `http_port` and `https_port`.
+pub(crate) fn is_variant(name: &str, other: &str) -> bool {
+    let varies = |word: &str, of: &str| {
+        let is_rest = |rest| rest == of || Some(rest) == of.get(1..);
+        word.strip_suffix(['s', 'S']) == Some(of) || word.get(1..).is_some_and(is_rest)
     };
     let mut words = name.split(['_', '-']).zip(other.split(['_', '-']));
-    let is_variant = |word: &str, of: &str| {
-        word.strip_suffix(['s', 'S']) == Some(of)
-            || word
-                .get(1..)
-                .is_some_and(|rest| rest == of || Some(rest) == of.get(1..))
-    };
-    let is_abbreviation = |word: &str| ["id", "if", "ip", "ssh", "ssl"].contains(&word);
-    let is_other_word = |(one, two)| {
-        is_variant(one, two)
-            || is_variant(two, one)
-            || (is_abbreviation(one) && is_abbreviation(two))
-    };
-    edit != Edit::OtherLetter
-        || !words
-            .find(|(one, two)| !one.eq_ignore_ascii_case(two))
-            .is_some_and(is_other_word)
+    let differing = words.find(|(one, two)| !one.eq_ignore_ascii_case(two));
+    differing.is_some_and(|(one, two)| varies(one, two) || varies(two, one))
 }
 
-/// How two similar names differ.
-#[derive(PartialEq, Eq)]
+/// How two similar names differ. A later kind is more likely to give another word.
+#[derive(PartialEq, PartialOrd)]
 enum Edit {
     Case,
     Swap,
     Doubled,
-    OtherLetter,
+    /// One of the names lacks a letter.
+    Lost,
+    Replaced,
 }
 
 fn edit_between(name: &str, other: &str) -> Option<Edit> {
@@ -128,7 +126,8 @@ fn edit_between(name: &str, other: &str) -> Option<Edit> {
         }
         _ if a.len().max(b.len()) > 1 || name.len().max(other.len()) <= 2 => None,
         ([x], []) | ([], [x]) if x.eq_ignore_ascii_case(&before) => Some(Edit::Doubled),
-        _ => Some(Edit::OtherLetter),
+        ([_], [_]) => Some(Edit::Replaced),
+        _ => Some(Edit::Lost),
     }
 }
 
@@ -177,15 +176,16 @@ mod tests {
     }
 
     #[test]
-    fn another_abbreviation_is_not_a_misspelling() {
-        assert!(!is_misspelt_key("ssl_key", "ssh_key"));
-        assert!(!is_misspelt_key("wan_ip", "wan_if"));
-        for (name, meant) in [
-            ("shs_key", "ssh_key"),
-            ("ssh_ky", "ssh_key"),
-            ("api_kay", "api_key"),
+    fn a_replaced_letter_makes_another_word() {
+        for (name, other) in [
+            ("ssl_key", "ssh_key"),
+            ("db_rw", "db_ro"),
+            ("user", "users"),
         ] {
-            assert!(is_misspelt_key(name, meant), "{name}");
+            assert!(!is_misspelt_key(name, other), "{name}");
+        }
+        for name in ["shs_key", "ssh_ky", "sssh_key", "SSH_key"] {
+            assert!(is_misspelt_key(name, "ssh_key"), "{name}");
         }
     }
 

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use core::fmt::{self, Debug};
 
 use super::{Entries, Extent, Map, Misleading, Shape, Text, Value};
+use crate::error::Severity;
 use crate::span::Location;
 
 /// The step of a path that stands for any item of a list.
@@ -23,6 +24,8 @@ pub struct ChangedNumber {
     pub(crate) value: Value,
     pub(crate) site: Location,
     pub(crate) is_fact: bool,
+    /// The most that printing the number may fail.
+    pub(crate) ceiling: Severity,
 }
 
 impl ChangedNumber {

@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Content, Document, Node, Style, Tag};
+use crate::error::Severity;
 use crate::span::Source;
 use crate::value::{ChangedNumber, ITEM, Value, json, show};
 
@@ -32,6 +33,7 @@ pub(crate) fn changed_number(node: &Node, source: &Source) -> Option<ChangedNumb
         value,
         site: source.at(node.span),
         is_fact: false,
+        ceiling: Severity::FailsRun,
     })
 }
 
@@ -43,8 +45,8 @@ impl Document {
         self.root
             .each_scalar_at(&mut Vec::new(), &mut |node, path| {
                 if let Some(mut number) = changed_number(node, &self.source) {
-                    (number.path, number.is_fact) =
-                        (path.iter().map(|key| (*key).into()).collect(), true);
+                    number.path = path.iter().map(|key| (*key).into()).collect();
+                    (number.is_fact, number.ceiling) = (true, Severity::FailsResource);
                     found.extend((found.len() < MOST).then_some(number));
                 }
             });

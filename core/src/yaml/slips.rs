@@ -131,6 +131,12 @@ impl Slips {
             let rest = written.strip_suffix(closing);
             rest.is_some_and(|rest| !rest.contains(opening) && !rest.ends_with('\\'))
         };
+        // Several words after `key: ` may be a sentence or a formula that goes on with a dash.
+        let is_phrase = || {
+            let before = source.text().get(..span.start as usize).unwrap_or("");
+            let first = written.lines().next().unwrap_or("");
+            before.trim_end_matches(' ').ends_with(':') && first.trim_end().contains(' ')
+        };
         let is_marker = |line: &str| line.trim_start().starts_with("<<<<<<< ");
         let slip = match style {
             // A document may show a marker in a code block of Markdown.
@@ -138,6 +144,7 @@ impl Slips {
                 Slip::Conflict
             }
             Style::Literal => return,
+            _ if goes_on_with("- ") && is_phrase() => Slip::WrappedItem,
             _ if goes_on_with("- ") => Slip::JoinedItem,
             // A regular expression such as `^}`.
             _ if written.starts_with('^') && written.ends_with(['}', ']']) => return,

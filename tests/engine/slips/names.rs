@@ -30,11 +30,50 @@ fn a_misspelt_name_stops_the_run() {
         .stops("did you mean Data.keep_db?")
         .has("/db", "rows");
     guarded.allowing("missing-name").runs().lacks("/db");
-    let default = printing("{{ Data.vlan ?? 1 }}").with("data: {lan: 2}");
-    default.stops("Data.vlan");
+    let default = printing("{{ Data.vln ?? 1 }}").with("data: {vlan: 2}");
+    default.stops("Data.vln");
     default.allowing("missing-name").runs().has("/a", "1");
-    let both = printing("{{ Data.vlan ?? 1 }} {{ Data.lan }}").with("data: {lan: 2}");
+    let both = printing("{{ Data.vln ?? 1 }} {{ Data.vlan }}").with("data: {vlan: 2}");
     both.runs().has("/a", "1 2");
+}
+
+#[test]
+fn another_word_that_nothing_reads_only_warns() {
+    for (name, key) in [("wan_ip", "wan_if"), ("vlan", "lan"), ("user", "users")] {
+        let (data, hint) = (format!("data: {{{key}: 2}}"), format!(".{key}?"));
+        for site in [
+            printing(&format!("{{{{ Data.{name} ?? 1 }}}}")).with(&data),
+            printing(&format!("{{{{ lookup('data.{name}', 1) }}}}")).with(&data),
+            jet(&format!("[[ isset(Data.{name}) ? 2 : 1 ]]")).with(&data),
+            printing(&format!("{{{{ Data.web.{name} ?? 1 }}}}"))
+                .with(&format!("data: {{web: {{{key}: 2}}}}")),
+            site(&format!(
+                "- file: {{name: /a, content: '{{{{ Item.{name} ?? 1 }}}}', each: [{key}: 2]}}"
+            )),
+        ] {
+            site.warns(&hint).has("/a", "1");
+            site.passes_the_check();
+            site.strict().warns(&hint);
+        }
+        let built = format!("data: {{{key}: 2, built: '{{{{ Data.{name} ?? 1 }}}}'}}");
+        printing("{{ Data.built }}")
+            .with(&built)
+            .warns(name)
+            .has("/a", "1");
+        let index = printing(&format!("{{{{ Data['{name}'] ?? 1 }}}}"));
+        index.with(&data).runs();
+    }
+    let default = printing("{{ Data.wan_ip ?? 1 }}");
+    let levels = "hierarchy: {order: [all]}\ndata: {}\noverrides: {all: {wan_if: 2}}";
+    default.with(levels).warns("[unused-key]").has("/a", "1");
+    let fact = printing("{{ Facts.wan_ip ?? 1 }}").facts(r#"{"wan_if": 2}"#);
+    fact.warns("Facts.wan_if").has("/a", "1");
+}
+
+#[test]
+fn another_word_lets_no_removal_run() {
+    let removal = removal_unless("Data.keep_dv").with("data: {keep_db: true}");
+    removal.fails("Data.keep_db").has("/db", "rows");
 }
 
 #[test]

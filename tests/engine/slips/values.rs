@@ -452,3 +452,69 @@ fn a_repeated_key_in_json_warns() {
         "{warning}"
     );
 }
+
+#[test]
+fn a_phrase_may_go_on_with_a_dash() {
+    let with = |value| printing("{{ Data.v }}").with(&format!("data:\n  v:{value}\n    - c"));
+    with(" a - b").warns("[yaml-text]").has("/out", "a - b - c");
+    with(" a").stops("[yaml-text]");
+    with("\n    a b").stops("[yaml-text]");
+}
+
+#[test]
+fn a_long_decimal_only_warns() {
+    let with = |text, number| printing(text).with(&format!("data: {{v: {number}}}"));
+    with("at {{ Data.v }}", "48.1370")
+        .warns("[changed-number]")
+        .has("/out", "at 48.137");
+    with("at {{ Data.v }}", "0.000001").warns("[changed-number]");
+    with("at {{ Data.v }}", "1.130").stops("[changed-number]");
+    with("app-{{ Data.v }}", "2024.0110").stops("[changed-number]");
+}
+
+/// A site whose last shared file belongs to the machine, and has this `data`.
+fn on_device(site: Site, data: &str) -> Site {
+    site.setting("shared_data: [all.yaml, /etc/device.yaml]")
+        .file("all.yaml", "data: {size: 1}")
+        .file("/etc/device.yaml", &format!("data:\n  {data}"))
+}
+
+#[test]
+fn a_slip_in_a_file_of_the_machine_fails_only_its_readers() {
+    for (data, code, text) in [
+        ("rack: 010", "Data.rack", "[changed-number]"),
+        ("rack: {at: [010]}", "Data.rack.at[0]", "[changed-number]"),
+        ("rack: Rack 19\"", "Data.rack", "[yaml-text]"),
+        ("rack: '{ Data.a }}'", "Data.rack", "[unevaluated-text]"),
+        ("rack: [a, b]", "Data.rack", "[printed-list]"),
+        ("rack: 'true'", "Data.rack == true", "[text-condition]"),
+        ("rack: 1", "Data.rakc ?? 2", "rakc"),
+        ("rakc: 1", "Data.rack ?? 2", "rakc"),
+        ("a: 1", "Data.rack", "Data.rack"),
+    ] {
+        let content = format!("at {{{{ {code} }}}}");
+        on_device(printing(&content), data)
+            .fails(text)
+            .lacks("/out");
+        let built = printing("{{ Data.built }}").with(&format!("data: {{built: \"{content}\"}}"));
+        on_device(built, data).fails("").lacks("/out");
+        let caller = site("- apply: {name: r.yaml}").file("r.yaml", &role(&content));
+        on_device(caller, data).fails(text).lacks("/out");
+    }
+    for data in ["rack: 010", "a: 1"] {
+        let in_jet = printing("{{ jet('a.jet') }}").file("a.jet", "at [[ Data.rack ]]");
+        on_device(in_jet, data).fails("").lacks("/out");
+    }
+    let each = site("- file: {name: /out, content: 'at {{ Item }}', each: '{{ Data.racks }}'}");
+    on_device(each, "racks: [010]").fails("[changed-number]");
+    let passed = site("- apply: {name: r.yaml, data: {at: '{{ Data.rack }}'}}");
+    let passed = passed.file("r.yaml", &role("at {{ Data.at }}"));
+    on_device(passed, "rack: 010").fails("[changed-number]");
+}
+
+#[test]
+fn a_slip_of_the_site_stops_the_run_beside_a_file_of_the_machine() {
+    let number = printing("at {{ Data.own }}").with("data: {own: 010}");
+    on_device(number, "rack: 1").stops("[changed-number]");
+    on_device(printing("{{ Data.szie ?? 2 }}"), "rack: 1").stops("Data.size");
+}

@@ -17,7 +17,7 @@ use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
 use crate::names::Usage;
 use crate::render::{Env, Flaws, Slip};
-use crate::text::nearest::{hint, is_one_edit};
+use crate::text::nearest::{hint, is_misspelt_key};
 use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 
 /// Replaces all placeholders. The first of the `units` is the manifest.
@@ -345,6 +345,7 @@ impl<'a> Builder<'_, '_, 'a> {
         let marks = self.marks_of(&reads);
         let has_data = node.unit != MANIFEST || !data.is_empty() || !marks.of_machine.is_empty();
         let own = &self.units[MANIFEST].slips.reads;
+        let may_be_of_target = own.has_file_of_target && matches!(gap, Some(Gap::Missing(_)));
         let watched = own.watch_map(data.clone(), marks, own.external.clone());
         (self.units[MANIFEST].built).push(Built::new(trail, text, &reads, &data));
         let unit = &mut self.units[node.unit];
@@ -386,6 +387,9 @@ impl<'a> Builder<'_, '_, 'a> {
                 let mut slip = slip_of_gap(error.copy(), is_computed, &env, earlier_slips);
                 if hides_shared {
                     slip = Slip::new(error.with_severity(Severity::FailsRun));
+                }
+                if may_be_of_target && near.is_none() {
+                    slip.ceiling = Severity::FailsResource;
                 }
                 if let Some(near) = near.filter(|_| !is_of_machine) {
                     if slip.error.lint() == Some(Lint::UnknownKey) {
@@ -443,7 +447,7 @@ impl<'a> Builder<'_, '_, 'a> {
         own.any(|path| !is_unset(read(&shared, path).filter(|value| !is_empty(value))))
     }
 
-    /// The manifest's own key that is one edit away from a missing one: see [`Slip::near`]. A name
+    /// The manifest's own key of which a missing one is a misspelling: see [`Slip::near`]. A name
     /// in brackets is meant as it is.
     #[cold]
     fn near(&self, gap: &Gap<'_>, node: &Node<'_>, text: &str) -> Option<Text> {
@@ -453,7 +457,7 @@ impl<'a> Builder<'_, '_, 'a> {
         let may_compare = unit.draft.resolved.flaws.list.len() < MOST_HINTS
             && text.contains(&[".", missing].concat());
         let mut keys = unit.data().iter().take_while(|_| may_compare);
-        let (key, _) = keys.find(|(key, _)| **key != node.key && is_one_edit(missing, key))?;
+        let (key, _) = keys.find(|(key, _)| **key != node.key && is_misspelt_key(missing, key))?;
         Some(format!("data.{key}").into())
     }
 

@@ -360,6 +360,9 @@ impl Context<'_> {
             let (seen, later) = (Some(&seen), &files[at + 1..]);
             let mut unit = Unit::begin(&file.hiera, seen, later, inputs, &slips, &must_wait)?;
             unit.report_slips(inputs)?;
+            if file.is_of_target {
+                unit.draft.resolved.flaws.assign_to_machine(&file.keys);
+            }
             unit.view = Some(view);
             if !later.is_empty() {
                 let mut own = unit.data().clone();

@@ -1,0 +1,5 @@
+# The content of a file is for another program, and has `lookup(` in single braces.
+# Right: it is written as it is.
+. "$LIB/printed-data.sh"
+prints 'relay: %{lookup("mail_host")}'
+applies; has_text /etc/out 'relay: %{lookup("mail_host")}'
