@@ -2,7 +2,7 @@
 //!
 //! These programs also reject right parts of a configuration: a setting before its partner, a
 //! missing include, or the first of two repairs. So only an error that names a new or changed line
-//! counts. `programs/sshd/guard.rs` judges the files of sshd as a whole.
+//! counts, or a new clash. `programs/sshd/guard.rs` judges the files of sshd as a whole.
 //!
 //! To add a program, add a row to [`CHECKERS`].
 
@@ -224,10 +224,16 @@ impl Checker {
         let stored = text_file::read(target.path, host).unwrap_or_default();
         let is_new = |number| is_new_line(number, &content, draft.unwrap_or(&stored));
         let output = String::from_utf8_lossy(&output);
-        let counts = |text: &&str| !(CLASHES.iter().any(|it| text.contains(it)) && may_clash());
-        let mut errors = (output.lines().filter(counts))
-            .filter_map(|text| Some((self.line_of(text, new)?, text)));
-        let Some((number, message)) = errors.find(|(number, _)| is_new(*number)) else {
+        // Of two lines that clash, the program names the lower one, which may be old.
+        let counts = |&(number, text): &(usize, &str)| {
+            if CLASHES.iter().any(|clash| text.contains(clash)) {
+                !may_clash() && (is_new(number) || self.accepts_stored(program, target, host))
+            } else {
+                is_new(number)
+            }
+        };
+        let mut errors = (output.lines()).filter_map(|text| Some((self.line_of(text, new)?, text)));
+        let Some((number, message)) = errors.find(counts) else {
             return Ok(());
         };
         let program = self.program;
@@ -239,6 +245,16 @@ impl Checker {
             error = error.with_hint(&parts.collect::<Vec<_>>().join(path));
         }
         Err(error.with_hint(SWITCH))
+    }
+
+    /// Whether `program` accepts the target as it is. Otherwise a clash may be an old one, even if
+    /// another error has hidden it so far.
+    fn accepts_stored(&self, program: &str, target: Target<'_>, host: &dyn Host) -> bool {
+        let path = target.path;
+        let secrets = secrets_of(path, path, target.is_hidden(host), host);
+        host.hide_in_log(&secrets.unwrap_or_default());
+        let command = command(program, &[self.arguments, &[path]].concat(), host);
+        ask(&command, host).is_ok_and(|output| output.code == 0)
     }
 
     /// The number of the line of `file` that a message calls wrong, as in `FILE:3:1: error`,
