@@ -218,7 +218,7 @@ impl<'a> Setup<'a> {
             && plan.is_strict()
         {
             let load = |directory: &str, name: &str| self.load_child(loader, directory, name);
-            let errors = Check::before_run(loaded, run, &self.host, &load).into_iter();
+            let errors = Check::before_run(loaded, Some(plan), run, &self.host, &load).into_iter();
             self.refuse(errors.map(|error| error.doing("strict")).collect())?;
         }
         if let Some(overlay) = &run.overlay {
@@ -246,7 +246,7 @@ impl<'a> Setup<'a> {
     #[cold]
     fn suggest_check(&self, error: Error, loaded: &Loaded, run: &Run, loader: &Loader) -> Error {
         let load = |directory: &str, name: &str| self.load_child(loader, directory, name);
-        let count = || Check::before_run(loaded, run, &self.host, &load).len();
+        let count = || Check::before_run(loaded, None, run, &self.host, &load).len();
         match error.kind() {
             Kind::Invalid(_) | Kind::Expr(_) | Kind::Render(_) if count() > 1 => {
                 error.with_hint("`ccm check` lists more mistakes")

@@ -249,7 +249,7 @@ impl Site {
         }
         let mut errors = Vec::new();
         if is_checked && plan.is_strict() {
-            errors = Check::before_run(&top, &run, host, &load);
+            errors = Check::before_run(&top, Some(&plan), &run, host, &load);
         }
         let mut stage = Stage::new(host, &mut session, outcome);
         stage.load = &load;

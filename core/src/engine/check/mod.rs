@@ -84,6 +84,9 @@ pub struct Finding {
 /// The `apply` resource of a child manifest.
 type Parent<'a> = (&'a Apply, &'a Call<'a>);
 
+/// The YAML of a manifest, if it is parsed already.
+type Parsed<'a> = Option<&'a yaml::Document>;
+
 impl Check {
     /// A check for machines whose external data is not known: missing data is not a mistake.
     #[must_use]
@@ -135,7 +138,7 @@ impl Check {
         walk.is_certain = listener.needs_conflicts();
         (walk.listener, walk.earlier.is_incomplete) = (Some(listener), run.is_err());
         match run {
-            Ok(run) => walk.all(loaded, &run, None),
+            Ok(run) => walk.all(loaded, None, &run, None),
             Err(error) => walk.fault(error.into()),
         }
         let is_whole = walk.is_whole();
@@ -292,15 +295,15 @@ impl<'a> Walk<'a> {
     }
 
     /// Checks a manifest and its children.
-    fn all(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
-        self.manifest(loaded, run, parent);
+    fn all(&mut self, loaded: &Loaded, parsed: Parsed<'_>, run: &Run, parent: Option<Parent<'_>>) {
+        self.manifest(loaded, parsed, run, parent);
         if self.only_counts() && self.size <= limit::MOST {
             (self.earlier, self.conflicts, self.size) = Default::default();
             self.is_counted = true;
             if let Some(listener) = &mut self.listener {
                 listener.restart();
             }
-            self.manifest(loaded, run, parent);
+            self.manifest(loaded, parsed, run, parent);
         }
     }
 
@@ -347,19 +350,32 @@ impl<'a> Walk<'a> {
     }
 
     /// Checks a manifest. The data that it lacks here is unknown only to itself and its children.
-    fn manifest(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
+    fn manifest(
+        &mut self,
+        loaded: &Loaded,
+        parsed: Parsed<'_>,
+        run: &Run,
+        parent: Option<Parent<'_>>,
+    ) {
         let before = (self.target.has_unknown_data.get(), self.check.lacks_secrets);
         let allowed = self.check.allowed;
-        self.data_and_items(loaded, run, parent);
+        self.data_and_items(loaded, parsed, run, parent);
         self.check.allowed = allowed;
         self.target.has_unknown_data.set(before.0);
         self.check.lacks_secrets = before.1;
     }
 
-    fn data_and_items(&mut self, loaded: &Loaded, run: &Run, parent: Option<Parent<'_>>) {
+    fn data_and_items(
+        &mut self,
+        loaded: &Loaded,
+        parsed: Parsed<'_>,
+        run: &Run,
+        parent: Option<Parent<'_>>,
+    ) {
         let (parent, call) = parent.unzip();
         let mut faults = Vec::new();
-        let parsed = yaml::read(&loaded.source, &Limits::default());
+        let parse = || yaml::read(&loaded.source, &Limits::default());
+        let parsed = parsed.cloned().map_or_else(parse, Ok);
         let document = parsed.and_then(|parsed| Document::read_all(parsed, &mut faults));
         self.earlier.is_incomplete |= document.as_ref().is_ok_and(|(_, is_whole)| !is_whole);
         if let Ok((document, _)) = &document {
@@ -587,8 +603,9 @@ impl<'a> Walk<'a> {
             Some((loaded, run)) => {
                 // Ignore a read error here. It is reported when the child manifest is checked
                 // below.
-                if let Ok(child) = Document::read(&loaded.source, run.unknown) {
-                    let unknown = child::unknown_keys(common, wanted, &child, &loaded, self.host);
+                let child = Document::read(&loaded.source, run.unknown).ok();
+                if let Some(child) = &child {
+                    let unknown = child::unknown_keys(common, wanted, child, &loaded, self.host);
                     self.mistakes(unknown);
                     self.step(resource, child.refuse_secrets().map_err(Fault::from));
                 }
@@ -599,7 +616,8 @@ impl<'a> Walk<'a> {
                     child::call(common, wanted, env.world()),
                     self.check.is_strict,
                 );
-                self.manifest(&loaded, &run, Some((wanted, &call)));
+                let parsed = child.map(|child| child.yaml);
+                self.manifest(&loaded, parsed.as_ref(), &run, Some((wanted, &call)));
                 self.check.is_strict = is_strict;
                 self.callers.pop();
                 self.is_certain = around;

@@ -7,17 +7,25 @@ use alloc::vec::Vec;
 
 use super::{Check, Load, Walk};
 use crate::engine::child::Child;
-use crate::engine::{Loaded, Run, Session, Stage};
+use crate::engine::{Loaded, Plan, Run, Session, Stage};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::render::{Env, Target};
 
 impl Check {
     /// The errors that `strict` refuses in a manifest, on the machine that is about to run it.
-    pub fn before_run(loaded: &Loaded, run: &Run, host: &dyn Host, load: &Load<'_>) -> Vec<Error> {
+    /// Its `plan`, if it has one, saves parsing it again.
+    pub fn before_run(
+        loaded: &Loaded,
+        plan: Option<&Plan>,
+        run: &Run,
+        host: &dyn Host,
+        load: &Load<'_>,
+    ) -> Vec<Error> {
         // As in `ccm check`, references cannot name the events of earlier runs.
         let (mut check, empty) = (Self::default(), Session::default());
-        Walk::local(&mut check, &empty, (host, load)).all(loaded, run, None);
+        let parsed = plan.and_then(|plan| plan.strict_yaml.as_ref());
+        Walk::local(&mut check, &empty, (host, load)).all(loaded, parsed, run, None);
         check.into_refusals()
     }
 
@@ -31,7 +39,8 @@ impl Check {
     ) -> Result<()> {
         let mut check = Self::default();
         let mut walk = Walk::local(&mut check, stage.session, (&*stage.host, stage.load));
-        walk.all(&child.loaded, &child.run, Some((child.wanted, &child.call)));
+        let (parsed, parent) = (&child.document.yaml, (child.wanted, &child.call));
+        walk.all(&child.loaded, Some(parsed), &child.run, Some(parent));
         let first = check.into_refusals().into_iter().next();
         first.map_or(Ok(()), |first| Err(first.doing("strict")))
     }
