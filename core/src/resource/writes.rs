@@ -22,7 +22,8 @@ use crate::value::Text;
 pub struct Writes {
     paths: Vec<(String, Extent)>,
     pub(crate) owned: Vec<Owned>,
-    /// The paths that `purge` must spare, although the resource does not write them.
+    /// The paths that `purge` must spare, although the resource does not write them. A final
+    /// [`ANY_EXTENSION`] stands for each extension.
     pub(crate) spared: Vec<String>,
 }
 
@@ -99,6 +100,13 @@ impl Writes {
         self.paths.push((path.into(), extent));
     }
 
+    /// Spares a path from `purge`, also with another extension, a further one or none.
+    pub(crate) fn spare_with_stem(&mut self, path: &str) {
+        for path in [path, without_extension(path)] {
+            (self.spared).extend([path.into(), [path, ANY_EXTENSION].concat()]);
+        }
+    }
+
     /// Notes the owner and group that a path gets: see [`Owned`].
     pub(crate) fn own(&mut self, path: &str, owner: Option<&Text>, group: Option<&Text>) {
         if let Some(last) = self.owned.last_mut()
@@ -156,3 +164,14 @@ impl Writes {
         Ok(())
     }
 }
+
+/// A path without the last extension of its name. A leading dot starts no extension.
+pub(crate) fn without_extension(path: &str) -> &str {
+    match path.rsplit_once('.') {
+        Some((stem, end)) if !end.contains('/') && !stem.is_empty() && !stem.ends_with('/') => stem,
+        _ => path,
+    }
+}
+
+/// See [`Writes::spared`].
+pub(crate) const ANY_EXTENSION: &str = ".*";

@@ -16,6 +16,7 @@ use super::manifests::{Manifest, is_seed};
 use super::{purge, real_path};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, IsIgnored};
+use crate::resource::writes::{ANY_EXTENSION, without_extension};
 use crate::resource::{Common, Extent, Owned, Ready, RunCache, Writes};
 use crate::text::case::lower;
 use crate::text::path;
@@ -294,6 +295,7 @@ impl Others<'_> {
     /// Whether any resource manages the relative path `below`, including everything under it.
     pub(crate) fn has(&self, below: &str, host: &dyn Host) -> bool {
         self.contains(below, "", host)
+            || self.contains(without_extension(below), ANY_EXTENSION, host)
             || self.spellings(below).any(|path| is_of_hook(&path))
             || self.is_ignored(below, host)
     }

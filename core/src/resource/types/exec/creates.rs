@@ -1,17 +1,65 @@
-//! Excuses the slips of a command whose `creates` exists, and judges a relative `creates`, which
-//! is not resolved against the directory of its command.
+//! What follows from `creates`: the files that `purge` spares, the slips that no longer count, and
+//! the doubts about an empty file or a relative path.
 
 use alloc::format;
 use alloc::string::String;
 
 use super::{Exec, State};
 use crate::error::{Error, Lint, Result};
-use crate::host::Host;
+use crate::host::{FileKind, Host};
 use crate::render::{Env, Field};
 use crate::resource::property::PropertyType;
-use crate::resource::{Common, Context};
-use crate::text::path;
+use crate::resource::system::given_modes;
+use crate::resource::{Common, Context, Writes};
+use crate::text::{path, words};
 use crate::value::Text;
+
+/// Protects an absolute `creates` from `purge`, and the files that the command may make with it,
+/// such as the other half of a key pair. No later run would make those again.
+///
+/// This guess errs towards sparing: a stray file stays if it has the stem of `creates`, or if the
+/// command names it. `ensure: absent` still removes it, and `keep` names what the guess misses.
+pub(super) fn spare_results(exec: &Exec, common: &Common, to: &mut Writes) {
+    let Some(creates) = exec.creates.as_deref().filter(|it| path::is_absolute(it)) else {
+        return;
+    };
+    to.spare_with_stem(&path::clean(creates));
+    let (line, beside) = (exec.command.or(&common.name), path::parent(creates));
+    let cwd = exec.cwd.written().filter(|cwd| path::is_absolute(cwd));
+    // The pieces cover `--out=FILE`, `>FILE` and the script of `sh -c`.
+    let pieces =
+        line.split(|letter: char| letter.is_whitespace() || "\"'=<>|;&(),".contains(letter));
+    let words = words::split(line).unwrap_or_default();
+    let words = words.iter().map(String::as_str).chain(pieces);
+    for word in words.filter(|word| !matches!(path::name(word), "." | "..")) {
+        if path::is_absolute(word) {
+            to.spared.push(word.into());
+        } else {
+            // The directory may come from `cd` or a variable.
+            to.spared.push(path::join(&[&beside, path::name(word)]));
+            to.spared.extend(cwd.map(|cwd| path::join(&[cwd, word])));
+        }
+    }
+}
+
+/// The warning for a `creates` that is empty, although a `file` makes it private. That `file` has
+/// probably created it before the command could. It may also be a stamp, so the command stays idle.
+pub(super) fn empty_key(exec: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) -> Option<String> {
+    let creates = exec.creates.as_deref()?;
+    let found = host.stat_target(creates).ok()??;
+    let is_doubtful = found.kind == FileKind::Regular
+        && found.size == 0
+        && found.mode & 0o004 == 0
+        && !path::has_word(exec.command.or(&cx.common.name), "touch")
+        && given_modes::is_as_given(creates, found.mode, cx.cache, host);
+    is_doubtful.then(|| {
+        format!(
+            "the command does not run, since the empty file {creates} satisfies `creates`: remove \
+             it, and let its `file` follow the command, with a `control` of `fileExists`; give a \
+             stamp some content"
+        )
+    })
+}
 
 /// Drops the slips of a command that will not run, such as a token for the first run. A refresh
 /// runs a command in spite of `creates`.

@@ -22,7 +22,6 @@ use crate::resource::{
     member,
 };
 use crate::text::operators;
-use crate::text::path::is_absolute;
 use crate::text::shell::MISUNDERSTOOD;
 use crate::value::{Text, Value};
 
@@ -94,9 +93,15 @@ properties! {
     ///
     /// ## The path in `creates`
     ///
-    /// `purge` spares an absolute `creates`, and a later subscription to that path follows the
-    /// command. If the command fails, or is skipped for its `require`, a `file` without content is
-    /// skipped rather than create that path empty.
+    /// `purge` spares an absolute `creates`. Since the command does not run again, `purge` also
+    /// spares the paths that it names, and what differs from `creates` only by its extension, such
+    /// as `id.pub` beside `id`. Name its other files in `keep`.
+    ///
+    /// A later subscription to the path in `creates` follows the command.
+    ///
+    /// If the command fails, or is skipped for its `require`, a `file` without content is skipped
+    /// rather than create that path empty. If such a `file` comes first, or a guard holds the
+    /// command back, the empty file satisfies `creates`. ccm warns if its `mode` is private.
     ///
     /// ## Output
     ///
@@ -256,6 +261,7 @@ impl Resource for Exec {
         let of_guard = (seen.has_doubtful_guard).then(|| ["in a guard: ", MISUNDERSTOOD].concat());
         warnings
             .chain(creates::warning(self, cx, host))
+            .chain(creates::empty_key(self, cx, host).filter(|_| action.is_none()))
             .chain(of_guard.and_then(|text| cx.common.allowed.warning(Lint::ShellSyntax, &text)))
             .collect()
     }
@@ -394,9 +400,8 @@ impl Interaction for Exec {
 
     fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
 
-    fn writes(&self, _: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
-        let creates = self.creates.as_deref().filter(|path| is_absolute(path));
-        to.spared.extend(creates.map(String::from));
+    fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
+        creates::spare_results(self, cx.common, to);
         Ok(())
     }
 }

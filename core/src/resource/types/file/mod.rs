@@ -150,7 +150,8 @@ properties! {
     /// ## Delete unmanaged files
     ///
     /// `purge` spares what any resource of the run writes, such as the keys of a `user`, and the
-    /// absolute `creates` of an `exec`. Name other files of commands and packages in `keep`.
+    /// absolute `creates` of an `exec`, with the paths that such a command names. Name other
+    /// files of commands and packages in `keep`.
     ///
     /// Nothing is removed after a resource has failed, or while a child manifest is unknown:
     /// see docs/reference/roles.md. Where an `archive` is unpacked, `purge` only works with
