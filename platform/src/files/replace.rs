@@ -334,13 +334,16 @@ pub(super) fn set_attributes(
         None => inode.rights()?,
     };
     let mut goal = now.with(wanted);
-    // Drop the ACL inherited from the directory if an untrusted user could have set it.
+    // Drop the ACL inherited from the directory if an untrusted user could have set it. A file that
+    // replaces another gets only the ACL of that file, so that no further user can read it.
     let directory = fstat(&target.directory).map_err(fail)?;
-    if !goal.trust(directory.st_uid) {
+    if !goal.trust(directory.st_uid)
+        || (replaces && has_attribute(Some(new), ACCESS_LIST, target.path)?)
+    {
         inode.remove_access_lists()?;
     }
     let is_withheld = privileges == Privileges::Withheld
-        && (goal.mode & 0o6000 != 0 || has_capabilities(old.as_ref(), target.path)?);
+        && (goal.mode & 0o6000 != 0 || has_attribute(old.as_ref(), CAPABILITIES, target.path)?);
     if is_withheld {
         goal.uid = inode.status()?.st_uid;
         goal.mode &= !0o6022;
@@ -361,12 +364,12 @@ pub(super) fn set_attributes(
     Ok(())
 }
 
-fn has_capabilities(file: Option<impl AsFd>, path: &str) -> Result<bool> {
+fn has_attribute(file: Option<impl AsFd>, wanted: &[u8], path: &str) -> Result<bool> {
     let Some(file) = file else {
         return Ok(false);
     };
     let all = extended::Holder::Open(file.as_fd()).read(path)?;
-    Ok(all.iter().any(|(name, _)| name == CAPABILITIES))
+    Ok(all.iter().any(|(name, _)| name == wanted))
 }
 
 fn copy(from: &mut dyn Read, to: &File, path: &str) -> Result<()> {
@@ -400,4 +403,5 @@ fn flush(machine: &Linux, file: &File, target: &Target<'_>) -> Result<()> {
         .map_err(|error| io_fault("fsync", target.path, &error))
 }
 
+const ACCESS_LIST: &[u8] = b"system.posix_acl_access";
 pub(super) const CAPABILITIES: &[u8] = b"security.capability";
