@@ -95,6 +95,7 @@ properties! {
     /// such a user to a local group, list it in the group's `members`.
     ///
     /// A new account gets no number of the directory, and fails if the directory has its name.
+    /// The account of a running unit with `DynamicUser=` only reserves its number.
     /// With `--root`, or if `getent` fails or takes 10 seconds, only the files count.
     ///
     /// ## SSH keys
