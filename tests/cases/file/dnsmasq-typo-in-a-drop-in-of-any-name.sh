@@ -10,6 +10,7 @@ judged() {
 }
 debian=/etc/dnsmasq.d,.dpkg-dist,.dpkg-old,.dpkg-new; echo "CONFIG_DIR=$debian" >/etc/default/dnsmasq
 for name in lan 10-lan.cfg lan.dpkg-old lan~ .lan; do judged /etc/dnsmasq.d/$name $debian; done
+echo CONFIG_DIR= >>/etc/default/dnsmasq; judged /etc/dnsmasq.d/lan /etc/config
 rm /etc/default/dnsmasq; judged /etc/dnsmasq.d/lan /etc/config
 for value in '/etc/dnsmasq.d/,*.conf,*.cfg' /etc/dnsmasq.d,.cfg; do
     echo "conf-dir=$value" >/etc/dnsmasq.conf

@@ -32,7 +32,8 @@ pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
     }
     let mut values = directories_of_uci(host);
     values.extend(settings(MAIN, "conf-dir", host));
-    values.extend(settings("/etc/default/dnsmasq", "CONFIG_DIR", host));
+    // A shell reads this file, so the last line wins.
+    values.extend(settings("/etc/default/dnsmasq", "CONFIG_DIR", host).pop());
     values.retain(is_own);
     let is_skipped = name.starts_with(['.', '#']) || name.ends_with('~');
     !is_skipped
