@@ -188,11 +188,16 @@ fn a_variable_of_pam_cannot_extend_itself() {
         "{PATH: '/opt:${PATH}'}",
         "{PATH: ['\"$PATH\"']}",
         "{export PATH: $PATH}",
+        "{PATH: \"'$PATH:/opt'\"}",
     ] {
         let values = format!("{values}, template: false");
         let mut host = Memory::new().with_file("/etc/environment", "");
         let error = failure(&resource("/etc/environment", "ini", &values), &mut host);
         assert!(error.contains("has its own name"), "{error}");
     }
-    spelled("/etc/environment", ("", "A"), &[("x", "$A_B", "$A_B")]);
+    spelled(
+        "/etc/environment",
+        ("", "A"),
+        &[("x", "$A_B", "$A_B"), ("x", "'a$A'", "'a$A'")],
+    );
 }

@@ -30,7 +30,7 @@ pub(super) struct Edit<'a> {
     pub(super) removes: bool,
     /// Whether a probable slip is an error.
     pub(super) is_strict: bool,
-    /// The secrets with a `%` that the values contain.
+    /// The secrets that the values contain, if systemd would misread them.
     pub(super) secrets: &'a [Text],
     /// For `into: words`, the variable that holds the word list.
     pub(super) variable: Option<&'a str>,

@@ -20,7 +20,7 @@ pub(crate) struct Values<T = Text>(
     pub(super) Box<Setting>,
     /// Whether the manifest has `strict`.
     pub(super) bool,
-    /// The secrets with a `%` that the texts contain.
+    /// The secrets that the texts contain, if systemd would misread them.
     pub(super) Vec<Text>,
     PhantomData<T>,
 );
@@ -59,10 +59,12 @@ impl<T: TextValue> PropertyType for Values<T> {
         let setting = setting.map_err(|error| error.doing(resolving(key)))?;
         let (slips, mut texts) = (&env.world().slips, Vec::new());
         setting.collect_texts(&mut texts, &mut Secrets::default());
-        texts.retain(|text| text.contains('%'));
+        let is_special =
+            |text: &str| text.contains('%') || (text.contains(' ') && text.contains('='));
+        texts.retain(|text| is_special(text));
         let given = |text| slips.secret_reads.given_in(text);
         let mut secrets: Vec<Text> = texts.into_iter().flat_map(given).collect();
-        secrets.retain(|secret| secret.contains('%'));
+        secrets.retain(|secret| is_special(secret));
         Ok(Values(
             Box::new(setting),
             slips.is_strict,

@@ -308,7 +308,7 @@ impl<'a> Editor<'a> {
     fn spell<'v>(&mut self, key: &Key<'_>, value: &'v str, example: &[u8]) -> Cow<'v, str> {
         let mut spelled = quoting::spell(key, value, example, &self.evidence);
         if self.dialect.is_of_pam && value.contains('$') {
-            spelled.doubt = spelled.doubt.and(Some(warnings::NOT_EXPANDED));
+            spelled.doubt = (!warnings::is_single_quoted(value)).then_some(warnings::NOT_EXPANDED);
         }
         let is_cut = !key.syntax.handles_comments() && self.dialect.has_comment(&spelled.text);
         if let Some(doubt) = is_cut.then_some(warnings::COMMENT).or(spelled.doubt) {

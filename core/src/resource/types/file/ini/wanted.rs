@@ -41,7 +41,7 @@ pub(super) struct Key<'a> {
     pub(super) is_empty_list: bool,
     /// Whether the values are texts, and not numbers or booleans.
     pub(super) is_text: bool,
-    /// The secrets with a `%` that the values may contain.
+    /// The secrets that the values may contain, if systemd would misread them.
     pub(super) secrets: &'a [Text],
     /// Whether the key is at the top level of `values`, where its section may have been forgotten.
     pub(super) is_at_top: bool,

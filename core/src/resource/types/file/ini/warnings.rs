@@ -52,10 +52,8 @@ impl Editor<'_> {
         if self.dialect.is_toml {
             self.require_toml(section)?;
         }
-        if self.dialect.is_of_pam
-            && let Some(key) = section.keys.iter().find(|key| extends_itself(key))
-        {
-            return Err(fault(&key.name, OWN_VARIABLE));
+        if self.dialect.is_of_pam {
+            section.keys.iter().try_for_each(require_fit_for_pam)?;
         }
         self.require_one_record(section)?;
         if let Some(key) = section.keys.iter().find(|key| self.is_ambiguous(key)) {
@@ -293,16 +291,30 @@ impl Editor<'_> {
     }
 }
 
-/// Whether a value names the variable that it sets, as in `PATH=$PATH:/opt/bin`.
-fn extends_itself(key: &Key<'_>) -> bool {
+/// Refuses a value that PAM cuts, or that names its own variable, as in `PATH=$PATH:/opt/bin`.
+fn require_fit_for_pam(key: &Key<'_>) -> Result<()> {
     let name = exported(key.name.as_bytes()).unwrap_or(key.name.as_bytes());
     let is_own = |rest: &str| {
         let rest = rest.strip_prefix('{').unwrap_or(rest);
         let is_end = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
         rest.split(is_end).next().map(str::as_bytes) == Some(name)
     };
-    let mut values = key.values.iter().flatten();
-    values.any(|value| value.split('$').skip(1).any(is_own))
+    for value in key.values.iter().flatten() {
+        // No quotes can make a literal `$PATH` a search path.
+        let is_meant = is_single_quoted(value) && name != b"PATH";
+        if !is_meant && value.split('$').skip(1).any(is_own) {
+            return Err(fault(&key.name, OWN_VARIABLE));
+        }
+        if value.contains('#') {
+            return Err(fault(&key.name, CUT_BY_PAM));
+        }
+    }
+    Ok(())
+}
+
+/// Whether a value has single quotes of its own, which say that its `$` is literal.
+pub(super) fn is_single_quoted(value: &str) -> bool {
+    value.starts_with('\'') && value.ends_with('\'')
 }
 
 /// Returns the first word of an entry that may have the form `key value`, such as `Port 22` or,
@@ -332,6 +344,8 @@ pub(super) fn is_php_special(name: &[u8]) -> bool {
 
 const OWN_VARIABLE: &str = "has its own name after a $, which a login does not expand in \
      /etc/environment: write the whole value, or extend it in a file of /etc/profile.d";
+const CUT_BY_PAM: &str = "has a #, at which a login cuts a value of /etc/environment, even in \
+     quotes: write %23 in a URL, or set the variable in a file of /etc/profile.d";
 const TOML_NAME: &str = "is not a valid name in TOML: include quotes in it, as in '\"a b\"'";
 const TOML_EMPTY: &str = "is an empty list, which would remove the key: write null for that, or the \
      text '[]' for a TOML array";

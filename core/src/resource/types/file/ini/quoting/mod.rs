@@ -153,7 +153,7 @@ pub(super) fn spell<'v>(
         Syntax::Variable if quote.is_some() => shell::read(value, example),
         Syntax::Php => php::read(&key.name, value),
         Syntax::Postgres => postgres::read(value),
-        Syntax::Environment => systemd::read(value),
+        Syntax::Environment => systemd::read(value, key.secrets),
         Syntax::Keyfile => read_keyfile(value),
         Syntax::Literal => Bare::Typed,
         Syntax::Toml => return toml::spell(value, key.is_text, example),

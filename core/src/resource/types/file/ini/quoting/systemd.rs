@@ -8,7 +8,7 @@ use super::Bare;
 use crate::text::words;
 use crate::value::Text;
 
-pub(super) fn read(value: &str) -> Bare {
+pub(super) fn read(value: &str, secrets: &[Text]) -> Bare {
     if !is_assignment(value) {
         return Bare::Typed;
     }
@@ -23,7 +23,15 @@ pub(super) fn read(value: &str) -> Bare {
         .match_indices(['"', '\''])
         .next()
         .is_some_and(is_of_text);
-    if loses_quotes || !words::split(value).is_ok_and(|all| are_assignments(&all)) {
+    // The blank of a secret such as `a b=c` starts no second variable.
+    let first_value = value.split_once('=').map_or("", |(_, rest)| rest);
+    let is_split = |secret: &Text| {
+        let before = first_value.split_once(&**secret).map(|(before, _)| before);
+        secret.contains(' ') && before.is_some_and(|before| !before.contains([' ', '"', '\'']))
+    };
+    let splits_secret = secrets.iter().any(is_split);
+    if loses_quotes || splits_secret || !words::split(value).is_ok_and(|all| are_assignments(&all))
+    {
         return Bare::Misread;
     }
     if !value.contains('\\') || value.contains(['"', '\'']) {
