@@ -1,7 +1,10 @@
 //! The main loop of a run, which applies each resource in a plan and stops early on a signal or a
 //! fatal failure.
+//!
+//! [`apply`] has the phases of a manifest, and `Steps::take` those of one resource.
 
 use alloc::string::ToString;
+use core::ops::ControlFlow;
 use core::time::Duration;
 
 use super::batch::Batch;
@@ -14,113 +17,28 @@ use super::{
 };
 use crate::resource::Planned;
 
-/// Runs a plan.
+/// Runs a plan: the steps of its resources, and for the outermost manifest the end of the run.
 ///
 /// It checks for a stop request before each resource, unless it did so less than a millisecond ago.
 pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
-    let mut tally = Tally::default();
-    let mut stop = StopCheck::DUE;
     let _permit = commands::grant(&plan.world);
     begin(plan, run, stage);
-    let (mut group, mut batch) = (Group::default(), Batch::new(plan, run));
-    // The resources before `end` are known to be selected.
-    let (count, mut left_out) = (plan.resources.len(), 0);
-    let mut end = if stage.session.selection.filters(run) {
-        0
-    } else {
-        count
-    };
-    let mut has_stopped = false;
-    let caller_has_later = run.within.is_some() && stage.session.has_later;
-    for (at, resource) in plan.resources.iter().enumerate() {
-        stage.session.has_later = caller_has_later || at + 1 < count;
-        // Do not stop inside a batch: its changes were already made, so all must be reported.
-        if batch.is_finished() && stop.is_requested(stage) {
-            break;
-        }
-        if at >= end {
-            end = at + select::advance(at, plan, run, stage);
-            if end == at {
-                warn_of_missed_edits(resource, None, run.mode.noop, plan, stage);
-                stage
-                    .session
-                    .editable
-                    .add(resource, &plan.env(&*stage.host));
-                (left_out, stop) = (left_out + 1, StopCheck::DUE);
-                continue;
-            }
-        }
-        stage.show_begin(resource);
-        // Look ahead, since a package transaction or a batched write applies the next several
-        // resources at once.
-        let rest = plan.resources.get(at..end).unwrap_or_default();
-        if group.is_finished() {
-            group = together::prepare(rest, plan, run, stage);
-        }
-        stage.session.begin_step(resource, at);
-        if batch.is_finished() {
-            batch.fill(rest, stage);
-        }
 
-        let batched = batch.next(stage);
-        let mut event = batched.unwrap_or_else(|| step::run(resource, plan, run, stage));
-        group.finish(resource, &mut event);
+    let mut steps = Steps::new(plan, run, stage);
+    let stop = steps.take_all(stage).break_value();
+    let selected = steps.selected();
+    let is_complete = steps.tally.resources == selected && !stage.session.reboots.has_stopped;
+    let mut tally = steps.finish(stage);
 
-        stop.count(&event);
-        tally.count(&event);
-        // In a whole run, only a failure leaves a requirement unmet. What stops after a failure
-        // must stop here too.
-        let is_refused = select::has_refused(&event, stage);
-        tally.failed += u64::from(is_refused);
-        stage.session.end_step(resource, at, &event);
-        references::warn_of_wildcards(resource, &event, stage);
-        warn_of_missed_edits(resource, Some(&event), event.noop, plan, stage);
-        report_step(resource, &event, run, stage);
-        if !event.outcome.skipped || !event.unmet.is_empty() {
-            stage.session.watch_wildcards(resource, event.noop);
-        }
-        second_turn::note(at, &event, stage);
-        note_unwritten(resource, &event, plan, stage);
-        note_unmade(resource, &event, plan, stage);
-        stage
-            .session
-            .editable
-            .add(resource, &plan.env(&*stage.host));
-        if reboot::stops_after(at, &event, plan, run, stage) {
-            break;
-        }
-        if (event.outcome.failed || is_refused) && ends_after_failure(plan, run, stage) {
-            has_stopped = true;
-            break;
-        }
-    }
-    let selected = (count - left_out) as u64;
-    let is_complete = tally.resources == selected && !stage.session.reboots.has_stopped;
-    while let Some((resource, event)) = batch.next_left(stage) {
-        tally.count(&event);
-        report_step(resource, &event, run, stage);
-    }
     if run.within.is_some() {
         // Resources that did not run because an earlier one failed count as skipped.
         tally.resources = selected;
     } else {
-        if is_complete && !has_stopped {
+        if is_complete && stop != Some(Stop::Failure) {
             second_turn::give(plan, run, &mut tally, stage);
         }
-        select::warn_of_refreshes(run, stage);
-        let will_be_undone = !is_complete && stage.session.stops_at_failure();
-        stage.session.end_late_changes(will_be_undone);
-        if !will_be_undone && !stage.session.is_rehearsal {
-            stage.session.warn_of_late_changes(stage.observer);
-            ineffective::end(is_complete, &mut tally, run, stage);
-            ending::review(&mut tally, stage);
-        }
-        if run.mode.changes() {
-            if is_complete {
-                reboot::end(run, stage);
-            }
-            ending::end(is_complete, &mut tally, stage);
-        }
+        review(is_complete, &mut tally, run, stage);
+        run_deferred(is_complete, &mut tally, run, stage);
     }
     announce::end(stage);
     tally
@@ -152,6 +70,182 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         reboot::begin(run, stage);
     }
     stage.session.pending.enter(plan, run, &private);
+}
+
+/// The loop over the resources of one manifest.
+struct Steps<'a> {
+    plan: &'a Plan,
+    run: &'a Run,
+    tally: Tally,
+    stop_check: StopCheck,
+    /// The consecutive packages that one transaction has changed.
+    group: Group,
+    /// The consecutive entries of one file that were written together.
+    batch: Batch<'a>,
+    /// The resources from the current one up to this index are known to be selected.
+    selected_until: usize,
+    /// The number of resources that were not selected.
+    left_out: usize,
+}
+
+/// Why the loop has stopped. After the last resource, it may have left nothing out.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stop {
+    Requested,
+    Reboot,
+    Failure,
+}
+
+impl<'a> Steps<'a> {
+    fn new(plan: &'a Plan, run: &'a Run, stage: &Stage<'_>) -> Self {
+        let filters = stage.session.selection.filters(run);
+        Self {
+            plan,
+            run,
+            tally: Tally::default(),
+            stop_check: StopCheck::DUE,
+            group: Group::default(),
+            batch: Batch::new(plan, run),
+            selected_until: if filters { 0 } else { plan.resources.len() },
+            left_out: 0,
+        }
+    }
+
+    fn take_all(&mut self, stage: &mut Stage<'_>) -> ControlFlow<Stop> {
+        let resources = &self.plan.resources;
+        let caller_has_later = self.run.within.is_some() && stage.session.has_later;
+        for (at, resource) in resources.iter().enumerate() {
+            stage.session.has_later = caller_has_later || at + 1 < resources.len();
+            self.take(at, resource, stage)?;
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Takes the step of the resource at index `at`.
+    fn take(&mut self, at: usize, resource: &Planned, stage: &mut Stage<'_>) -> ControlFlow<Stop> {
+        // Do not stop inside a batch: its changes were already made, so all must be reported.
+        if self.batch.is_finished() && self.stop_check.is_requested(stage) {
+            return ControlFlow::Break(Stop::Requested);
+        }
+        if !self.is_selected(at, stage) {
+            self.leave_out(resource, stage);
+            return ControlFlow::Continue(());
+        }
+        let event = self.converge(at, resource, stage);
+        // In a whole run, only a failure leaves a requirement unmet. What stops after a failure
+        // must stop here too.
+        let is_refused = select::has_refused(&event, stage);
+        self.count(&event, is_refused);
+        self.report(at, resource, &event, stage);
+        self.remember(at, resource, &event, stage);
+
+        if reboot::stops_after(at, &event, self.plan, self.run, stage) {
+            return ControlFlow::Break(Stop::Reboot);
+        }
+        if (event.outcome.failed || is_refused) && ends_after_failure(self.plan, self.run, stage) {
+            return ControlFlow::Break(Stop::Failure);
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn is_selected(&mut self, at: usize, stage: &mut Stage<'_>) -> bool {
+        if at < self.selected_until {
+            return true;
+        }
+        self.selected_until = at + select::advance(at, self.plan, self.run, stage);
+        at < self.selected_until
+    }
+
+    fn leave_out(&mut self, resource: &Planned, stage: &mut Stage<'_>) {
+        warn_of_missed_edits(resource, None, self.run.mode.noop, self.plan, stage);
+        let env = self.plan.env(&*stage.host);
+        stage.session.editable.add(resource, &env);
+        self.left_out += 1;
+        self.stop_check = StopCheck::DUE;
+    }
+
+    /// Brings a resource to its state. A package transaction or a batched write does that for the
+    /// next several resources at once, whose steps then only collect their events.
+    fn converge(&mut self, at: usize, resource: &Planned, stage: &mut Stage<'_>) -> Event {
+        let (plan, run) = (self.plan, self.run);
+        let rest = plan.resources.get(at..self.selected_until);
+        let rest = rest.unwrap_or_default();
+        stage.show_begin(resource);
+        if self.group.is_finished() {
+            self.group = together::prepare(rest, plan, run, stage);
+        }
+        stage.session.begin_step(resource, at);
+        if self.batch.is_finished() {
+            self.batch.fill(rest, stage);
+        }
+        let batched = self.batch.next(stage);
+        let mut event = batched.unwrap_or_else(|| step::run(resource, plan, run, stage));
+        self.group.finish(resource, &mut event);
+        event
+    }
+
+    fn count(&mut self, event: &Event, is_refused: bool) {
+        self.stop_check.count(event);
+        self.tally.count(event);
+        self.tally.failed += u64::from(is_refused);
+    }
+
+    /// Records and shows an event, after the warnings about the resource's subscriptions.
+    fn report(&self, at: usize, resource: &Planned, event: &Event, stage: &mut Stage<'_>) {
+        stage.session.end_step(resource, at, event);
+        references::warn_of_wildcards(resource, event, stage);
+        warn_of_missed_edits(resource, Some(event), event.noop, self.plan, stage);
+        report_step(resource, event, self.run, stage);
+    }
+
+    /// Notes what later resources and the second turns need to know of this resource.
+    fn remember(&self, at: usize, resource: &Planned, event: &Event, stage: &mut Stage<'_>) {
+        if !event.outcome.skipped || !event.unmet.is_empty() {
+            stage.session.watch_wildcards(resource, event.noop);
+        }
+        second_turn::note(at, event, stage);
+        note_unwritten(resource, event, self.plan, stage);
+        note_unmade(resource, event, self.plan, stage);
+        let env = self.plan.env(&*stage.host);
+        stage.session.editable.add(resource, &env);
+    }
+
+    /// The number of resources that the selection has not left out.
+    fn selected(&self) -> u64 {
+        (self.plan.resources.len() - self.left_out) as u64
+    }
+
+    /// Reports the changes that a batch has made ahead of a stop, and returns the tally.
+    fn finish(mut self, stage: &mut Stage<'_>) -> Tally {
+        while let Some((resource, event)) = self.batch.next_left(stage) {
+            self.tally.count(&event);
+            report_step(resource, &event, self.run, stage);
+        }
+        self.tally
+    }
+}
+
+/// Looks at the run as a whole, for missed refreshes and for changes that have no effect.
+fn review(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut Stage<'_>) {
+    select::warn_of_refreshes(run, stage);
+    let will_be_undone = !is_complete && stage.session.stops_at_failure();
+    stage.session.end_late_changes(will_be_undone);
+    if !will_be_undone && !stage.session.is_rehearsal {
+        stage.session.warn_of_late_changes(stage.observer);
+        ineffective::end(is_complete, tally, run, stage);
+        ending::review(tally, stage);
+    }
+}
+
+/// Does what the resources have left for the end of a real run.
+fn run_deferred(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut Stage<'_>) {
+    if !run.mode.changes() {
+        return;
+    }
+    if is_complete {
+        reboot::end(run, stage);
+    }
+    ending::end(is_complete, tally, stage);
 }
 
 /// Records and reports the event of a resource.
