@@ -12,7 +12,10 @@ use crate::value::Text;
 /// The desired state: what a resource enforces in every run. What it only sets once, when it
 /// creates something, is left out.
 #[derive(Debug, Default)]
-pub(crate) struct DesiredState(pub(super) Vec<Want>, pub(super) Detail);
+pub(crate) struct DesiredState {
+    pub(super) wants: Vec<Want>,
+    pub(super) detail: Detail,
+}
 
 /// How much of its desired state a resource lists.
 #[derive(Debug, Default)]
@@ -99,9 +102,9 @@ impl DesiredState {
     /// Offers to describe a whole file only once another resource concerns its path. Most files
     /// never need that description. Returns whether the offer is accepted.
     pub(crate) fn postpones(&mut self, path: &str) -> bool {
-        let is_accepted = matches!(self.1, Detail::MayPostpone);
+        let is_accepted = matches!(self.detail, Detail::MayPostpone);
         if is_accepted {
-            self.1 = Detail::Postponed(path.into());
+            self.detail = Detail::Postponed(path.into());
         }
         is_accepted
     }
@@ -109,12 +112,12 @@ impl DesiredState {
     /// Records a regular file of a copied directory. Its description is postponed if possible, as
     /// with [`Self::postpones`]: a directory may have thousands of files.
     pub(crate) fn copy(&mut self, file: Copied, name: &str) {
-        if !matches!(self.1, Detail::MayPostpone) {
+        if !matches!(self.detail, Detail::MayPostpone) {
             return self.describe(&file, name);
         }
-        match self.0.last_mut() {
+        match self.wants.last_mut() {
             Some(Want::Copy(last, names)) if **last == file => names.extend(["/", name]),
-            _ => self.0.push(Want::Copy(Arc::new(file), name.into())),
+            _ => self.wants.push(Want::Copy(Arc::new(file), name.into())),
         }
     }
 
@@ -128,19 +131,20 @@ impl DesiredState {
             spares_private: file.spares_private,
             ..setting(&path, MODE)
         };
-        self.0.push(Want::Value(setting, format!("{}", file.mode)));
+        self.wants
+            .push(Want::Value(setting, format!("{}", file.mode)));
         self.content(&path, Edit::Whole);
     }
 
     /// Whether the resource enforces all or part of the content of `path`.
     pub(crate) fn edits(&self, path: &str) -> bool {
-        let mut all = self.0.iter();
+        let mut all = self.wants.iter();
         all.any(|want| matches!(want, Want::Content(own, _) if own == path))
     }
 
     /// Whether the resource enforces all content of `path`, or makes it a symlink.
     pub(crate) fn is_whole(&self, path: &str) -> bool {
-        self.0.iter().any(|want| {
+        self.wants.iter().any(|want| {
             matches!(want, Want::Content(own, Edit::Whole | Edit::Followed) | Want::Link(own, _)
                 if own == path)
         })
@@ -159,7 +163,8 @@ impl DesiredState {
         name: impl Into<String>,
         value: impl Into<String>,
     ) {
-        self.0.push(Want::Value(setting(path, name), value.into()));
+        self.wants
+            .push(Want::Value(setting(path, name), value.into()));
     }
 
     /// Records whether the machine-wide setting `name` must be on or off.
@@ -169,7 +174,7 @@ impl DesiredState {
 
     /// Records whether `list` must or must not contain `item`.
     pub(crate) fn member(&mut self, list: &str, item: &str, is_member: bool) {
-        self.0
+        self.wants
             .push(Want::Member(setting("", list), item.into(), is_member));
     }
 
@@ -182,18 +187,18 @@ impl DesiredState {
         items.sort_unstable();
         items.dedup();
         items.iter().for_each(|item| self.member(list, item, true));
-        self.0.push(Want::Only(setting("", list), items));
+        self.wants.push(Want::Only(setting("", list), items));
     }
 
     /// Records whether `path` must or must not exist.
     pub(crate) fn exists(&mut self, path: &str, exists: bool) {
-        self.0.push(Want::Exists(path.into(), exists));
+        self.wants.push(Want::Exists(path.into(), exists));
     }
 
     /// Records that a directory is replaced, which discards the files that earlier resources put in
     /// it.
     pub(crate) fn empties(&mut self, path: &str) {
-        self.0.push(Want::Empties(path.into()));
+        self.wants.push(Want::Empties(path.into()));
     }
 
     /// Records that the owner and group are set recursively on a directory.
@@ -201,7 +206,7 @@ impl DesiredState {
         for (name, account) in ACCOUNTS.into_iter().zip(accounts) {
             // Skip root: new files belong to root anyway.
             if !matches!(account, None | Some("root" | "0")) {
-                self.0.push(Want::OwnsTree(path.into(), name));
+                self.wants.push(Want::OwnsTree(path.into(), name));
             }
         }
     }
@@ -210,7 +215,7 @@ impl DesiredState {
         self.exists(path, true);
         self.value_in(path, "the link", target);
         self.value_in(path, KIND, "link");
-        self.0.push(Want::Link(path.into(), target.into()));
+        self.wants.push(Want::Link(path.into(), target.into()));
     }
 
     /// Records that the resource writes all or part of a file.
@@ -218,12 +223,12 @@ impl DesiredState {
         if edit == Edit::Whole {
             self.value_in(path, KIND, "file");
         }
-        self.0.push(Want::Content(path.into(), edit));
+        self.wants.push(Want::Content(path.into(), edit));
     }
 
     /// Records that the resource may remove an entry from any file in a directory.
     pub(crate) fn entry_in_any(&mut self, directory: &str, format: &'static str) {
-        self.0
+        self.wants
             .push(Want::Directory(directory.into(), Edit::Entries(format)));
     }
 
@@ -266,7 +271,7 @@ impl DesiredState {
             spares_sticky: spares_sticky && mode & STICKY == 0,
             ..setting(path, MODE)
         };
-        self.0.push(Want::Value(setting, format!("{mode}")));
+        self.wants.push(Want::Value(setting, format!("{mode}")));
     }
 
     /// Records a desired user or group. Names and numeric ids are compared separately, since only

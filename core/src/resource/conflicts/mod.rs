@@ -128,17 +128,17 @@ impl Conflicts {
         self.resources.push((resource.clone(), is_readable));
         let mut desired_state = DesiredState::default();
         if self.trees.is_empty() && self.directories.is_empty() {
-            desired_state.1 = Detail::MayPostpone;
+            desired_state.detail = Detail::MayPostpone;
         }
         resource.desired_state(is_readable.then_some(files), &mut desired_state);
-        if let Detail::Postponed(written) = core::mem::take(&mut desired_state.1) {
+        if let Detail::Postponed(written) = core::mem::take(&mut desired_state.detail) {
             if let Some(path) = self.claim(&written, own) {
                 self.postpone(&path, own, None);
                 return Vec::new();
             }
             resource.desired_state(is_readable.then_some(files), &mut desired_state);
         }
-        for want in &desired_state.0 {
+        for want in &desired_state.wants {
             self.catch_up(want, files);
         }
         // Exempt home directories, whose owner is set by the `user` resource.
@@ -169,7 +169,7 @@ impl Conflicts {
         files: &dyn Files,
     ) -> Vec<Conflict> {
         let mut found = Vec::new();
-        for want in desired_state.0 {
+        for want in desired_state.wants {
             let conflict = match want {
                 Want::Copy(file, names) => {
                     for name in names.split('/') {
@@ -224,12 +224,12 @@ impl Conflicts {
         }
         let sets = |name| {
             desired_state
-                .0
+                .wants
                 .iter()
                 .any(|it| matches!(it, Want::Value(setting, _) if setting.name.starts_with(name)))
         };
         for name in ACCOUNTS.into_iter().filter(|name| !sets(*name)) {
-            for want in &desired_state.0 {
+            for want in &desired_state.wants {
                 let Want::Exists(written, true) = want else {
                     continue;
                 };

@@ -101,7 +101,7 @@ impl Conflicts {
                     .desired_state(None, &mut desired_state),
             }
             desired_state
-                .0
+                .wants
                 .retain(|want| !matches!(want, Want::Exists(..)));
             self.record(desired_state, resource, files);
         }

@@ -1,5 +1,8 @@
 //! Decides where a section belongs in its file. Order matters for firewall rules, where the first
 //! match wins.
+//!
+//! [`successor`] places a new section. An existing rule is never moved: [`note`] finds one that is
+//! too high in the file, and [`examine`] reports it if that still holds at the end of the run.
 
 use alloc::format;
 use alloc::string::String;
@@ -12,7 +15,7 @@ use crate::host::Host;
 use crate::resource::RunCache;
 use crate::resource::review::finding;
 use crate::resource::system::uci::{Change, Config, Section, UciFile, Wanted};
-use crate::value::Text;
+use crate::value::{NameMap, Text};
 
 /// The types of section whose order matters.
 pub(super) const RULES: [&str; 3] = ["rule", "redirect", "nat"];
@@ -35,9 +38,9 @@ pub(super) fn successor(
     if config.find(change.section).is_some() {
         return None;
     }
-    let mut kept = declared.naming.borrow_mut();
-    let naming = kept.take().filter(|it| it.is_of(config, declared));
-    let naming = kept.insert(naming.unwrap_or_else(|| Naming::of(file, config, declared)));
+    let mut cache = declared.naming.borrow_mut();
+    cache.take_if(|naming| !naming.is_of(config, declared));
+    let naming = cache.get_or_insert_with(|| Naming::of(file, config, declared));
     let next = naming.first_later(file, kind, config, declared)?;
     let shifted = naming.shifted(kind, next.index, config);
     shifted.is_none().then(|| next.name())
@@ -47,53 +50,95 @@ pub(super) fn successor(
 /// declare earlier. Call it once in the step of each resource that is to be present.
 pub(super) fn note(name: &Text, cache: &RunCache, host: &dyn Host) -> bool {
     let declared = &cache.run.sections;
-    let is_first = name.starts_with("firewall.") && !declared.has_run(name);
-    let Some(Ok(file)) = is_first.then(|| UciFile::read("firewall", cache, host)) else {
+    if !name.starts_with("firewall.") || declared.has_run(name) {
         return false;
-    };
-    let config = &*file.config;
-    let Some(own) = rule_of(name, config) else {
-        return false;
-    };
-    let mut lowest = declared.lowest.borrow_mut();
-    let below = |group: &str| {
-        let earlier = lowest.get(group)?;
-        let rule = rule_of(earlier, config).filter(|rule| rule.index > own.index)?;
-        Some((earlier.clone(), rule))
-    };
-    // Only the lowest rule of a group is compared, so that the time stays linear. Each rule is in
-    // the group of all ports, and in that of its one port or of the rules without one.
-    let group = |ports: &str| format!("{}{ports}\n", traffic(own, config));
-    let (own_ports, rival_ports) = match port(own, config) {
-        Some(port) => (port, &[port, "several"][..]),
-        None => ("several", &["all"][..]),
-    };
-    let rival = rival_ports.iter().find_map(|ports| {
-        let start = group(ports);
-        let mut rules = lowest
-            .starting_with(&start)
-            .filter_map(|group| below(group));
-        rules.find(|(_, rule)| contradict(own, rule, config))
-    });
-    let of_kind = below(&own.kind);
-    let verdict = target(own, config) + protocol(own, config).unwrap_or("");
-    let groups = [
-        own.kind.clone(),
-        group(own_ports) + &verdict,
-        group("all") + &verdict,
-    ];
-    let groups = groups.map(|group| below(&group).is_none().then_some(group));
-    for group in groups.into_iter().flatten() {
-        lowest.insert(group.into(), name.clone());
     }
-    let Some((earlier, _)) = rival.or(of_kind) else {
+    let Ok(file) = UciFile::read("firewall", cache, host) else {
         return false;
     };
-    declared
-        .misplaced
-        .borrow_mut()
-        .insert(name.clone(), earlier);
+    let Some(own) = rule_of(name, &file.config) else {
+        return false;
+    };
+    let mut groups = Groups {
+        lowest: &mut declared.lowest.borrow_mut(),
+        config: &file.config,
+        own,
+    };
+    // Prefer a rule that decides differently, since that makes the finding an error.
+    let earlier = (groups.contradicting()).or_else(|| Some(groups.below(&own.kind)?.name));
+    groups.join(name);
+    let Some(earlier) = earlier else {
+        return false;
+    };
+    (declared.misplaced.borrow_mut()).insert(name.clone(), earlier);
     true
+}
+
+/// Compares one rule with the rules that the manifests declare earlier.
+///
+/// To keep the time linear, similar rules form a group, and only the one that is lowest in the file
+/// is compared. Each rule is in three groups: that of its type, that of its zones and verdict, and
+/// that of its zones, port and verdict.
+struct Groups<'a> {
+    /// The resource of the lowest rule, by the key of its group.
+    lowest: &'a mut NameMap<Text>,
+    config: &'a Config,
+    own: &'a Section,
+}
+
+/// A rule that is declared earlier than the current one, but is below it in the file.
+struct Below<'a> {
+    name: Text,
+    rule: &'a Section,
+}
+
+impl<'a> Groups<'a> {
+    /// In a key, stands for any port.
+    const ALL_PORTS: &'static str = "all";
+    /// In a key, stands for the ports of a rule that does not have exactly one.
+    const SEVERAL_PORTS: &'static str = "several";
+
+    /// The lowest rule of a group, if it is below this rule.
+    fn below(&self, key: &str) -> Option<Below<'a>> {
+        let name = self.lowest.get(key)?.clone();
+        let rule = rule_of(&name, self.config)?;
+        (rule.index > self.own.index).then_some(Below { name, rule })
+    }
+
+    /// The resource of a rule below this one that decides differently about the same traffic.
+    fn contradicting(&self) -> Option<Text> {
+        let overlapping = match port(self.own, self.config) {
+            Some(port) => &[port, Self::SEVERAL_PORTS][..],
+            None => &[Self::ALL_PORTS][..],
+        };
+        overlapping.iter().find_map(|ports| {
+            let prefix = self.prefix(ports);
+            let mut rules = (self.lowest.starting_with(&prefix)).filter_map(|key| self.below(key));
+            let found = rules.find(|below| contradict(self.own, below.rule, self.config))?;
+            Some(found.name)
+        })
+    }
+
+    /// Makes this rule, of the resource `name`, the lowest of its groups, unless they have a lower.
+    fn join(&mut self, name: &Text) {
+        let (own, config) = (self.own, self.config);
+        let verdict = target(own, config) + protocol(own, config).unwrap_or("");
+        let ports = port(own, config).unwrap_or(Self::SEVERAL_PORTS);
+        for key in [
+            own.kind.clone(),
+            self.prefix(ports) + &verdict,
+            self.prefix(Self::ALL_PORTS) + &verdict,
+        ] {
+            if self.below(&key).is_none() {
+                self.lowest.insert(key.into(), name.clone());
+            }
+        }
+    }
+
+    /// The start of the keys of the groups that have the zones of this rule, and these `ports`.
+    fn prefix(&self, ports: &str) -> String {
+        format!("{}{ports}\n", traffic(self.own, self.config))
+    }
 }
 
 /// The finding for a rule that [`note`] has found, if it is still too high in the file.
@@ -108,13 +153,11 @@ pub(super) fn examine(name: &str, cache: &RunCache, host: &dyn Host) -> Option<E
          `ensure: absent`",
         own.kind
     );
-    Some(finding(
-        Lint::RuleOrder,
-        text,
-        contradict(own, other, config),
-    ))
+    let is_harmful = contradict(own, other, config);
+    Some(finding(Lint::RuleOrder, text, is_harmful))
 }
 
+/// The firewall rule that the resource `name` manages as a whole section.
 fn rule_of<'c>(name: &str, config: &'c Config) -> Option<&'c Section> {
     let path = Path::parse(name).filter(|path| path.option.is_none())?;
     (config.find(path.section)).filter(|section| RULES.contains(&&*section.kind))
@@ -157,6 +200,7 @@ fn traffic(rule: &Section, config: &Config) -> String {
     format!("{}\n{source}\n{destination}\n", rule.kind)
 }
 
+/// What a rule does with its traffic, such as `ACCEPT`.
 fn target(rule: &Section, config: &Config) -> String {
     let default = if rule.kind == "redirect" { "DNAT" } else { "" };
     config
