@@ -2,7 +2,7 @@
 //! directory.
 //!
 //! - `Writer` writes the journal of the current run. Each method of [`Linux`] that changes a file
-//!   saves the file first.
+//!   saves the file first (`save`).
 //! - [`Run`] is a journal in the directory. Its file extension holds its state, so one rename
 //!   decides between a confirmation and an undo.
 //! - [`Contents`] reads a journal and restores its files.
@@ -17,6 +17,7 @@
 pub mod boot_script;
 mod contents;
 pub mod etc;
+mod file;
 mod format;
 mod limits;
 mod memory;
@@ -24,6 +25,7 @@ mod owners;
 pub mod reserve;
 mod restore;
 mod runs;
+mod save;
 mod seal;
 mod version;
 mod writer;

@@ -22,7 +22,7 @@ use ccm_core::value::json::{self, JsonStyle};
 use nix::libc::{O_NOFOLLOW, O_NONBLOCK};
 use nix::unistd::geteuid;
 
-use super::super::{version, writer};
+use super::super::{save, version};
 use crate::files::extended::Holder;
 use crate::files::remove;
 use crate::os::wide::{set_modified, statfs};
@@ -381,9 +381,7 @@ fn stamp(status: Option<&Metadata>) -> Stamp {
 /// Whether a path belongs to ccm's state or hook, or to the history of etckeeper.
 fn is_left_alone(path: &str) -> bool {
     // The last test needs system calls, so a cheap test guards it.
-    path.contains("ccm-undo")
-        || path == "/etc/.git"
-        || (path.contains("ccm") && writer::is_own(path))
+    path.contains("ccm-undo") || path == "/etc/.git" || (path.contains("ccm") && save::is_own(path))
 }
 
 /// Whether other machines write to a directory too, as to `/etc/pve` of Proxmox.
