@@ -17,7 +17,7 @@ use super::event::Properties;
 use super::session::{Closed, Refresh};
 use super::{Event, Plan, Run, Stage, Tally, apply, commands, step};
 use crate::resource::system::manifests::address;
-use crate::resource::{Planned, Ready, rollback};
+use crate::resource::{Planned, Ready};
 use crate::value::NameMap;
 
 /// A resource that may need a second turn.
@@ -69,7 +69,7 @@ fn observe_services(turns: &[Turn], running: &mut NameMap<bool>, stage: &Stage<'
 }
 
 fn is_running(service: &Ready, stage: &Stage<'_>) -> bool {
-    rollback::restart(service, &stage.session.cache, &*stage.host).is_some()
+    (service.kind.interaction.is_running)(service, &stage.session.cache, &*stage.host)
 }
 
 /// Gives the second turns, at the end of the outermost manifest.
@@ -170,10 +170,8 @@ impl Pass<'_, '_> {
 
     /// Whether a service had the state that this resource wants, and has lost it by a second turn.
     fn has_lost_its_state(&self, service: &Ready) -> bool {
-        let should_run = match &*service.common.ensure {
-            "running" => true,
-            "stopped" => false,
-            _ => return false,
+        let Some(should_run) = (service.kind.interaction.should_run)(service) else {
+            return false;
         };
         self.has_refreshed
             && self.stage.host.stop_requested().is_none()

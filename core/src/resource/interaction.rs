@@ -100,6 +100,16 @@ pub(crate) trait Interaction: Resource {
         None
     }
 
+    /// Whether the resource wants its service to run, or to be stopped. `None` if it wants neither.
+    fn should_run(&self) -> Option<bool> {
+        None
+    }
+
+    /// Whether the resource's service runs now. A service that cannot be asked does not.
+    fn is_running(_resource: &Ready, _known: &RunCache, _host: &dyn Host) -> bool {
+        false
+    }
+
     /// Whether the resource may have no effect, so that [`Interaction::findings`] must be asked.
     /// Called once, after the resource's turn.
     fn is_watched(&self, _common: &Common, _known: &RunCache, _host: &dyn Host) -> bool {
@@ -236,6 +246,8 @@ pub(crate) struct InteractionTable {
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
+    pub(crate) should_run: fn(&Ready) -> Option<bool>,
+    pub(crate) is_running: fn(&Ready, &RunCache, &dyn Host) -> bool,
     pub(crate) is_watched: fn(&Ready, &RunCache, &dyn Host) -> bool,
     pub(crate) findings: fn(&Ready, &RunCache, &dyn Host) -> Vec<Error>,
     pub(crate) explain_check: fn(Error, Timestamp, &Common, &RunCache, &dyn Host) -> Error,
@@ -281,6 +293,8 @@ impl InteractionTable {
                 }
             },
             copied_directory: |resource| resource.own::<R>()?.copied_directory(),
+            should_run: |resource| resource.own::<R>()?.should_run(),
+            is_running: R::is_running,
             is_watched: |resource, cache, host| {
                 let own = resource.own::<R>();
                 own.is_some_and(|own| own.is_watched(&resource.common, cache, host))
@@ -310,6 +324,8 @@ impl InteractionTable {
             unpacked_file: |_| None,
             effects: |_, _, _| {},
             copied_directory: |_| None,
+            should_run: |_| None,
+            is_running: |_, _, _| false,
             is_watched: |_, _, _| false,
             findings: |_, _, _| Vec::new(),
             explain_check: |error, _, _, _, _| error,

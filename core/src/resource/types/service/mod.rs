@@ -25,8 +25,8 @@ use crate::resource::system::next_boot;
 use crate::resource::things::{Detail, Noun, Things, key};
 use crate::resource::undo::{Step, Undo};
 use crate::resource::{
-    Common, Context, Deltas, DesiredState, Details, Done, Doubt, Provider, ProviderInfo, Resource,
-    RunCache, Writes,
+    Common, Context, Deltas, DesiredState, Details, Done, Doubt, Provider, ProviderInfo, Ready,
+    Resource, RunCache, Writes,
 };
 use crate::value::Text;
 
@@ -464,6 +464,14 @@ impl Interaction for Service {
     const RESTARTS: bool = true;
     const OF_THE_SYSTEM: bool = true;
 
+    fn should_run(&self) -> Option<bool> {
+        self.ensure.map(|ensure| ensure == Ensure::Running)
+    }
+
+    fn is_running(resource: &Ready, cache: &RunCache, host: &dyn Host) -> bool {
+        undo::Before::of_running(resource, cache, host).is_some()
+    }
+
     fn is_watched(&self, _: &Common, cache: &RunCache, _: &dyn Host) -> bool {
         cache.services.is_watched.take()
     }
@@ -518,7 +526,7 @@ impl Interaction for Service {
 
     fn desired_state(&self, common: &Common, _: Option<&dyn Files>, to: &mut DesiredState) {
         let name = common.name.trim_end_matches(".service");
-        let runs = self.ensure.map(|ensure| ensure == Ensure::Running);
+        let runs = self.should_run();
         // A masked service does not start at boot.
         let enable = self
             .enable
