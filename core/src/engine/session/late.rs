@@ -3,7 +3,8 @@
 //! A wildcard means only earlier resources, and so does a subscription to the edits of a path. A
 //! second turn does such a refresh, or else the next run, unless it is a reboot. That is decided at
 //! the end of the run, since a later subscriber may still handle the change. `pending` finds a late
-//! change to a name that the subscriber has already seen.
+//! change to a name that the subscriber has already seen. A dry run leaves nothing pending, so there
+//! such names are watched here too.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -45,7 +46,8 @@ struct Wildcard {
     /// An index into `subscribers`.
     subscriber: usize,
     pattern: Reference,
-    /// The number of names in the history when the subscriber ran.
+    /// The number of names at the start of the history that are not watched: those that the
+    /// subscriber has seen.
     count: usize,
     is_dry: bool,
 }
@@ -64,9 +66,10 @@ impl Session {
     /// came before", and is left out.
     pub(in crate::engine) fn watch_wildcards(&mut self, resource: &Planned, is_dry: bool) {
         let (subscriber, mut has_any) = (self.late.subscribers.len(), false);
+        let watches_seen = is_dry && is_caught_up(resource);
         for pattern in &*edits::subscriptions(&resource.common, resource.reboots()) {
             let is_edit = edits::is_name(pattern.as_str());
-            if pattern.name() == "*" || !(is_edit || self.is_wildcard(pattern)) {
+            if pattern.name() == "*" || !(watches_seen || is_edit || self.is_wildcard(pattern)) {
                 continue;
             }
             let depth = self.depth_of(pattern.as_str());
@@ -74,7 +77,11 @@ impl Session {
             let wildcard = Wildcard {
                 subscriber,
                 pattern: pattern.clone(),
-                count: self.history_at(depth).len(),
+                count: if watches_seen {
+                    0
+                } else {
+                    self.history_at(depth).len()
+                },
                 is_dry,
             };
             add_once(&mut self.late.lengths, prefix.len());
