@@ -5,7 +5,7 @@
 //! its role. A change made by a second turn stays pending until the next run.
 //!
 //! A refresh may stop or start a service that a later resource has settled. If it does, that resource
-//! runs again too.
+//! runs again too, as it was evaluated in its first turn.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -81,6 +81,7 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
     if !due.is_empty() {
         let mut were_running = NameMap::default();
         observe_services(&turns, &mut were_running, stage);
+        stage.session.recorder.is_second_turn = true;
         let mut pass = Pass {
             due,
             were_running,
@@ -90,6 +91,7 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
         };
         // The refreshes that a signal or a failure leaves out stay pending.
         let _ = pass.manifest(turns, plan, run);
+        stage.session.recorder.is_second_turn = false;
     }
 }
 
@@ -120,7 +122,9 @@ impl Pass<'_, '_> {
             Turn::Service(index, first) => match plan.resources.get(index) {
                 Some(service) if self.has_lost_its_state(&first) => {
                     self.stage.session.follow_subscriptions(service, index);
-                    let event = step::run(service, plan, run, self.stage);
+                    // `control` is not asked again: the first turn may have made it false.
+                    let begun = step::begin(service, Some(&first), plan, run, self.stage);
+                    let event = step::finish(begun, service, plan, run, self.stage);
                     self.report(service, index, &event, plan, run)
                 }
                 _ => ControlFlow::Continue(()),

@@ -39,7 +39,7 @@ use crate::resource::access;
 use crate::resource::programs::Tunnel;
 use crate::resource::rollback::Passes;
 use crate::resource::undo::Step;
-use crate::value::{NameMap, NameSet, Text, Value};
+use crate::value::{NameMap, NameSet, Text, Value, show};
 
 pub use crate::resource::access::is_for_login;
 pub use crate::resource::programs::key_paths;
@@ -83,6 +83,8 @@ pub struct Change {
     acts: bool,
     /// Whether the change is a refresh that subscribes only to files which the run has created.
     has_new_files: bool,
+    /// Whether the resource has had a turn before this change.
+    is_second_turn: bool,
     /// The activations to repeat for the restored network profiles.
     activations: Vec<String>,
     /// The effect of the resource's command on `/etc`.
@@ -201,6 +203,7 @@ impl Changes {
                     acts: entry.flag("acts") == Some(true),
                     activations: entry.texts("activations"),
                     has_new_files: entry.flag("new_files") == Some(true),
+                    is_second_turn: entry.flag("second_turn") == Some(true),
                     ..Change::default()
                 });
                 for name in entry.texts("names") {
@@ -211,6 +214,7 @@ impl Changes {
                 change.add(at, entry);
             }
         }
+        changes.drop_repeated_reverts();
         let has_effect = |at: &usize| changes.all.get(*at).is_some_and(|it| !it.is_cancelled);
         let changed = names.iter().filter(|(_, all)| all.iter().any(has_effect));
         let changed: NameSet = changed.map(|(name, _)| name.clone()).collect();
@@ -229,6 +233,20 @@ impl Changes {
             }
         }
         changes
+    }
+
+    /// Leaves one `undo` to a command that has run in both of its turns, since a second one may find
+    /// nothing to remove, and fail. That of the first turn stays, so that the later resources are
+    /// undone before it.
+    fn drop_repeated_reverts(&mut self) {
+        let mut seen = NameSet::default();
+        for change in &mut self.all {
+            change.steps.retain(|step| {
+                let Step::Revert(_) = step else { return true };
+                let key = [&*change.resource, &show::text(&step.to_value())].concat();
+                seen.insert(key.into()) || !change.is_second_turn
+            });
+        }
     }
 
     /// The indices of the changes from `first` onwards that have no undo steps and no changed

@@ -24,6 +24,8 @@ pub(in crate::engine) struct Recorder {
     /// The journal names of the `apply` resources that enclose the current resource.
     pub(in crate::engine) within: Vec<String>,
     pub(in crate::engine) names: Names,
+    /// Whether the current resource has had a turn before.
+    pub(in crate::engine) is_second_turn: bool,
     new_files: NewFiles,
     pub(super) uses: Uses,
     pub(super) has_commands: bool,
@@ -150,6 +152,7 @@ impl Recorder {
             for (key, is_set) in [
                 ("acts", acts),
                 ("new_files", has_new_files),
+                ("second_turn", self.is_second_turn),
                 ("has_secrets", !private.is_empty()),
             ] {
                 if is_set {
