@@ -75,7 +75,10 @@ const CHECKERS: [Checker; 3] = [
 /// Parts of the errors about a line that clashes with another one.
 const CLASHES: [&str; 3] = ["already defined", "duplicate ", "illegal repeated "];
 
+/// How to switch the default check off, for a resource that has `validate`, and for one that has not.
 const SWITCH: &str = "`validate: true %` for this file switches the check off";
+const SWITCH_BY_FILE: &str =
+    "to switch the check off, write this file with a `file` of its own that has `validate: true %`";
 
 /// A file that is about to get new content.
 #[derive(Clone, Copy)]
@@ -110,6 +113,32 @@ impl Target<'_> {
                 |host: &mut dyn Host, new: &str| own.check(new, self.path, is_private, host);
             return write(Some(&check), host);
         }
+        self.with_default_check(write, SWITCH, cache, host)
+    }
+
+    /// Runs the default check on the new `content` of one of a resource's many files, and leaves the
+    /// file as it is. `content` is only called if the file has a check.
+    pub(crate) fn check(
+        self,
+        content: &dyn Fn(&dyn Host) -> Result<Vec<u8>>,
+        cache: &RunCache,
+        host: &mut dyn Host,
+    ) -> Result<()> {
+        let only_check = |check: Option<&Check<'_>>, host: &mut dyn Host| match check {
+            Some(check) => self.try_content(&content(host)?, check, host),
+            None => Ok(()),
+        };
+        self.with_default_check(&only_check, SWITCH_BY_FILE, cache, host)
+    }
+
+    /// Calls `write` with the default check, whose refusal gets the hint `switch`.
+    fn with_default_check<T>(
+        self,
+        write: &Write<'_, T>,
+        switch: &str,
+        cache: &RunCache,
+        host: &mut dyn Host,
+    ) -> Result<T> {
         let Some((checker, program)) = self.checker(host) else {
             return write(None, host);
         };
@@ -130,7 +159,10 @@ impl Target<'_> {
                     cache,
                 )
             };
-            checker.check(&program, self, new, draft.as_deref(), &may_clash, host)
+            match checker.check(&program, self, new, draft.as_deref(), &may_clash, host) {
+                Err(error) if !caused_by(&error, Cause::Stopped) => Err(error.with_hint(switch)),
+                result => result,
+            }
         };
         match write(Some(&check), host) {
             // A file that is mounted in a read-only directory can have no new file beside it.
@@ -139,25 +171,8 @@ impl Target<'_> {
         }
     }
 
-    /// Runs the default check on the content of `source`, and leaves the file as it is.
-    pub(crate) fn check_copy(self, source: &str, host: &mut dyn Host) -> Result<()> {
-        let Some((checker, program)) = self.checker(host) else {
-            return Ok(());
-        };
-        let content = text_file::read(source, host)?;
-        let check = |host: &mut dyn Host, new: &str| {
-            checker.check(&program, self, new, None, &|| false, host)
-        };
-        self.try_content(&content, &check, host)
-    }
-
     /// Calls `check` with a file that has `content`, and leaves the target as it is.
-    pub(crate) fn try_content(
-        self,
-        content: &[u8],
-        check: &Check<'_>,
-        host: &mut dyn Host,
-    ) -> Result<()> {
+    fn try_content(self, content: &[u8], check: &Check<'_>, host: &mut dyn Host) -> Result<()> {
         // The new file is checked in its directory, if that exists already.
         if host.stat_target(&path::parent(self.path))?.is_none() {
             return (host.process(path::name(self.path), content, check)).map(drop);
@@ -217,7 +232,7 @@ impl Checker {
                     || "its message may quote the private file".into(),
                     |secrets| secrets.hide(&format!("{error}")).into_owned(),
                 ));
-                return Err(error.with_hint(SWITCH));
+                return Err(error);
             }
         };
         let content = text_file::read(new, host)?;
@@ -244,7 +259,7 @@ impl Checker {
             let parts = message.trim().split(new).map(|part| secrets.hide(part));
             error = error.with_hint(&parts.collect::<Vec<_>>().join(path));
         }
-        Err(error.with_hint(SWITCH))
+        Err(error)
     }
 
     /// Whether `program` accepts the target as it is. Otherwise a clash may be an old one, even if

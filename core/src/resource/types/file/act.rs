@@ -112,7 +112,7 @@ pub(super) fn carry_out(
         Action::Copy(_) => {}
     }
     if wanted.is_tree() {
-        tree::copy(wanted, path, &attributes, managed, host)?;
+        tree::copy(wanted, path, &attributes, cache, host)?;
     }
     Ok(done)
 }

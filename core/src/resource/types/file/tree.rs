@@ -22,7 +22,7 @@ use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::owner::{Inherited, SETGID};
 use crate::resource::system::setuid::{self, Dropped, Ids};
-use crate::resource::system::{ignored, privacy, purge, real_path, submodule};
+use crate::resource::system::{ignored, privacy, purge, real_path, submodule, text_file};
 use crate::resource::{Common, RunCache};
 use crate::text::case::lower;
 use crate::text::path;
@@ -182,9 +182,10 @@ pub(super) fn copy(
     wanted: &File,
     top: &str,
     owner: &Attributes,
-    managed: &Managed,
+    cache: &RunCache,
     host: &mut dyn Host,
 ) -> Result<()> {
+    let managed = &cache.run.managed;
     let report = |step: &PathChange, _: Option<&Error>| {
         if step.is_removal() {
             managed.add_purged(&step.path);
@@ -201,7 +202,8 @@ pub(super) fn copy(
                 path: &step.path,
                 is_private: true,
             };
-            target.check_copy(&step.source_in(directory), host)?;
+            let content = |host: &dyn Host| text_file::read(&step.source_in(directory), host);
+            target.check(&content, cache, host)?;
         }
     }
     let directories: Steps = rest.extract_if(.., is_first).collect();

@@ -9,7 +9,7 @@ use super::post::{self, Processed};
 use super::record::Record;
 use super::target::Found;
 use crate::error::Result;
-use crate::host::{Attributes, Check, Content, FileKind, Host};
+use crate::host::{Attributes, Content, FileKind, Host};
 use crate::resource::system::default_validate::Target;
 use crate::resource::system::owner::Inherited;
 use crate::resource::system::privacy;
@@ -79,11 +79,7 @@ fn validate(
         is_private: file.processed.mode & 0o004 == 0
             || scaffold.privacy(file.name).is_private(cache, host),
     };
-    let only_check = |check: Option<&Check<'_>>, host: &mut dyn Host| match check {
-        Some(check) => target.try_content(&file.processed.text, check, host),
-        None => Ok(()),
-    };
-    target.write(None, &only_check, cache, host)
+    target.check(&|_| Ok(file.processed.text.to_vec()), cache, host)
 }
 
 /// Runs `post` for the file `name`, and refuses to leave its secret readable by accident.
