@@ -11,7 +11,7 @@ slip hostnme "{{ Facts.host.info.hostnme ?? 'a' }}"
 slip stge "{{ Facts.stge ?? 'test' }}" '' --fact stage=prod
 TOKEN=a slip TOKN '{{ Environ.TOKN }}'
 STAGE=a slip STAEG "{{ Environ.STAEG ?? 'test' }}"
-slip servers '{{ Data.servers ?? [] }}' 'data: {server: a}'
+slip srver '{{ Data.srver ?? [] }}' 'data: {server: a}'
 slip sevrer '{{ Data.server }}{{ Data.sevrer ?? 1 }}' 'data: {server: a}'
 slip serrver '{{ Data.server }}{{ Data.serrver ?? 1 }}' 'data: {server: a}'
 slip wokers "{{ lookup('data.wokers.' + Facts.host.info.hostname, 2) }}" 'data: {workers: {a: 8}}'
