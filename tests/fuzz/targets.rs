@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use ccm_core::expr::{self, Program};
+use ccm_core::expr::Program;
 use ccm_core::host::memory::Memory;
 use ccm_core::names::{Fuel, Functions, NoFunctions, Scope};
 use ccm_core::render::{Env, World};

@@ -37,7 +37,12 @@ impl<'t> Runtime<'t> {
                 self.follow(base, names, names.len() - 1, expr.span)?
             }
             ExprKind::Call(base, arguments) => match self.callee(base)? {
-                Val::Function(function) => self.call(function, arguments, None, expr.span)?,
+                Val::Function(function) => {
+                    let start = self.reads();
+                    let result = self.call(function, arguments, None, expr.span)?;
+                    self.note_with(SecretReads::note_step, start, Some(&result));
+                    result
+                }
                 other => return Err(self.not_function(&other, base.span)),
             },
             ExprKind::Index(base, index) => {
@@ -85,28 +90,28 @@ impl<'t> Runtime<'t> {
         };
         if let Val::Plain(data) | Val::Inside(data) = &value {
             reads.excuse(start, data);
-            reads.note_made(start, data);
         }
-        let is_followed = reads.has_secret(start) && reads.is_collecting();
+        let is_followed = reads.has_secret(start) && reads.follows_variables();
         let made = is_followed.then(|| value.data()).flatten();
         Ok(made.map_or(value, |data| Val::Plain(reads.marked(&data, start, false))))
     }
 
-    /// Evaluates an argument of a call.
+    /// Evaluates an argument of a call, which may print it as a member of a collection.
     pub(super) fn eval_argument(&mut self, expr: &'t Expr) -> Result<Val> {
         let start = self.reads();
         let value = self.eval(expr)?;
-        self.note_made(start, Some(&value));
+        self.note_argument(start, Some(&value));
         Ok(value)
     }
 
-    /// Notes an intermediate value, which was evaluated since `start`.
-    pub(super) fn note_made(&self, start: ReadCount, value: Option<&Val>) {
-        if let Some(Val::Plain(data) | Val::Inside(data)) = value
-            && let Some(reads) = self.scope.functions.secret_reads()
-        {
-            reads.note_made(start, data);
-        }
+    /// Notes an argument that was evaluated since `start`.
+    pub(super) fn note_argument(&self, start: ReadCount, value: Option<&Val>) {
+        let note = |reads: &SecretReads, start, value: &Value| {
+            if reads.follows_variables() {
+                reads.note_output(start, value);
+            }
+        };
+        self.note_with(note, start, value);
     }
 
     /// The number of reads of secrets so far.
@@ -117,10 +122,19 @@ impl<'t> Runtime<'t> {
 
     /// Notes that an action, which began at `start`, prints a value.
     pub(super) fn note_output(&self, start: ReadCount, value: Option<&Val>) {
+        self.note_with(SecretReads::note_output, start, value);
+    }
+
+    fn note_with(
+        &self,
+        note: fn(&SecretReads, ReadCount, &Value),
+        start: ReadCount,
+        value: Option<&Val>,
+    ) {
         if let Some(Val::Plain(data) | Val::Inside(data)) = value
             && let Some(reads) = self.scope.functions.secret_reads()
         {
-            reads.note_output(start, data);
+            note(reads, start, data);
         }
     }
 

@@ -346,7 +346,7 @@ impl<'t> Runtime<'t> {
                     return self.write(escape, value, stage, pipe.stages.get(at + 1));
                 }
                 Some(function) => {
-                    self.note_made(start, value.as_ref());
+                    self.note_argument(start, value.as_ref());
                     self.call(function, &stage.arguments, value, span)?
                 }
                 None => Val::Missing,

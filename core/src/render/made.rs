@@ -1,7 +1,6 @@
 //! Hides what the code of a resource makes of a secret, such as `fromJSON(Data.account).password`.
 //!
-//! The languages collect those texts, and the host adds them to the private values of the run. The
-//! `content` of a file is left out: it is never shown, and most of its lines are public.
+//! The languages collect those texts, and the host adds them to the private values of the run.
 
 use alloc::rc::Rc;
 use alloc::vec::Vec;
@@ -15,7 +14,9 @@ use crate::value::{Text, Value, show};
 impl Env<'_> {
     /// Runs `code`, and hides what it makes of secrets. Its own words stay public.
     pub(crate) fn hiding<T>(&self, code: &str, evaluate: impl FnOnce() -> T) -> T {
-        let (result, made) = self.world.slips.secret_reads.collect(evaluate);
+        // The `content` of a file is closed as a whole, and its loops may be long.
+        let follows_variables = !self.caller.is_in_content;
+        let (result, made) = (self.world.slips.secret_reads).collect(follows_variables, evaluate);
         if !made.is_empty() {
             self.hide(&made, code);
         }
@@ -24,7 +25,7 @@ impl Env<'_> {
 
     /// Evaluates an expression, and hides what it makes of secrets.
     pub(super) fn evaluate_hiding(&self, code: &str, fuel: &Fuel) -> Result<Value> {
-        let Some(host) = self.network.filter(|_| !self.caller.is_in_content) else {
+        let Some(host) = self.network else {
             return self.evaluate_with(code, fuel);
         };
         let reads = &self.world.slips.secret_reads;
@@ -53,9 +54,12 @@ impl Env<'_> {
     fn hide(&self, made: &[Text], code: &str) {
         let Some(host) = self.network else { return };
         let known = host.private_values();
-        // Around a known secret, a line is public: the rest of a URL, or a pair of quotes.
-        let is_new = |line: &&str| known.found_in(line).next().is_none() && !code.contains(line);
-        let lines = made.iter().flat_map(|text| text.lines()).filter(is_new);
+        // Around a known secret, a text is public: the rest of a URL, or of a printed map.
+        let new = made
+            .iter()
+            .filter(|text| known.found_in(text).next().is_none());
+        let lines = new.flat_map(|text| text.lines());
+        let lines = lines.filter(|line| !code.contains(line));
         host.add_private(&Value::list(lines.map(Value::text).collect::<Vec<_>>()));
     }
 }

@@ -136,6 +136,8 @@ pub(crate) struct Slips {
     pub(crate) secret_reads: Rc<SecretReads>,
     /// Whether the template of `resources_jet_file` has read a secret.
     pub(crate) prints_secret: Cell<bool>,
+    /// The full paths of the site's files that the manifest has named with `..`.
+    pub(crate) above: RefCell<NameSet>,
     /// The paths of the templates that the current resource has read.
     pub(crate) templates: RefCell<NameSet>,
     /// See [`Env::overridden_keys`]: while the data is resolved, and afterwards.

@@ -287,6 +287,9 @@ impl World {
                 target.add_beside(&full);
             }
             self.early.add_beside(&full);
+            if path.contains("..") {
+                self.slips.above.borrow_mut().add(&full);
+            }
         }
         full
     }

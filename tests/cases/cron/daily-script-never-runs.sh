@@ -7,4 +7,4 @@ script backup.sh ', mode: "0755"'; refuses 4 'rename it' m.yaml
 script backup; refuses 4 'not executable' m.yaml
 [ -z "$(run-parts /etc/cron.daily)" ] || fail "run-parts starts a script that ccm refuses"
 script backup ', mode: "0755"'; applies
-has_text <(run-parts /etc/cron.daily) done
+has_text <(run-parts /etc/cron.daily) 'done'

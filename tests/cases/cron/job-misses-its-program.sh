@@ -11,4 +11,4 @@ END
 applies; stable
 cron -f &
 within 20 test -s /srv/log -a -s /tmp/report || fail "cron has not started a job"
-has_text /srv/log done; has_text /tmp/report 100%
+has_text /srv/log 'done'; has_text /tmp/report 100%

@@ -1,8 +1,8 @@
 # A private key of the machine goes into files that exist already, and that everybody can read.
 # Right: each resource fails and writes nothing, until the path gets a `mode`. A private file of the site is written.
 . "$LIB/secret-data.sh"
-mkdir /srv/site /srv/site/one; cd /srv/site/one
-(umask 077; echo correct-horse >/etc/tunnel.key; echo welcome >motd)
+mkdir -p /srv/site/hosts/one; cd /srv/site/hosts/one || fail 'no folder'
+(umask 077; echo correct-horse >/etc/tunnel.key; echo welcome >../../motd)
 touch /etc/tunnel.{conf,ini,env,pem}
 echo '{ccm: {resources: [line: [/etc/tunnel.env: {line: "KEY={{ Data.key }}"}]]}}' >role.yaml
 manifest <<'END'
@@ -10,11 +10,11 @@ manifest <<'END'
     - /etc/tunnel.conf: {content: "PrivateKey = {{ trim(file('/etc/tunnel.key')) }}\n"}
     - /etc/tunnel.ini: {into: ini, values: {key: "{{ trim(file('/etc/tunnel.key')) }}"}}
     - /etc/tunnel.pem: {source: /etc/tunnel.key}
-    - /etc/motd: {source: motd}
+    - /etc/motd: {source: ../../motd}
 - apply: [role.yaml: {data: {key: "{{ trim(file('/etc/tunnel.key')) }}"}}]
 END
 echo '  fail_on_error: false' >>m.yaml; echo old >/etc/motd
-ends 4 ccm apply m.yaml
+ends 4 ccm apply "$PWD/m.yaml"
 for ending in conf ini env pem; do
     grep -q "everybody can read /etc/tunnel.$ending" out.txt || fail "not refused: $ending: $(cat out.txt)"
     [ ! -s /etc/tunnel.$ending ] || fail "tunnel.$ending was written"

@@ -53,3 +53,25 @@ fn the_public_words_around_a_secret_stay_readable() {
         assert!(shown.contains(&format!("true {wanted}")), "{code}\n{shown}");
     }
 }
+
+#[test]
+fn a_secret_that_a_readable_file_transforms_is_hidden() {
+    for code in [
+        "upper(SECRET)",
+        r#"jet('[[ x := upper(SECRET) ]]pw [[ x ]]')"#,
+    ] {
+        let code = code.replace("SECRET", r#"kvGet("vault", "token")"#);
+        let content = format!("user ann\n{{{{ {code} }}}}\n");
+        let file = format!("file: {{name: /a, mode: '0644', content: {content:?}}}");
+        let shown = shown(&file, host());
+        assert!(!shown.contains("CANARY"), "{code}\n{shown}");
+        assert!(shown.contains("user ann"), "{code}\n{shown}");
+    }
+}
+
+#[test]
+fn the_unread_members_of_a_secret_stay_readable() {
+    let host = machine().with_key_value("vault", "token", "backup:canary");
+    let shown = shown_of_command("{{ split(SECRET, ':')[1] }} /srv/backup", host);
+    assert!(shown.contains("true REDACTED /srv/backup"), "{shown}");
+}

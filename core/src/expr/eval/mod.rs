@@ -201,7 +201,7 @@ impl<'a> Evaluator<'a> {
                 key,
                 optional,
             } => self
-                .index(id, *base, *key, *optional)
+                .making(|this| this.index(id, *base, *key, *optional))
                 .and_then(|val| self.usable(id, val)),
             Node::Slice { base, from, to } => {
                 self.making(|this| this.slice(id, *base, [*from, *to]))

@@ -88,7 +88,7 @@ impl Evaluator<'_> {
         let start = self.reads();
         let val = make(self)?;
         if let (Val::Plain(value), Some(reads)) = (&val, self.scope.functions.secret_reads()) {
-            reads.note_made(start, value);
+            reads.note_step(start, value);
         }
         Ok(val)
     }

@@ -150,10 +150,13 @@ impl Privacy {
         (found.kind == FileKind::Regular && found.mode & 0o004 != 0).then_some(found.mode)
     }
 
-    /// The mode of a file of the site may be an accident of its checkout, and FAT has no modes.
+    /// The mode of a file of the site may be an accident of its checkout. Those of the kernel and
+    /// of FAT say nothing about the content.
     fn reads_private_file_of_machine(&self, cache: &RunCache, host: &dyn Host) -> bool {
         self.files.iter().flat_map(|all| all.iter()).any(|file| {
             is_far_from_site(file, cache, host)
+                && !is_named_from_site(file, cache)
+                && !["/sys", "/proc"].iter().any(|top| folder::is_in(file, top))
                 && matches!(host.stat_target(file), Ok(Some(found)) if found.mode & 0o004 == 0)
                 && host.modeless(&path::parent(file)).is_none()
         })
@@ -327,6 +330,14 @@ fn is_far_from_site(file: &str, cache: &RunCache, host: &dyn Host) -> bool {
         folder::is_in(file, if above == "/" { &directory } else { &above })
     };
     path::is_absolute(file) && directories.peek().is_some() && !directories.any(is_near)
+}
+
+/// Whether a running manifest has named the file, or a directory above it, by a path with `..`.
+fn is_named_from_site(file: &str, cache: &RunCache) -> bool {
+    cache.run.manifests.borrow().running.iter().any(|manifest| {
+        let above = manifest.world.slips.above.borrow();
+        with_parents(file).any(|path| above.contains(path))
+    })
 }
 
 fn is_exempt(path: &str, cache: &RunCache, host: &dyn Host) -> bool {

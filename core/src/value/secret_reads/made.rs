@@ -15,6 +15,8 @@ pub(super) struct Made {
     texts: Vec<Text>,
     /// The output of the latest nested template. Its actions have been noted, and the rest is public.
     rendered: Option<Text>,
+    /// See [`SecretReads::follows_variables`].
+    follows_variables: bool,
 }
 
 impl Made {
@@ -29,16 +31,31 @@ impl Made {
 impl SecretReads {
     /// Runs an evaluation, and also returns what it has made of secrets. Inside another such
     /// evaluation, the outer one gets the texts.
-    pub(crate) fn collect<T>(&self, evaluate: impl FnOnce() -> T) -> (T, Vec<Text>) {
-        let is_outermost = !self.is_collecting();
-        self.made.borrow_mut().get_or_insert_default();
+    pub(crate) fn collect<T>(
+        &self,
+        follows_variables: bool,
+        evaluate: impl FnOnce() -> T,
+    ) -> (T, Vec<Text>) {
+        let is_outermost = self.made.borrow().is_none();
+        self.made.borrow_mut().get_or_insert_with(|| Made {
+            follows_variables,
+            ..Made::default()
+        });
         let result = evaluate();
         let made = self.made.borrow_mut().take_if(|_| is_outermost);
         (result, made.unwrap_or_default().texts)
     }
 
-    pub(crate) fn is_collecting(&self) -> bool {
-        self.made.borrow().is_some()
+    /// Whether a template must mark a variable that it makes of a secret.
+    pub(crate) fn follows_variables(&self) -> bool {
+        (self.made.borrow().as_ref()).is_some_and(|made| made.follows_variables)
+    }
+
+    /// Notes an intermediate result. Of a collection, code may use only a part.
+    pub(crate) fn note_step(&self, start: Count, value: &Value) {
+        if value.as_text().is_some() {
+            self.note_made(start, value);
+        }
     }
 
     /// Notes the new texts of a value that code has evaluated since `start`.
