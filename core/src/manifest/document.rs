@@ -610,7 +610,7 @@ mod tests {
             "ccm: {resources: }",
             "ccm: {resources: []}",
         ] {
-            assert!(read(text).is_err(), "{text}");
+            assert!(!refused(text).is_empty(), "{text}");
         }
         assert!(refused("ccm: {resources: [{exec: {}, file: {}}]}").contains("exec and file"));
         assert!(refused("ccm: {resources: [{exec: []}]}").contains("empty"));
