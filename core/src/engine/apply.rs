@@ -158,6 +158,7 @@ impl<'a> Steps<'a> {
 
     fn leave_out(&mut self, resource: &Planned, stage: &mut Stage<'_>) {
         warn_of_missed_edits(resource, None, self.run.mode.noop, self.plan, stage);
+        note_unmade(resource, None, self.plan, stage);
         let env = self.plan.env(&*stage.host);
         stage.session.editable.add(resource, &env);
         self.left_out += 1;
@@ -205,7 +206,7 @@ impl<'a> Steps<'a> {
         }
         second_turn::note(at, event, stage);
         note_unwritten(resource, event, self.plan, stage);
-        note_unmade(resource, event, self.plan, stage);
+        note_unmade(resource, Some(event), self.plan, stage);
         let env = self.plan.env(&*stage.host);
         stage.session.editable.add(resource, &env);
     }

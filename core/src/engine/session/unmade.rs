@@ -4,6 +4,7 @@
 //! required the command. A path that exists still gets its owner and mode.
 
 use super::Session;
+use crate::engine::announce::{Outlook, outlook};
 use crate::engine::event::Properties;
 use crate::engine::{Event, Plan, Stage};
 use crate::host::Host;
@@ -12,25 +13,32 @@ use crate::resource::system::real_path;
 use crate::resource::{Planned, Ready, Reference, unwritten};
 
 /// Remembers the `creates` of a command that has failed, or was skipped for its `require`.
+/// `event` is `None` if the command is not selected, which counts too.
 pub(in crate::engine) fn note_unmade(
     resource: &Planned,
-    event: &Event,
+    event: Option<&Event>,
     plan: &Plan,
     stage: &mut Stage<'_>,
 ) {
-    if !resource.kind.interaction.is_command || event.record().is_met() {
+    if !resource.kind.interaction.is_command || event.is_some_and(|event| event.record().is_met()) {
         return;
     }
     let host = &*stage.host;
     // The requirement may be what makes the commands of its templates safe.
     let _permit = plan.world.commands.permit(Permission::Refused);
-    let ready = match &event.properties {
+    if event.is_none() && outlook(resource, &plan.env(host)) != Outlook::MayRun {
+        return;
+    }
+    let ready = match event.and_then(|event| event.properties.as_ref()) {
         Some(Properties::Resolved(ready)) => Some(ready.clone()),
         Some(Properties::Written(_)) | None => resource.preview(&plan.world.for_paths(), host).ok(),
     };
     if let Some(path) = ready.as_ref().and_then(unwritten::result_of_command)
         && let Ok(path) = real_path::of_source(path, host)
-        && let Some(command) = Reference::parse(event.without(&stage.private()).title())
+        && let Some(command) = Reference::parse(match event {
+            Some(event) => event.without(&stage.private()).title(),
+            None => resource.without(&stage.private()).title(),
+        })
     {
         stage.session.unmade.insert(path.into(), command);
     }

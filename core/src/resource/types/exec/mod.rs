@@ -99,9 +99,10 @@ properties! {
     ///
     /// A later subscription to the path in `creates` follows the command.
     ///
-    /// If the command fails, or is skipped for its `require`, a `file` without content is skipped
-    /// rather than create that path empty. If such a `file` comes first, or a guard holds the
-    /// command back, the empty file satisfies `creates`. ccm warns if its `mode` is private.
+    /// If the command fails, is skipped for its `require`, or is not selected, a `file` without
+    /// content is skipped rather than create that path empty. If such a `file` comes first, or a
+    /// guard holds the command back, the empty file satisfies `creates`. ccm warns if its `mode` is
+    /// private.
     ///
     /// ## Output
     ///
