@@ -56,6 +56,16 @@ pub(super) fn closes(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
     })
 }
 
+/// Whether the run gives `directory` a mode that keeps others from entering it.
+pub(crate) fn closes_directory(directory: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    any(directory, cache, host, &|manifest, given, below| {
+        let manifests = cache.run.manifests.borrow();
+        below.is_empty()
+            && given.lets_others_enter() == Some(false)
+            && manifests.takes_effect(manifest, &given.resource)
+    })
+}
+
 /// Whether a resource may open `directory` for all users. One that has failed or is left out counts
 /// too, since the next run applies it.
 pub(super) fn may_open(directory: &str, cache: &RunCache, host: &dyn Host) -> bool {

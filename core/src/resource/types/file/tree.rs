@@ -22,7 +22,9 @@ use crate::resource::system::diff::{Difference, FileChange, Side};
 use crate::resource::system::managed::{Managed, Others, with_parents};
 use crate::resource::system::owner::{Inherited, SETGID};
 use crate::resource::system::setuid::{self, Dropped, Ids};
-use crate::resource::system::{ignored, privacy, purge, real_path, submodule, text_file};
+use crate::resource::system::{
+    given_modes, ignored, privacy, purge, real_path, submodule, text_file,
+};
 use crate::resource::{Common, RunCache};
 use crate::text::case::lower;
 use crate::text::path;
@@ -78,6 +80,7 @@ pub(super) fn compare(
     }
     let mut warnings = Vec::new();
     for step in &written {
+        require_open_system(step, source, cache, host)?;
         let path = &step.path;
         if let Operation::Copy { directory, .. } = &step.operation {
             if may_write {
@@ -423,7 +426,6 @@ impl Walk<'_> {
         {
             return Err(setuid::refusal(from).about("source"));
         }
-        require_open_system(&path, from, found.as_ref(), &attributes)?;
         let operation = match (source.kind, &found) {
             (FileKind::Special(_), _) => {
                 let text = format!("{from} is a FIFO, socket or device, which is not copied");
@@ -606,20 +608,23 @@ impl Walk<'_> {
 }
 
 /// Refuses to close a directory that every user and daemon needs, as a source that was checked out
-/// under the umask 027 would.
+/// under the umask 027 would. Another resource may close it on purpose.
 fn require_open_system(
-    path: &str,
-    from: &str,
-    found: Option<&Stat>,
-    wanted: &Attributes,
+    step: &PathChange,
+    source: &str,
+    cache: &RunCache,
+    host: &dyn Host,
 ) -> Result<()> {
-    let is_open = |mode: u32| mode & 0o001 != 0;
-    let closes = found.is_some_and(|found| is_open(found.mode)) && !wanted.mode.is_none_or(is_open);
-    if !closes || !SYSTEM.contains(&path) {
+    let path = &*step.path;
+    let closes = |(found, mode): (Stat, u32)| found.mode & !mode & 0o001 != 0;
+    if !SYSTEM.contains(&path)
+        || !mode_change(step, host).is_some_and(closes)
+        || given_modes::closes_directory(path, cache, host)
+    {
         return Ok(());
     }
     Err(Error::invalid(format!(
-        "the copy of {from} would close {path} to other users: check the source out with the \
+        "the copy of {source} would close {path} to other users: check the source out with the \
          umask 022, or open it with `chmod -R o+rX`"
     )))
 }
