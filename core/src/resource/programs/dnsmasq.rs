@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::host::Host;
+use crate::resource::RunCache;
 use crate::resource::system::{text_file, uci};
 use crate::text::{lines, path};
 
@@ -11,7 +12,7 @@ use crate::text::{lines, path};
 ///
 /// Lists of hosts lie among the drop-ins too. So a name without `.conf` counts only if the machine
 /// reads its directory, and no filter for that directory leaves it out.
-pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
+pub(crate) fn reads(file: &str, cache: &RunCache, host: &dyn Host) -> bool {
     let (directory, name) = (path::parent(file), path::name(file));
     let is_conf = name.ends_with(".conf");
     // The path alone rules out most files, which saves reading the settings.
@@ -31,9 +32,9 @@ pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
             || directories_of_uci(host).iter().any(is_own);
     }
     let mut values = directories_of_uci(host);
-    values.extend(settings(MAIN, "conf-dir", host));
+    values.extend(settings(MAIN, "conf-dir", cache, host));
     // A shell reads this file, so the last line wins.
-    values.extend(settings("/etc/default/dnsmasq", "CONFIG_DIR", host).pop());
+    values.extend(settings("/etc/default/dnsmasq", "CONFIG_DIR", cache, host).pop());
     values.retain(is_own);
     let is_skipped = name.starts_with(['.', '#']) || name.ends_with('~');
     !is_skipped
@@ -66,14 +67,25 @@ fn directories_of_uci(host: &dyn Host) -> Vec<String> {
     values.map(String::from).collect()
 }
 
-/// The values of the lines `KEY=VALUE` in a file.
-fn settings(file: &str, key: &str, host: &dyn Host) -> Vec<String> {
+/// The values of the lines `KEY=VALUE` in a file, once the run has written it.
+fn settings(file: &str, key: &str, cache: &RunCache, host: &dyn Host) -> Vec<String> {
     let value = |line: &[u8]| {
         let line = lines::text(line);
         let (name, value) = line.split('#').next()?.split_once('=')?;
         (name.trim() == key).then(|| value.trim().trim_matches(['"', '\'']).into())
     };
-    let text = text_file::read(file, host).unwrap_or_default();
+    let mut text = text_file::read(file, host).unwrap_or_default();
+    for manifest in cache.run.manifests.borrow().all() {
+        for resource in &manifest.resources {
+            let entry_file = resource.entry_file(cache, host);
+            if entry_file.as_deref().unwrap_or(&resource.common.name) == file
+                && manifest.will_run(resource)
+                && let Ok(ready) = resource.preview(&manifest.world.for_content(), host)
+            {
+                text = ready.edited(file, &text, Some(host)).unwrap_or(text);
+            }
+        }
+    }
     lines::split(&text).filter_map(value).collect()
 }
 

@@ -28,7 +28,7 @@ struct Checker {
     /// The arguments before the path of the new file.
     arguments: &'static [&'static str],
     /// Whether the program reads this path.
-    reads: fn(&str, &dyn Host) -> bool,
+    reads: fn(&str, &RunCache, &dyn Host) -> bool,
     /// Parts of the messages that name a line, but are only warnings.
     warnings: &'static [&'static str],
     /// Parts of the errors that name a line, but leave out its file.
@@ -39,7 +39,7 @@ const CHECKERS: [Checker; 3] = [
     Checker {
         program: "sshd",
         arguments: &["-t", "-f"],
-        reads: sshd::reads,
+        reads: |file, _, host| sshd::reads(file, host),
         warnings: &[
             "Deprecated option",
             "Unsupported option",
@@ -51,7 +51,7 @@ const CHECKERS: [Checker; 3] = [
     Checker {
         program: "visudo",
         arguments: &["-c", "-f"],
-        reads: sudo::reads,
+        reads: |file, _, host| sudo::reads(file, host),
         warnings: &[
             "Warning:",
             "but not defined",
@@ -139,7 +139,7 @@ impl Target<'_> {
         cache: &RunCache,
         host: &mut dyn Host,
     ) -> Result<T> {
-        let Some((checker, program)) = self.checker(host) else {
+        let Some((checker, program)) = self.checker(cache, host) else {
             return write(None, host);
         };
         if checker.program == "sshd" {
@@ -155,7 +155,7 @@ impl Target<'_> {
             let host = &*host;
             let may_clash = || {
                 loses_lines(
-                    &|file| file == self.name || (checker.reads)(file, host),
+                    &|file| file == self.name || (checker.reads)(file, cache, host),
                     cache,
                 )
             };
@@ -186,10 +186,10 @@ impl Target<'_> {
     }
 
     /// The checker of the file and the path of its program, if that is installed.
-    fn checker(self, host: &dyn Host) -> Option<(&'static Checker, String)> {
+    fn checker(self, cache: &RunCache, host: &dyn Host) -> Option<(&'static Checker, String)> {
         let checker = CHECKERS.iter().find(|checker| {
-            (checker.reads)(self.name, host)
-                || (self.path != self.name && (checker.reads)(self.path, host))
+            (checker.reads)(self.name, cache, host)
+                || (self.path != self.name && (checker.reads)(self.path, cache, host))
         })?;
         // A program that has lost its mode is installed too, and must not pass for a missing one.
         let unstartable = || {
