@@ -61,7 +61,7 @@ fn purge_spares_creates_in_each_spelling_and_place() {
             let host = host().with_link("/alias", "d").with_file("/d/key", "old");
             let mut host = host.with_file("/d/stray", "");
             reloads(&[purge, make], &[MAKE], &mut host);
-            assert_eq!(host.text("/d/key").as_deref(), Some("old"), "{make}");
+            assert_eq!(host.text("/d/key"), Some("old"), "{make}");
             assert_eq!(host.text("/d/stray"), None, "{make}");
         }
     }

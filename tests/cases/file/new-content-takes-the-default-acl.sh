@@ -12,4 +12,4 @@ manifest <<'END'
     - /srv/d: {ensure: directory, source: source, recurse: true}
 END
 applies; stable; has_modes '640 640' /srv/d/{one,1}
-has_text <(cd /srv/d; runuser -u eve -- find . -type f -readable) ./added
+has_text <(cd /srv/d && runuser -u eve -- find . -type f -readable) ./added

@@ -13,4 +13,4 @@ manifest <<'END'
 END
 applies; stable
 touch /etc/app/{old.conf,identity,g2.crt,.hidden}; applies
-has_text <(LC_ALL=C ls -A /etc/app | xargs) 'a g.crt host.key host.key.pub id id.pub private.pem public secret'
+has_text <(find /etc/app -mindepth 1 -maxdepth 1 -printf '%f\n' | LC_ALL=C sort | xargs) 'a g.crt host.key host.key.pub id id.pub private.pem public secret'
