@@ -87,7 +87,10 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
             Some(Properties::Resolved(resource)) => Some(resource),
             Some(Properties::Written(_)) | None => None,
         };
-        stage.session.cache.skip_change(resource, &*stage.host);
+        stage
+            .session
+            .cache
+            .skip_change(resource, &event.deltas, &*stage.host);
     }
     if event.noop || !(event.outcome.changed || event.outcome.failed) {
         return;
@@ -99,7 +102,7 @@ pub(super) fn note(resource: &Planned, event: &Event, run: &Run, stage: &mut Sta
     let Some(Properties::Resolved(resource)) = &event.properties else {
         return;
     };
-    if let Some(follow_up) = cache.end_change(resource, &*stage.host)
+    if let Some(follow_up) = cache.end_change(resource, &event.deltas, &*stage.host)
         && (follow_up.ends_run() || !event.outcome.failed)
     {
         stage.session.unfinished.push(Unfinished {

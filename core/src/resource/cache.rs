@@ -32,7 +32,7 @@ use super::system::privacy::NewFiles;
 use super::system::text_file;
 use super::types::service::later;
 use super::types::{cron, hostname, package, service, uci};
-use super::{Planned, Ready};
+use super::{Deltas, Planned, Ready};
 use crate::error::Result;
 use crate::host::Host;
 use crate::value::{NameMap, Text};
@@ -133,15 +133,20 @@ impl RunCache {
 
     /// Notes that a resource may have changed the machine. Returns the action that it defers to the
     /// end of the run.
-    pub(crate) fn end_change(&self, resource: &Ready, host: &dyn Host) -> Option<FollowUp> {
+    pub(crate) fn end_change(
+        &self,
+        resource: &Ready,
+        deltas: &Deltas,
+        host: &dyn Host,
+    ) -> Option<FollowUp> {
         let mut later = later::of(self);
         match resource.kind.name {
             "service" => {}
             "exec" | "package" => later.note_command(),
             _ => {
                 let writes = resource.writes(self, host);
-                later.note_files(service::has_units(&writes));
-                self.run.units.note(&writes, false);
+                later.note_files(service::has_units(&writes, host));
+                self.run.units.note(&writes, deltas);
             }
         }
         later.take()
@@ -154,10 +159,13 @@ impl RunCache {
 
     /// Notes that a dry run has left out a change. `resource` is `None` if it cannot be evaluated
     /// yet.
-    pub(crate) fn skip_change(&self, resource: Option<&Ready>, host: &dyn Host) {
+    pub(crate) fn skip_change(&self, resource: Option<&Ready>, deltas: &Deltas, host: &dyn Host) {
         self.services.may_be_outdated.set(true);
         if let Some(resource) = resource.filter(|resource| resource.kind.name != "service") {
-            self.run.units.note(&resource.writes(self, host), true);
+            let source = (resource.kind.interaction.copied_directory)(resource);
+            self.run
+                .units
+                .predict(&resource.writes(self, host), deltas, source, host);
         }
     }
 

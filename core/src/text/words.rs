@@ -80,6 +80,8 @@ pub(crate) struct SimpleCommand<'a> {
     pub(crate) bare: String,
     /// Whether a pipe follows the command.
     pub(crate) is_piped: bool,
+    /// Whether a single `&` follows the command.
+    pub(crate) is_background: bool,
 }
 
 impl SimpleCommand<'_> {
@@ -125,6 +127,7 @@ pub(crate) fn commands(line: &str) -> Vec<SimpleCommand<'_>> {
                 text: &line[from..to],
                 bare: bare[from..to].into(),
                 is_piped: end == "|" && !after.starts_with('|'),
+                is_background: end == "&" && !after.starts_with('&'),
             });
         }
         start = at + end.len();

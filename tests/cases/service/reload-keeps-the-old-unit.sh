@@ -22,6 +22,7 @@ workers 4; has_workers 4
 # A copy restarts the service only if the drop-in is among its changes.
 mkdir -p tree/systemd/system/app.service.d; workers 5; cp units/site.conf tree/systemd/system/app.service.d/
 site 'file: [/etc: {ensure: directory, source: tree, recurse: true}]' 'file#/etc/*'
+applies --noop m.yaml; grep -q 'have restarted' out.txt || fail "the dry run of a copy predicts no restart"
 has_workers 5; before=$(main_pid)
 echo 'port 443' >tree/app.conf; applies
 grep -q "app refreshed" out.txt && [ "$(main_pid)" = "$before" ] || fail "no reload, or a restart"

@@ -13,3 +13,13 @@ quietly inside /etc/init.d/meter start; within 10 test -s /run/meter.pid
 manifest <<<'- service: [meter: {ensure: stopped}]'
 refuses 4 '/etc/init.d/meter stop'
 quietly inside /etc/init.d/meter stop; stable
+
+# A new unit writes the same pid file.
+rm -f /run/meter.pid
+unit meter-ng.service '[Service]' 'ExecStart=/bin/sh -c "echo $$$$ >/run/meter.pid; exec /bin/sleep infinity"'
+quietly systemctl start meter-ng; within 10 test -s /run/meter.pid; stable
+quietly systemctl stop meter-ng; rm /run/meter.pid
+
+# A unit like rc.local only hosts the script's daemon.
+unit local.service '[Service]' Type=oneshot RemainAfterExit=yes 'ExecStart=/etc/init.d/meter start'
+quietly systemctl start local; within 10 test -s /run/meter.pid; refuses 4 '/etc/init.d/meter stop'

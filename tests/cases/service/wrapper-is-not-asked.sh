@@ -16,7 +16,11 @@ rm /run/up; applies --undoable m.yaml; ends 0 ccm undo; [ ! -e /run/up ] || fail
 program /opt/appctl <<<'case $1 in start) touch /run/up ;; *) echo "unknown: $1"; echo "Usage: appctl start"; exit 2 ;; esac'
 refuses 4 'remove `has_status: true`'
 manifest <<<'- service: [app: {}]'
-program /etc/init.d/K50job <<<$'# Lights the status LED.\nexec /opt/appctl "$@"'; sed -i s/app/job/ m.yaml; starts
+program /etc/init.d/K50job <<<$'# Also answers status.\nexec /opt/appctl "$@"'; sed -i s/app/job/ m.yaml; starts
+
+for code in 1 64; do
+    program /opt/appctl <<<"[ \$1 = start ] || exit $code"; refuses 4 'write `has_status: false`'
+done
 
 program /opt/appctl <<<'touch /run/asked'
 manifest <<<'- service: [job: {has_status: false}]'

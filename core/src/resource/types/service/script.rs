@@ -22,6 +22,8 @@ pub(super) struct Script {
     /// Whether the script supports `status`. Scripts that do not may print their usage instead, or
     /// even start something.
     pub(super) knows_status: bool,
+    /// Whether that is only inferred, since the script has no branch for `status`.
+    pub(super) is_status_guessed: bool,
     /// The programs, or their paths, after a word such as `--exec` or `killall`.
     pub(super) programs: Vec<String>,
     /// All words outside of comments, each between spaces.
@@ -123,9 +125,13 @@ impl Script {
             [only] => only.clone(),
             _ => None,
         };
+        let has_branch = has_status_branch(text);
+        let is_status_guessed = !has_branch
+            && (lists_status(text) || (pid_files.is_empty() && forwards_status(text, &variables)))
+            && !forwards_in_background(text, &variables);
         Ok(Self {
-            knows_status: knows_status(text)
-                || (pid_files.is_empty() && forwards_status(text, &variables)),
+            knows_status: has_branch || is_status_guessed,
+            is_status_guessed,
             pid_files,
             processes,
             status: only,
@@ -168,7 +174,7 @@ impl Script {
 }
 
 /// Whether `status` is an action of a script, and not only the name of a variable or a function.
-fn knows_status(text: &str) -> bool {
+fn has_status_branch(text: &str) -> bool {
     const COMPARISONS: [&str; 7] = [
         "= status",
         "= \"status\"",
@@ -178,17 +184,17 @@ fn knows_status(text: &str) -> bool {
         "[ status =",
         "[ \"status\" =",
     ];
-    let has = |parts: &[&str]| code(text).any(|line| parts.iter().any(|part| line.contains(part)));
-    let is_in_usage = has(&["|status", "status|"]);
     // A Debian script may delegate all actions to `init-d-script`.
-    if text.contains("init-d-script")
+    text.contains("init-d-script")
         || has_label(text, "status")
-        || has(&["status_of_proc", "stat*)", "status|\\"])
-        || has(&COMPARISONS)
-    {
-        return true;
-    }
-    let has_function = has(&["status()", "status ()"]);
+        || has_code(text, &["status_of_proc", "stat*)", "status|\\"])
+        || has_code(text, &COMPARISONS)
+}
+
+/// Whether `status` is in the usage of a script, or is a function that its action may call.
+fn lists_status(text: &str) -> bool {
+    let is_in_usage = has_code(text, &["|status", "status|"]);
+    let has_function = has_code(text, &["status()", "status ()"]);
     if has_label(text, "start") {
         // Outside the default branch, `$1` is more likely the argument of a function.
         return (is_in_usage && passes_action_on(text))
@@ -201,49 +207,92 @@ fn knows_status(text: &str) -> bool {
 /// file is the better evidence. A doubt means no, since a question runs the script.
 fn forwards_status(text: &str, variables: &Variables) -> bool {
     let lowercase = text.to_ascii_lowercase();
-    let mentions = |action| lowercase.contains(action);
     let calls_status =
         |command: &str| words::split(command).is_ok_and(|all| all.iter().any(|it| it == "status"));
-    let forwards = if has_label(text, "start") {
-        default_branches(text).any(|branch| passes_action_on(branch) || acts(branch, calls_status))
-    } else if mentions("start") && mentions("stop") {
-        passes_action_on(text)
+    let is_named = || mentions(&lowercase).next().is_some();
+    if has_label(text, "start") {
+        default_branches(text)
+            .any(|branch| (passes_action_on(branch) && is_named()) || acts(branch, calls_status))
+    } else if lowercase.contains("start") && lowercase.contains("stop") {
+        passes_action_on(text) && is_named()
     } else {
-        is_wrapper(text, variables)
-    };
-    mentions("status") && forwards
-}
-
-/// Whether a program gets the script's action as an argument. In a function, `$1` is the action
-/// only if the code outside of all functions has passed it.
-fn is_wrapper(text: &str, variables: &Variables) -> bool {
-    let has_action = |command: &str| {
-        let command = expand(command, variables).replace('"', "");
-        let is_action = |word: &str| ["$@", "$*", "$1"].contains(&word) || word.starts_with("${1");
-        command.split_whitespace().skip(1).any(is_action)
-    };
-    let calls_program = |command: &str| {
-        let first = command.split_whitespace().next().unwrap_or_default();
-        let is_function = ["()", " ()"]
-            .iter()
-            .any(|end| text.contains(&[first, end].concat()));
-        has_action(command) && !is_function && !["for", "set"].contains(&first)
-    };
-    acts(&outside_braces(text), has_action) && acts(text, calls_program)
-}
-
-/// The commands that are not in a function or in another group, each in a line.
-fn outside_braces(text: &str) -> String {
-    let (mut outside, mut depth) = (String::new(), 0_usize);
-    for command in words::commands(&words::without_labels(text)) {
-        let words = || command.bare.split_whitespace();
-        depth += words().filter(|word| word.ends_with('{')).count();
-        if depth == 0 {
-            outside.extend([command.text, "\n"]);
-        }
-        depth = depth.saturating_sub(words().filter(|word| *word == "}").count());
+        // With so little evidence, "the status" and "status LED" must not count.
+        let is_action = |(before, after)| {
+            !["a", "its", "the"].contains(&before)
+                && ["", "and", "is", "or", "too"].contains(&after)
+        };
+        mentions(&lowercase).any(is_action) && is_wrapper(text, variables)
     }
-    outside
+}
+
+/// The words before and after each `status` that is not an exit status, or part of a variable, an
+/// option or a path. Punctuation counts as an empty word.
+fn mentions(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    let is_part = |letter: char| letter.is_ascii_alphanumeric() || "_-$=".contains(letter);
+    text.match_indices("status").filter_map(move |(at, word)| {
+        let (before, after) = (&text[..at], &text[at + word.len()..]);
+        let is_in_list = before.ends_with("stop/") || before.ends_with("start/");
+        let is_word = !before.ends_with(is_part)
+            && !before.ends_with("${")
+            && (!before.ends_with(['/', '.']) || is_in_list)
+            && !after.starts_with(is_part);
+        let before = before
+            .trim_end_matches(' ')
+            .rsplit(|letter| !is_part(letter))
+            .next()?;
+        let after = after
+            .trim_start_matches(' ')
+            .split(|letter| !is_part(letter))
+            .next()?;
+        (is_word && !["exit", "local", "return"].contains(&before)).then_some((before, after))
+    })
+}
+
+/// Whether a script does nothing but hand its action to a program.
+fn is_wrapper(text: &str, variables: &Variables) -> bool {
+    const HARMLESS: [&str; 8] = [".", "cd", "exit", "export", "set", "ulimit", "umask", "}"];
+    let is_harmless = |command: &str| {
+        let is_assignment =
+            |word: &&String| word.split_once('=').is_some_and(|(name, _)| is_name(name));
+        let all = words::split(command).unwrap_or_default();
+        let program = all.iter().find(|word| !is_assignment(word));
+        program.is_none_or(|program| HARMLESS.contains(&&**program))
+    };
+    let forwards = |command: &str| has_action(command, variables);
+    acts(text, |command| forwards(command) && !is_harmless(command))
+        && !acts(text, |command| !forwards(command) && !is_harmless(command))
+}
+
+/// Whether an argument of a command is the script's action.
+fn has_action(command: &str, variables: &Variables) -> bool {
+    let is_action =
+        |word: &String| ["$@", "$*", "$1"].contains(&&**word) || word.starts_with("${1");
+    words::split(&expand(command, variables)).is_ok_and(|all| all.iter().skip(1).any(is_action))
+}
+
+/// Whether an unknown action reaches a command in the background. That gives no answer, and each
+/// question would leave a process.
+fn forwards_in_background(text: &str, variables: &Variables) -> bool {
+    let detaches = |code: &str| {
+        let commands = words::commands(code);
+        commands
+            .split_inclusive(|command| !command.is_piped)
+            .any(|pipeline| {
+                pipeline.iter().any(|command| command.is_background)
+                    && pipeline
+                        .iter()
+                        .any(|command| has_action(command.text.trim_end_matches(')'), variables))
+            })
+    };
+    if has_label(text, "start") {
+        default_branches(text).any(detaches)
+    } else {
+        detaches(text)
+    }
+}
+
+fn has_code(text: &str, parts: &[&str]) -> bool {
+    code(text).any(|line| parts.iter().any(|part| line.contains(part)))
 }
 
 /// The lines that are not comments.
@@ -437,6 +486,26 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
             ("# status LED\nfor word in \"$@\"; do wipe; done", false),
             ("# status LED\n/usr/bin/printf %s \"$1\"\nwipe", false),
             ("exec ctl \"$@\"", false),
+            ("# start/stop/status\nexec ctl \"$@\"", true),
+            ("# Lights the status LED\nexec led \"$@\"", false),
+            ("# Passes the exit status on.\nctl \"$1\"", false),
+            ("# Sets status.\nwipe\nnote \"$1\"", false),
+            ("# Sets status.\nnote \"led $1\"", false),
+            ("ctl \"$1\"\nstatus=$?\nexit $status", false),
+            (
+                "# start, stop\nctl \"$1\"\nstatus=$?\nexit ${status}",
+                false,
+            ),
+            (
+                "start) up ;;\n*) ctl --status-file /run/status $1 ;;",
+                false,
+            ),
+            ("# start, stop, status\nweb \"$@\" >/dev/null 2>&1 &", false),
+            ("echo 'start|status'\nweb \"$@\" | logger &", false),
+            (
+                "# status\nstart) web \"$@\" & ;;\n*) ctl $1 && exit ;;",
+                true,
+            ),
             ("start) up; status=$?; exit $status ;;", false),
             ("status() { echo OK; }\nstart) up; status ;;", false),
             ("start) x=$(prog status) ;;\n# status)", false),

@@ -182,7 +182,13 @@ pub(super) fn verify(
             if state.runs.answer == Answer::Failing && later::of(cx.cache).recovers(host)? {
                 continue;
             }
-            return Err(not_reached(remaining, &state, cx, host));
+            let error = not_reached(remaining, &state, cx, host);
+            return Err(match (remaining.run, Unit::find(name, init, host)) {
+                (Some(_), Ok(unit)) => unit
+                    .with_status(wanted.has_status)
+                    .doubt_status(error, host),
+                _ => error,
+            });
         }
         host.sleep(POLL_INTERVAL);
     }

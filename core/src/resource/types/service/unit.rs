@@ -155,6 +155,19 @@ impl Unit {
         })
     }
 
+    /// Adds the remedy to an error that may follow from a wrong guess that the script has `status`.
+    pub(super) fn doubt_status(&self, error: Error, host: &dyn Host) -> Error {
+        let is_guessed = self.init.info.name == "sysv"
+            && self.has_status.is_none()
+            && self
+                .read_script(host)
+                .is_ok_and(|script| script.is_status_guessed);
+        if !is_guessed {
+            return error;
+        }
+        error.with_hint("if the script has no action `status`, write `has_status: false`")
+    }
+
     /// Runs the commands that enable or disable the service at boot.
     pub(super) fn enable(&self, enable: bool, host: &mut dyn Host) -> Result<()> {
         let (lines, wanted) = if enable {

@@ -204,11 +204,12 @@ fn status(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Option<Report
         return Ok(Some(report));
     }
     let command = unit.question(INIT.runs.line, host);
-    let output = host.ask(&command)?;
+    let doubt = |error| unit.doubt_status(error, host);
+    let output = host.ask(&command).map_err(doubt)?;
     match (is_usage(&output), INIT.runs.answer(&unit.name, &output)) {
         (true, _) if unit.has_status.is_none() => Ok(None),
         (true, _) => Err(refused(&command, &output, "").with_hint("remove `has_status: true`")),
-        (false, None) => Err(refused(&command, &output, "")),
+        (false, None) => Err(doubt(refused(&command, &output, ""))),
         (false, report) => Ok(report),
     }
 }

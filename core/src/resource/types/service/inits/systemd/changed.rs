@@ -14,8 +14,8 @@ use crate::host::{Host, Timestamp};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
 use crate::resource::system::related::visit_paths;
-use crate::resource::types::service::unit::Unit;
-use crate::resource::{Common, Reference, RunCache, Writes};
+use crate::resource::types::service::unit::{Unit, text_of};
+use crate::resource::{Common, Deltas, Extent, Reference, RunCache, Writes};
 use crate::text::{path, wildcard};
 use crate::value::NameMap;
 
@@ -27,8 +27,10 @@ const INVOCATION: &str = "/run/systemd/units/invocation:";
 pub(crate) struct WrittenUnits(RefCell<NameMap<Written>>);
 
 /// What is known about the change of a file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Written {
+    /// The path is a directory that has lost no file, so its date says nothing.
+    Not,
     /// The file belongs to a tree, in which only other files may have changed.
     Possibly,
     Certainly,
@@ -37,20 +39,47 @@ enum Written {
 }
 
 impl WrittenUnits {
-    /// Notes the paths of a resource that has changed, or would have in a dry run.
-    pub(crate) fn note(&self, writes: &Writes, is_dry: bool) {
-        let is_tree = writes.files().count() != writes.iter().count();
-        // A unit may be a link to a file in any directory.
-        let is_unit = |path: &str| file::is_unit_path(path) || file::full_name(path) == path;
-        let mut all = self.0.borrow_mut();
-        for (path, _) in writes.iter().filter(|(path, _)| is_unit(path)) {
-            let written = match (is_tree, is_dry) {
-                (true, _) => all.get(path).copied().unwrap_or(Written::Possibly),
-                (false, false) => Written::Certainly,
-                (false, true) => Written::Predicted,
-            };
-            all.insert(path.into(), written);
+    /// Notes the paths of a resource that has changed.
+    pub(crate) fn note(&self, writes: &Writes, deltas: &Deltas) {
+        for (path, written) in changes(writes, deltas) {
+            self.add(path, written);
         }
+    }
+
+    /// Notes the paths of a resource whose change a dry run has left out. `source` is the directory
+    /// that it copies.
+    pub(crate) fn predict(
+        &self,
+        writes: &Writes,
+        deltas: &Deltas,
+        source: Option<&str>,
+        host: &dyn Host,
+    ) {
+        let tops = writes
+            .iter()
+            .filter(|(_, extent)| *extent == Extent::Directory);
+        let top = tops.last().map_or("", |(top, _)| top);
+        let differs = |path: &str| {
+            let below = path
+                .strip_prefix(top)
+                .unwrap_or(path)
+                .trim_start_matches('/');
+            let text = |path: &str| text_of(path, host).unwrap_or_default();
+            match source {
+                Some(source) => text(&path::join(&[source, below])) != text(path),
+                None => deltas.0.iter().any(|delta| delta.what == below),
+            }
+        };
+        for (path, written) in changes(writes, deltas) {
+            let is_due =
+                written == Written::Certainly || (written == Written::Possibly && differs(path));
+            self.add(path, if is_due { Written::Predicted } else { written });
+        }
+    }
+
+    fn add(&self, path: &str, written: Written) {
+        let written = self.get(path).map_or(written, |known| known.max(written));
+        self.0.borrow_mut().insert(path.into(), written);
     }
 
     fn get(&self, path: &str) -> Option<Written> {
@@ -64,8 +93,34 @@ impl WrittenUnits {
     }
 }
 
+/// The paths of units in `writes`, unless only an owner or a mode has changed.
+fn changes<'a>(writes: &'a Writes, deltas: &Deltas) -> impl Iterator<Item = (&'a str, Written)> {
+    let is_tree = writes.files().count() != writes.iter().count();
+    let removes = deltas.0.iter().any(|delta| delta.action == "remove");
+    let keeps_content = !deltas.0.is_empty()
+        && deltas.0.iter().all(|delta| {
+            delta.action == "change" && matches!(&*delta.what, "owner" | "group" | "mode")
+        });
+    // A unit may be a link to a file in any directory.
+    let is_unit = |path: &str| file::is_unit_path(path) || file::full_name(path) == path;
+    let units = writes
+        .iter()
+        .filter(move |(path, _)| !keeps_content && is_unit(path));
+    units.map(move |(path, extent)| {
+        let is_directory = matches!(extent, Extent::Directory | Extent::Subdirectory);
+        let written = if is_directory && !removes {
+            Written::Not
+        } else if is_tree && extent != Extent::Directory {
+            Written::Possibly
+        } else {
+            Written::Certainly
+        };
+        (path, written)
+    })
+}
+
 /// Whether one of `causes` has changed a file of `unit`, and the unit has a process to replace.
-/// The date of a file shows a change by an earlier run. A date in the future causes a restart.
+/// The date of a file shows a change by an earlier run.
 pub(super) fn needs_restart(
     unit: &Unit,
     causes: &[Reference],
@@ -75,7 +130,8 @@ pub(super) fn needs_restart(
     let (mut paths, started) = (paths(unit, cache, host), started(unit, host));
     paths.retain(|path| match cache.run.units.get(path) {
         Some(Written::Certainly | Written::Predicted) => true,
-        Some(Written::Possibly) | None => started.is_some() && modified(path, host) > started,
+        Some(Written::Possibly) | None => started.is_some() && is_newer(path, started, host),
+        Some(Written::Not) => false,
     });
     follows(causes, &paths, cache, host) && has_process(unit, host)
 }
@@ -93,12 +149,15 @@ pub(super) fn finding(
     let (mut paths, started) = (paths(unit, cache, host), started(unit, host));
     paths.retain(|path| match cache.run.units.get(path) {
         Some(Written::Predicted) => true,
-        Some(Written::Certainly | Written::Possibly) => modified(path, host) > started,
-        None => false,
+        Some(Written::Certainly | Written::Possibly) => is_newer(path, started, host),
+        Some(Written::Not) | None => false,
     });
     let path = paths.last()?;
     // The restart by a subscription may still be to come.
-    if follows(&common.subscribe, &paths, cache, host) || !has_process(unit, host) {
+    if follows(&common.subscribe, &paths, cache, host)
+        || is_left_to_command(&paths, cache, host)
+        || !has_process(unit, host)
+    {
         return None;
     }
     let text = format!(
@@ -109,21 +168,44 @@ pub(super) fn finding(
     Some(Error::invalid(text).named(Lint::OldUnit))
 }
 
+/// Whether a dry run has left out an `exec` that subscribes to one of `paths`, and so may restart
+/// the service.
+fn is_left_to_command(paths: &[String], cache: &RunCache, host: &dyn Host) -> bool {
+    let mut references = Vec::new();
+    for manifest in cache
+        .run
+        .manifests
+        .borrow()
+        .all()
+        .filter(|manifest| !manifest.changes)
+    {
+        let commands = manifest
+            .resources
+            .iter()
+            .filter(|resource| resource.kind.name == "exec");
+        references.extend(commands.flat_map(|command| command.common.subscribe.iter().cloned()));
+    }
+    follows(&references, paths, cache, host)
+}
+
 /// The paths that define `unit`, or did before this run: unit files, the targets of links, and
 /// each directory of drop-ins before its files.
 fn paths(unit: &Unit, cache: &RunCache, host: &dyn Host) -> Vec<String> {
-    let written = cache.run.units.0.borrow();
-    let mut paths = Vec::new();
-    for candidate in file::candidates(&file::full_name(&unit.name)) {
-        let (directory, prefix) = (format!("{candidate}.d"), format!("{candidate}.d/"));
+    let (written, name) = (cache.run.units.0.borrow(), file::full_name(&unit.name));
+    let (mut paths, mut directories) = (Vec::new(), file::shared_directories(&name));
+    for candidate in file::candidates(&name) {
+        directories.push(format!("{candidate}.d"));
+        paths.extend(real_path::of(&candidate, host));
+        paths.push(candidate);
+    }
+    for directory in directories {
+        let prefix = format!("{directory}/");
         let names = host.list(&directory).unwrap_or_default();
         let present = names.iter().map(|name| path::join(&[&directory, name]));
         let listed = written.starting_with(&prefix).map(|path| (&**path).into());
         let mut drop_ins: Vec<String> = present.chain(listed).collect();
         drop_ins.retain(|path| path.ends_with(".conf"));
         paths.push(directory);
-        paths.extend(real_path::of(&candidate, host));
-        paths.push(candidate);
         paths.append(&mut drop_ins);
     }
     paths.retain(|path| written.contains_key(path) || matches!(host.stat(path), Ok(Some(_))));
@@ -151,9 +233,11 @@ fn started(unit: &Unit, host: &dyn Host) -> Option<Timestamp> {
     Some(host.stat(&link).ok()??.modified)
 }
 
-/// When a path was changed. The directory above a removed path has the date of the removal.
-fn modified(path: &str, host: &dyn Host) -> Option<Timestamp> {
-    with_parents(path).find_map(|path| Some(host.stat(path).ok()??.modified))
+/// Whether a path was changed between `started` and now. The directory above a removed path has the
+/// date of the removal.
+fn is_newer(path: &str, started: Option<Timestamp>, host: &dyn Host) -> bool {
+    let modified = with_parents(path).find_map(|path| Some(host.stat(path).ok()??.modified));
+    modified > started && modified <= Some(host.now())
 }
 
 fn has_process(unit: &Unit, host: &dyn Host) -> bool {

@@ -38,10 +38,7 @@ pub(super) struct UnitFile {
 
 impl UnitFile {
     pub(super) fn read(name: &str, host: &dyn Host) -> Result<Self> {
-        let mut file = Self {
-            name: full_name(name),
-            settings: Vec::new(),
-        };
+        let mut file = Self::parse(name, "");
         for path in find(&file.name, host)?
             .into_iter()
             .chain(drop_ins(&file.name, host)?)
@@ -49,6 +46,16 @@ impl UnitFile {
             file.add(&text_of(&path, host)?);
         }
         Ok(file)
+    }
+
+    /// The settings of a single file, which belongs to the unit `name`.
+    pub(super) fn parse(name: &str, text: &str) -> Self {
+        let mut file = Self {
+            name: full_name(name),
+            settings: Vec::new(),
+        };
+        file.add(text);
+        file
     }
 
     fn add(&mut self, text: &str) {
@@ -108,10 +115,23 @@ impl UnitFile {
 
     /// Whether the unit is inactive again after a successful start.
     pub(super) fn is_job(&self) -> bool {
-        let last = |key| self.words(key).first().unwrap_or(&"").to_ascii_lowercase();
-        let remains = last("[Service]RemainAfterExit");
-        last("[Service]Type") == "oneshot"
-            && !matches!(&*remains, "1" | "yes" | "y" | "true" | "t" | "on")
+        self.last("[Service]Type") == "oneshot" && !self.remains()
+    }
+
+    /// Whether the unit may hold daemons that are not its own, as cron and `rc.local` do.
+    pub(super) fn hosts_others(&self) -> bool {
+        self.remains()
+            || matches!(&*self.last("[Service]KillMode"), "process" | "none")
+            || self.name.starts_with("user@")
+    }
+
+    fn remains(&self) -> bool {
+        let remains = self.last("[Service]RemainAfterExit");
+        matches!(&*remains, "1" | "yes" | "y" | "true" | "t" | "on")
+    }
+
+    fn last(&self, key: &str) -> String {
+        self.words(key).first().unwrap_or(&"").to_ascii_lowercase()
     }
 
     /// The unit's conditions, as lines such as `ConditionPathExists=/etc/web.conf`.
@@ -143,8 +163,14 @@ pub(in crate::resource::types::service) fn is_unit_path(path: &str) -> bool {
 }
 
 /// Whether `writes` may include a unit file. An archive may unpack one anywhere in its directory.
-pub(crate) fn has_units(writes: &Writes) -> bool {
-    UNITS.iter().any(|folder| writes.covers(folder))
+pub(crate) fn has_units(writes: &Writes, host: &dyn Host) -> bool {
+    let is_used = |folder: &str| {
+        writes.iter().any(|(path, _)| path.starts_with(folder))
+            || host.list(folder).is_ok_and(|names| !names.is_empty())
+    };
+    UNITS
+        .iter()
+        .any(|folder| writes.covers(folder) && is_used(folder))
 }
 
 /// The instance name: `tty1` for `getty@tty1.service`.
@@ -188,6 +214,20 @@ pub(super) fn candidates(name: &str) -> Vec<String> {
     let names = [name.to_string()].into_iter().chain(template(name));
     names
         .flat_map(|name| UNITS.map(|folder| format!("{folder}/{name}")))
+        .collect()
+}
+
+/// The directories whose drop-ins a unit shares with others: `service.d` and `web-.service.d` for
+/// `web-api.service`.
+pub(super) fn shared_directories(name: &str) -> Vec<String> {
+    let (stem, kind) = name.rsplit_once('.').unwrap_or_default();
+    let stem = stem.split('@').next().unwrap_or_default();
+    let prefixes = stem
+        .match_indices('-')
+        .map(|(at, _)| format!("{}-.{kind}", &stem[..at]));
+    let names = prefixes.chain([kind.to_string()]);
+    names
+        .flat_map(|name| UNITS.map(|folder| format!("{folder}/{name}.d")))
         .collect()
 }
 

@@ -4,7 +4,8 @@
 //! finds out whether a start would wait for this run. `links` does the work of `systemctl` for a
 //! system that is not running, and `preset` keeps its first boot from undoing that. `socket` starts a
 //! socket whose service runs, and `ssh` refreshes an sshd that has a socket. Both ask `dependents`
-//! what else they stop. `changed` finds the unit files that are newer than their process.
+//! what else they stop. `changed` finds the unit files that are newer than their process, and
+//! `starters` the files that may start a static unit.
 //!
 //! `enable: true` adds missing links and removes none. It also turns an unmet `Condition…=` of the
 //! unit from an error into a warning.
@@ -14,8 +15,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Rules;
-use crate::error::{Error, Result};
+use crate::error::{Error, Lint, Result};
 use crate::host::Host;
+use crate::resource::system::processes;
 use crate::resource::types::service::action::Verb;
 use crate::resource::types::service::all::{Layout, Overview, Reported};
 use crate::resource::types::service::init::Answer::{
@@ -38,6 +40,7 @@ mod order;
 pub(in crate::resource::types::service) mod preset;
 mod socket;
 pub(in crate::resource::types::service) mod ssh;
+mod starters;
 
 pub(crate) use changed::WrittenUnits;
 use file::UnitFile;
@@ -305,8 +308,10 @@ pub(in crate::resource::types::service) fn findings(
     let mut findings = Vec::from_iter(changed::finding(&unit, common, cache, host));
     if wanted.enable == Some(true)
         && wanted.ensure == Some(Ensure::Running)
+        && !common.allowed.has(Lint::StaticUnit)
         && !cache.run.units.has_predicted()
         && install::is_local_and_static(&unit.name, host).unwrap_or(false)
+        && !starters::may_exist(&unit.name, cache, host).unwrap_or(true)
         && !all::reported(&common.name, &INIT, cache, host).is_pulled_in
     {
         findings.extend(install::finding(&unit, host));
@@ -331,7 +336,17 @@ pub(in crate::resource::types::service) fn refuse_script(
     }
     let unit = Unit::find(name.trim_end_matches(".service"), &INIT, host)?;
     let script = unit.read_script(host)?;
-    if !script.has_daemon() || process::recorded_daemon(&unit, &script, host)?.is_none() {
+    if !script.has_daemon() {
+        return Ok(());
+    }
+    let Some(pid) = process::recorded_daemon(&unit, &script, host)? else {
+        return Ok(());
+    };
+    // A unit that has replaced the script may write the same pid file.
+    if let Some(owner) = order::service_in(&processes::text(&pid, "cgroup", host)?)
+        && order::own_unit(host)?.as_ref() != Some(&owner)
+        && !UnitFile::read(&owner, host)?.hosts_others()
+    {
         return Ok(());
     }
     Err(Error::invalid(format!(

@@ -17,13 +17,17 @@ use crate::value::Text;
 
 /// The service that this process belongs to.
 pub(super) fn own_unit(host: &dyn Host) -> Result<Option<String>> {
-    let groups = text_of(CONTROL_GROUPS, host)?;
+    Ok(service_in(&text_of(CONTROL_GROUPS, host)?))
+}
+
+/// The service in the text of `/proc/PID/cgroup`.
+pub(super) fn service_in(groups: &str) -> Option<String> {
     let lines = groups.lines();
     let lines = lines.filter(|line| line.starts_with("0::") || line.contains(":name=systemd:"));
     let mut parts = lines.flat_map(|line| line.rsplit('/'));
-    Ok(parts
+    parts
         .find(|part| part.ends_with(".service"))
-        .map(String::from))
+        .map(String::from)
 }
 
 /// Whether a start of `unit` would wait for the unit that runs ccm. Follows `After`, breadth first.
