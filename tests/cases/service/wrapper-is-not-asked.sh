@@ -25,3 +25,6 @@ done
 program /opt/appctl <<<'touch /run/asked'
 manifest <<<'- service: [job: {has_status: false}]'
 stable; [ ! -e /run/asked ] || fail "the script was asked"
+
+program /etc/init.d/S50app <<<'case $1 in start) touch /run/up ;; status) echo "usage of quota: 0"; test -e /run/up || exit 3 ;; esac'
+manifest <<<'- service: [app: {}]'; starts

@@ -104,11 +104,12 @@ properties! {
     /// ones. Their change restarts the service even with `on_change: reload`, unless it has no
     /// main process, like a firewall. Without that subscription, ccm only warns. It runs
     /// `systemctl daemon-reload` by itself. An init script gets neither this restart nor the
-    /// warning.
+    /// warning. A reload does not read an `EnvironmentFile` again, so a service that subscribes
+    /// to one needs `on_change: restart`.
     ///
     /// On OpenWrt, ccm restarts two services where a reload would keep old settings: `dnsmasq`
     /// after any change but that of a file in /etc/config, and `firewall` once a set has lost an
-    /// entry or a file of /etc/nftables.d has changed.
+    /// entry or an included file of nftables has changed.
     ///
     /// While `ssh.socket` is active, any refresh of `ssh` restarts the socket and the service.
     /// ccm then also starts the units that were running and depend on either, such as a tunnel.

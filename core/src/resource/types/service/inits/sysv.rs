@@ -311,14 +311,15 @@ fn has_reloaded(script: &str, output: &Output) -> bool {
     !has_no_branch && !is_usage(output)
 }
 
-/// Whether a script has printed its usage. A success needs more evidence, since a status may
-/// report the usage of memory.
+/// Whether a script has printed its usage. The codes for "running" and "not running" need more
+/// evidence, since a status may report the usage of memory.
 fn is_usage(output: &Output) -> bool {
     [&output.stdout, &output.stderr].into_iter().any(|stream| {
         let text = String::from_utf8_lossy(stream).to_ascii_lowercase();
         let begins = |line: &str| line.trim_start_matches([' ', '*']).starts_with("usage");
         match output.code {
             0 => begins(&text) && text.contains("start"),
+            3 => text.lines().any(begins) && text.contains("start"),
             _ => text.lines().any(begins),
         }
     })
