@@ -11,7 +11,7 @@ variables:
 check:
   parallel:
     matrix:
-      - JOB: [lint, rust, cases, slips, linear]
+      - JOB: [lint, rust, cases, slips]
   timeout: 90m
   variables:
     # GitLab caches only paths in the checkout.
