@@ -11,8 +11,8 @@ use super::{Part, Resolved};
 use crate::error::{Error, Lint, Severity};
 use crate::expr;
 use crate::render::{
-    Env, Flaws, Mark, Slip, TextKind, argument_warning, expressions, mistake_in, script_argument,
-    unclosed, value_mistake,
+    Env, Flaws, Mark, Slip, TextKind, argument_warning, expressions, foreign_lookup, mistake_in,
+    script_argument, unclosed, value_mistake,
 };
 use crate::span::{Source, Span};
 use crate::text::bytes;
@@ -275,7 +275,7 @@ fn mistake(part: Part<'_>, has_data: bool) -> Option<Error> {
         Some(slip) if value_mistake(text, true).is_some() => slip.named(Lint::UnevaluatedText),
         Some(slip) => slip,
         None if is_private || !bytes::has(text, b'{') => return None,
-        None => unclosed(text, false)?.1,
+        None => (unclosed(text, false).map(|(_, slip)| slip)).or_else(|| foreign_lookup(text))?,
     };
     // A random password can have braces.
     if is_private {

@@ -53,7 +53,7 @@ pub(crate) use template_name::is_template_name;
 pub(crate) use tree::literals;
 pub(crate) use tree::templates_in;
 pub(crate) use unevaluated::{
-    conflict_marker, copied_code, text_of, unclosed, undelimited, value_mistake,
+    conflict_marker, copied_code, foreign_lookup, text_of, unclosed, undelimited, value_mistake,
 };
 pub(crate) use whole::{whole_expression, with_line_break};
 pub(crate) use world::{Layer, Shared};

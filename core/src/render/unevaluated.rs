@@ -136,6 +136,20 @@ pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
     Some((Span::new(range.start, range.end), slip))
 }
 
+/// The warning for a value of data with the `lookup` of another program. A site that has come from
+/// there would write it in place of the value.
+pub(crate) fn foreign_lookup(text: &str) -> Option<Error> {
+    stray_code(text, BRACES, |line, _, _| {
+        let code = line.strip_prefix('{')?.trim_start();
+        is_foreign_lookup(code).then_some(1)
+    })?;
+    let slip = Error::invalid(message("this lookup(…)", false, BRACES));
+    Some(
+        slip.named(Lint::UnevaluatedText)
+            .with_severity(Severity::Warning),
+    )
+}
+
 /// The position of the first comment of Jinja outside of expressions.
 pub(super) fn jinja_comment(text: &str) -> Option<usize> {
     let found = stray_code(text, BRACES, |line, _, _| {

@@ -100,6 +100,8 @@ enum Edit {
     Doubled,
     /// One of the names lacks a letter.
     Lost,
+    /// One name has `-`, and the other `_`.
+    Separator,
     Replaced,
 }
 
@@ -126,6 +128,7 @@ fn edit_between(name: &str, other: &str) -> Option<Edit> {
         }
         _ if a.len().max(b.len()) > 1 || name.len().max(other.len()) <= 2 => None,
         ([x], []) | ([], [x]) if x.eq_ignore_ascii_case(&before) => Some(Edit::Doubled),
+        ([b'-'], [b'_']) | ([b'_'], [b'-']) => Some(Edit::Separator),
         ([_], [_]) => Some(Edit::Replaced),
         _ => Some(Edit::Lost),
     }
@@ -184,7 +187,7 @@ mod tests {
         ] {
             assert!(!is_misspelt_key(name, other), "{name}");
         }
-        for name in ["shs_key", "ssh_ky", "sssh_key", "SSH_key"] {
+        for name in ["shs_key", "ssh_ky", "sssh_key", "SSH_key", "ssh-key"] {
             assert!(is_misspelt_key(name, "ssh_key"), "{name}");
         }
     }

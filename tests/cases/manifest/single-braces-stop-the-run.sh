@@ -3,3 +3,6 @@
 . "$LIB/printed-data.sh"
 prints 'relay: %{lookup("mail_host")}'
 applies; has_text /etc/out 'relay: %{lookup("mail_host")}'
+# In data, it has probably come with a site from Puppet.
+prints '{{ Data.relay }}'; add_data '{relay: "%{lookup('"'mail_host'"')}"}'
+applies; grep -q unevaluated-text out.txt || fail "no warning: $(cat out.txt)"
