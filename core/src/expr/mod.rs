@@ -217,6 +217,12 @@ mod tests {
     }
 
     #[test]
+    fn two_loops_are_merged_only_if_their_lists_have_the_same_types() {
+        let text = "any([1], type(#) == 'float') || any([1.0], type(#) == 'float')";
+        assert_eq!(run(text).unwrap().as_plain(), Some(&Value::Bool(true)));
+    }
+
+    #[test]
     fn an_error_has_a_position_and_suggests_the_closest_name() {
         assert_eq!(
             fault("Dta.os"),

@@ -8,3 +8,6 @@ script backup; refuses 4 'not executable' m.yaml
 [ -z "$(run-parts /etc/cron.daily)" ] || fail "run-parts starts a script that ccm refuses"
 script backup ', mode: "0755"'; applies
 has_text <(run-parts /etc/cron.daily) 'done'
+# These are skipped on purpose, or run in another way.
+script backup.dpkg-dist; applies
+echo '@daily root /etc/cron.daily/called.sh' >>/etc/crontab; script called.sh ', mode: "0755"'; applies

@@ -10,7 +10,8 @@ manifest <<'END'
 - exec:
     - openssl req -x509 -newkey ed25519 -nodes -subj /CN=g -keyout /etc/app/private.pem -out /etc/app/g.crt: {creates: /etc/app/g.crt}
     - cd /etc/app && openssl rand 9 | tee secret | sha256sum >public: {provider: shell, creates: /etc/app/public}
+    - id root; mkdir /etc/app/v1.3: {provider: shell, creates: /etc/app/v1.3}
 END
 applies; stable
-touch /etc/app/{old.conf,identity,g2.crt,.hidden}; applies
-has_text <(find /etc/app -mindepth 1 -maxdepth 1 -printf '%f\n' | LC_ALL=C sort | xargs) 'a g.crt host.key host.key.pub id id.pub private.pem public secret'
+touch /etc/app/{v1.2,root,old.conf,identity,g2.crt,.hidden}; applies
+has_text <(find /etc/app -mindepth 1 -maxdepth 1 -printf '%f\n' | LC_ALL=C sort | xargs) 'a g.crt host.key host.key.pub id id.pub private.pem public secret v1.3'

@@ -23,6 +23,8 @@ fn a_secret_that_a_command_transforms_is_hidden() {
         "split(SECRET, '-')[0]",
         "SECRET[0:6]",
         "SECRET + upper(SECRET)",
+        "SECRET + fromJSON(toJSON({a: upper(SECRET)})).a",
+        "SECRET + fromPairs([split('a-' + SECRET, '-')[0:2]]).a",
         "shellQuote(upper(SECRET))",
         "join(map(split(SECRET, '-'), upper(#)), ' ')",
         "int(split(SECRET, '-')[1])",
@@ -46,6 +48,8 @@ fn the_public_words_around_a_secret_stay_readable() {
         ("'--user=ann:' + SECRET", "--user=ann:REDACTED"),
         ("shellQuote(SECRET)", "'REDACTED'"),
         ("SECRET == 'x' ? '--test' : '--live'", "--live"),
+        ("jet('/script.jet') + 'x'", "--verbose\\n--token=REDACTED"),
+        ("string(SECRET != '')", "true"),
         ("trim(jet('/script.jet'))", "--verbose\\n--token=REDACTED"),
     ] {
         let host = host().with_file("/script.jet", script);

@@ -239,12 +239,16 @@ impl Changes {
     /// nothing to remove, and fail. That of the first turn stays, so that the later resources are
     /// undone before it.
     fn drop_repeated_reverts(&mut self) {
-        let mut seen = NameSet::default();
+        // Two calls of a role can have the same command, so each first turn excuses one second turn.
+        let mut first_turns = NameMap::<usize>::default();
         for change in &mut self.all {
             change.steps.retain(|step| {
                 let Step::Revert(_) = step else { return true };
                 let key = [&*change.resource, &show::text(&step.to_value())].concat();
-                seen.insert(key.into()) || !change.is_second_turn
+                let count = first_turns.or_default(&key);
+                let is_repeated = change.is_second_turn && *count > 0;
+                *count = *count + usize::from(!change.is_second_turn) - usize::from(is_repeated);
+                !is_repeated
             });
         }
     }

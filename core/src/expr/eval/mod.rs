@@ -291,9 +291,10 @@ impl<'a> Evaluator<'a> {
             self.spine.push(at);
             at = *base;
         }
-        let mut held = match self.ast.node(at) {
-            Node::Name(span) => self.named(at, self.name(*span)?)?,
-            _ => Held::Owned(self.eval(at)?),
+        // Only a computed base has new texts, as in `fromJSON(Data.account).password`.
+        let (start, mut held) = match self.ast.node(at) {
+            Node::Name(span) => (None, self.named(at, self.name(*span)?)?),
+            _ => (Some(self.reads()), Held::Owned(self.eval(at)?)),
         };
         self.scope.fuel.step((self.spine.len() - first) as u64)?;
         while self.spine.len() > first {
@@ -310,11 +311,14 @@ impl<'a> Evaluator<'a> {
             }
             held = self.step_into(id, held, self.name(*name)?)?;
         }
-        Ok(if self.ended {
-            Val::NIL
-        } else {
-            held.into_val()
-        })
+        if self.ended {
+            return Ok(Val::NIL);
+        }
+        let val = held.into_val();
+        if let Some(start) = start {
+            self.note_step(start, &val);
+        }
+        Ok(val)
     }
 
     fn step_into(&self, id: Id, held: Held<'a>, name: &str) -> Result<Held<'a>> {

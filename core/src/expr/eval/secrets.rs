@@ -87,10 +87,15 @@ impl Evaluator<'_> {
     pub(super) fn making(&mut self, make: impl FnOnce(&mut Self) -> Result<Val>) -> Result<Val> {
         let start = self.reads();
         let val = make(self)?;
-        if let (Val::Plain(value), Some(reads)) = (&val, self.scope.functions.secret_reads()) {
+        self.note_step(start, &val);
+        Ok(val)
+    }
+
+    /// Notes a value that was evaluated since `start`, if it is a new text.
+    pub(super) fn note_step(&self, start: ReadCount, val: &Val) {
+        if let (Val::Plain(value), Some(reads)) = (val, self.scope.functions.secret_reads()) {
             reads.note_step(start, value);
         }
-        Ok(val)
     }
 
     /// Notes a call of a builtin or a method.

@@ -1,6 +1,7 @@
 //! Compares two parts of a syntax tree.
 
 use alloc::vec::Vec;
+use core::mem::discriminant;
 
 use crate::expr::ast::{Ast, Children, Id, Node};
 
@@ -43,7 +44,10 @@ fn same_node(ast: &Ast, source: &str, left: Id, right: Id) -> bool {
         (Node::Float(x), Node::Float(y)) => x.to_bits() == y.to_bits(),
         (Node::Text(x), Node::Text(y)) => x == y,
         (Node::Bytes(x), Node::Bytes(y)) => x == y,
-        (Node::Constant(x), Node::Constant(y)) => x == y,
+        (Node::Constant(x), Node::Constant(y)) => {
+            // 1 equals 1.0, but has another type.
+            x == y && x.iter().map(discriminant).eq(y.iter().map(discriminant))
+        }
         (Node::Name(x), Node::Name(y)) => x.of(source) == y.of(source),
         (Node::Unary(x, _), Node::Unary(y, _)) => x == y,
         (Node::Binary(x, ..), Node::Binary(y, ..)) => x == y,
@@ -66,6 +70,6 @@ fn same_node(ast: &Ast, source: &str, left: Id, right: Id) -> bool {
         (Node::Let { .. }, Node::Let { .. }) => {
             ast.span(left).of(source) == ast.span(right).of(source)
         }
-        (x, y) => core::mem::discriminant(x) == core::mem::discriminant(y),
+        (x, y) => discriminant(x) == discriminant(y),
     }
 }

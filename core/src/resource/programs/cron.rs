@@ -63,7 +63,9 @@ pub(crate) fn unread(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec
     if !is_drop_in(resource) || !matches!(host.stat_target(DEBIAN), Ok(Some(_))) {
         return Vec::new();
     }
-    let (writes, has_mode) = (resource.writes(cache, host), resource.common.gives("mode"));
+    // A resource that edits a part of a script leaves its mode to others.
+    let has_mode = resource.common.gives("mode") || resource.common.gives("into");
+    let writes = resource.writes(cache, host);
     let unread = writes.files().filter_map(|file| {
         let text = format!(
             "cron skips {file}, because {}",
@@ -99,12 +101,12 @@ fn remedy(file: &str, has_mode: bool, host: &dyn Host) -> Option<&'static str> {
 
 /// Whether a file that cron does read names a script, or is a link to it.
 fn is_called(script: &str, host: &dyn Host) -> bool {
-    let mut files = SCRIPTS.iter().chain(&[FOLDER]).flat_map(|folder| {
+    let files = SCRIPTS.iter().chain(&[FOLDER, USERS]).flat_map(|folder| {
         let names = host.list(folder).unwrap_or_default().into_iter();
         let read = names.filter(|name| name.bytes().all(is_name_letter));
         read.map(move |name| path::join(&[folder, &name]))
     });
-    files.any(|other| {
+    files.chain([TABLE.into()]).any(|other| {
         let text = text_file::read(&other, host).unwrap_or_default();
         real_path::of(&other, host).is_ok_and(|target| target == script)
             || String::from_utf8_lossy(&text).contains(path::name(script))
@@ -114,6 +116,9 @@ fn is_called(script: &str, host: &dyn Host) -> bool {
 pub(crate) const DEBIAN: &str = "/usr/sbin/cron";
 /// The directory of system crontabs, whose jobs can run as any user.
 pub(crate) const FOLDER: &str = "/etc/cron.d";
+/// The crontab of the system, and the directory with those of the users.
+const TABLE: &str = "/etc/crontab";
+const USERS: &str = "/var/spool/cron/crontabs";
 /// The directories whose scripts `run-parts` starts.
 const SCRIPTS: [&str; 4] = [
     "/etc/cron.hourly",

@@ -92,8 +92,10 @@ pub(super) fn finding(lint: Lint, text: String, has_evidence: bool) -> Error {
 /// Whether the name of a drop-in says that it is not meant to be read.
 pub(super) fn is_parked(name: &str) -> bool {
     const ENDINGS: &str = "bak disabled example md new off old orig sample tmp txt";
-    let ending = name.rsplit_once('.').map(|(_, ending)| ending);
-    name.starts_with('.') || ENDINGS.split(' ').any(|known| Some(known) == ending)
+    let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
+    name.starts_with('.')
+        || ending.starts_with("dpkg-")
+        || (ENDINGS.split(' ')).any(|known| known.eq_ignore_ascii_case(ending))
 }
 
 impl Watch {

@@ -184,12 +184,19 @@ impl Table {
         is_lone_job(&self.to_bytes())
     }
 
-    /// Whether a variable above `job` gives it a `PATH`.
+    /// Whether a variable above `job` gives it a `PATH`, or a shell that may not be able to set one.
     pub(super) fn sets_path(&self, job: &Job<'_>) -> bool {
         let end = self.lines_of(job).first().copied();
         (0..end.unwrap_or(self.lines.len())).any(|at| {
             let line = lines::text(self.lines.get(at));
-            (line.split_once('=')).is_some_and(|(name, _)| name.trim() == "PATH")
+            line.split_once('=')
+                .is_some_and(|(name, value)| match name.trim() {
+                    "SHELL" => {
+                        let shell = value.trim().trim_matches(['"', '\'']).rsplit('/').next();
+                        !matches!(shell, Some("sh" | "bash" | "dash"))
+                    }
+                    name => name == "PATH",
+                })
         })
     }
 

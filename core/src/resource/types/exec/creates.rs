@@ -31,12 +31,14 @@ pub(super) fn spare_results(exec: &Exec, common: &Common, to: &mut Writes) {
         line.split(|letter: char| letter.is_whitespace() || "\"'=<>|;&(),".contains(letter));
     let words = words::split(line).unwrap_or_default();
     let words = words.iter().map(String::as_str).chain(pieces);
+    // A word without a directory may be a name of anything, unless the command can be in that one.
+    let may_enter = line.contains('$') || words.clone().any(|word| path::clean(word) == *beside);
     for word in words.filter(|word| !matches!(path::name(word), "." | "..")) {
         if path::is_absolute(word) {
             to.spared.push(word.into());
         } else {
-            // The directory may come from `cd` or a variable.
-            to.spared.push(path::join(&[&beside, path::name(word)]));
+            let is_beside = may_enter || word.contains('/');
+            (to.spared).extend(is_beside.then(|| path::join(&[&beside, path::name(word)])));
             to.spared.extend(cwd.map(|cwd| path::join(&[cwd, word])));
         }
     }

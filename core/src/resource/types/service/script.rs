@@ -128,7 +128,7 @@ impl Script {
         let has_branch = has_status_branch(text);
         let is_status_guessed = !has_branch
             && (lists_status(text) || (pid_files.is_empty() && forwards_status(text, &variables)))
-            && !forwards_in_background(text, &variables);
+            && (has_status_function(text) || !forwards_in_background(text, &variables));
         Ok(Self {
             knows_status: has_branch || is_status_guessed,
             is_status_guessed,
@@ -194,13 +194,17 @@ fn has_status_branch(text: &str) -> bool {
 /// Whether `status` is in the usage of a script, or is a function that its action may call.
 fn lists_status(text: &str) -> bool {
     let is_in_usage = has_code(text, &["|status", "status|"]);
-    let has_function = has_code(text, &["status()", "status ()"]);
+    let has_function = has_status_function(text);
     if has_label(text, "start") {
         // Outside the default branch, `$1` is more likely the argument of a function.
         return (is_in_usage && passes_action_on(text))
             || (has_function && default_branches(text).any(passes_action_on));
     }
     is_in_usage || has_function
+}
+
+fn has_status_function(text: &str) -> bool {
+    has_code(text, &["status()", "status ()"])
 }
 
 /// Whether a script seems to leave `status` to another program. Even a comment counts, so a pid
@@ -501,6 +505,7 @@ start-stop-daemon -S -q -b -p "$PIDFILE" -x "/usr/sbin/$DAEMON" -- -f
                 false,
             ),
             ("# start, stop, status\nweb \"$@\" >/dev/null 2>&1 &", false),
+            ("go() { nohup \"$@\" & }\nstatus() { pgrep web; }\n$1", true),
             ("echo 'start|status'\nweb \"$@\" | logger &", false),
             (
                 "# status\nstart) web \"$@\" & ;;\n*) ctl $1 && exit ;;",

@@ -21,11 +21,12 @@ const GENERATED: [&str; 4] = [
     "/run/systemd/transient",
 ];
 /// The settings by which a unit starts another.
-const KEYS: [&str; 8] = [
+const KEYS: [&str; 9] = [
     "[Unit]Wants",
     "[Unit]Requires",
     "[Unit]BindsTo",
     "[Unit]Upholds",
+    "[Unit]OnSuccess",
     "[Timer]Unit",
     "[Path]Unit",
     "[Socket]Service",
