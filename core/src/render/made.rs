@@ -54,15 +54,8 @@ impl Env<'_> {
     fn hide(&self, made: &[Text], code: &str) {
         let Some(host) = self.network else { return };
         let known = host.private_values();
-        let mut single = Secrets::default();
-        let is_line = |text: &&Text| !text.trim().contains('\n');
-        single.add_each(&mut |add| made.iter().filter(is_line).for_each(|text| add(text)));
-        // Around a secret, a text is public: the rest of a URL, of a printed map or of a template.
-        let is_around = |text: &&Text| {
-            known.found_in(text).next().is_some()
-                || (!is_line(text) && single.found_in(text).next().is_some())
-        };
-        let new = made.iter().filter(|text| !is_around(text));
+        // Around a known secret, a text is public: the rest of a URL, or of a printed map.
+        let new = (made.iter()).filter(|text| known.found_in(text).next().is_none());
         let is_public = |line: &str| matches!(line, "true" | "false") || code.contains(line);
         let lines = new
             .flat_map(|text| text.lines())

@@ -168,9 +168,10 @@ impl Writes {
 /// A path without the last extension of its name. A leading dot starts no extension, and neither
 /// does the number of a version.
 pub(crate) fn without_extension(path: &str) -> &str {
-    let is_extension = |end: &str| !end.contains('/') && end.starts_with(char::is_alphabetic);
+    let is_digit = |letter: char| letter.is_ascii_digit();
     match path.rsplit_once('.') {
-        Some((stem, end)) if is_extension(end) && !stem.is_empty() && !stem.ends_with('/') => stem,
+        Some((stem, end)) if stem.ends_with(is_digit) && end.chars().all(is_digit) => path,
+        Some((stem, end)) if !end.contains('/') && !stem.is_empty() && !stem.ends_with('/') => stem,
         _ => path,
     }
 }

@@ -9,7 +9,7 @@ manifest <<'END'
 - file: [/etc/app: {ensure: directory, source: conf, recurse: true, purge: true}]
 - exec:
     - openssl req -x509 -newkey ed25519 -nodes -subj /CN=g -keyout /etc/app/private.pem -out /etc/app/g.crt: {creates: /etc/app/g.crt}
-    - cd /etc/app && openssl rand 9 | tee secret | sha256sum >public: {provider: shell, creates: /etc/app/public}
+    - cd /etc && cd app && openssl rand 9 | tee secret | sha256sum >public: {provider: shell, creates: /etc/app/public}
     - id root; mkdir /etc/app/v1.3: {provider: shell, creates: /etc/app/v1.3}
 END
 applies; stable

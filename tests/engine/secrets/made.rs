@@ -79,3 +79,10 @@ fn the_unread_members_of_a_secret_stay_readable() {
     let shown = shown_of_command("{{ split(SECRET, ':')[1] }} /srv/backup", host);
     assert!(shown.contains("true REDACTED /srv/backup"), "{shown}");
 }
+
+#[test]
+fn a_part_of_a_transformed_secret_opens_no_other_line() {
+    let host = machine().with_key_value("vault", "token", "user ann\npass canary");
+    let shown = shown_of_command("{{ upper(SECRET)[0:6] + upper(SECRET) }}", host);
+    assert!(!shown.contains("CANARY"), "{shown}");
+}

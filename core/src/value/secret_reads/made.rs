@@ -21,8 +21,11 @@ pub(super) struct Made {
 
 impl Made {
     fn add(&mut self, text: &Text) {
-        let is_rendered = |whole: &Text| whole.trim() == text.trim();
-        if !self.rendered.as_ref().is_some_and(is_rendered) {
+        let rendered = self.rendered.as_deref().unwrap_or_default().trim();
+        // A single line may occur in another secret by chance.
+        let is_rendered =
+            rendered == text.trim() || (rendered.contains('\n') && text.contains(rendered));
+        if !is_rendered {
             self.texts.push(text.clone());
         }
     }
