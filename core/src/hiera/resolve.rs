@@ -25,7 +25,7 @@ impl Document {
     /// Merges the defaults, the levels that match, and `data_overrides`.
     ///
     /// # Errors
-    /// A [`HieraFault`], or the error of an expression.
+    /// A [`HieraFault`](crate::error::HieraFault), or the error of an expression.
     pub fn resolve(&self, env: &Env<'_>, options: &Options) -> Result<Resolved> {
         let mut resolved = self.draft(env, options, None, None)?.resolved;
         resolved.warn_of_flaws();
