@@ -16,6 +16,9 @@ pub(super) struct Editable {
 
 impl Editable {
     pub(super) fn add(&mut self, resource: &Planned, env: &Env<'_>) {
+        if !edits::may_have_keys(resource) {
+            return;
+        }
         // The resource may be skipped, so its templates must start no command.
         let _permit = env.world().commands.permit(Permission::Refused);
         for key in edits::possible_keys(resource, env) {

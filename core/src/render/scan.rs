@@ -174,8 +174,8 @@ pub(crate) fn probable_mistake(node: &Node) -> Option<String> {
         return Some(mistake);
     }
     let is_typographic = |letter: char| "“”„‘’«»".contains(letter);
-    let is_quoted = text.starts_with(is_typographic) && text.ends_with(is_typographic);
-    (is_quoted && node.style() == Some(Style::Plain)).then(|| {
+    let is_quoted = || text.starts_with(is_typographic) && text.ends_with(is_typographic);
+    (node.style() == Some(Style::Plain) && is_quoted()).then(|| {
         let text = brief(text);
         format!(
             "{text} has typographic quotes, which are ordinary characters in YAML: write \" instead"
@@ -211,37 +211,37 @@ fn opener(bytes: &[u8], from: usize) -> Option<usize> {
 /// The position of the closing braces for an expression that starts at `from`, and the position
 /// that the search has reached.
 fn closer(bytes: &[u8], from: usize, double: bool) -> (Option<usize>, usize) {
-    let mut quote = None;
-    let mut escaped = false;
-    let mut open = 0_usize;
-    let mut first_pair = None;
-    for (at, &byte) in bytes.iter().enumerate().skip(from) {
-        match quote {
-            _ if escaped => escaped = false,
-            Some(b'`') if byte == b'`' => quote = None,
-            Some(b'`') => {}
-            Some(_) if byte == b'\\' => escaped = true,
-            Some(mark) if byte == mark => quote = None,
-            Some(_) => {}
-            None => match byte {
-                b'"' | b'\'' | b'`' => quote = Some(byte),
-                b'{' => open = open.saturating_add(1),
-                b'}' => {
-                    let is_pair = double && bytes.get(at.saturating_add(1)) == Some(&b'}');
-                    if open == 0 && (is_pair || !double) {
-                        return (Some(at), at);
-                    }
-                    if open == 0 && first_pair.is_some() {
-                        return (first_pair, at);
-                    }
-                    first_pair = first_pair.or(is_pair.then_some(at));
-                    open = open.saturating_sub(1);
+    let (mut at, mut open, mut first_pair) = (from, 0_usize, None);
+    while let Some(&byte) = bytes.get(at) {
+        match byte {
+            b'"' | b'\'' | b'`' => at = closing_quote(bytes, at + 1, byte),
+            b'{' => open += 1,
+            b'}' => {
+                let is_pair = double && bytes.get(at + 1) == Some(&b'}');
+                if open == 0 && (is_pair || !double) {
+                    return (Some(at), at);
                 }
-                _ => {}
-            },
+                if open == 0 && first_pair.is_some() {
+                    return (first_pair, at);
+                }
+                first_pair = first_pair.or(is_pair.then_some(at));
+                open = open.saturating_sub(1);
+            }
+            _ => {}
         }
+        at += 1;
     }
     (first_pair, bytes.len())
+}
+
+/// The position of the `quote` that ends a text, or one beyond the bytes. Backticks have no escapes.
+fn closing_quote(bytes: &[u8], mut at: usize, quote: u8) -> usize {
+    while let Some(&byte) = bytes.get(at)
+        && byte != quote
+    {
+        at += if byte == b'\\' && quote != b'`' { 2 } else { 1 };
+    }
+    at
 }
 
 /// The range without surrounding white space.

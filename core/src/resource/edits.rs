@@ -64,6 +64,11 @@ pub(crate) fn keys_in_event(kind: &Type, name: &str, event: Stored<'_>) -> Vec<S
     }))
 }
 
+/// A cheap test that rules out [`possible_keys`] for most resources: a `file` that is present.
+pub(crate) fn may_have_keys(resource: &Planned) -> bool {
+    !resource.kind.interaction.is_file || &*resource.common.ensure == "absent"
+}
+
 /// The [`keys`] that some change of a resource could have. A final `/*` stands for files that only
 /// its turn will know.
 pub(crate) fn possible_keys(resource: &Planned, env: &Env<'_>) -> Vec<String> {

@@ -50,10 +50,15 @@ pub(crate) fn misses_program(
 
 /// Whether a resource may give content to a file that cron reads.
 pub(crate) fn is_drop_in(resource: &Ready) -> bool {
-    let name = resource.common.name.trim_end_matches('/');
-    let is_near = |own: &&str| folder::is_in(name, own) || folder::is_in(own, name);
-    (resource.kind.interaction.renders_files
-        || resource.own::<File>().is_some_and(File::manages_content))
+    // This runs for each resource, so the cheapest test comes first.
+    let name = &*resource.common.name;
+    let is_near = |own: &&str| {
+        let name = name.trim_end_matches('/');
+        folder::is_in(name, own) || folder::is_in(own, name)
+    };
+    (name.len() <= "/etc/".len() || name.starts_with("/etc/cron"))
+        && (resource.kind.interaction.renders_files
+            || resource.own::<File>().is_some_and(File::manages_content))
         && &*resource.common.ensure != "absent"
         && SCRIPTS.iter().chain(&[FOLDER]).any(is_near)
 }
