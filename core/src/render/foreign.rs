@@ -7,9 +7,10 @@ use alloc::format;
 use alloc::string::String;
 
 use super::Env;
-use super::scan::{Found, expressions, instead_of_statement, is_plain, literal};
+use super::scan::{Found, expressions, instead_of_statement, literal};
 use crate::error::{Error, Lint};
 use crate::span::{Location, Source, Span};
+use crate::text::bytes;
 
 /// The kind of text that an expression is in.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -106,7 +107,7 @@ fn is_script_argument(outer: &str) -> bool {
 
 /// Finds the first positional shell parameter in `text`, such as `${1}`, including its braces.
 pub(crate) fn script_argument(text: &str) -> Option<&str> {
-    if is_plain(text) || !text.contains("${") {
+    if !bytes::has(text, b'$') || !text.contains("${") {
         return None;
     }
     let outer = |found: Found| text.get(found.outer);

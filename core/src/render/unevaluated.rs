@@ -122,7 +122,8 @@ fn foreign_code(text: &str, delimiters: (&str, &str), env: &Env<'_>) -> Option<R
 /// Finds an expression that is never closed, in a text without a mistake. Returns its position and
 /// its slip.
 pub(crate) fn unclosed(text: &str, is_private: bool) -> Option<(Span, Error)> {
-    if !text.contains("${ ") && !text.contains(KEY) {
+    let has = |part: &str| bytes::has(text, part.as_bytes()[0]) && text.contains(part);
+    if !has("${ ") && !has(KEY) {
         return None;
     }
     let range = stray_code(text, BRACES, unclosed_length)?;
@@ -167,7 +168,8 @@ pub(crate) fn undelimited(text: &str, env: &Env<'_>) -> Option<String> {
 }
 
 fn bare_path<'t>(text: &'t str, env: &Env<'_>) -> Option<&'t str> {
-    let path = match text.split_once("[[") {
+    let brackets = bytes::has(text, b'[').then(|| text.split_once("[["));
+    let path = match brackets.flatten() {
         Some((_, rest)) => rest.split_once("]]")?.0.trim(),
         None => text,
     };
