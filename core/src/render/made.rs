@@ -13,6 +13,7 @@ use crate::value::{Text, Value, show};
 
 impl Env<'_> {
     /// Runs `code`, and hides what it makes of secrets. Its own words stay public.
+    #[inline(never)]
     pub(crate) fn hiding<T>(&self, code: &str, evaluate: impl FnOnce() -> T) -> T {
         // The `content` of a file is closed as a whole, and its loops may be long.
         let follows_variables = !self.caller.is_in_content;
@@ -25,29 +26,47 @@ impl Env<'_> {
 
     /// Evaluates an expression, and hides what it makes of secrets.
     pub(super) fn evaluate_hiding(&self, code: &str, fuel: &Fuel) -> Result<Value> {
-        let Some(host) = self.network else {
+        if self.network.is_none() {
             return self.evaluate_with(code, fuel);
-        };
+        }
+        // Nested templates need little stack, since only the outermost expression collects.
+        if self.world.slips.secret_reads.is_collecting() {
+            return self.evaluate_noting(code, fuel);
+        }
+        self.hiding(code, || self.evaluate_noting(code, fuel))
+    }
+
+    /// Evaluates an expression, and notes its result if that is made of a secret.
+    fn evaluate_noting(&self, code: &str, fuel: &Fuel) -> Result<Value> {
         let reads = &self.world.slips.secret_reads;
-        let (start, private) = (reads.count(), host.private_values());
-        let evaluate = || self.evaluate_with(code, fuel);
-        self.hiding(code, || {
-            // The values of a private `.env` or `--hiera` have no marks.
-            let (result, is_private) = if private.is_empty() {
-                (evaluate(), false)
-            } else {
-                reads.search(Rc::new(move |value| has_any(value, &private)), evaluate)
-            };
-            match &result {
-                _ if !is_private && !reads.has_secret(start) => {}
-                Ok(number @ (Value::Int(_) | Value::Float(_))) => {
-                    reads.note_new(&Value::Text(show::text(number)));
-                }
-                Ok(value) => reads.note_new(value),
-                Err(_) => {}
-            }
-            result
-        })
+        let start = reads.count();
+        // The values of a private `.env` or `--hiera` have no marks.
+        let (result, is_private) = match self.private_values() {
+            Some(private) => reads.search(Rc::new(move |value| has_any(value, &private)), || {
+                self.evaluate_with(code, fuel)
+            }),
+            None => (self.evaluate_with(code, fuel), false),
+        };
+        if let Ok(value) = &result
+            && (is_private || reads.has_secret(start))
+        {
+            self.note_result(value);
+        }
+        result
+    }
+
+    fn private_values(&self) -> Option<Secrets> {
+        Some(self.network?.private_values()).filter(|private| !private.is_empty())
+    }
+
+    #[inline(never)]
+    fn note_result(&self, value: &Value) {
+        let reads = &self.world.slips.secret_reads;
+        if matches!(value, Value::Int(_) | Value::Float(_)) {
+            reads.note_new(&Value::Text(show::text(value)));
+        } else {
+            reads.note_new(value);
+        }
     }
 
     #[cold]

@@ -39,7 +39,7 @@ impl SecretReads {
         follows_variables: bool,
         evaluate: impl FnOnce() -> T,
     ) -> (T, Vec<Text>) {
-        let is_outermost = self.made.borrow().is_none();
+        let is_outermost = !self.is_collecting();
         self.made.borrow_mut().get_or_insert_with(|| Made {
             follows_variables,
             ..Made::default()
@@ -47,6 +47,10 @@ impl SecretReads {
         let result = evaluate();
         let made = self.made.borrow_mut().take_if(|_| is_outermost);
         (result, made.unwrap_or_default().texts)
+    }
+
+    pub(crate) fn is_collecting(&self) -> bool {
+        self.made.borrow().is_some()
     }
 
     /// Whether a template must mark a variable that it makes of a secret.
