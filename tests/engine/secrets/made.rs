@@ -86,3 +86,11 @@ fn a_part_of_a_transformed_secret_opens_no_other_line() {
     let shown = shown_of_command("{{ upper(SECRET)[0:6] + upper(SECRET) }}", host);
     assert!(!shown.contains("CANARY"), "{shown}");
 }
+
+#[test]
+fn a_secret_that_is_changed_together_with_a_template_is_hidden() {
+    let host = host().with_file("/lines.jet", "user ann\nhost db\n");
+    let shown = shown_of_command("{{ replace(jet('/lines.jet') + SECRET, '-', '_') }}", host);
+    assert!(shown.contains("user ann"), "{shown}");
+    assert!(!shown.contains("canary"), "{shown}");
+}

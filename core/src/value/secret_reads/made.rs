@@ -23,9 +23,9 @@ impl Made {
     fn add(&mut self, text: &Text) {
         let rendered = self.rendered.as_deref().unwrap_or_default().trim();
         // A single line may occur in another secret by chance.
-        let is_rendered =
-            rendered == text.trim() || (rendered.contains('\n') && text.contains(rendered));
-        if !is_rendered {
+        if rendered.contains('\n') && text.contains(rendered) {
+            self.texts.extend(text.split(rendered).map(Text::from));
+        } else if rendered != text.trim() {
             self.texts.push(text.clone());
         }
     }

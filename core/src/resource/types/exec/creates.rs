@@ -33,8 +33,7 @@ pub(super) fn spare_results(exec: &Exec, common: &Common, to: &mut Writes) {
     let words = words.iter().map(String::as_str).chain(pieces);
     // A word without a directory may be a name of anything, unless the command can be in that one.
     let may_enter = line.contains('$')
-        || (words.clone())
-            .any(|word| word == "cd" || word.trim_end_matches('/').ends_with(&*beside));
+        || (words.clone()).any(|word| word == "cd" || path::clean(word).ends_with(&*beside));
     for word in words.filter(|word| !matches!(path::name(word), "." | "..")) {
         if path::is_absolute(word) {
             to.spared.push(word.into());
