@@ -150,7 +150,7 @@ impl Env<'_> {
                 .map(|(key, _)| key)
         };
         let misspelt = keys().find(|key| self.is_misspelling(map, key, name));
-        // After a default, only a warning tells of another word that nothing reads.
+        // If the read has a default, a similar key that nothing reads gets only a warning.
         let other_word =
             || keys().find(|key| usage == Usage::Optional && self.is_near(map, key, name));
         let near = misspelt
