@@ -76,7 +76,7 @@ pub(super) fn note(name: &Text, cache: &RunCache, host: &dyn Host) -> bool {
 
 /// Compares one rule with the rules that the manifests declare earlier.
 ///
-/// To keep the time linear, similar rules form a group, and only the one that is lowest in the file
+/// To keep the time linear, similar rules form a group, and only a group's lowest rule in the file
 /// is compared. Each rule is in three groups: that of its type, that of its zones and verdict, and
 /// that of its zones, port and verdict.
 struct Groups<'a> {
