@@ -37,15 +37,53 @@ pub const SETS_OWNERS: bool = has("file") || has("user") || has("archive");
 /// Whether a type of this build writes text of the author's choice.
 pub(crate) const WRITES_FILES: bool = has("file") || has("line") || has("link") || has("scaffold");
 
+/// Whether this build has the part `retire`.
+pub const RETIRES: bool = has("retire");
+
+/// An optional value that needs neither space nor code in a build without the part `retire`, where
+/// it is always missing.
+#[derive(Debug, Clone)]
+pub struct ForRetire<T>([Option<T>; RETIRES as usize]);
+
+impl<T> Default for ForRetire<T> {
+    fn default() -> Self {
+        Self([const { None }; RETIRES as usize])
+    }
+}
+
+impl<T> ForRetire<T> {
+    /// Sets the value.
+    pub fn set(&mut self, value: T) {
+        if let Some(slot) = self.0.first_mut() {
+            *slot = Some(value);
+        }
+    }
+
+    pub(crate) fn get(&self) -> Option<&T> {
+        self.0.first()?.as_ref()
+    }
+
+    pub(crate) fn get_mut(&mut self) -> Option<&mut T> {
+        self.0.first_mut()?.as_mut()
+    }
+
+    pub(crate) fn take(&mut self) -> Option<T> {
+        self.0.first_mut()?.take()
+    }
+}
+
 /// The resource types that can be left out.
 pub(crate) const TYPES: &str = "archive cron exec file group hostname line link module mount package \
                          scaffold swap sysctl timezone uci user";
+/// The types among them that `retire` needs, since a revision may have dropped its last resource of
+/// such a type.
+pub(crate) const RETIRED_TYPES: &str = "cron file group line link sysctl uci user";
 /// The other parts that a resource can use. `http` and `nats` are Cargo features.
 pub(crate) const OF_RESOURCES: &str =
     "ini json words jet gotmpl goss commands glob ipaddr reboots unpack http nats";
 /// The parts that only a command line or the top manifest can ask for.
 pub(crate) const OF_CALLS: &str =
-    "secrets agent bundle capture check ensure hiera mesh select session status manual";
+    "secrets agent bundle capture check ensure hiera mesh retire select session status manual";
 /// The resource types that every build includes. The engine itself runs `apply`, and rolling back a
 /// trial may need `service` to start the ssh server.
 pub const ALWAYS: &str = "apply service";

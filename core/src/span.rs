@@ -19,6 +19,7 @@ struct Text {
     text: Body,
     marks: Vec<Mark>,
     modules: Option<(Source, String)>,
+    is_handed_over: bool,
 }
 
 /// The source text, stored in the type that it was passed in to avoid a copy.
@@ -115,16 +116,18 @@ impl Source {
             text,
             marks,
             modules: None,
+            is_handed_over: false,
         }))
     }
 
-    /// The same manifest, with the manifest of a mesh's modules to run before its resources.
-    /// The relative paths of the modules start at `directory`.
+    /// The same manifest as that of a mesh's machine, with the manifest of any modules to run before
+    /// its resources. The relative paths of the modules start at `directory`.
     #[must_use]
-    pub fn after_modules(&self, modules: Self, directory: &str) -> Self {
+    pub fn after_modules(&self, modules: Option<Self>, directory: &str) -> Self {
         let mut copy = self.with_text(self.text());
         if let Some(text) = Arc::get_mut(&mut copy.0) {
-            text.modules = Some((modules, directory.into()));
+            text.modules = modules.map(|modules| (modules, directory.into()));
+            text.is_handed_over = true;
         }
         copy
     }
@@ -132,6 +135,11 @@ impl Source {
     /// See [`Source::after_modules`].
     pub(crate) fn modules(&self) -> Option<&(Self, String)> {
         self.0.modules.as_ref()
+    }
+
+    /// Whether [`Source::after_modules`] has made this source.
+    pub(crate) fn is_handed_over(&self) -> bool {
+        self.0.is_handed_over
     }
 
     /// A text without a name, such as an expression. Messages only show the position.

@@ -7,6 +7,8 @@ use std::time::{Duration, Instant};
 use ccm_core::engine::Loaded;
 use ccm_core::host::{Clock, Processes};
 use ccm_core::manifest::Handover;
+use ccm_core::parts::RETIRES;
+use ccm_core::roster::is_of_mesh;
 use ccm_core::span::Source;
 use ccm_core::text::address::{END_OF_REPOSITORY, END_OF_TOP, SENT, has_scheme, is_remote};
 use ccm_core::text::path;
@@ -202,8 +204,10 @@ impl Loader {
                     "{file} is an archive, and cannot be the `manifest` of a machine"
                 )));
             }
+            if handover.modules.is_some() || (RETIRES && is_of_mesh(&top.source)) {
+                main.source = (main.source).after_modules(handover.modules.clone(), &top.directory);
+            }
             if let Some(source) = handover.modules {
-                main.source = main.source.after_modules(source.clone(), &top.directory);
                 let modules = Loaded {
                     source,
                     identity: Handover::MODULES.into(),

@@ -9,7 +9,8 @@ use std::sync::OnceLock;
 use ccm_core::engine::Session;
 use ccm_core::error::{Error, Lint, Severity};
 use ccm_core::host::Processes;
-use ccm_core::value::{Map, Misleading, NameSet, Shape, Value};
+use ccm_core::value::{Map, Misleading, NameSet, Shape, Text, Value};
+use ccm_platform::facts::Family;
 use ccm_platform::{Linux, root};
 
 /// Shows a plain warning, unless the top manifest allows it.
@@ -36,9 +37,21 @@ pub(super) fn track_environ(environ: Map, with_references: &NameSet, not_utf8: &
 }
 
 /// Returns the same facts, prepared for [`warn_of_old_name`]. Reading one that describes the builder
-/// of an image is a slip, unless the user has `supplied` it.
-pub(super) fn track_facts(facts: Map, supplied: &Map, node: Option<&str>, host: &Linux) -> Value {
+/// of an image is a slip, unless the user has `supplied` it. `retire` learns which of the `vanished`
+/// facts are read.
+pub(super) fn track_facts(
+    facts: Map,
+    supplied: &Map,
+    vanished: &[String],
+    node: Option<&str>,
+    host: &Linux,
+) -> Value {
     let mut all = Vec::from(NAMES.map(|key| Misleading::new(INFO, key, Box::new(|| None))));
+    all.extend(
+        vanished
+            .iter()
+            .map(|key| Misleading::new(&[], key, Box::new(|| None))),
+    );
     if host.is_offline() {
         let severity = severity();
         for parent in OF_THE_BUILDER {
@@ -62,6 +75,15 @@ pub(super) fn track_facts(facts: Map, supplied: &Map, node: Option<&str>, host: 
         all.push(Misleading::new(&[], OFFLINE, Box::new(slip)));
     }
     facts.with_misleading(all, node.map(Into::into)).into()
+}
+
+/// The sorted top-level names of the facts with a value that files, scripts and flags have given.
+pub(super) fn own_facts(facts: &Map) -> Vec<Text> {
+    let is_own = |key: &str| key != OFFLINE && Family::from_key(key).is_none();
+    let own = facts.outline().iter();
+    let own = own.filter(|(key, value)| is_own(key) && **value != Value::Null);
+    let names: NameSet = own.map(|(key, _)| key.clone()).collect();
+    names.iter().cloned().collect()
 }
 
 fn below<'a>(map: &'a Map, path: &[&str]) -> Option<&'a Map> {

@@ -31,10 +31,11 @@ use std::time::Duration;
 
 use ccm_core::engine::check::Check;
 use ccm_core::engine::reboot::Reboot;
-use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary};
+use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, Summary, retire};
 use ccm_core::error::Kind;
 use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
+use ccm_core::parts::ForRetire;
 use ccm_core::remote::MAY_CHANGE;
 use ccm_core::span::Source;
 use ccm_core::value::NameSet;
@@ -178,7 +179,15 @@ impl<'a> Setup<'a> {
         parts::require_for_manifest(loaded, &self.host)?;
         let options = &self.options;
         let (facts, supplied) = inputs::facts_and_supplied(options, &self.host, self.console)?;
-        let facts = misleading::track_facts(facts, &supplied, options.node.as_deref(), &self.host);
+        let (mut own_facts, mut vanished) = (ForRetire::default(), Vec::new());
+        if retire::may_retire(&loaded.source) {
+            let own = misleading::own_facts(&facts);
+            vanished = retire::recorded_facts(&self.host);
+            vanished.retain(|name| own.binary_search_by(|own| (**own).cmp(name)).is_err());
+            own_facts.set(own);
+        }
+        let node = options.node.as_deref();
+        let facts = misleading::track_facts(facts, &supplied, &vanished, node, &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
@@ -201,6 +210,7 @@ impl<'a> Setup<'a> {
             environ,
             overlay: overlay.map(Arc::new),
             unknown: unknown_keys(),
+            own_facts,
             ..Run::new(&loaded.identity, facts)
         })
     }

@@ -106,7 +106,7 @@ impl<'a> Reporter<'a> {
 impl Observer for Reporter<'_> {
     fn begin(&mut self, resource: &Planned) {
         self.stable.push(0);
-        self.table.begin();
+        self.table.begin(resource);
         self.console
             .activity
             .begin(Work::Resource(resource.clone()));
@@ -310,6 +310,9 @@ fn describe(line: &mut Line<'_>, event: &Event, within: Option<&str>) {
     }
     if event.health_only {
         line.pair("healthcheck", "true");
+    }
+    if event.is_retirement() {
+        line.pair("retired", "true");
     }
     line.pair("ensure", &event.requested);
     match event.duration.as_millis() {

@@ -10,7 +10,7 @@
 //! from the plan.
 
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
-use ccm_core::resource::Delta;
+use ccm_core::resource::{Delta, Planned};
 use ccm_core::value::NameMap;
 
 use super::tense::{past, present};
@@ -74,9 +74,10 @@ impl<'a> Table<'a> {
         self.waiting += plan.resources.len() as u64;
     }
 
-    /// Records that one of the waiting resources has started.
-    pub(super) fn begin(&mut self) {
-        self.waiting = self.waiting.saturating_sub(1);
+    /// Records that one of the waiting resources has started, or a retirement, which no plan lists.
+    pub(super) fn begin(&mut self, resource: &Planned) {
+        let is_listed = !resource.common.is_retirement;
+        self.waiting = self.waiting.saturating_sub(is_listed.into());
         self.foreseen_before.push(self.foreseen);
     }
 
@@ -305,6 +306,15 @@ fn details(event: &Event) -> String {
             let output: String = checked.output.chars().take(300).collect();
             text += &format!("\n{}: {output}", checked.name);
         }
+    }
+    if event.is_retirement() {
+        let start = match event.outcome {
+            outcome if outcome.failed || outcome.skipped => "not retired: ",
+            outcome if !outcome.changed => "retired already",
+            _ if event.noop => "retire: ",
+            _ => "retired: ",
+        };
+        text.insert_str(0, start);
     }
     text
 }

@@ -8,12 +8,13 @@ use core::ops::ControlFlow;
 use core::time::Duration;
 
 use super::batch::Batch;
+use super::retire::Phase;
 use super::session::{note_unmade, note_unwritten, warn_of_missed_edits};
 use super::together::{self, Group};
 use super::{Event, Note, Outcome, Plan, Run, Stage, Tally};
 use super::{
-    announce, commands, control, ending, ineffective, pending, reboot, references, second_turn,
-    select, step, undo,
+    announce, commands, control, ending, ineffective, pending, reboot, references, retire,
+    second_turn, select, step, undo,
 };
 use crate::resource::Planned;
 
@@ -24,24 +25,53 @@ pub fn apply(plan: &Plan, run: &Run, stage: &mut Stage<'_>) -> Tally {
     let _permit = commands::grant(&plan.world);
     begin(plan, run, stage);
 
-    let mut steps = Steps::new(plan, run, stage);
-    let stop = steps.take_all(stage).break_value();
+    let (mut steps, mut retired) = (Steps::new(plan, run, stage), Tally::default());
+    let is_top = run.within.is_none();
+    let stop = if is_top && retire::retire(Phase::First, plan, run, &mut retired, stage).is_break()
+    {
+        Some(Stop::Failure)
+    } else {
+        steps.take_all(stage).break_value()
+    };
     let selected = steps.selected();
     let is_complete = steps.tally.resources == selected && !stage.session.reboots.has_stopped;
+    let reached = steps.tally.resources as usize + steps.left_out;
     let mut tally = steps.finish(stage);
 
-    if run.within.is_some() {
+    if !is_top {
+        let rest = plan.resources.get(reached..).unwrap_or_default();
+        retire::leave_role(rest, plan, run, stage);
         // Resources that did not run because an earlier one failed count as skipped.
         tally.resources = selected;
     } else {
-        if is_complete && stop != Some(Stop::Failure) {
+        tally.add(retired);
+        if is_complete
+            && stop != Some(Stop::Failure)
+            && retire::retire(Phase::Last, plan, run, &mut tally, stage).is_continue()
+        {
             second_turn::give(plan, run, &mut tally, stage);
         }
         review(is_complete, &mut tally, run, stage);
+        retire::end(is_complete, run, stage);
         run_deferred(is_complete, &mut tally, run, stage);
     }
     announce::end(stage);
     tally
+}
+
+/// Takes the steps of resources that ccm has made itself, in the scope of the `top` manifest.
+pub(super) fn take_beside(
+    top: &Plan,
+    plan: &Plan,
+    run: &Run,
+    tally: &mut Tally,
+    stage: &mut Stage<'_>,
+) -> ControlFlow<()> {
+    let mut steps = Steps::new(plan, run, stage);
+    steps.first_index = top.resources.len();
+    let flow = steps.take_all(stage);
+    tally.add(steps.finish(stage));
+    flow.map_break(drop)
 }
 
 /// Registers a manifest's resources with the components that track state across resources.
@@ -70,6 +100,10 @@ fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         reboot::begin(run, stage);
     }
     stage.session.pending.enter(plan, run, &private);
+    match run.within {
+        Some(_) => retire::enter_role(plan, run, stage),
+        None => retire::begin(plan, run, stage),
+    }
 }
 
 /// The loop over the resources of one manifest.
@@ -86,6 +120,8 @@ struct Steps<'a> {
     selected_until: usize,
     /// The number of resources that were not selected.
     left_out: usize,
+    /// The index by which the session knows the first resource.
+    first_index: usize,
 }
 
 /// Why the loop has stopped. After the last resource, it may have left nothing out.
@@ -108,6 +144,7 @@ impl<'a> Steps<'a> {
             batch: Batch::new(plan, run),
             selected_until: if filters { 0 } else { plan.resources.len() },
             left_out: 0,
+            first_index: 0,
         }
     }
 
@@ -136,8 +173,8 @@ impl<'a> Steps<'a> {
         // must stop here too.
         let is_refused = select::has_refused(&event, stage);
         self.count(&event, is_refused);
-        self.report(at, resource, &event, stage);
-        self.remember(at, resource, &event, stage);
+        self.report(self.first_index + at, resource, &event, stage);
+        self.remember(self.first_index + at, resource, &event, stage);
 
         if reboot::stops_after(at, &event, self.plan, self.run, stage) {
             return ControlFlow::Break(Stop::Reboot);
@@ -172,10 +209,11 @@ impl<'a> Steps<'a> {
         let rest = plan.resources.get(at..self.selected_until);
         let rest = rest.unwrap_or_default();
         stage.show_begin(resource);
+        retire::before_step(resource, stage);
         if self.group.is_finished() {
             self.group = together::prepare(rest, plan, run, stage);
         }
-        stage.session.begin_step(resource, at);
+        stage.session.begin_step(resource, self.first_index + at);
         if self.batch.is_finished() {
             self.batch.fill(rest, stage);
         }
@@ -205,6 +243,7 @@ impl<'a> Steps<'a> {
             stage.session.watch_wildcards(resource, event.noop);
         }
         second_turn::note(at, event, stage);
+        retire::note(resource, event, self.plan, self.run, stage);
         note_unwritten(resource, event, self.plan, stage);
         note_unmade(resource, Some(event), self.plan, stage);
         let env = self.plan.env(&*stage.host);
@@ -221,6 +260,7 @@ impl<'a> Steps<'a> {
         while let Some((resource, event)) = self.batch.next_left(stage) {
             self.tally.count(&event);
             report_step(resource, &event, self.run, stage);
+            retire::note(resource, &event, self.plan, self.run, stage);
         }
         self.tally
     }

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use super::reboot::{Ending, Turn};
 use super::session::{Refresh, find_later_subscribers};
 use super::{
-    Event, Note, Observer, Plan, Run, Session, Stage, announce, ineffective, mesh, pending, undo,
+    Event, Note, Observer, Plan, Run, Session, Stage, announce, ineffective, mesh, pending, retire,
+    undo,
 };
 use crate::error::{Lint, Result};
 use crate::host::Host;
@@ -26,6 +27,7 @@ pub(super) fn make(
     event: &Event,
     deltas: &mut Deltas,
 ) -> Result<StepResult> {
+    retire::require_allowed(resource, stage.session)?;
     volatile::require_mounted(resource, &stage.session.cache, &*stage.host)?;
     announce::prepare(resource, event, run, stage)?;
     let mut refresh = before(resource, run, stage)?;
@@ -100,6 +102,9 @@ pub(super) fn make(
     }
     if !run.mode.noop && !matches!(refresh, Refresh::Later(_)) {
         after(resource, stage);
+    }
+    if !matches!(refresh, Refresh::Later(_)) {
+        retire::end_refresh(resource, stage.session);
     }
     if let (true, Refresh::Yes { causes, .. }) = (result.refreshed, refresh) {
         deltas.explain(causes);
@@ -195,6 +200,7 @@ impl Listener for Change<'_> {
         if let Some(tunnel) = &mut self.tunnel {
             tunnel.save(host);
         }
+        retire::before_change(self.resource, self.session, host);
         let saved = self.session.before_change(
             self.resource,
             self.changes_contents,

@@ -65,7 +65,7 @@ impl<'a> Child<'a> {
         };
         let (loaded, run) = open(&common.name, wanted, parent, run, &load)?;
         let document = Document::read(&loaded.source, run.unknown)?;
-        document.refuse_secrets()?;
+        document.require_role()?;
         Ok(Self {
             common,
             wanted,

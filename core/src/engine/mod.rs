@@ -24,6 +24,8 @@
 // resource, `second_turn` refreshes the subscribers that have run before a change, `ending` looks at
 // started daemons once more, and `ineffective` fails the resources that have no effect.
 //
+// `retire` removes what the site has dropped, before the first resource and after the last.
+//
 // `undo` keeps the journal of a run, and rolls the run back.
 //
 // `select` limits a run to some of its resources. `reboot` stops it until the machine has booted.
@@ -70,6 +72,8 @@ pub mod reboot;
 mod references;
 mod register;
 mod rendered;
+#[doc(hidden)]
+pub mod retire;
 mod second_turn;
 mod secrets;
 mod select;
@@ -98,6 +102,7 @@ use crate::error::{Error, Result};
 use crate::hiera;
 use crate::host::Host;
 use crate::manifest::Unknown;
+use crate::parts::ForRetire;
 use crate::registration::Entry;
 use crate::resource::{HealthCheck, Planned, Ready};
 use crate::span::Source;
@@ -290,6 +295,9 @@ pub struct Run {
     pub chain: Vec<Text>,
     /// The name of the manifest if it is a child.
     pub within: Option<Text>,
+    /// The sorted top-level names of the facts that ccm has not gathered itself, for `retire`.
+    #[doc(hidden)]
+    pub own_facts: ForRetire<Vec<Text>>,
 }
 
 impl Run {
@@ -308,6 +316,7 @@ impl Run {
             unknown: Unknown::Refuse,
             chain: Vec::from([identity.into()]),
             within: None,
+            own_facts: ForRetire::default(),
         }
     }
 }
@@ -328,6 +337,12 @@ impl Tally {
         self.resources += 1;
         self.failed += u64::from(event.outcome.failed);
         self.changed += u64::from(event.outcome.changed && !event.outcome.failed);
+    }
+
+    fn add(&mut self, other: Self) {
+        self.resources += other.resources;
+        self.changed += other.changed;
+        self.failed += other.failed;
     }
 
     /// Resources that neither changed nor failed.

@@ -27,9 +27,9 @@ use crate::value::Text;
 /// A resource that was evaluated without a slip.
 #[derive(Debug)]
 pub(super) struct Kept {
-    ready: Option<Ready>,
+    pub(super) ready: Option<Ready>,
     /// The manifest of an `apply`.
-    child: Option<Box<(Plan, Run)>>,
+    pub(super) child: Option<Box<(Plan, Run)>>,
 }
 
 /// The roles of a manifest that were checked, by the index of their `apply`.
@@ -91,10 +91,25 @@ impl Unchanged {
     }
 }
 
+/// Whether the results that the check has kept are still valid.
+pub(super) fn is_valid(plan: &Plan, stage: &Stage<'_>) -> bool {
+    stage.session.unchanged.get() == Some(Unchanged::now(plan, stage))
+}
+
+/// Lets a run without a check, as the agent's, read its roles ahead without reading them twice. The
+/// errors are left to their resources.
+pub(super) fn keep_results(plan: &Plan, run: &Run, stage: &Stage<'_>) {
+    if !is_valid(plan, stage) && plan.applies().next().is_some() {
+        let checked = plan.checked_roles.take();
+        let _ = stage.check(plan, run);
+        plan.checked_roles.replace(checked);
+    }
+}
+
 /// The result that the check has kept for the current resource, if it is still valid.
 pub(super) fn take(resource: &Planned, plan: &Plan, stage: &Stage<'_>) -> Option<Ready> {
     let mut all = plan.kept.borrow_mut();
-    if stage.session.unchanged.get() != Some(Unchanged::now(plan, stage)) {
+    if !is_valid(plan, stage) {
         *all = Vec::new();
         return None;
     }
@@ -110,8 +125,9 @@ pub(super) fn take_child(plan: &Plan, stage: &Stage<'_>) -> Option<(Plan, Run)> 
         .borrow_mut()
         .get_mut(stage.session.index)?
         .take()?;
-    let is_valid = stage.session.unchanged.get() == Some(Unchanged::now(plan, stage));
-    kept.child.filter(|_| is_valid).map(|child| *child)
+    kept.child
+        .filter(|_| is_valid(plan, stage))
+        .map(|child| *child)
 }
 
 /// Drops all kept results, unless the resource has certainly left the machine alone.
@@ -377,7 +393,7 @@ fn is_only_tried(apply: &Ready) -> bool {
 
 /// Whether a child manifest is a plain file of the site. A pipe can be read only once, and an
 /// archive would be unpacked twice.
-fn is_of_site(name: &str, env: &Env<'_>, host: &dyn Host) -> bool {
+pub(super) fn is_of_site(name: &str, env: &Env<'_>, host: &dyn Host) -> bool {
     let is_folder = || {
         let found = host.stat_target(&env.locate(name));
         matches!(found, Ok(Some(found)) if found.kind == FileKind::Directory)

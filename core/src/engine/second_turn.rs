@@ -15,7 +15,7 @@ use core::ops::ControlFlow;
 
 use super::event::Properties;
 use super::session::{Closed, Refresh};
-use super::{Event, Plan, Run, Stage, Tally, apply, commands, step};
+use super::{Event, Plan, Run, Stage, Tally, apply, commands, retire, step};
 use crate::resource::system::manifests::address;
 use crate::resource::{Planned, Ready};
 use crate::value::NameMap;
@@ -46,8 +46,10 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
     let Some(Properties::Resolved(resource)) = &event.properties else {
         return;
     };
+    let follows =
+        !resource.common.subscribe.is_empty() || retire::may_be_late(resource, stage.session);
     let (turns, outcome) = (&mut stage.session.turns, event.outcome);
-    if !resource.common.subscribe.is_empty() {
+    if follows {
         turns.push(Turn::Subscriber(index, resource.clone()));
     }
     if resource.kind.interaction.restarts && !(event.noop || outcome.failed || outcome.skipped) {
@@ -78,7 +80,7 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
         core::mem::take(&mut stage.session.turns),
         stage.session.begin_second_turns(),
     );
-    if !due.is_empty() {
+    if !due.is_empty() || retire::has_late_refresh(stage.session) {
         let mut were_running = NameMap::default();
         observe_services(&turns, &mut were_running, stage);
         stage.session.recorder.is_second_turn = true;
@@ -113,7 +115,10 @@ impl Pass<'_, '_> {
         turns.into_iter().try_for_each(|turn| match turn {
             Turn::Role(role) => self.role(*role),
             Turn::Subscriber(index, first) => match plan.resources.get(index) {
-                Some(resource) if self.due.contains(&address(resource)) => {
+                Some(resource)
+                    if self.due.contains(&address(resource))
+                        || retire::is_late(&first, self.stage.session) =>
+                {
                     self.stage.session.follow_subscriptions(resource, index);
                     self.subscriber(resource, &first, plan, run)
                 }

@@ -70,9 +70,8 @@ pub fn is_own_state(path: &str, directories: &[&str], exists: &dyn Fn() -> bool)
         "/run/ccm-pending",
         "/var/run/ccm-pending",
     ];
-    // These subdirectories are journaled anyway, since they record which files a resource has
-    // written.
-    const RECORDS: [&str; 2] = ["/scaffolds", "/archives"];
+    // These paths are journaled anyway, since they record which files a resource has written.
+    const RECORDS: [&str; 3] = ["/scaffolds", "/archives", "/sites"];
     let is_in = |directory: &str| match path.strip_prefix(directory) {
         Some(rest) if RECORDS.iter().any(|it| rest.starts_with(it)) => false,
         Some(rest) => rest.is_empty() || rest.starts_with('/'),

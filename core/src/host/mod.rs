@@ -80,6 +80,11 @@ pub trait Accounts {
     fn remote_login(&self) -> Option<String> {
         None
     }
+    /// The account that runs ccm through sudo or doas, if that is an account of this machine.
+    fn sudo_user(&self) -> Option<String> {
+        None
+    }
+
     /// The client's address, if an ssh connection carries this run.
     fn login_address(&self) -> Option<core::net::IpAddr> {
         None

@@ -8,8 +8,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Display;
 
+use super::retire::{self, Retire};
 use super::{allowed, mistakes};
 use crate::error::{Error, Result};
+use crate::parts::{ForRetire, RETIRES};
 use crate::span::{Location, Source, Span};
 use crate::value::{Text, Value};
 use crate::yaml::{self, Entry, Limits, Node};
@@ -35,6 +37,8 @@ pub struct Document {
     pub post_message: Option<Message>,
     /// Whether the first failed resource ends the run.
     pub fail_on_error: bool,
+    /// The key `retire`.
+    pub retire: ForRetire<Retire>,
     /// The resources, or the file that creates them.
     pub resources: Resources,
     /// Warnings about unknown keys, and about a second YAML document.
@@ -93,13 +97,14 @@ pub struct Item {
 }
 
 pub(super) const TOP: [&str; 4] = ["data", "hierarchy", "overrides", "ccm"];
-pub(super) const CCM: [&str; 9] = [
+pub(super) const CCM: [&str; 10] = [
     allowed::KEY,
     "pre_message",
     "post_message",
     "fail_on_error",
     "resources",
     "resources_jet_file",
+    retire::KEY,
     "secrets",
     "shared_data",
     "strict",
@@ -238,7 +243,12 @@ impl Document {
         )?;
         flag(ccm, "strict", &source)?;
         warnings.extend(allowed::check(ccm, &source)?);
+        let mut retire = ForRetire::default();
+        if let Some(key) = Retire::read(ccm, &source)? {
+            retire.set(key);
+        }
         Ok(Self {
+            retire,
             pre_message: message(ccm, "pre_message", &source)?,
             post_message: message(ccm, "post_message", &source)?,
             fail_on_error: flag(ccm, "fail_on_error", &source)?,
@@ -266,6 +276,22 @@ impl Resources {
         let jet = ccm
             .entry("resources_jet_file")
             .filter(|entry| !entry.value.is_null());
+        let is_empty =
+            |list: &Entry| list.value.is_null() || matches!(list.value.items(), Some([]));
+        // A machine of a mesh may have its own manifest only for the key.
+        if RETIRES
+            && source.modules().is_some()
+            && ccm.get(retire::KEY).is_some()
+            && jet.is_none()
+            && inline.is_none_or(is_empty)
+        {
+            return Ok(Self::Inline(Items::numbered(
+                &[],
+                source,
+                |_| false,
+                faults,
+            )));
+        }
         match (inline, jet) {
             (Some(_), Some(jet)) => Err(Error::invalid(
                 "resources and resources_jet_file cannot be used together: write all resources \
@@ -457,7 +483,7 @@ fn first_fault(faults: Vec<Error>) -> Result<()> {
     faults.into_iter().next().map_or(Ok(()), Err)
 }
 
-fn map<'a>(node: &'a Node, what: &dyn Display, source: &Source) -> Result<&'a [Entry]> {
+pub(super) fn map<'a>(node: &'a Node, what: &dyn Display, source: &Source) -> Result<&'a [Entry]> {
     node.entries().ok_or_else(|| {
         let found = if node.is_null() {
             "nothing"
@@ -474,7 +500,7 @@ fn map<'a>(node: &'a Node, what: &dyn Display, source: &Source) -> Result<&'a [E
 
 /// Reports the keys of `entries` that are not in `names`, as an error or as warnings depending on
 /// `unknown`. `whose` names the section in the message.
-fn known<'a>(
+pub(super) fn known<'a>(
     entries: impl Iterator<Item = &'a Entry>,
     names: &[&'static str],
     whose: &str,

@@ -24,6 +24,7 @@ mod overlay;
 mod paths;
 mod reads;
 mod relisted;
+mod retire;
 mod secrets;
 pub(crate) mod shared;
 pub(crate) mod slips;
@@ -45,6 +46,7 @@ pub(crate) use given::{GivenLists, is_all_data};
 pub use handover::Handover;
 pub use needs::{Need, Needs};
 pub use paths::{add_named_files, applied_by};
+pub use retire::Retire;
 pub use secrets::SecretFile;
 pub use shared::SharedFiles;
 pub use slips::resolve_data;
@@ -59,6 +61,7 @@ use crate::hiera;
 use crate::host::Host;
 use crate::jet::Delimiters;
 use crate::names::Fuel;
+use crate::parts::ForRetire;
 use crate::render::{Env, Flaws, Target, World};
 use crate::span::{Location, Source};
 use crate::value::{Map, Value};
@@ -95,6 +98,8 @@ pub(crate) struct Manifest {
     pub post_message: Option<String>,
     /// Whether the first failed resource ends the run.
     pub fail_on_error: bool,
+    /// The key `retire`.
+    pub retire: ForRetire<Retire>,
     /// The resources.
     pub items: Items,
     /// The hierarchy levels that contributed to the manifest's data.
@@ -270,6 +275,7 @@ impl Manifest {
             pre_message,
             post_message,
             fail_on_error: document.fail_on_error,
+            retire: document.retire,
             items,
             levels: resolved.levels,
             warnings,

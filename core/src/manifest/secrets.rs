@@ -170,7 +170,7 @@ fn root_of(data: &Source) -> Result<Value> {
 impl Document {
     /// Fails if the manifest has `secrets`. Call this where the files have not been loaded, as for
     /// a child manifest.
-    pub(crate) fn refuse_secrets(&self) -> Result<()> {
+    pub(super) fn refuse_secrets(&self) -> Result<()> {
         let text =
             "only the top manifest of a run can have `secrets`; its roles get the values too";
         let first = SecretFile::listed(&self.yaml, "secrets")?

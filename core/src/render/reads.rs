@@ -166,6 +166,12 @@ impl MarkedReads {
         self.inputs.counts.of_machine.load(Relaxed)
     }
 
+    /// As [`MarkedReads::of_machine`], for the reads of the environment alone.
+    pub(crate) fn of_environ(&self) -> usize {
+        let environ = self.inputs.environ.as_ref();
+        environ.map_or(0, |environ| environ.watch.accesses.load(Relaxed))
+    }
+
     /// Notes that code asks the machine.
     pub(super) fn note_machine(&self) {
         watch::count(&self.inputs.counts.of_machine);

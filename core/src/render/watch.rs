@@ -24,6 +24,8 @@ use crate::value::{Extent, ITEM, LazyMap, Map, NameMap, Value};
 pub(super) struct Watch {
     marks: Vec<Marked>,
     has_reads: AtomicBool,
+    /// The number of accesses to the watched maps, with or without a mark.
+    pub(super) accesses: AtomicUsize,
     counts: Arc<Counts>,
 }
 
@@ -133,6 +135,7 @@ impl Watch {
         Arc::new(Self {
             marks: marks.into_iter().map(marked).collect(),
             has_reads: AtomicBool::default(),
+            accesses: AtomicUsize::default(),
             counts: counts.clone(),
         })
     }
@@ -195,6 +198,12 @@ impl Watch {
         member
     }
 
+    fn count_access(&self) {
+        if crate::parts::RETIRES {
+            count(&self.accesses);
+        }
+    }
+
     fn record(&self, marks: &[usize], flag: fn(&Marked) -> &AtomicBool) {
         for &at in marks {
             flag(&self.marks[at]).store(true, Relaxed);
@@ -248,6 +257,7 @@ pub(super) fn count(reads: &AtomicUsize) {
 
 impl LazyMap for Watched {
     fn get(&self, key: &str) -> Option<&Value> {
+        self.watch.count_access();
         let next = &self.step.next;
         let watched = next.index_of(key).and_then(|at| {
             let step = next.get(key)?;
@@ -264,6 +274,7 @@ impl LazyMap for Watched {
     }
 
     fn all(&self) -> &Map {
+        self.watch.count_access();
         if self.has_values_of_machine() {
             count(&self.watch.counts.of_machine);
         }

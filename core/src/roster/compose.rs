@@ -19,6 +19,7 @@ use super::view::{SHAPE, View};
 use super::wireguard::{self, Network};
 use crate::error::{Error, Result};
 use crate::names::{Fuel, NoFunctions};
+use crate::span::Source;
 use crate::text::nearest::hint;
 use crate::text::region::{self, Position, Region};
 use crate::value::{NameMap, NameSet, Text, Value};
@@ -26,6 +27,12 @@ use crate::yaml::{self, Node};
 
 /// The start of a composed manifest.
 pub(crate) const COMPOSED_HEAD: &str = "# Composed for ";
+
+/// Whether a top manifest is all that a mesh has for a machine.
+#[must_use]
+pub fn is_of_mesh(top: &Source) -> bool {
+    top.is_handed_over() || top.text().starts_with(COMPOSED_HEAD)
+}
 
 /// A validated roster (`mesh.yaml`), with the modules that its machines run.
 #[derive(Debug)]

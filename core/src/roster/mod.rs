@@ -27,7 +27,7 @@ pub mod wireguard;
 
 pub(crate) use aliases::aliases_of;
 pub(crate) use compose::COMPOSED_HEAD;
-pub use compose::{Composition, Mesh};
+pub use compose::{Composition, Mesh, is_of_mesh};
 pub use module::Module;
 pub(crate) use own_manifest::{MAIN_ALIAS, main_resource};
 pub use record::Record;

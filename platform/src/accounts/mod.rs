@@ -86,8 +86,12 @@ impl ccm_core::host::Accounts for Linux {
 
     fn remote_login(&self) -> Option<String> {
         received::request().filter(|_| !root::is_entered())?;
-        let before_sudo = SUDO_USER.value().or_else(|| DOAS_USER.value());
-        before_sudo.or_else(|| self.user_name(self.current().0))
+        (self.sudo_user()).or_else(|| self.user_name(self.current().0))
+    }
+
+    fn sudo_user(&self) -> Option<String> {
+        let user = SUDO_USER.value().or_else(|| DOAS_USER.value());
+        user.filter(|_| !root::is_entered())
     }
 
     fn login_address(&self) -> Option<IpAddr> {

@@ -607,7 +607,7 @@ impl<'a> Walk<'a> {
                 if let Some(child) = &child {
                     let unknown = child::unknown_keys(common, wanted, child, &loaded, self.host);
                     self.mistakes(unknown);
-                    self.step(resource, child.refuse_secrets().map_err(Fault::from));
+                    self.step(resource, child.require_role().map_err(Fault::from));
                 }
                 let around = core::mem::replace(&mut self.is_certain, is_certain && !wanted.noop);
                 self.callers

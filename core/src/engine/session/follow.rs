@@ -10,7 +10,7 @@ use crate::engine::event::{Outcome, Record};
 use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
 use crate::engine::pending::Resolved;
-use crate::engine::{Event, Plan, wildcard};
+use crate::engine::{Event, Plan, retire, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::programs::Hooks;
@@ -299,7 +299,13 @@ impl Session {
                 causes.push(hide_credentials(edits::as_written(reference.as_str())).into_owned());
             }
         }
-        let is_pending = self.pending.is_due(&subscriber.common, &failed);
+        let mut is_pending = self.pending.is_due(&subscriber.common, &failed);
+        if let Some(retired) = retire::causes(subscriber, self) {
+            (changed, is_pending) = (true, is_pending || retired.is_empty());
+            // A wildcard may have found the same retirements.
+            let known: NameSet = causes.iter().map(|cause| (**cause).into()).collect();
+            causes.extend(retired.iter().filter(|it| !known.contains(it)).cloned());
+        }
         let has_others = is_pending || causes.is_empty();
         Ok(match (changed || is_pending, unwritten) {
             (true, None) => Refresh::Yes { causes, has_others },

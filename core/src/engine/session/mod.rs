@@ -13,6 +13,7 @@ mod unmade;
 mod unselected;
 mod unwritten;
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::rc::Rc;
@@ -34,6 +35,7 @@ use super::precheck::Unchanged;
 use super::predicted::PredictedState;
 use super::reboot::{self, Reboots};
 use super::references::Unresolved;
+use super::retire::Retiring;
 use super::second_turn::Turn;
 use super::select::Selection;
 use super::summary::Summary;
@@ -41,6 +43,7 @@ use super::undo::Policy;
 use super::undo::record::Recorder;
 use crate::error::{Error, Result};
 use crate::host::{Attributes, Clock, Content, FileKind, Files};
+use crate::parts::ForRetire;
 use crate::resource::undo::Stored;
 use crate::resource::{self, Identity, Reference, RunCache, contents};
 use crate::span::Source;
@@ -84,6 +87,8 @@ pub struct Session {
     pub(super) reboots: Reboots,
     /// `None` if the caller cannot reboot.
     pub(super) reboot_options: Option<reboot::Options>,
+    /// Set while a run with `retire`, or that of a mesh, goes on.
+    pub(super) retiring: ForRetire<Box<Retiring>>,
     late: late::LateChanges,
     /// The subscribers of the current manifest that have run, and its roles that have some.
     pub(super) turns: Vec<Turn>,

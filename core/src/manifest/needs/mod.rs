@@ -65,6 +65,8 @@ impl Needs {
     pub fn of_module(module: &Source, directory: &str, files: &dyn Files) -> Result<Self> {
         let mut finder = Finder::new(module, directory, files);
         finder.need("mesh");
+        // A mesh retires its blocks.
+        finder.need("retire");
         if let Some(list) = yaml::read(module, &Limits::default())?
             .root()
             .get("resources")
@@ -197,6 +199,18 @@ impl<'a> Finder<'a> {
         if let Some(file) = SecretFile::all_of(source).unwrap_or_default().pop() {
             self.site = file.site;
             self.need("secrets");
+        }
+        if let Some(key) = document
+            .yaml
+            .root()
+            .get("ccm")
+            .and_then(|ccm| ccm.entry("retire"))
+        {
+            self.site = source.at(key.span);
+            self.need("retire");
+            parts::RETIRED_TYPES
+                .split(' ')
+                .for_each(|kind| self.need(kind));
         }
         self.data(&document.yaml);
         for message in [document.pre_message, document.post_message]

@@ -44,6 +44,8 @@ pub struct Common {
     pub register_when_stable: Vec<Value>,
     /// The position in the manifest.
     pub site: Location,
+    /// Whether ccm has made the resource, to retire something that the site has dropped.
+    pub is_retirement: bool,
     /// The map with the properties, and the map with their defaults.
     written: [Option<Node>; 2],
     /// The `each` entry that this resource was expanded from.
@@ -185,6 +187,7 @@ impl Common {
             control: Control::read(block)?,
             register_when_stable: read_registrations(block)?,
             site,
+            is_retirement: false,
             written: written.map(Option::<&Node>::cloned),
             entry,
             allowed: reading.allowed(written),

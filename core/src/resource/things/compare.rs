@@ -22,7 +22,7 @@ pub(crate) struct Remains<'a> {
 
 /// What becomes of an old thing. Of two fates, the greater holds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Fate {
+pub(crate) enum Fate {
     Stays,
     Unknown,
     /// The new revision manages or removes the thing.
@@ -48,12 +48,7 @@ struct NewPattern<'a> {
 impl Things {
     /// The resources of this revision that leave something behind after a run of `new`.
     pub(crate) fn remains(&self, mut new: Self) -> Vec<Remains<'_>> {
-        // A line with a new template may turn out to be any of the old lines.
-        for (file, template) in core::mem::take(&mut new.templates) {
-            if !self.has_line(&file, TEXT, &template) {
-                new.mark(&key(&[&file, LINE]), &[Mark::Unknown]);
-            }
-        }
+        new.doubt_templates(self);
         let mut comparison = Comparison::new(self, &new);
         let (mut all, mut numbers) = (Vec::new(), 0..);
         for things in self.list.chunk_by(|a, b| a.resource == b.resource) {
@@ -63,7 +58,7 @@ impl Things {
             };
             let (mut staying, mut is_open) = (Vec::new(), false);
             for (thing, number) in things.iter().zip(&mut numbers) {
-                match comparison.fate(thing, number) {
+                match comparison.fate(&[&thing.key, &thing.second_key], number) {
                     Fate::Handled => {}
                     Fate::Stays if thing.noun != Noun::Unknown && !new.unread.contains(id) => {
                         staying.push(thing);
@@ -81,6 +76,27 @@ impl Things {
             }
         }
         all
+    }
+
+    /// The fates of recorded things after a run of this revision. Each thing has one or more keys.
+    /// `settled` has the lines that were there before.
+    pub(crate) fn fates(&mut self, things: &[&[String]], settled: &Self) -> Vec<Fate> {
+        self.doubt_templates(&Self::default());
+        let mut comparison = Comparison::new(settled, self);
+        let fates = things.iter().map(|keys| {
+            let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
+            comparison.fate(&keys, usize::MAX)
+        });
+        fates.collect()
+    }
+
+    /// A line with a new template may turn out to be any of the `old` lines.
+    fn doubt_templates(&mut self, old: &Self) {
+        for (file, template) in core::mem::take(&mut self.templates) {
+            if !old.has_line(&file, TEXT, &template) {
+                self.mark(&key(&[&file, LINE]), &[Mark::Unknown]);
+            }
+        }
     }
 
     fn has_line(&self, file: &str, form: &str, text: &str) -> bool {
@@ -111,13 +127,16 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    /// The fate of the thing at index `number` of the old revision.
-    fn fate(&mut self, thing: &'a Thing, number: usize) -> Fate {
-        let mut fate = self.fate_of_key(&thing.key, number);
-        if fate != Fate::Handled && !thing.second_key.is_empty() {
-            fate = fate.max(self.fate_of_key(&thing.second_key, number));
+    /// The fate of the thing with these keys, which is at index `number` of the old revision. Only the
+    /// first key may be empty, for the path `/`.
+    fn fate(&mut self, keys: &[&'a str], number: usize) -> Fate {
+        let mut fate = Fate::Stays;
+        for (at, key) in keys.iter().enumerate() {
+            if fate != Fate::Handled && (at == 0 || !key.is_empty()) {
+                fate = fate.max(self.fate_of_key(key, number));
+            }
         }
-        for key in [&thing.key, &thing.second_key] {
+        for key in keys {
             if fate != Fate::Handled {
                 fate = fate.max(self.fate_by_patterns(key));
             }
@@ -130,7 +149,11 @@ impl<'a> Comparison<'a> {
         if marks.has(Mark::Named) || self.is_removed(key, number) || self.is_purged(key) {
             return Fate::Handled;
         }
-        let mut fate = Fate::Stays;
+        let mut fate = if marks.has(Mark::Unknown) {
+            Fate::Unknown
+        } else {
+            Fate::Stays
+        };
         for holder in above(key) {
             let marks = self.new.marks(holder);
             // Through a symlink that was there before, things went to its target.

@@ -48,6 +48,13 @@ pub(crate) fn has_things(kind: &Type) -> bool {
 }
 
 impl Things {
+    /// As [`Things::add`], for a new revision. Only its marks are compared, so a run keeps no more.
+    pub(crate) fn add_marks(&mut self, resource: &Ready, detail: Detail, files: &dyn Files) {
+        self.add(resource, detail, files);
+        self.resources.clear();
+        self.list.clear();
+    }
+
     /// Adds the things of a resource. `files` is only asked for its sources.
     pub(crate) fn add(&mut self, resource: &Ready, detail: Detail, files: &dyn Files) {
         let site = resource.common.site.clone();

@@ -1,4 +1,4 @@
-//! The things that one revision of a manifest manages, for `ccm check --since`.
+//! The things that one revision of a manifest manages, for `ccm check --since` and `retire`.
 //!
 //! A *thing* is what stays on a machine when its resource is deleted: a path, an account, a line.
 //! Its *key* is a path or a word, followed by details, such as `user`, `ann`, `keys` and one key.
@@ -6,7 +6,7 @@
 //!
 //! `list` asks each type for its things, `outline` helps where a resource cannot be evaluated, and
 //! `compare` finds what stays. `TYPES` does not point here, so the linker drops this module from a
-//! build without `--since`.
+//! build without these two.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -22,6 +22,7 @@ mod compare;
 mod list;
 mod outline;
 
+pub(crate) use compare::Fate;
 pub(crate) use list::{Detail, ThingsTable, has_things};
 pub(crate) use outline::outline;
 
@@ -223,6 +224,39 @@ impl Things {
 
     pub(crate) fn mark(&mut self, key: &str, marks: &[Mark]) {
         self.marks_mut(key, marks);
+    }
+
+    /// The keys of the things, in their order.
+    pub(crate) fn keys(&self) -> impl Iterator<Item = &str> {
+        self.list.iter().map(|thing| &*thing.key)
+    }
+
+    pub(crate) fn is_named(&self, key: &str) -> bool {
+        self.marks(key).has(Mark::Named)
+    }
+
+    /// Whether a resource names any detail of `key`.
+    pub(crate) fn is_named_below(&self, key: &str) -> bool {
+        let start = self::key(&[key, ""]);
+        let mut below = self.marks.starting_with(&start);
+        below.any(|key| self.is_named(key))
+    }
+
+    /// Whether a resource names the thing, or decides about all that is in a holder of it.
+    pub(crate) fn handles(&self, key: &str) -> bool {
+        self.is_named(key) || above(key).any(|holder| self.marks(holder).has(Mark::Covers))
+    }
+
+    /// Also names each named path in its `real` spelling.
+    pub(crate) fn name_real_paths(&mut self, real: &dyn Fn(&str) -> String) {
+        let named = self
+            .marks
+            .keys()
+            .filter(|key| is_path(key) && self.is_named(key));
+        let others = named.filter_map(|path| Some(real(path)).filter(|real| **real != **path));
+        for path in others.collect::<Vec<_>>() {
+            self.names(&path);
+        }
     }
 
     fn marks_mut(&mut self, key: &str, added: &[Mark]) -> &mut Marks {

@@ -11,13 +11,16 @@ use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
+use crate::resource::retire::{
+    Claim, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire, Site, Verdict,
+};
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::system::manifests::Manifests;
 use crate::resource::system::settings;
-use crate::resource::things::{Detail, Things};
+use crate::resource::things::{Detail, Things, key};
 use crate::resource::undo::Undo;
 use crate::resource::{
-    Common, Context, Deltas, DesiredState, Details, Difference, Done, Doubt, ProviderInfo,
+    Common, Context, Deltas, DesiredState, Details, Difference, Done, Doubt, Planned, ProviderInfo,
     Resource, RunCache, Writes, member,
 };
 use crate::text::passwd::{ID, MEMBERS};
@@ -262,6 +265,31 @@ impl Interaction for Group {
         missing
             .strip_prefix("group ")
             .is_some_and(|group| group == name || group.parse::<u32>().is_ok())
+    }
+}
+
+/// The group itself always stays, so that its number does. `user` retires the memberships.
+impl Retire for Group {
+    fn list(&self, to: &mut Lister<'_>) {
+        let name = &*to.common().name;
+        if self.ensure == Ensure::Present {
+            to.add(Listed::new(Self::NAME, name, &[], Claim::Never));
+            (self.members.iter()).for_each(|user| to.add_membership(user, name));
+        }
+    }
+
+    fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
+        let tables = Tables::read(finder.cache, finder.host)?;
+        let found = tables.entry(File::Group, &entry.name);
+        Ok(found.map(|_| Found::with([key(&[Self::NAME, &entry.name])])))
+    }
+
+    fn verdict(_: &Dropped, _: &Site, _: &Finder<'_>) -> Verdict {
+        Verdict::Stays(NEVER)
+    }
+
+    fn retirement(_: &Dropped, _: &[Dropped], _: &Site, _: &Finder<'_>) -> Result<Planned> {
+        Err(Error::invalid(NEVER))
     }
 }
 

@@ -11,14 +11,17 @@ use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
+use crate::resource::retire::{
+    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, Site, digest,
+};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::owner::Inherited;
 use crate::resource::system::paths::{make_parents, missing_parents, require_path};
 use crate::resource::system::{real_path, settings};
 use crate::resource::things::{Detail, Mark, Noun, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, DesiredState, Details, Done, Doubt, ProviderInfo, Resource, Writes,
-    member,
+    Common, Context, Deltas, DesiredState, Details, Done, Doubt, Planned, ProviderInfo, Resource,
+    Writes, member,
 };
 use crate::text::path;
 use crate::value::Text;
@@ -305,6 +308,41 @@ impl Interaction for Link {
         let below = path.strip_prefix(missing);
         below.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
             || path::name(path) == missing
+    }
+}
+
+impl Retire for Link {
+    fn list(&self, to: &mut Lister<'_>) {
+        let path = &*path_key(&to.common().name);
+        if self.ensure == Ensure::Present {
+            to.add(Listed {
+                origin: to.origin(|finder| matches!(finder.host.stat(path), Ok(None))),
+                ..Listed::new(Self::NAME, path, &[], Claim::IfCreated)
+            });
+        }
+    }
+
+    fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
+        let found = finder.host.stat(&entry.name)?;
+        Ok(found.map(|_| Found::at(&entry.name, finder)))
+    }
+
+    fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
+        Ok(Some(match finder.host.stat(&entry.name)? {
+            Some(found) if found.kind == FileKind::Symlink => {
+                digest(finder.host.read_link(&entry.name)?.as_bytes())
+            }
+            _ => String::new(),
+        }))
+    }
+
+    fn retirement(
+        thing: &Dropped,
+        _: &[Dropped],
+        _: &Site,
+        finder: &Finder<'_>,
+    ) -> Result<Planned> {
+        (thing.entry).retirement(&[("ensure", "absent".into())], finder.host)
     }
 }
 

@@ -29,7 +29,7 @@ mod settings;
 pub(crate) use guard::Guard;
 pub(crate) use keys::key_file;
 pub use keys::key_paths;
-pub(crate) use search::{Entry, before, rivals};
+pub(crate) use search::{Changed, Entry, before, rivals};
 pub(crate) use settings::{Config, files, host_keys, reads};
 
 /// A resource that writes settings of sshd.
@@ -210,7 +210,7 @@ fn unread_drop_in(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Option
 /// The values of each line with a keyword, in the order in which sshd reads them. `enters_blocks`
 /// adds the lines below a `Match`.
 pub(crate) fn values_of(keyword: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Vec<String>> {
-    let settings = search::settings(MAIN, enters_blocks, host).into_iter();
+    let settings = search::settings(MAIN, enters_blocks, &|_| None, host).into_iter();
     let found = settings.filter(|setting| setting.keyword == keyword);
     found.map(|setting| setting.values).collect()
 }

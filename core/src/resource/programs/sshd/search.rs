@@ -27,10 +27,14 @@ const OF_LOGIN: &str = "authentication authorized pubkey permitroot trusteduser 
 /// Returns the line of a file with this index.
 type LineAt<'a, 'f> = &'a dyn Fn(usize) -> &'f [u8];
 
+/// Returns the content that a file is about to get, if it changes.
+pub(crate) type Changed<'a> = dyn Fn(&str) -> Option<Vec<u8>> + 'a;
+
 struct Search<'a> {
     /// The file at which the search ends.
     path: &'a str,
     host: &'a dyn Host,
+    changed: &'a Changed<'a>,
     /// Whether the lines after a `Match` are searched too.
     enters_blocks: bool,
     visited: NameSet,
@@ -56,9 +60,14 @@ pub(crate) fn before(path: &str, line: LineAt<'_, '_>, end: usize, host: &dyn Ho
 }
 
 /// All settings of the file `main`, with those of its included files.
-pub(super) fn settings(main: &str, enters_blocks: bool, host: &dyn Host) -> Vec<Setting> {
+pub(super) fn settings(
+    main: &str,
+    enters_blocks: bool,
+    changed: &Changed<'_>,
+    host: &dyn Host,
+) -> Vec<Setting> {
     let mut search = Search::new("", host);
-    search.enters_blocks = enters_blocks;
+    (search.enters_blocks, search.changed) = (enters_blocks, changed);
     search.file(main);
     let entries = search.entries.into_iter();
     entries.map(|entry| entry.setting).collect()
@@ -119,6 +128,7 @@ impl<'a> Search<'a> {
         Self {
             path,
             host,
+            changed: &|_| None,
             enters_blocks: false,
             visited: NameSet::default(),
             entries: Vec::new(),
@@ -133,7 +143,8 @@ impl<'a> Search<'a> {
         if self.visited.len() == MOST_FILES || !self.visited.insert(path.into()) {
             return false;
         }
-        let file = text_file::read(path, self.host).unwrap_or_default();
+        let on_disk = || text_file::read(path, self.host).unwrap_or_default();
+        let file = (self.changed)(path).unwrap_or_else(on_disk);
         self.lines(path, &mut lines::split(&file).take(MOST_LINES).enumerate())
     }
 

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{MAIN, search};
+use super::{Changed, MAIN, search};
 use crate::host::Host;
 use crate::text::path;
 use crate::text::ssh_config::Setting;
@@ -19,14 +19,19 @@ pub(crate) struct Config {
 impl Config {
     /// Reads `sshd_config` and the files that it includes. `None` if it does not exist.
     pub(crate) fn read(host: &dyn Host) -> Option<Self> {
+        Self::assuming(&|_| None, host)
+    }
+
+    /// As [`Config::read`], once the `changed` files are written.
+    pub(crate) fn assuming(changed: &Changed<'_>, host: &dyn Host) -> Option<Self> {
         let exists = |path: &&str| matches!(host.stat_target(path), Ok(Some(_)));
         // openSUSE has the main file below /usr, and only its drop-ins in /etc.
         let main = [MAIN, "/usr/etc/ssh/sshd_config"]
             .into_iter()
             .find(exists)?;
         Some(Self {
-            global: search::settings(main, false, host),
-            all: search::settings(main, true, host),
+            global: search::settings(main, false, changed, host),
+            all: search::settings(main, true, changed, host),
         })
     }
 

@@ -278,6 +278,17 @@ impl Tables {
             .collect()
     }
 
+    /// The group with this name or number, if it lists `user` as a member.
+    pub(crate) fn membership(&self, user: &str, group: &str) -> Option<Entry<'_>> {
+        let by_number = || self.by_id(File::Group, group.parse().ok()?);
+        let name = self
+            .entry(File::Group, group)
+            .or_else(by_number)?
+            .text(NAME);
+        let mut groups = self.groups_of(user).into_iter();
+        groups.find(|group| group.text(NAME) == name)
+    }
+
     /// Adds users to a group.
     pub(crate) fn join(&mut self, group: &str, users: &[&str]) {
         for file in [File::Group, File::Gshadow] {

@@ -36,6 +36,7 @@ mod copies;
 mod daemon;
 mod others;
 mod place;
+mod retire;
 mod schedule;
 mod table;
 mod users;

@@ -16,7 +16,7 @@ use crate::resource::property::read::{Block, Input};
 use crate::resource::property::{
     self, Path, PropertyType, Purpose, Schema, Time, properties, ready,
 };
-use crate::resource::things::{Detail, Things};
+use crate::resource::things::{Detail, Things, path_key};
 use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Provider, ProviderInfo, Resource, Undo, Writes,
     member,
@@ -399,7 +399,12 @@ impl Interaction for Exec {
     const HAS_THINGS: bool = false;
     const DONE: &'static str = "has run";
 
-    fn things(&self, _: &Common, _: Detail, _: &dyn Files, _: &mut Things) {}
+    fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
+        // Removing that path would run the command again.
+        if let Some(path) = self.creates.as_deref().filter(|path| is_absolute(path)) {
+            to.names(&path_key(path));
+        }
+    }
 
     fn writes(&self, cx: &Context<'_, Self>, _: &dyn Host, to: &mut Writes) -> Result<()> {
         creates::spare_results(self, cx.common, to);

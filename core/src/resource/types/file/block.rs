@@ -15,6 +15,7 @@ use super::shared::SharedFile;
 use super::{Ensure, File, Part, Position, settings};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Host, Stat};
+use crate::parts::RETIRES;
 use crate::resource::system::managed::Managed;
 use crate::resource::system::real_path;
 use crate::resource::system::validate::Validate;
@@ -172,6 +173,8 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
             return Ok(match region::remove(before, &region)? {
                 Rest::Unchanged => After::Same,
                 Rest::Bytes(rest) => After::Bytes(rest),
+                // The site may not have created the file.
+                Rest::Nothing if RETIRES && common.is_retirement => After::Bytes(Vec::new()),
                 Rest::Nothing => After::Gone,
             });
         }
@@ -252,7 +255,7 @@ fn reader(wanted: &File, path: &str) -> Option<Reader> {
 
 /// The region of a resource. Two regions in one file have different ids if their resources have an
 /// alias.
-fn region_of<'a>(wanted: &'a File, common: &'a Common) -> Region<'a> {
+pub(super) fn region_of<'a>(wanted: &'a File, common: &'a Common) -> Region<'a> {
     let position = if wanted.position == Position::Start {
         region::Position::Start
     } else {

@@ -59,6 +59,7 @@ mod metadata;
 mod owners;
 mod place;
 mod read;
+mod retire;
 mod settings;
 mod shared;
 mod slips;

@@ -30,6 +30,8 @@ pub(super) struct Edit<'a> {
     pub(super) reader: Option<Reader>,
     /// Whether an earlier resource of the run has a `Match` line for this file.
     pub(super) follows_match: bool,
+    /// Whether a removal spares a line that has blanks after the text.
+    pub(super) is_exact: bool,
 }
 
 /// Where a new line goes.
@@ -56,9 +58,11 @@ impl Edit<'_> {
             .pattern
             .map_or(Vec::new(), |pattern| file.matching(pattern));
         if !self.is_present {
-            let equal = self
-                .line
-                .map_or(Vec::new(), |line| file.equal_but_for_blanks(line));
+            let equal = match self.line {
+                Some(line) if self.is_exact => file.equal(line),
+                Some(line) => file.equal_but_for_blanks(line),
+                None => Vec::new(),
+            };
             let mut all = [equal, found].concat();
             all.sort_unstable();
             all.dedup();
@@ -344,6 +348,7 @@ mod tests {
             place: Insertion::End,
             reader: None,
             follows_match: false,
+            is_exact: false,
         }
     }
 

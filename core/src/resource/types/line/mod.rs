@@ -38,6 +38,7 @@ use crate::value::Text;
 mod backrefs;
 mod edit;
 mod index;
+mod retire;
 mod search;
 mod things;
 
@@ -550,6 +551,7 @@ impl Line {
             place,
             reader: self.reader(path),
             follows_match: false,
+            is_exact: false,
         })
     }
 
@@ -571,6 +573,7 @@ impl Line {
         let path = self.path(cx);
         Ok(Edit {
             follows_match: cx.cache.with_match.borrow().contains(path),
+            is_exact: cx.common.is_retirement,
             ..self.edit(path)?
         })
     }

@@ -47,6 +47,7 @@ mod log;
 mod mark;
 mod own;
 mod process;
+mod retire;
 mod script;
 mod secrets;
 mod state;

@@ -22,6 +22,7 @@ use crate::text::path;
 
 mod boot;
 mod file;
+mod retire;
 
 properties! {
     /// Sets a parameter of the kernel, now and at boot.

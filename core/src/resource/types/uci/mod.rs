@@ -36,6 +36,7 @@ mod options;
 mod order;
 mod path;
 mod purge;
+mod retire;
 mod slips;
 mod staged;
 mod status;

@@ -16,7 +16,7 @@ pub(super) fn list(uci: &Uci, name: &str, detail: Detail, to: &mut Things) {
     let Some(path) = Path::parse(name) else {
         return;
     };
-    let section = key(&["uci", path.file, &spelling(path.section)]);
+    let section = section_key(&path);
     let (file, is_present) = (uci::path(path.file), uci.ensure == Ensure::Present);
     let Wanted::Present { kind, options } = uci.change(&path, &Config::default()).wanted else {
         return to.removes(&section);
@@ -63,8 +63,12 @@ pub(super) fn list(uci: &Uci, name: &str, detail: Detail, to: &mut Things) {
     }
 }
 
+pub(super) fn section_key(path: &Path<'_>) -> String {
+    key(&["uci", path.file, &spelling(path.section)])
+}
+
 /// The key of all sections of a type.
-fn of_kind(file: &str, kind: &str) -> String {
+pub(super) fn of_kind(file: &str, kind: &str) -> String {
     key(&["sections", file, kind])
 }
 

@@ -28,6 +28,23 @@ pub(super) struct KeyFile {
 }
 
 impl KeyFile {
+    /// The change that `edit` makes to a file, which keeps its owner and mode.
+    pub(super) fn edited(
+        path: &str,
+        edit: &dyn Fn(&[u8]) -> Vec<u8>,
+        host: &dyn Host,
+    ) -> Result<Option<Self>> {
+        let file = TextFile::at(path, host)?;
+        let old = file.read(host)?;
+        let content = edit(&old);
+        Ok((content != old).then(|| Self {
+            path: file.path,
+            content,
+            attributes: Attributes::default(),
+            directory: None,
+        }))
+    }
+
     /// How many keys are added and removed. The file is private, so its lines are not shown.
     pub(super) fn difference(&self, host: &dyn Host) -> Difference {
         let keys = |file: &[u8]| -> NameSet {

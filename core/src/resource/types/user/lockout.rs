@@ -2,7 +2,7 @@
 //!
 //! A [`Threat`] is a change that closes an account's login without saying so. `last_key` and
 //! `new_home` detect two of them, and `ssh_server` says who else can log in. A literal `[]`,
-//! `nologin` and `ensure: absent` are what the author has asked for.
+//! `nologin` and `ensure: absent` are what the author has asked for. `way_in` guards retirements.
 
 use alloc::format;
 use alloc::string::String;
@@ -221,7 +221,7 @@ impl Guard<'_> {
         if host.is_in_chroot() || self.user.has_no_shell() {
             return false;
         }
-        let servers = Servers::read(cx.cache, host);
+        let servers = Servers::read(&|_| None, cx.cache, host);
         let can_log_in = |name: &str, tables: &Tables, emptied: &[String]| {
             let shell = shell_of(name, tables);
             (shell.is_empty() || is_real_shell(shell))
@@ -380,7 +380,7 @@ fn is_program(path: &str, host: &dyn Host) -> bool {
     })
 }
 
-fn shell_of<'a>(name: &str, tables: &'a Tables) -> &'a str {
+pub(super) fn shell_of<'a>(name: &str, tables: &'a Tables) -> &'a str {
     let entry = tables.entry(File::Passwd, name);
     entry.unwrap_or_default().text(SHELL)
 }
@@ -388,7 +388,11 @@ fn shell_of<'a>(name: &str, tables: &'a Tables) -> &'a str {
 /// Whether a file has a key without a forced command. That of root on a cloud image only prints
 /// the name of another account.
 fn opens_shell(path: &str, host: &dyn Host) -> bool {
-    let content = text_file::read(path, host).unwrap_or_default();
+    has_free_key(&text_file::read(path, host).unwrap_or_default())
+}
+
+/// As [`opens_shell`], for the content of a file.
+pub(super) fn has_free_key(content: &[u8]) -> bool {
     let is_free = |key: Key<'_>| key.is_intact() && !key.has_command();
-    lines::split(&content).any(|line| Key::parse(&lines::text(line)).is_some_and(is_free))
+    lines::split(content).any(|line| Key::parse(&lines::text(line)).is_some_and(is_free))
 }

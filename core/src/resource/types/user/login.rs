@@ -66,9 +66,19 @@ impl<'a> Login<'a> {
 
     /// As [`Login::key_paths`], with the files that sshd reads but ccm does not fill.
     pub(super) fn searched_paths(&self, cache: &RunCache, host: &dyn Host) -> Result<Vec<String>> {
+        self.paths_read_by(Config::read(host).as_ref(), cache, host)
+    }
+
+    /// As [`Login::searched_paths`], for an sshd with this configuration.
+    pub(super) fn paths_read_by(
+        &self,
+        config: Option<&Config>,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> Result<Vec<String>> {
         let mut paths = self.key_paths(cache, host)?;
         if paths.pop_if(|path| *path == self.keys_at_home()).is_some() {
-            for pattern in Config::read(host).unwrap_or_default().key_patterns() {
+            for pattern in config.unwrap_or(&Config::default()).key_patterns() {
                 paths.push(key_file(pattern, self.name, self.owner.uid, self.home));
             }
         }

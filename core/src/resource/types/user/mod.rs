@@ -5,10 +5,12 @@
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Files, Host};
+use crate::parts::ForRetire;
 use crate::render::Env;
 use crate::resource::effects::{Effects, Foreseen};
 use crate::resource::interaction::Interaction;
@@ -40,10 +42,12 @@ mod lockout;
 mod login;
 mod new_home;
 mod password;
+mod retire;
 mod ssh_server;
 mod things;
 mod unread_keys;
 mod upgrade;
+mod way_in;
 
 pub(crate) use capture::capture;
 use home::{home_of, make_home, own_home, owner_of};
@@ -51,6 +55,8 @@ use key_file::{KeyFile, Missing};
 pub(crate) use last_key::has_empty_key_list;
 use login::Login;
 use password::is_hash;
+use retire::Retirement;
+pub(crate) use way_in::{Logins, opens_login};
 
 properties! {
     /// Manages a user account.
@@ -177,6 +183,8 @@ properties! {
         /// with absent: also remove the home directory
         remove_home: bool = false,
     }
+    /// What the account loses, if the resource is a retirement.
+    derived retirement: ForRetire<Arc<Retirement>> = ForRetire::default();
 }
 
 /// The account and its home directory.
@@ -260,6 +268,9 @@ impl Resource for User {
             wanted: Tables::default(),
             found,
         };
+        if let Some(retirement) = self.retirement.get() {
+            return retirement.observe(self, name, state, cx.cache, host);
+        }
         if self.ensure == Ensure::Absent {
             if name == "root" {
                 return Err(Error::invalid(
@@ -332,6 +343,9 @@ impl Resource for User {
         if self.ensure == Ensure::Absent {
             return may_remove.map(|()| Done::default());
         }
+        if self.retirement.get().is_some() {
+            return Retirement::remove_keys(&state, host);
+        }
         self.furnish(cx, &state, host)
     }
 
@@ -360,6 +374,7 @@ impl Resource for User {
     fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
         let entry = seen.wanted.entry(File::Passwd, &cx.common.name);
         match self.ensure {
+            Ensure::Present if self.retirement.get().is_some() => Vec::new(),
             Ensure::Present => {
                 let mut warnings = self.login_warnings(entry.unwrap_or_default().text(SHELL), host);
                 warnings.extend(self.last_key_warning(cx, seen, host));

@@ -9,7 +9,7 @@ use super::password::{SHADOWED, password_of};
 use crate::host::Host;
 use crate::resource::RunCache;
 use crate::resource::programs::dropbear::Dropbear;
-use crate::resource::programs::sshd::Config;
+use crate::resource::programs::sshd::{Changed, Config};
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::command::locate;
 use crate::text::glob;
@@ -31,12 +31,18 @@ pub(super) struct Account<'a> {
 }
 
 impl Servers {
-    pub(super) fn read(cache: &RunCache, host: &dyn Host) -> Self {
-        let openssh = locate("sshd", host).map(|_| Config::read(host).unwrap_or_default());
+    /// Reads the settings, as they will be once the `changed` files of sshd are written.
+    pub(super) fn read(changed: &Changed<'_>, cache: &RunCache, host: &dyn Host) -> Self {
+        let read = |_| Config::assuming(changed, host).unwrap_or_default();
+        let openssh = locate("sshd", host).map(read);
         Self {
             openssh,
             dropbear: Dropbear::instances(cache, host),
         }
+    }
+
+    pub(super) fn config(&self) -> Option<&Config> {
+        self.openssh.as_ref()
     }
 
     /// Whether sshd accepts keys that are in no file of an account.
@@ -46,9 +52,7 @@ impl Servers {
 
     /// Whether a server lets an account in, with its key or its password.
     pub(super) fn admit(&self, account: Account<'_>) -> bool {
-        let (password, is_root) = (account.password(), account.is_root());
-        // OpenWrt's Dropbear also accepts an empty password.
-        let has_password = password.is_empty() || is_usable(&password);
+        let (has_password, is_root) = (account.has_password(), account.is_root());
         let by_dropbear = |server: &Dropbear| server.admits(is_root, account.has_key, has_password);
         let by_openssh = |config: &Config| openssh_admits(account, config);
         self.openssh.iter().any(by_openssh) || self.dropbear.iter().any(by_dropbear)
@@ -93,6 +97,12 @@ fn is_usable(password: &str) -> bool {
 }
 
 impl Account<'_> {
+    /// An empty password counts, since a console and OpenWrt's Dropbear accept it.
+    pub(super) fn has_password(self) -> bool {
+        let password = self.password();
+        password.is_empty() || is_usable(&password)
+    }
+
     fn password(self) -> String {
         password_of(self.name, self.tables)
     }

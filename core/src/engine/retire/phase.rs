@@ -1,0 +1,274 @@
+//! Turns dropped things into ordinary resources, and runs these before the first resource of the
+//! site, or after its last.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::ops::ControlFlow;
+
+use super::judge::Judgement;
+use super::{Retiring, View, with_state};
+use crate::engine::{Event, Note, Plan, Run, Session, Stage, Tally, apply};
+use crate::error::{Error, Result};
+use crate::render::{Env, World};
+use crate::resource::retire::{Dropped, Entry, Finder, Logins, Table};
+use crate::resource::system::manifests::address;
+use crate::resource::{Planned, Ready, Reference};
+use crate::value::{Map, NameMap, NameSet, Value};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::engine) enum Phase {
+    /// Before the first resource, so that the new things find their ports and names free.
+    First,
+    /// After the last resource, when the new logins are there.
+    Last,
+}
+
+/// A retirement that is about to run.
+#[derive(Debug)]
+pub(super) struct Running {
+    phase: Phase,
+    entries: Vec<Entry>,
+    /// Why its step must fail.
+    refusal: Option<Error>,
+}
+
+/// Runs the retirements of a phase. Breaks if a failure or a signal ends the run.
+pub(in crate::engine) fn retire(
+    phase: Phase,
+    plan: &Plan,
+    run: &Run,
+    tally: &mut Tally,
+    stage: &mut Stage<'_>,
+) -> ControlFlow<()> {
+    let resources = with_state(stage, |state, stage| state.prepare(phase, run, stage));
+    let Some(resources) = resources.filter(|resources| !resources.is_empty()) else {
+        return ControlFlow::Continue(());
+    };
+    let flow = apply::take_beside(plan, &Plan::of_resources(resources), run, tally, stage);
+    // The retirements may have changed what a command answers.
+    plan.world.commands.forget();
+    flow
+}
+
+/// Fails for a retirement that is refused.
+///
+/// # Errors
+/// The reason.
+pub(in crate::engine) fn require_allowed(resource: &Ready, session: &Session) -> Result<()> {
+    let address = Arc::as_ptr(&resource.common).addr();
+    let running = (session.retiring.get()).and_then(|state| state.running.get(&address));
+    let refusal = running.and_then(|running| running.refusal.as_ref());
+    refusal.map_or(Ok(()), |error| Err(error.copy()))
+}
+
+impl Retiring {
+    /// Judges the entries, and returns the resources of the phase.
+    fn prepare(&mut self, phase: Phase, run: &Run, stage: &mut Stage<'_>) -> Vec<Planned> {
+        let view = match phase {
+            Phase::First => self.early.take(),
+            Phase::Last => self.view.take(),
+        };
+        let Some(mut view) = view else {
+            return Vec::new();
+        };
+        if let Some(title) = &self.gap.clone() {
+            if self.may_have_dropped() {
+                let text = &format!("nothing is retired, since {title} cannot be read");
+                stage.observer.note(&Note::Warning { title, text });
+            }
+            return Vec::new();
+        }
+        let cache = stage.session.cache.clone();
+        let finder = Finder::new(&cache, &*stage.host);
+        let mut judgement = self.judge(phase, &mut view, &finder);
+        let missing_fact = self.missing_fact(run);
+        let waits = |thing: &mut Dropped| {
+            (phase == Phase::First || view.failed_login.is_some()) && thing.is_login(finder.host)
+        };
+        let waiting: Vec<Dropped> = judgement.retired.extract_if(.., waits).collect();
+        for thing in judgement.retired.iter().filter(|it| it.entry.is_secret) {
+            for text in &thing.found.texts {
+                finder.host.add_private(&Value::from(&**text));
+                stage.session.private.add(text);
+            }
+        }
+        let resources = self.build(
+            phase,
+            &mut judgement,
+            missing_fact.as_deref(),
+            &view,
+            &finder,
+        );
+        // While a fact is missing, nothing is known to be dropped.
+        if phase == Phase::Last && missing_fact.is_none() {
+            let failed = view.failed_login.unwrap_or_default();
+            for thing in &waiting {
+                let reason = format!("it is retired by the next run in which {failed} succeeds");
+                judgement.staying.push((thing.entry.id(), reason));
+            }
+            warn_of_staying(&judgement.staying, stage);
+            judgement
+                .released
+                .into_iter()
+                .for_each(|entry| self.release(entry));
+        }
+        self.save_early(stage);
+        resources
+    }
+
+    /// Builds the resources for the things to retire.
+    fn build(
+        &mut self,
+        phase: Phase,
+        judgement: &mut Judgement,
+        missing_fact: Option<&str>,
+        view: &View,
+        finder: &Finder<'_>,
+    ) -> Vec<Planned> {
+        self.running.clear();
+        let (mut resources, mut logins) = (Vec::new(), None);
+        let mut services = NameMap::<Vec<Reference>>::default();
+        for things in groups(core::mem::take(&mut judgement.retired)) {
+            let [thing, others @ ..] = &*things else {
+                continue;
+            };
+            let built =
+                (Table::named(&thing.entry.kind).retirement)(thing, others, &view.site, finder);
+            let mut resource = match built {
+                Ok(resource) => resource,
+                Err(error) => {
+                    let reason = format!("it cannot be retired: {error}");
+                    judgement.staying.push((thing.entry.id(), reason));
+                    continue;
+                }
+            };
+            let refusal = match missing_fact {
+                Some(fact) => Some(Error::invalid(format!(
+                    "the fact {fact} is missing, and the last run had it"
+                ))),
+                None => {
+                    let logins =
+                        logins.get_or_insert_with(|| Logins::read(finder, view.gains_login));
+                    match guard(logins, &resource, thing, finder) {
+                        // A resource of the run may open another way in.
+                        Err(_) if phase == Phase::First => continue,
+                        result => result.err(),
+                    }
+                }
+            };
+            // A service that still runs could not be stopped without its unit or script.
+            if resource.kind.interaction.restarts {
+                for path in &thing.found.needs {
+                    services
+                        .or_default(path)
+                        .extend(Reference::parse(resource.id()));
+                }
+            } else if let Some(services) = services
+                .get(&thing.entry.name)
+                .filter(|_| refusal.is_none())
+            {
+                Arc::make_mut(&mut resource.common)
+                    .require
+                    .clone_from(services);
+            }
+            let entries: Vec<Entry> = things.into_iter().map(|thing| thing.entry).collect();
+            self.begin_retirement(
+                &resource,
+                Running {
+                    phase,
+                    entries,
+                    refusal,
+                },
+            );
+            resources.push(resource);
+        }
+        resources
+    }
+
+    fn begin_retirement(&mut self, resource: &Planned, running: Running) {
+        for entry in &running.entries {
+            if let Some(slot) = self.record.find(&entry.identity()) {
+                self.record.slot(slot).is_tried = true;
+            }
+            if running.refusal.is_none() {
+                self.expect_refreshes(&entry.subscribers);
+            }
+        }
+        self.running.insert(address(resource), running);
+    }
+
+    /// Takes the things of a retirement out of the record, if it has succeeded.
+    pub(super) fn end_retirement(&mut self, resource: &Planned, event: &Event) {
+        let running = self.running.remove(&address(resource));
+        let Some(running) = running.filter(|_| !event.outcome.failed && !event.outcome.skipped)
+        else {
+            return;
+        };
+        for entry in running.entries {
+            if event.outcome.changed {
+                (self.refreshes).add(&entry.subscribers, &resource.id(), running.phase);
+            }
+            self.release(entry);
+        }
+    }
+
+    /// Whether the record has an own thing that no resource has named.
+    fn may_have_dropped(&mut self) -> bool {
+        (0..self.record.len()).any(|slot| {
+            let entry = (!self.record.slot(slot).is_named).then(|| self.record.entry(slot));
+            entry.flatten().is_some_and(|entry| {
+                self.is_ours(&entry) && self.mark_by_pattern(&entry).unwrap_or(entry.is_own)
+            })
+        })
+    }
+}
+
+/// The things that one resource retires, for each resource.
+fn groups(things: Vec<Dropped>) -> Vec<Vec<Dropped>> {
+    let mut groups: Vec<Vec<Dropped>> = Vec::new();
+    for thing in things {
+        let Entry { kind, name, .. } = &thing.entry;
+        let is_same = |first: &Dropped| first.entry.kind == *kind && first.entry.name == *name;
+        match groups.last_mut() {
+            Some(group) if Table::named(kind).joins && group.first().is_some_and(is_same) => {
+                group.push(thing);
+            }
+            _ => groups.push([thing].into()),
+        }
+    }
+    groups
+}
+
+/// Fails if a retirement would lock somebody out, or if that cannot be told.
+fn guard(
+    logins: &mut Result<Logins<'_>>,
+    resource: &Planned,
+    thing: &Dropped,
+    finder: &Finder<'_>,
+) -> Result<()> {
+    let logins = match logins {
+        Ok(logins) => logins,
+        Err(error) if thing.is_login(finder.host) => return Err(error.copy()),
+        Err(_) => return Ok(()),
+    };
+    let world = World::new(Value::Null, Value::Null, Map::new());
+    let ready = resource.resolve(&Env::new(&world, finder.host))?;
+    logins.retire(&ready, &thing.entry.name, thing.found.is_whole_file)
+}
+
+/// Warns once for each resource and reason.
+fn warn_of_staying(staying: &[(String, String)], stage: &mut Stage<'_>) {
+    let (private, mut given) = (stage.private(), NameSet::default());
+    for (id, reason) in staying.iter().rev() {
+        let (title, text) = (
+            &*private.hide(id),
+            format!("{id} is no longer managed, and stays: {reason}"),
+        );
+        if given.insert(text.as_str().into()) {
+            let text = &private.hide(&text);
+            stage.observer.note(&Note::Warning { title, text });
+        }
+    }
+}

@@ -1,0 +1,250 @@
+//! One line of the record, which is a JSON object.
+//!
+//! Its members have a fixed order, and a line starts with the thing's *identity*: its type, name and
+//! part. So a run finds a line, and sees that it is up to date, without parsing it.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::Listed;
+use crate::error::Result;
+use crate::host::Host;
+use crate::render::{Env, World};
+use crate::resource::undo::Stored;
+use crate::resource::{Planned, Reading, Type};
+use crate::span::{Source, Span};
+use crate::value::{Map, Value, json};
+use crate::yaml::Node;
+
+/// A thing in the record.
+#[derive(Debug, Default)]
+pub(crate) struct Entry {
+    pub(crate) kind: String,
+    pub(crate) name: String,
+    /// Tells the things of one name apart. Its first word says what they are.
+    pub(crate) part: Vec<String>,
+    /// The sites that name the thing, sorted.
+    pub(crate) sites: Vec<String>,
+    /// The `type#name` of the thing's resource, if that differs from the thing's.
+    pub(crate) resource: Option<String>,
+    /// The properties that the retirement must repeat.
+    pub(crate) properties: Vec<(String, String)>,
+    /// The mark: whether a site has created the thing.
+    pub(crate) is_own: bool,
+    /// Whether the text for which a digest stands has a secret.
+    pub(crate) is_secret: bool,
+    /// The digest of what the site has written.
+    pub(crate) digest: Option<String>,
+    /// The services that subscribe to the thing by name, sorted.
+    pub(crate) subscribers: Vec<String>,
+}
+
+impl Entry {
+    /// An entry that no site names yet.
+    pub(crate) fn new(kind: &str, name: &str, part: &[&str]) -> Self {
+        Self {
+            kind: kind.into(),
+            name: name.into(),
+            part: part.iter().map(|word| (*word).into()).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Reads a line. `None` if it is damaged.
+    pub(crate) fn parse(line: &str) -> Option<Self> {
+        let value = json::parse(line).ok()?;
+        let stored = Stored::new(&value);
+        let properties = stored.get("properties").and_then(Value::as_map);
+        let property = |(key, value): (&Arc<str>, &Value)| {
+            Some((String::from(&**key), value.as_text()?.into()))
+        };
+        let entry = Self {
+            kind: stored.text("type")?.into(),
+            name: stored.text("name")?.into(),
+            part: stored.texts("part"),
+            sites: stored.texts("sites"),
+            resource: stored.text("resource").map(Into::into),
+            properties: (properties.into_iter().flat_map(Map::iter))
+                .map(property)
+                .collect::<Option<_>>()?,
+            is_own: stored.flag("own")?,
+            is_secret: stored.flag("secret") == Some(true),
+            digest: stored.text("digest").map(Into::into),
+            subscribers: stored.texts("subscribers"),
+        };
+        line.starts_with(&entry.identity()).then_some(entry)
+    }
+
+    /// The start of the entry's line.
+    pub(crate) fn identity(&self) -> String {
+        identity(&self.kind, &self.name, &words(&self.part))
+    }
+
+    pub(crate) fn to_line(&self) -> String {
+        let mut line = self.identity();
+        let properties = self.properties.iter();
+        let properties: Vec<_> = properties.map(|(key, value)| (&**key, &**value)).collect();
+        let resource = self.resource.as_deref();
+        push_details(&mut line, &words(&self.sites), resource, &properties);
+        line += if self.is_own { "true" } else { "false" };
+        if self.is_secret {
+            line += ",\"secret\":true";
+        }
+        if let Some(digest) = &self.digest {
+            line += ",\"digest\":";
+            json::quote(&mut line, digest, false);
+        }
+        if !self.subscribers.is_empty() {
+            line += ",\"subscribers\":";
+            push_list(&mut line, &words(&self.subscribers));
+        }
+        line + "}"
+    }
+
+    /// Takes what a resource of `site` says about the thing.
+    pub(crate) fn describe(&mut self, thing: &Listed<'_>, site: &str) {
+        let properties = thing.properties.iter();
+        let properties = properties.map(|&(key, value)| (key.into(), value.into()));
+        self.properties = properties.collect();
+        self.resource.clone_from(&thing.resource);
+        self.is_secret = thing.is_secret;
+        self.add_site(site);
+    }
+
+    pub(crate) fn add_site(&mut self, site: &str) {
+        if !self.sites.iter().any(|known| known == site) {
+            self.sites.push(site.into());
+            self.sites.sort_unstable();
+        }
+    }
+
+    /// The word of the part at `index`, or an empty text.
+    pub(crate) fn word(&self, index: usize) -> &str {
+        self.part.get(index).map_or("", |word| word)
+    }
+
+    pub(crate) fn property(&self, name: &str) -> Option<&str> {
+        let mut all = self.properties.iter();
+        all.find(|(key, _)| key == name).map(|(_, value)| &**value)
+    }
+
+    /// The `type#name` of the thing itself.
+    pub(crate) fn own_id(&self) -> String {
+        [&self.kind, "#", &self.name].concat()
+    }
+
+    /// The `type#name` of the thing's resource.
+    pub(crate) fn id(&self) -> String {
+        self.resource.clone().unwrap_or_else(|| self.own_id())
+    }
+
+    /// Reads the retiring resource, which has the entry's properties and those `given`. No text in it
+    /// is a template.
+    ///
+    /// # Errors
+    /// When the resource is not valid.
+    pub(crate) fn retirement(&self, given: &[(&str, Value)], host: &dyn Host) -> Result<Planned> {
+        let mut properties = Map::new();
+        properties.insert("name", &*self.name);
+        for (key, value) in &self.properties {
+            match value.parse::<bool>() {
+                Ok(flag) => properties.insert(&**key, flag),
+                Err(_) => properties.insert(&**key, &**value),
+            }
+        }
+        for (key, value) in given {
+            properties.insert(*key, value.clone());
+        }
+        let world = World::new(Value::Null, Value::Null, Map::new());
+        let (source, span) = (Source::internal(""), Span::point(0));
+        let reading = Reading::new(&source, Env::new(&world, host), true);
+        let (kind, body) = (
+            Type::named(&self.kind)?,
+            Node::result(&properties.into(), span),
+        );
+        let mut resource = Planned::read(kind, (None, source.at(span)), &body, None, &reading)?;
+        Arc::make_mut(&mut resource.common).is_retirement = true;
+        Ok(resource)
+    }
+}
+
+impl Listed<'_> {
+    /// The start of the thing's line.
+    pub(crate) fn identity(&self) -> String {
+        identity(self.kind, self.name, self.part)
+    }
+
+    /// Whether the `rest` of a line, after its identity, needs no change. A line that several sites
+    /// share never does.
+    pub(crate) fn is_described_by(&self, rest: &str, site: &str, mark: Option<bool>) -> bool {
+        let mut details = String::with_capacity(64);
+        push_details(
+            &mut details,
+            &[site],
+            self.resource.as_deref(),
+            self.properties,
+        );
+        let own = rest.strip_prefix(&*details);
+        own.is_some_and(|own| mark.is_none_or(|mark| own.starts_with("true") == mark))
+    }
+}
+
+/// The identity with which a line starts.
+pub(crate) fn identity_in(line: &str) -> Option<&str> {
+    line.get(..line.find(END_OF_IDENTITY)? + END_OF_IDENTITY.len())
+}
+
+/// The start of all lines of a type, or of those that also have a name.
+pub(crate) fn start_of_lines(kind: &str, name: Option<&str>) -> String {
+    let mut start = String::with_capacity(128);
+    start.extend(["{\"type\":\"", kind, "\",\"name\":"]);
+    if let Some(name) = name {
+        json::quote(&mut start, name, false);
+    }
+    start
+}
+
+fn identity(kind: &str, name: &str, part: &[&str]) -> String {
+    let mut identity = start_of_lines(kind, Some(name)) + ",\"part\":";
+    push_list(&mut identity, part);
+    identity + END_OF_IDENTITY
+}
+
+/// Appends what lies between the identity and the value of the mark.
+fn push_details(
+    line: &mut String,
+    sites: &[&str],
+    resource: Option<&str>,
+    properties: &[(&str, &str)],
+) {
+    push_list(line, sites);
+    if let Some(resource) = resource {
+        *line += ",\"resource\":";
+        json::quote(line, resource, false);
+    }
+    for (at, (key, value)) in properties.iter().enumerate() {
+        *line += if at == 0 { ",\"properties\":{" } else { "," };
+        json::quote(line, key, false);
+        line.push(':');
+        json::quote(line, value, false);
+    }
+    line.extend((!properties.is_empty()).then_some('}'));
+    *line += ",\"own\":";
+}
+
+fn push_list(line: &mut String, words: &[&str]) {
+    line.push('[');
+    for (at, word) in words.iter().enumerate() {
+        line.extend((at > 0).then_some(','));
+        json::quote(line, word, false);
+    }
+    line.push(']');
+}
+
+fn words(list: &[String]) -> Vec<&str> {
+    list.iter().map(String::as_str).collect()
+}
+
+/// No JSON string contains this text, since its quotes would be escaped.
+const END_OF_IDENTITY: &str = ",\"sites\":";

@@ -1,0 +1,208 @@
+//! What each type contributes to `retire`: the things that the record lists, and the resources that
+//! remove them. `engine::retire` keeps the record and decides when to ask.
+//!
+//! A type that can retire something implements [`Retire`], and has a row in `TABLES`. Of any other
+//! type, `plain` records the name, so that dropping it gives a warning. `TYPES` does not point here,
+//! so the linker drops this module from a build without the part.
+
+use alloc::string::String;
+
+use super::interaction::Interaction;
+use super::programs::sudo;
+use super::things::{Detail, Things, key};
+use super::types::{cron, file, group, line, link, service, sysctl, uci, user};
+use super::{Planned, Ready, Type, access};
+use crate::error::Result;
+use crate::host::Host;
+use crate::value::NameSet;
+
+mod entry;
+mod finder;
+mod list;
+mod plain;
+
+pub(crate) use entry::{Entry, identity_in, start_of_lines};
+pub(crate) use finder::{DIGITS, Finder, Found, digest};
+pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
+pub(crate) use user::{Logins, opens_login};
+
+/// How the things of a type are recorded and retired.
+pub(crate) trait Retire: Interaction {
+    /// Whether one resource retires all things of one name.
+    const JOINS: bool = false;
+    /// Whether templates that wait for the resource's turn can name things.
+    const NAMES_BY_TEMPLATES: bool = false;
+    /// Whether other resources create the things, so that their [`Origin`] must be observed before
+    /// the run, and not before the change.
+    const IS_OBSERVED_FIRST: bool = false;
+
+    /// Lists the things that the resource names.
+    fn list(&self, to: &mut Lister<'_>);
+
+    /// Looks for a recorded thing on the machine. `None` if it is gone.
+    ///
+    /// # Errors
+    /// When the machine cannot be read.
+    fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>>;
+
+    /// The digest of the thing's present content, if an edit must prevent its retirement.
+    ///
+    /// # Errors
+    /// When the machine cannot be read.
+    fn digest(_entry: &Entry, _finder: &Finder<'_>) -> Result<Option<String>> {
+        Ok(None)
+    }
+
+    /// Decides what becomes of a dropped thing, apart from edits.
+    fn verdict(thing: &Dropped, _site: &Site, _finder: &Finder<'_>) -> Verdict {
+        thing.if_own()
+    }
+
+    /// Builds the resource that retires a thing. Only a type that `JOINS` gets `others`.
+    ///
+    /// # Errors
+    /// When the entry does not describe a valid resource.
+    fn retirement(
+        thing: &Dropped,
+        others: &[Dropped],
+        site: &Site,
+        finder: &Finder<'_>,
+    ) -> Result<Planned>;
+}
+
+/// A thing that is on the machine, and that the site neither names nor covers.
+pub(crate) struct Dropped {
+    pub(crate) entry: Entry,
+    pub(crate) found: Found,
+}
+
+/// What is known of the site when its dropped things are judged.
+#[derive(Default)]
+pub(crate) struct Site {
+    /// What its resources name and cover, and what other sites need.
+    pub(crate) things: Things,
+    /// The type, name and part of each own thing in the record.
+    own: NameSet,
+}
+
+/// What becomes of a dropped thing.
+pub(crate) enum Verdict {
+    Retire,
+    /// The thing stays, for this reason.
+    Stays(&'static str),
+    /// As `Stays`, and so do the things that it [needs](Found::needs).
+    IsNeeded(&'static str),
+    /// The thing shares the fate of another.
+    Follows,
+}
+
+/// The members of [`Retire`] for one type.
+pub(crate) struct Table {
+    name: &'static str,
+    pub(crate) joins: bool,
+    pub(crate) names_by_templates: bool,
+    pub(crate) is_observed_first: bool,
+    list: fn(&Ready, &mut Lister<'_>),
+    pub(crate) find: fn(&Entry, &Finder<'_>) -> Result<Option<Found>>,
+    pub(crate) digest: fn(&Entry, &Finder<'_>) -> Result<Option<String>>,
+    pub(crate) verdict: fn(&Dropped, &Site, &Finder<'_>) -> Verdict,
+    pub(crate) retirement: fn(&Dropped, &[Dropped], &Site, &Finder<'_>) -> Result<Planned>,
+}
+
+impl Table {
+    /// The table of a type.
+    pub(crate) fn named(kind: &str) -> &'static Self {
+        let mut all = TABLES.iter().flatten();
+        all.find(|table| table.name == kind)
+            .unwrap_or(&plain::TABLE)
+    }
+
+    const fn of<R: Retire>() -> Option<Self> {
+        if !crate::parts::has(R::NAME) {
+            return None;
+        }
+        Some(Self {
+            name: R::NAME,
+            joins: R::JOINS,
+            names_by_templates: R::NAMES_BY_TEMPLATES,
+            is_observed_first: R::IS_OBSERVED_FIRST,
+            list: |resource, to| {
+                if let Some(own) = resource.own::<R>() {
+                    own.list(to);
+                }
+            },
+            find: R::find,
+            digest: R::digest,
+            verdict: R::verdict,
+            retirement: R::retirement,
+        })
+    }
+}
+
+impl Dropped {
+    /// The verdict for a thing that is retired if it has the mark.
+    pub(crate) fn if_own(&self) -> Verdict {
+        if self.entry.is_own {
+            return Verdict::Retire;
+        }
+        Verdict::Stays("the site has not created it")
+    }
+
+    /// Whether the thing is retired after the last resource, since a login may depend on it.
+    pub(crate) fn is_login(&self, host: &dyn Host) -> bool {
+        let Entry { kind, name, .. } = &self.entry;
+        Type::from_name(kind).is_some_and(|kind| {
+            kind.interaction.has_home
+                || (kind.is_path && grants_access(name, host))
+                || (self.found.is_whole_file && access::is_for_login(name))
+        })
+    }
+}
+
+impl Site {
+    /// Notes that a thing has the mark.
+    pub(crate) fn add_own(&mut self, entry: &Entry) {
+        let part = entry.part.join("\0");
+        self.own.add(&key(&[&entry.kind, &entry.name, &part]));
+    }
+
+    /// Whether the thing with this type, name and part has the mark.
+    pub(crate) fn is_own(&self, kind: &str, name: &str, part: &str) -> bool {
+        self.own.contains(&key(&[kind, name, part]))
+    }
+
+    /// Adds what a resource names and covers.
+    pub(crate) fn add(&mut self, resource: &Ready, detail: Detail, host: &dyn Host) {
+        self.things.add_marks(resource, detail, host);
+        plain::name(resource, &mut self.things);
+    }
+}
+
+impl Listed<'_> {
+    /// Whether a login may depend on the thing.
+    pub(crate) fn is_for_login(&self, host: &dyn Host) -> bool {
+        matches!(self.kind, "user" | "group")
+            || (self.name.starts_with('/')
+                && (grants_access(self.name, host) || access::is_for_login(self.name)))
+    }
+}
+
+/// Whether a file has public keys, or the rules of sudo or doas.
+fn grants_access(path: &str, host: &dyn Host) -> bool {
+    path.contains("/authorized_keys") || path.contains("/doas.") || sudo::reads(path, host)
+}
+
+/// The reason for a thing that no site retires.
+pub(crate) const NEVER: &str = "write `ensure: absent` to remove it";
+
+static TABLES: [Option<Table>; 9] = [
+    Table::of::<file::File>(),
+    Table::of::<cron::Cron>(),
+    Table::of::<group::Group>(),
+    Table::of::<line::Line>(),
+    Table::of::<link::Link>(),
+    Table::of::<service::Service>(),
+    Table::of::<sysctl::Sysctl>(),
+    Table::of::<uci::Uci>(),
+    Table::of::<user::User>(),
+];

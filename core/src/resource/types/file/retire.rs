@@ -1,0 +1,146 @@
+//! Records and retires the things of a `file`.
+//!
+//! The part of an entry is `content`, `block` with the marks, a format with the name of a setting,
+//! or `path` for whatever else always stays.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::shared::SharedFile;
+use super::{Ensure, File, Part, block, things};
+use crate::error::Result;
+use crate::host::{FileKind, Stat};
+use crate::resource::retire::{
+    Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire, Site, Verdict,
+    digest,
+};
+use crate::resource::things::{Things, key, path_key};
+use crate::resource::{Planned, Resource};
+use crate::text::region::{self, Position, Region};
+
+impl Retire for File {
+    fn list(&self, to: &mut Lister<'_>) {
+        if self.ensure == Ensure::Absent {
+            return;
+        }
+        let path = &*path_key(&to.common().name);
+        let listed = |part, claim| Listed {
+            properties: if self.follow { &[FOLLOW] } else { &[] },
+            ..Listed::new(Self::NAME, path, part, claim)
+        };
+        match self.into {
+            None if self.ensure == Ensure::Present && self.manages_content() && self.replace => {
+                let is_missing = |it: &Finder<'_>| matches!(stat(path, self.follow, it), Ok(None));
+                to.add(Listed {
+                    origin: to.origin(is_missing),
+                    ..listed(&[CONTENT], Claim::IfCreated)
+                });
+            }
+            None => to.add(listed(&["path"], Claim::Never)),
+            Some(Part::Block) => {
+                let Region { id, comment, .. } = block::region_of(self, to.common());
+                if self.replace {
+                    to.add(listed(&[BLOCK, comment, id], Claim::Always));
+                } else {
+                    to.add(listed(&[SEED, comment, id], Claim::Never));
+                }
+            }
+            Some(Part::Ini | Part::Json | Part::Words) => {
+                let mut settings = Things::default();
+                things::list(self, to.common(), None, &mut settings);
+                for setting in settings.keys() {
+                    let part: Vec<&str> = setting.split('\0').skip(1).collect();
+                    to.add(Listed::new(Self::NAME, path, &part, Claim::Never));
+                }
+            }
+        }
+    }
+
+    fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
+        let path = &*entry.name;
+        if stat(
+            if path.is_empty() { "/" } else { path },
+            follows(entry),
+            finder,
+        )?
+        .is_none()
+        {
+            return Ok(None);
+        }
+        Ok(match entry.word(0) {
+            CONTENT | "path" => Some(Found::at(path, finder)),
+            BLOCK | SEED => Self::digest(entry, finder)?.map(|_| {
+                let marks = [path, entry.word(1), entry.word(2)].join("\n");
+                Found::with([key(&[path, BLOCK, &marks])]).within(path)
+            }),
+            _ => Some(Found::with([key(&[path, &entry.part.join("\0")])]).within(path)),
+        })
+    }
+
+    fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
+        let (path, host) = (&*entry.name, finder.host);
+        if !matches!(entry.word(0), CONTENT | BLOCK | SEED) {
+            return Ok(None);
+        }
+        let found = stat(path, follows(entry), finder)?;
+        if found.is_none_or(|found| found.kind != FileKind::Regular) {
+            return Ok(Some(String::new()));
+        }
+        if entry.word(0) == CONTENT {
+            let mut whole = host.digest(path)?;
+            whole.truncate(DIGITS);
+            return Ok(Some(whole));
+        }
+        let region = Region {
+            id: entry.word(2),
+            comment: entry.word(1),
+            position: Position::End,
+        };
+        let real = crate::resource::real_path(path, host)?;
+        let file = SharedFile::at(
+            if follows(entry) { &real } else { path },
+            finder.cache,
+            host,
+        )?;
+        Ok(region::content(file.bytes(), &region)?.map(digest))
+    }
+
+    fn verdict(thing: &Dropped, _: &Site, _: &Finder<'_>) -> Verdict {
+        match thing.entry.word(0) {
+            CONTENT | BLOCK => thing.if_own(),
+            _ => Verdict::Stays(NEVER),
+        }
+    }
+
+    fn retirement(
+        thing: &Dropped,
+        _: &[Dropped],
+        _: &Site,
+        finder: &Finder<'_>,
+    ) -> Result<Planned> {
+        let entry = &thing.entry;
+        let mut given = Vec::from([("ensure", "absent".into())]);
+        if entry.word(0) == BLOCK {
+            given.extend([("into", BLOCK.into()), ("comment", entry.word(1).into())]);
+            given.extend((entry.word(2) != entry.name).then(|| ("alias", entry.word(2).into())));
+        }
+        entry.retirement(&given, finder.host)
+    }
+}
+
+fn follows(entry: &Entry) -> bool {
+    entry.property(FOLLOW.0).is_some()
+}
+
+fn stat(path: &str, follows: bool, finder: &Finder<'_>) -> Result<Option<Stat>> {
+    if follows {
+        return finder.host.stat_target(path);
+    }
+    finder.host.stat(path)
+}
+
+const CONTENT: &str = "content";
+const BLOCK: &str = "block";
+/// A block with `replace: false`.
+const SEED: &str = "seed";
+const FOLLOW: (&str, &str) = ("follow", "true");

@@ -1,0 +1,147 @@
+//! Records and retires a `service`: it is stopped and disabled.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::all::Reported;
+use super::init::{Answer, Init};
+use super::inits::INITS;
+use super::unit::Unit;
+use super::{Ensure, OnChange, Service, State, state};
+use crate::error::Result;
+use crate::host::Host;
+use crate::resource::retire::{
+    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, Site, Verdict,
+};
+use crate::resource::things::key;
+use crate::resource::{Planned, Resource, access, provider};
+
+impl Retire for Service {
+    const IS_OBSERVED_FIRST: bool = true;
+
+    fn list(&self, to: &mut Lister<'_>) {
+        let common = to.common();
+        let (name, provider) = (common.name.trim_end_matches(".service"), &common.provider);
+        let has_status = self
+            .has_status
+            .map(|has| if has { "true" } else { "false" });
+        let mut properties = Vec::from_iter(has_status.map(|word| ("has_status", word)));
+        properties.extend(provider.as_deref().map(|provider| ("provider", provider)));
+        let is_on = self.ensure == Some(Ensure::Running) || self.enable == Some(true);
+        let is_missing = |finder: &Finder<'_>| {
+            let seen = observe(name, provider.as_deref(), self.has_status, finder.host);
+            is_on && seen.is_ok_and(|seen| is_gone(&seen))
+        };
+        let claim = if is_on {
+            Claim::IfCreated
+        } else {
+            Claim::Unchanged
+        };
+        to.add(Listed {
+            properties: &properties,
+            origin: to.origin(is_missing),
+            ..Listed::new(Self::NAME, name, &[], claim)
+        });
+        if self.mask == Some(true) {
+            to.add(Listed::new(Self::NAME, name, &[MASK], Claim::Never));
+        }
+    }
+
+    fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
+        let seen = observe_entry(entry, finder.host)?;
+        let is_there = !is_gone(&seen) && (entry.word(0) != MASK || seen.is_masked());
+        Ok(is_there.then(|| Found {
+            needs: definitions(&entry.name, seen.init, finder.host),
+            ..Found::with([key(&[Self::NAME, &entry.name])])
+        }))
+    }
+
+    fn verdict(thing: &Dropped, site: &Site, finder: &Finder<'_>) -> Verdict {
+        let (Dropped { entry, found }, host) = (thing, finder.host);
+        if entry.word(0) == MASK {
+            return Verdict::Stays("write `mask: false` to unmask it");
+        }
+        if access::of_service(&entry.name) != 0 {
+            return Verdict::Stays("a login may depend on it");
+        }
+        let is_own =
+            |path: &String| site.is_own("file", path, "content") || site.is_own("link", path, "");
+        let runs_ccm = || {
+            let init = provider::choose(INITS, entry.property("provider"), host)?;
+            init.rules
+                .is_own(&Unit::find(&entry.name, init, host)?, host)
+        };
+        if !entry.is_own && !found.needs.iter().any(is_own) {
+            thing.if_own()
+        } else if !host.is_offline() && matches!(runs_ccm(), Ok(true)) {
+            Verdict::IsNeeded("it runs ccm")
+        } else {
+            Verdict::Retire
+        }
+    }
+
+    fn retirement(
+        thing: &Dropped,
+        _: &[Dropped],
+        _: &Site,
+        finder: &Finder<'_>,
+    ) -> Result<Planned> {
+        let mut given = Vec::from([("ensure", "stopped".into())]);
+        // A static unit cannot be disabled.
+        if observe_entry(&thing.entry, finder.host)?.boots.answer != Answer::Always {
+            given.push(("enable", false.into()));
+        }
+        thing.entry.retirement(&given, finder.host)
+    }
+}
+
+fn observe_entry(entry: &Entry, host: &dyn Host) -> Result<State> {
+    let has_status = entry.property("has_status").map(|word| word == "true");
+    observe(&entry.name, entry.property("provider"), has_status, host)
+}
+
+/// The state of a service that need not exist.
+fn observe(
+    name: &str,
+    provider: Option<&str>,
+    has_status: Option<bool>,
+    host: &dyn Host,
+) -> Result<State> {
+    let stopped = Service {
+        ensure: Some(Ensure::Stopped),
+        enable: None,
+        mask: None,
+        has_status,
+        on_change: OnChange::Restart,
+    };
+    let init = provider::choose(INITS, provider, host)?;
+    state::observe(&stopped, name, init, Reported::default(), host)
+}
+
+/// A process can outlive its unit.
+fn is_gone(seen: &State) -> bool {
+    seen.is_missing() && seen.runs.answer != Answer::Yes
+}
+
+/// The paths at which a site can write the unit or the script of a service.
+fn definitions(name: &str, init: &'static Init, host: &dyn Host) -> Vec<String> {
+    let Ok(unit) = Unit::find(name, init, host) else {
+        return Vec::new();
+    };
+    let mut paths = Vec::from([unit.script, format!("/etc/sv/{name}/run")]);
+    // An instance, such as `a@b.service`, may come from the template `a@.service`.
+    let template = name.split_once('@').map(|(start, instance)| {
+        let suffix = instance.rfind('.').and_then(|at| instance.get(at..));
+        [start, "@", suffix.unwrap_or_default()].concat()
+    });
+    for name in template.as_deref().into_iter().chain([name]) {
+        for top in ["/etc", "/usr/local/lib", "/usr/lib", "/lib"] {
+            let path = format!("{top}/systemd/system/{name}");
+            paths.extend([format!("{path}.service"), path]);
+        }
+    }
+    paths
+}
+
+const MASK: &str = "mask";
