@@ -43,7 +43,7 @@ pub const RETIRES: bool = has("retire");
 /// An optional value that needs neither space nor code in a build without the part `retire`, where
 /// it is always missing.
 #[derive(Debug, Clone)]
-pub struct ForRetire<T>([Option<T>; RETIRES as usize]);
+pub(crate) struct ForRetire<T>([Option<T>; RETIRES as usize]);
 
 impl<T> Default for ForRetire<T> {
     fn default() -> Self {
@@ -52,8 +52,7 @@ impl<T> Default for ForRetire<T> {
 }
 
 impl<T> ForRetire<T> {
-    /// Sets the value.
-    pub fn set(&mut self, value: T) {
+    pub(crate) fn set(&mut self, value: T) {
         if let Some(slot) = self.0.first_mut() {
             *slot = Some(value);
         }

@@ -106,6 +106,18 @@ impl Case {
         Ok((tally, told))
     }
 
+    /// A real run without the check before it, as the agent's.
+    pub(crate) fn run_unchecked(&self, session: &mut Session, host: &mut Memory) -> Told {
+        let (plan, run) = self.plan(session, Mode::default(), host).unwrap();
+        let (mut told, load) = (Told::default(), |_: &str, name: &str| self.load(name));
+        let mut stage = Stage {
+            load: &load,
+            ..Stage::new(host, session, &mut told)
+        };
+        engine::apply(&plan, &run, &mut stage);
+        told
+    }
+
     /// Reads and plans `m.yaml`.
     pub(crate) fn plan(&self, session: &Session, mode: Mode, host: &Memory) -> Result<(Plan, Run)> {
         let run = Run {

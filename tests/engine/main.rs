@@ -36,6 +36,7 @@ mod reboots;
 mod refreshes;
 mod registrations;
 mod resources;
+mod retire;
 mod roles;
 mod rollback;
 mod runs;

@@ -88,6 +88,9 @@ impl Recorder<'_> {
             ("provider", event.provider.to_owned()),
             ("runtime", shown(event.duration)),
         ];
+        if event.is_retirement() {
+            pairs.push(("retired", "true".to_owned()));
+        }
         if event.noop {
             let would = event.would.clone().unwrap_or_else(|| "true".to_owned());
             pairs.push(("noop", would));

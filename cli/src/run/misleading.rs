@@ -6,10 +6,11 @@
 
 use std::sync::OnceLock;
 
-use ccm_core::engine::Session;
+use ccm_core::engine::{Session, retire};
 use ccm_core::error::{Error, Lint, Severity};
 use ccm_core::host::Processes;
-use ccm_core::value::{Map, Misleading, NameSet, Shape, Text, Value};
+use ccm_core::span::Source;
+use ccm_core::value::{Map, Misleading, NameSet, Shape, Value};
 use ccm_platform::facts::Family;
 use ccm_platform::{Linux, root};
 
@@ -77,13 +78,22 @@ pub(super) fn track_facts(
     facts.with_misleading(all, node.map(Into::into)).into()
 }
 
-/// The sorted top-level names of the facts with a value that files, scripts and flags have given.
-pub(super) fn own_facts(facts: &Map) -> Vec<Text> {
+/// The top-level names of the facts with a value that files, scripts and flags have given.
+pub(super) fn own_facts(facts: &Map) -> NameSet {
     let is_own = |key: &str| key != OFFLINE && Family::from_key(key).is_none();
     let own = facts.outline().iter();
     let own = own.filter(|(key, value)| is_own(key) && **value != Value::Null);
-    let names: NameSet = own.map(|(key, _)| key.clone()).collect();
-    names.iter().cloned().collect()
+    own.map(|(key, _)| key.clone()).collect()
+}
+
+/// The [`own_facts`] of an earlier run that are missing now, if the `manifest` may need to know.
+pub(super) fn vanished_facts(facts: &Map, manifest: &Source, host: &Linux) -> Vec<String> {
+    if !retire::may_retire(manifest) {
+        return Vec::new();
+    }
+    let (mut recorded, own) = (retire::recorded_facts(host), own_facts(facts));
+    recorded.retain(|name| !own.contains(name));
+    recorded
 }
 
 fn below<'a>(map: &'a Map, path: &[&str]) -> Option<&'a Map> {

@@ -35,7 +35,6 @@ use ccm_core::engine::{self, Loaded, Mode, Observer, Plan, Run, Session, Stage, 
 use ccm_core::error::Kind;
 use ccm_core::host::{Host, Processes, Stop};
 use ccm_core::manifest::Unknown;
-use ccm_core::parts::ForRetire;
 use ccm_core::remote::MAY_CHANGE;
 use ccm_core::span::Source;
 use ccm_core::value::NameSet;
@@ -179,13 +178,7 @@ impl<'a> Setup<'a> {
         parts::require_for_manifest(loaded, &self.host)?;
         let options = &self.options;
         let (facts, supplied) = inputs::facts_and_supplied(options, &self.host, self.console)?;
-        let (mut own_facts, mut vanished) = (ForRetire::default(), Vec::new());
-        if retire::may_retire(&loaded.source) {
-            let own = misleading::own_facts(&facts);
-            vanished = retire::recorded_facts(&self.host);
-            vanished.retain(|name| own.binary_search_by(|own| (**own).cmp(name)).is_err());
-            own_facts.set(own);
-        }
+        let vanished = misleading::vanished_facts(&facts, &loaded.source, &self.host);
         let node = options.node.as_deref();
         let facts = misleading::track_facts(facts, &supplied, &vanished, node, &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
@@ -210,7 +203,6 @@ impl<'a> Setup<'a> {
             environ,
             overlay: overlay.map(Arc::new),
             unknown: unknown_keys(),
-            own_facts,
             ..Run::new(&loaded.identity, facts)
         })
     }
@@ -490,6 +482,13 @@ impl<'a> Setup<'a> {
         session: &mut Session,
     ) -> Result<(Run, Plan, Option<RunLock>)> {
         let run = self.run(loaded)?;
+        if let Some(facts) = run
+            .facts
+            .as_map()
+            .filter(|_| retire::may_retire(&loaded.source))
+        {
+            session.set_own_facts(misleading::own_facts(facts));
+        }
         let checks = if run.mode.health_only {
             Checks::None
         } else {

@@ -102,7 +102,6 @@ use crate::error::{Error, Result};
 use crate::hiera;
 use crate::host::Host;
 use crate::manifest::Unknown;
-use crate::parts::ForRetire;
 use crate::registration::Entry;
 use crate::resource::{HealthCheck, Planned, Ready};
 use crate::span::Source;
@@ -295,9 +294,6 @@ pub struct Run {
     pub chain: Vec<Text>,
     /// The name of the manifest if it is a child.
     pub within: Option<Text>,
-    /// The sorted top-level names of the facts that ccm has not gathered itself, for `retire`.
-    #[doc(hidden)]
-    pub own_facts: ForRetire<Vec<Text>>,
 }
 
 impl Run {
@@ -316,7 +312,6 @@ impl Run {
             unknown: Unknown::Refuse,
             chain: Vec::from([identity.into()]),
             within: None,
-            own_facts: ForRetire::default(),
         }
     }
 }

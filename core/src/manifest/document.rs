@@ -38,7 +38,7 @@ pub struct Document {
     /// Whether the first failed resource ends the run.
     pub fail_on_error: bool,
     /// The key `retire`.
-    pub retire: ForRetire<Retire>,
+    pub(crate) retire: ForRetire<Retire>,
     /// The resources, or the file that creates them.
     pub resources: Resources,
     /// Warnings about unknown keys, and about a second YAML document.

@@ -10,13 +10,13 @@ use super::document::{Document, Unknown, known, map};
 use crate::error::{Error, Result};
 use crate::span::{Location, Source};
 use crate::text::wildcard;
-use crate::value::Text;
+use crate::value::{Map, Text, Value};
 use crate::yaml::Node;
 use crate::{need, parts};
 
 /// The value of `ccm.retire`.
 #[derive(Debug, Clone)]
-pub struct Retire {
+pub(crate) struct Retire {
     /// The name under which the machine records the site's things.
     pub(crate) site: Text,
     /// The patterns of the things that are never retired.
@@ -61,6 +61,21 @@ impl Retire {
             adopt: patterns(node, "adopt", source)?,
             place,
         }))
+    }
+
+    /// The key as a manifest has it.
+    pub(crate) fn to_value(&self) -> Value {
+        let mut map = Map::new();
+        map.insert("site", &*self.site);
+        for (key, patterns) in [("keep", &self.keep), ("adopt", &self.adopt)] {
+            if !patterns.is_empty() {
+                map.insert(
+                    key,
+                    Value::list(patterns.iter().map(|it| (&**it).into()).collect()),
+                );
+            }
+        }
+        map.into()
     }
 
     /// The mark that the patterns give a thing with these names, if they match any. `keep` wins.

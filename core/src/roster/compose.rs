@@ -28,10 +28,19 @@ use crate::yaml::{self, Node};
 /// The start of a composed manifest.
 pub(crate) const COMPOSED_HEAD: &str = "# Composed for ";
 
+/// A placeholder manifest for a machine without resources. An empty manifest would be refused, and
+/// the agent would keep applying the previous one.
+pub const NOTHING: &str = "\
+# Composed by ccm mesh for a machine that runs no modules.
+ccm:
+  resources:
+  - exec: {name: /bin/true, alias: mesh/nothing, control: {if: \"false\"}}
+";
+
 /// Whether a top manifest is all that a mesh has for a machine.
 #[must_use]
 pub fn is_of_mesh(top: &Source) -> bool {
-    top.is_handed_over() || top.text().starts_with(COMPOSED_HEAD)
+    top.is_handed_over() || top.text().starts_with(COMPOSED_HEAD) || top.text() == NOTHING
 }
 
 /// A validated roster (`mesh.yaml`), with the modules that its machines run.

@@ -5,6 +5,7 @@ use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
 use ccm_core::manifest::{Document, Unknown};
 use ccm_core::roster::Mesh;
+use ccm_core::roster::compose::NOTHING;
 use ccm_core::roster::wireguard::Network;
 use ccm_core::span::Source;
 use ccm_core::text::path;
@@ -56,15 +57,6 @@ impl<'a> Tally<'a> {
         })
     }
 }
-
-/// A placeholder manifest for a machine without resources. An empty manifest would be refused, and
-/// the agent would keep applying the previous one.
-const NOTHING: &str = "\
-# Composed by ccm mesh for a machine that runs no modules.
-ccm:
-  resources:
-  - exec: {name: /bin/true, alias: mesh/nothing, control: {if: \"false\"}}
-";
 
 /// Composes the manifests to publish or push, on demand. They are not cached, since together they
 /// may not fit in memory.

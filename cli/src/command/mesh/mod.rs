@@ -22,7 +22,8 @@ mod stages;
 mod status;
 
 use argh::{ArgsInfo, FromArgs};
-use ccm_core::engine::Loaded;
+use ccm_core::engine::{Loaded, retire};
+use ccm_core::roster::compose::NOTHING;
 use ccm_core::span::Source;
 use ccm_core::text::nearest::hint;
 use ccm_core::text::path;
@@ -223,7 +224,8 @@ impl Apply {
             None => own_name(&mesh)?,
         };
         let composition = mesh.compose(&node, &mesh.network())?;
-        if composition.resources.is_empty() {
+        let is_empty = composition.resources.is_empty();
+        if is_empty && !(request.options.select.is_empty() && retire::has_mesh_blocks(host)) {
             if let Some(reference) = request.options.select.first() {
                 return Err(Error::invalid(format!(
                     "--select {reference:?} matches nothing, since {node} has no resources"
@@ -234,7 +236,11 @@ impl Apply {
             console.user(Level::Info, &nothing, &[]);
             return Ok(exit::SUCCESS);
         }
-        let text = composition.yaml()?;
+        let text = if is_empty {
+            NOTHING.into()
+        } else {
+            composition.yaml()?
+        };
         request.run(Guard::new(None, false)?, console, |_, loader| {
             loader.guard.unsigned(&format!("mesh:{node}"))?;
             loader.hand_over(

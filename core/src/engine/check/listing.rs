@@ -9,9 +9,11 @@ use alloc::vec::Vec;
 
 use super::fault::{Fault, without_slips};
 use super::{Check, Load, Walk};
+use crate::engine::retire::Reach;
 use crate::engine::{Run, Session, control, each, limit};
 use crate::host::Host;
 use crate::manifest::Item;
+use crate::parts::ForRetire;
 use crate::render::{Env, Target, has_expression};
 use crate::resource::property::read::Reading;
 use crate::resource::things::{Detail, Things, has_things, outline};
@@ -61,6 +63,8 @@ pub(super) struct Lister {
     /// Whether this is the old revision, whose findings are not shown.
     is_old: bool,
     things: Things,
+    /// For the old revision: what a run of the new one retires.
+    reach: ForRetire<Reach>,
     /// Whether a resource of the current item could not be listed.
     has_gap: bool,
     /// The number of resources that were read again as outlines.
@@ -76,16 +80,16 @@ impl Listener for Lister {
     }
 
     fn restart(&mut self) {
-        *self = Self::new(self.is_old);
+        *self = Self::new(self.is_old, core::mem::take(&mut self.reach));
     }
 
     fn resource(&mut self, resource: &Planned, ready: Option<&Ready>, cx: &Context<'_>) {
         match ready {
             _ if cx.changes_nothing() => {}
-            Some(ready) => self.things.add(ready, Detail::All, cx.host),
+            Some(ready) => self.add(ready, Detail::All, cx.host),
             None => {
                 match resource.preview(&cx.env.world().for_paths(), cx.host) {
-                    Ok(preview) => self.things.add(&preview, Detail::Preview, cx.host),
+                    Ok(preview) => self.add(&preview, Detail::Preview, cx.host),
                     Err(_) => self.has_gap = true,
                 }
                 self.is_incomplete |= resource.kind.name == "apply";
@@ -121,10 +125,18 @@ impl Listener for Lister {
 }
 
 impl Lister {
-    pub(super) fn new(is_old: bool) -> Self {
+    pub(super) fn new(is_old: bool, reach: ForRetire<Reach>) -> Self {
         Self {
             is_old,
+            reach,
             ..Self::default()
+        }
+    }
+
+    fn add(&mut self, resource: &Ready, detail: Detail, host: &dyn Host) {
+        self.things.add(resource, detail, host);
+        if let Some(reach) = self.reach.get() {
+            self.things.set_endings(&reach.endings(resource));
         }
     }
 
@@ -164,7 +176,7 @@ impl Lister {
             match previews {
                 Ok(previews) => {
                     for preview in &previews {
-                        self.things.add(preview, detail, cx.host);
+                        self.add(preview, detail, cx.host);
                     }
                     return;
                 }

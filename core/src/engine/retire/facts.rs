@@ -9,15 +9,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Retiring;
-use super::record::{self, Record};
-use crate::engine::Run;
+use super::record::Record;
+use crate::engine::{Run, Session};
 use crate::host::Files;
 use crate::need;
-use crate::resource::retire::{Entry, start_of_lines};
+use crate::resource::retire::start_of_lines;
 use crate::span::Source;
+use crate::value::NameSet;
 
 /// Whether a top manifest may have the key `retire`. Only then does a run need
-/// [`Run::own_facts`] and [`recorded_facts`].
+/// [`Session::set_own_facts`] and [`recorded_facts`].
 #[must_use]
 pub fn may_retire(manifest: &Source) -> bool {
     need!("retire", false);
@@ -27,47 +28,45 @@ pub fn may_retire(manifest: &Source) -> bool {
 /// The own facts that the machine had in the last run of any site.
 #[must_use]
 pub fn recorded_facts(files: &dyn Files) -> Vec<String> {
-    // The run warns of a record that cannot be read.
-    let record = record::path(files).and_then(|path| Record::read(&path, files).ok());
-    let (record, start) = (record.unwrap_or_default(), start_of_lines(KIND, None));
+    let (record, start) = (Record::read_or_empty(files), start_of_lines(KIND, None));
     let entries = record
         .starting_with(&start)
         .filter_map(|slot| record.entry(slot));
     entries.map(|entry| entry.name).collect()
 }
 
+impl Session {
+    /// Sets the top-level names of the facts that ccm has not gathered itself, and that have a value.
+    #[doc(hidden)]
+    pub fn set_own_facts(&mut self, names: NameSet) {
+        self.own_facts.set(names);
+    }
+}
+
 impl Retiring {
-    pub(super) fn record_facts(&mut self, run: &Run) {
-        for name in run.own_facts.get().into_iter().flatten() {
-            if self.key.is_some() {
-                self.claim(KIND, name);
-            }
-        }
+    /// Records the facts of this run, and notes which of the earlier ones have vanished.
+    pub(super) fn record_facts(&mut self, session: &Session) {
+        let Some(own) = session.own_facts.get().filter(|_| self.reach.key.is_some()) else {
+            return;
+        };
+        self.vanished = self.entries_of(KIND);
+        self.vanished.retain(|entry| !own.contains(&entry.name));
+        own.iter().for_each(|name| self.claim(KIND, name));
     }
 
     /// A fact that the last run had, and that this run has tried to read in vain.
     pub(super) fn missing_fact(&self, run: &Run) -> Option<String> {
-        let mut vanished = self.vanished(run).into_iter().map(|entry| entry.name);
-        vanished.find(|name| was_read(name, run))
+        let mut names = self.vanished.iter().map(|entry| &entry.name);
+        names.find(|name| was_read(name, run)).cloned()
     }
 
     /// Forgets the facts that have vanished, unless the site still reads them.
     pub(super) fn forget_unread_facts(&mut self, run: &Run) {
-        for entry in self.vanished(run) {
+        for entry in core::mem::take(&mut self.vanished) {
             if !was_read(&entry.name, run) {
                 self.release(entry);
             }
         }
-    }
-
-    fn vanished(&self, run: &Run) -> Vec<Entry> {
-        let own = run.own_facts.get().map_or(&[][..], Vec::as_slice);
-        let mut entries = self.entries_of(KIND);
-        entries.retain(|entry| {
-            own.binary_search_by(|name| (**name).cmp(&entry.name))
-                .is_err()
-        });
-        entries
     }
 }
 

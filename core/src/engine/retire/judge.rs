@@ -14,7 +14,8 @@ use crate::value::NameSet;
 /// The entries that a phase must act on.
 #[derive(Default)]
 pub(super) struct Judgement {
-    /// The things to retire: services first, then in the reverse order of the record.
+    /// The things to retire: services first and links last, otherwise in the reverse order of the
+    /// record.
     pub(super) retired: Vec<Dropped>,
     /// The entries that leave the record without a retirement.
     pub(super) released: Vec<Entry>,
@@ -55,7 +56,7 @@ impl Retiring {
             match fate {
                 Fate::Stays => self.judge_dropped(thing, view, finder, &mut judgement),
                 // The resource that takes the thing over may be the one that has failed.
-                Fate::Handled if !view.has_failure => judgement.released.push(thing.entry),
+                Fate::Handled if !self.has_failure => judgement.released.push(thing.entry),
                 Fate::Handled | Fate::Unknown => {}
             }
         }
@@ -68,12 +69,16 @@ impl Retiring {
         let is_service = |entry: &Entry| {
             Type::from_name(&entry.kind).is_some_and(|kind| kind.interaction.restarts)
         };
+        let is_link = |entry: &Entry| {
+            let kind = Type::from_name(&entry.kind).map(|kind| &kind.interaction);
+            kind.is_some_and(|kind| kind.passes_for_file && !kind.is_part)
+        };
         let mut unnamed = Vec::new();
         for index in (0..self.record.len()).rev() {
             let Some(mut entry) = self.record.entry(index).filter(is_thing) else {
                 continue;
             };
-            if !self.is_ours(&entry) {
+            if !self.reach.has(&entry) {
                 // Finding a service would start a program.
                 if !is_service(&entry)
                     && let Ok(Some(found)) = (Table::named(&entry.kind).find)(&entry, finder)
@@ -82,7 +87,7 @@ impl Retiring {
                 }
                 continue;
             }
-            entry.is_own = self.mark_by_pattern(&entry).unwrap_or(entry.is_own);
+            entry.is_own = self.reach.mark_of_entry(&entry).unwrap_or(entry.is_own);
             if entry.is_own {
                 view.site.add_own(&entry);
             }
@@ -95,12 +100,9 @@ impl Retiring {
                 unnamed.push(entry);
             }
         }
-        unnamed.sort_by_key(|entry| !is_service(entry));
+        // A symlink may lead to the other things.
+        unnamed.sort_by_key(|entry| (!is_service(entry), is_link(entry)));
         unnamed
-    }
-
-    pub(super) fn mark_by_pattern(&self, entry: &Entry) -> Option<bool> {
-        self.key.as_ref()?.mark(&[&entry.own_id(), &entry.id()])
     }
 
     fn judge_dropped(
@@ -111,8 +113,8 @@ impl Retiring {
         to: &mut Judgement,
     ) {
         let (entry, table) = (&thing.entry, Table::named(&thing.entry.kind));
-        let other = entry.sites.iter().find(|site| !self.is_our_site(site));
-        if self.mark_by_pattern(entry) == Some(false) {
+        let other = entry.sites.iter().find(|site| !self.reach.has_site(site));
+        if self.reach.mark_of_entry(entry) == Some(false) {
             if table.joins {
                 spare(&thing.found, view);
             }

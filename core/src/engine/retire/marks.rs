@@ -5,14 +5,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::survey::{Moment, Seen, Survey};
-use super::{MESH, Retiring, foresee, with_state};
+use super::{Retiring, foresee, with_state};
 use crate::engine::event::Properties;
 use crate::engine::{Event, Note, Outcome, Plan, Run, Session, Stage, control};
 use crate::host::Host;
-use crate::resource::retire::{Claim, Entry, Finder, Listed, Lister, Origin, Table, opens_login};
+use crate::resource::retire::{
+    Claim, Entry, Finder, Listed, Lister, Origin, Table, is_for_login, opens_login,
+};
 use crate::resource::things::Detail;
 use crate::resource::{Planned, Ready};
-use crate::roster::COMPOSED_HEAD;
 
 /// Prepares for the step of a resource, or for the transaction that it begins.
 pub(in crate::engine) fn before_step(resource: &Planned, stage: &mut Stage<'_>) {
@@ -82,7 +83,11 @@ pub(in crate::engine) fn leave_role(
     stage: &mut Stage<'_>,
 ) {
     with_state(stage, |state, stage| {
-        for resource in rest {
+        // Nothing is retired after a signal or before a reboot.
+        let goes_on =
+            || stage.host.stop_requested().is_none() && !stage.session.reboots.has_stopped;
+        let rest = Some(rest).filter(|rest| !rest.is_empty() && goes_on());
+        for resource in rest.unwrap_or_default() {
             state.add_unevaluated(resource, true, plan, run, stage);
         }
         state.has_role_run = true;
@@ -99,6 +104,7 @@ pub(in crate::engine) fn note(
 ) {
     with_state(stage, |state, stage| {
         let has_failed = event.outcome.failed || !event.unmet.is_empty();
+        state.has_failure |= has_failed;
         let is_role = resource.kind.name == "apply";
         let mut slots = Vec::new();
         match &event.properties {
@@ -134,6 +140,7 @@ impl Retiring {
         let (private, cache) = (stage.private(), stage.session.cache.clone());
         let finder = Finder::new(&cache, &*stage.host);
         let Some(site) = self
+            .reach
             .key
             .as_ref()
             .filter(|_| self.is_real)
@@ -147,10 +154,13 @@ impl Retiring {
             Some(&finder),
             &private,
             &mut |thing| {
-                if thing.origin == Origin::Created && !thing.reveals_secret {
+                if thing.origin == Origin::Created && thing.reveals_secret {
+                    // The resource warns at its turn.
+                    self.origins.insert(thing.identity(), Origin::Created);
+                } else if thing.origin == Origin::Created {
                     let mut entry = Entry::new(thing.kind, thing.name, thing.part);
                     entry.describe(&thing, &site);
-                    entry.is_own = self.mark(&thing).unwrap_or(true);
+                    entry.is_own = self.reach.mark(&thing).unwrap_or(true);
                     let slot = self.record.put(&entry);
                     self.record.slot(slot).is_foreseen = true;
                     self.saves.waiting += 1;
@@ -204,10 +214,8 @@ impl Retiring {
     ) -> Vec<usize> {
         let (private, cache) = (stage.private(), stage.session.cache.clone());
         let finder = Finder::new(&cache, &*stage.host);
-        let (mut slots, mut is_recorded, mut is_login) = (Vec::new(), true, false);
-        let mut has_secret_name = false;
+        let (mut slots, mut is_recorded, mut has_secret_name) = (Vec::new(), true, false);
         Lister::list(resource, detail, None, &private, &mut |thing| {
-            is_login |= has_failed && thing.is_for_login(finder.host);
             let identity = thing.identity();
             let mut slot = self.record.find(&identity);
             if let Some(outcome) = outcome {
@@ -215,7 +223,7 @@ impl Retiring {
                 if thing.reveals_secret {
                     has_secret_name |= origin == Some(Origin::Created)
                         || (thing.claim == Claim::Always && outcome.changed);
-                } else if let Some(site) = self.site_of(&thing, resource)
+                } else if let Some(site) = self.reach.site_of(&thing, resource)
                     && (outcome.changed
                         || origin.is_some()
                         || !self.is_current(&thing, slot, &identity, site))
@@ -229,7 +237,7 @@ impl Retiring {
             is_recorded &= slot.is_some();
             slots.extend(slot);
         });
-        if has_secret_name && self.key.is_some() {
+        if has_secret_name && self.reach.key.is_some() {
             let title = &*private.hide(&resource.id()).into_owned();
             let text = &format!("{title} has a secret in its name, so it is never retired");
             stage.observer.note(&Note::Warning { title, text });
@@ -242,21 +250,11 @@ impl Retiring {
         }
         if let Some(view) = &mut self.view {
             view.add(resource, detail, is_recorded, stage);
-            view.has_failure |= has_failed;
-            if is_login {
+            if has_failed && is_for_login(resource, &cache, &*stage.host) {
                 view.failed_login.get_or_insert_with(|| resource.id());
             }
         }
         slots
-    }
-
-    /// The site under which a thing is recorded, if any.
-    fn site_of(&self, thing: &Listed<'_>, resource: &Ready) -> Option<&str> {
-        let source = &resource.common.site.source;
-        if self.is_mesh && thing.is_block() && source.text().starts_with(COMPOSED_HEAD) {
-            return Some(MESH);
-        }
-        self.key.as_ref().map(|key| &*key.site)
     }
 
     /// Whether the record needs no change for a thing that has not changed.
@@ -269,22 +267,7 @@ impl Retiring {
     ) -> bool {
         let rest = slot.and_then(|slot| self.record.line(slot).get(identity.len()..));
         thing.claim == Claim::Unchanged
-            || rest.is_some_and(|rest| thing.is_described_by(rest, site, self.mark(thing)))
-    }
-
-    /// The mark of a thing, if it does not depend on who has created the thing.
-    fn mark(&self, thing: &Listed<'_>) -> Option<bool> {
-        let key = self.key.as_ref();
-        let key = key.filter(|key| !key.keep.is_empty() || !key.adopt.is_empty());
-        let by_pattern = key.and_then(|key| {
-            let own = [thing.kind, "#", thing.name].concat();
-            key.mark(&[&own, thing.resource.as_ref().unwrap_or(&own)])
-        });
-        match thing.claim {
-            Claim::Never => Some(false),
-            Claim::Always => Some(by_pattern.unwrap_or(true)),
-            Claim::IfCreated | Claim::Unchanged => by_pattern,
-        }
+            || rest.is_some_and(|rest| thing.is_described_by(rest, site, self.reach.mark(thing)))
     }
 
     /// Writes the entry of a thing after a real step. Returns its slot, unless nothing is written.
@@ -322,7 +305,7 @@ impl Retiring {
             // The further changes of a batch must not hide the edit either.
             self.origins.extend(origin.map(|it| (entry.identity(), it)));
         }
-        entry.is_own = self.mark(thing).unwrap_or(entry.is_own || is_created);
+        entry.is_own = self.reach.mark(thing).unwrap_or(entry.is_own || is_created);
         self.saves.waiting += usize::from(is_created || (is_new && entry.is_own));
         let slot = self.record.put(&entry);
         self.record.slot(slot).has_new_digest |= is_written;

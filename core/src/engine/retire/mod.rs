@@ -17,6 +17,7 @@ mod facts;
 mod judge;
 mod marks;
 mod phase;
+mod reach;
 mod record;
 mod refreshes;
 mod survey;
@@ -30,6 +31,8 @@ use alloc::vec::Vec;
 pub use self::facts::{may_retire, recorded_facts};
 pub(super) use self::marks::{before_change, before_step, enter_role, leave_role, note};
 pub(super) use self::phase::{Phase, require_allowed, retire};
+pub(super) use self::reach::Reach;
+pub use self::reach::has_mesh_blocks;
 use self::record::{Fault, Record};
 use self::refreshes::Refreshes;
 pub(super) use self::refreshes::{causes, end_refresh, has_late_refresh, is_late, may_be_late};
@@ -41,44 +44,49 @@ use crate::need;
 use crate::resource::retire::{Entry, Lister, Origin, Site, Table, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
 use crate::resource::{Ready, Type};
+use crate::roster::is_of_mesh;
 use crate::text::secret::Secrets;
 use crate::value::Map;
 
 /// The state of a run that retires.
 #[derive(Debug)]
 pub(super) struct Retiring {
-    key: Option<Retire>,
-    is_mesh: bool,
+    reach: Reach,
     /// Whether the run may change the machine, and so the record.
     is_real: bool,
     /// Whether all resources are selected.
     is_whole: bool,
     record: Record,
+    /// The slots of the site's things that no resource was known to name before the run.
+    unforeseen: Vec<usize>,
     /// Whether a role was unknown before the run.
     has_late_roles: bool,
-    /// The survey for the first phase, if an own thing may be dropped.
+    /// The survey for the first phase, if any thing may be dropped.
     early: Option<View>,
     /// The resources that have had their turn, if any thing may be dropped.
     view: Option<View>,
     /// The first role whose resources the run has not learnt.
     gap: Option<String>,
+    /// Whether a resource has failed, or was skipped for `require`.
+    has_failure: bool,
     /// Whether the latest `apply` has begun its manifest.
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
     origins: BTreeMap<String, Origin>,
     /// The retirements of the current phase, by the address of their resource.
     running: BTreeMap<usize, phase::Running>,
+    /// The facts that the last run had, and this one lacks.
+    vanished: Vec<Entry>,
     refreshes: Refreshes,
     saves: Saves,
 }
 
-/// What some resources name and cover, and how their steps have ended.
+/// What some resources name and cover, and what they have done to the logins.
 #[derive(Default)]
 struct View {
     site: Site,
     /// The lines that the record has already, so that their patterns replace no other line.
     settled: Things,
-    has_failure: bool,
     /// The first resource for a login that has failed, or was skipped for `require`.
     failed_login: Option<String>,
     /// Whether a dry run has left out a new key or password.
@@ -99,15 +107,12 @@ struct Saves {
     is_in_journal: bool,
 }
 
-/// The site of a mesh's blocks. No manifest can have that name.
-const MESH: &str = "mesh:blocks";
-
 /// Reads the record before the first resource of a run, if the run retires anything.
 pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     need!("retire", ());
     stage.session.retiring.take();
     let source = plan.world.slips.manifest.as_ref();
-    let is_mesh = source.is_some_and(|(source, _)| crate::roster::is_of_mesh(source));
+    let is_mesh = source.is_some_and(|(source, _)| is_of_mesh(source));
     if (plan.retire.get().is_none() && !is_mesh) || run.mode.health_only {
         return;
     }
@@ -115,22 +120,27 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         return;
     };
     let mut state = Retiring {
-        key: plan.retire.get().map(|key| at_home(key, plan, stage)),
-        is_mesh,
+        reach: Reach {
+            key: plan.retire.get().map(|key| at_home(key, plan, stage)),
+            is_mesh,
+        },
         is_real: run.mode.changes(),
         is_whole: !stage.session.selection.is_partial(),
         record,
+        unforeseen: Vec::new(),
         has_late_roles: false,
         early: None,
         view: None,
         gap: None,
+        has_failure: false,
         has_role_run: false,
         origins: BTreeMap::new(),
         running: BTreeMap::new(),
-        refreshes: Refreshes::default(),
+        vanished: Vec::new(),
+        refreshes: Refreshes::new(),
         saves: Saves::default(),
     };
-    if state.key.is_some() || state.record.len() > 0 {
+    if state.reach.key.is_some() || state.record.len() > 0 {
         state.look_ahead(plan, run, stage);
     }
     stage.session.retiring.set(Box::new(state));
@@ -139,7 +149,11 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
 /// Saves the record after the last resource. `is_complete` says that the run has reached its end.
 pub(super) fn end(is_complete: bool, run: &Run, stage: &mut Stage<'_>) {
     with_state(stage, |state, stage| {
-        let has_seen_all = is_complete && state.is_whole && state.gap.is_none();
+        let has_seen_all = is_complete
+            && state.is_whole
+            && !state.has_failure
+            && state.gap.is_none()
+            && stage.host.stop_requested().is_none();
         state.end_refreshes(has_seen_all);
         if has_seen_all {
             state.forget_unread_facts(run);
@@ -202,7 +216,7 @@ impl Retiring {
     /// Finds the entries that no resource is known to name, and the services that are new.
     fn look_ahead(&mut self, plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         precheck::keep_results(plan, run, stage);
-        let (private, mut new) = (stage.private(), Vec::new());
+        let (private, mut new, mut has_subscribers) = (stage.private(), Vec::new(), false);
         let record = &mut self.record;
         let receive = &mut |seen: Seen<'_>| {
             let Seen::Resource {
@@ -213,6 +227,8 @@ impl Retiring {
             else {
                 return;
             };
+            has_subscribers |=
+                ready.kind.interaction.restarts && !ready.common.subscribe.is_empty();
             let is_recorded = foresee(ready, detail, record, &private);
             if will_run && !is_recorded && Table::named(ready.kind.name).is_observed_first {
                 new.push(ready.clone());
@@ -222,37 +238,41 @@ impl Retiring {
         survey.manifest(plan, run, true);
         self.has_late_roles = survey.gap.is_some();
 
-        match self.unforeseen() {
-            None => self.record = replace_damaged(&self.record.path, stage),
-            Some(entries) if self.is_whole && !entries.is_empty() => {
-                self.view = Some(View::default());
-                if !self.has_late_roles {
-                    self.early = self.survey_early(plan, run, stage);
-                }
-            }
-            Some(_) => {}
+        if self.find_unforeseen().is_none() {
+            self.record = replace_damaged(&self.record.path, stage);
+            self.unforeseen.clear();
         }
+        if self.is_whole && !self.unforeseen.is_empty() {
+            self.view.insert(View::default()).site.is_after_run = true;
+            if !self.has_late_roles {
+                self.early = self.survey_early(plan, run, stage);
+            }
+        }
+        self.refreshes.has_subscribers = has_subscribers || self.has_late_roles;
         self.begin_refreshes();
-        self.record_facts(run);
+        self.record_facts(stage.session);
         for resource in &new {
             self.observe_first(resource, stage);
         }
     }
 
-    /// The slots of the site's things that no resource is known to name. `None` if the record turns
-    /// out to be damaged.
-    fn unforeseen(&mut self) -> Option<Vec<usize>> {
-        let mut slots = Vec::new();
+    /// Lists the site's things that no resource is known to name, and gives them the marks of `keep`
+    /// and `adopt`. `None` if the record turns out to be damaged.
+    fn find_unforeseen(&mut self) -> Option<()> {
         for slot in 0..self.record.len() {
-            if !self.record.slot(slot).is_foreseen {
-                let entry = self.record.entry(slot)?;
-                slots.extend((self.is_ours(&entry) && is_thing(&entry)).then_some(slot));
+            if self.record.slot(slot).is_foreseen {
+                continue;
+            }
+            let mut entry = self.record.entry(slot)?;
+            if self.reach.has(&entry) && is_thing(&entry) {
+                self.unforeseen.push(slot);
+                if let Some(mark) = self.reach.mark_of_entry(&entry) {
+                    entry.is_own = mark;
+                    self.record.put(&entry);
+                }
             }
         }
-        // Nothing is retired by a record that is damaged anywhere.
-        let mut all = (0..self.record.len()).filter(|_| !slots.is_empty());
-        all.all(|slot| self.record.entry(slot).is_some())
-            .then_some(slots)
+        Some(())
     }
 
     /// All that the resources name and cover, if that is known before the run.
@@ -270,25 +290,12 @@ impl Retiring {
         survey.gap.is_none().then_some(view)
     }
 
-    /// The site under which the run stores what belongs to no thing.
-    fn site(&self) -> &str {
-        self.key.as_ref().map_or(MESH, |key| &key.site)
-    }
-
-    fn is_our_site(&self, site: &str) -> bool {
-        site == self.site() || (self.is_mesh && site == MESH)
-    }
-
-    fn is_ours(&self, entry: &Entry) -> bool {
-        entry.sites.iter().any(|site| self.is_our_site(site))
-    }
-
     /// The site's entries of a kind that is not a type.
     pub(super) fn entries_of(&self, kind: &str) -> Vec<Entry> {
         let start = start_of_lines(kind, None);
         let slots = self.record.starting_with(&start);
         let entries = slots.filter_map(|slot| self.record.entry(slot));
-        entries.filter(|entry| self.is_ours(entry)).collect()
+        entries.filter(|entry| self.reach.has(entry)).collect()
     }
 
     /// Gives the site an entry of such a kind.
@@ -296,13 +303,13 @@ impl Retiring {
         let new = Entry::new(kind, name, &[]);
         let slot = self.record.find(&new.identity());
         let mut entry = slot.and_then(|slot| self.record.entry(slot)).unwrap_or(new);
-        entry.add_site(self.site());
+        entry.add_site(self.reach.site());
         self.record.put(&entry);
     }
 
     /// Takes the run's sites from an entry, which goes with its last site.
     fn release(&mut self, mut entry: Entry) {
-        entry.sites.retain(|site| !self.is_our_site(site));
+        entry.sites.retain(|site| !self.reach.has_site(site));
         self.record.put(&entry);
     }
 
@@ -349,7 +356,8 @@ impl Retiring {
 impl View {
     /// Adds a resource. `is_recorded` says that the record has all its things.
     fn add(&mut self, resource: &Ready, detail: Detail, is_recorded: bool, stage: &Stage<'_>) {
-        self.site.add(resource, detail, &*stage.host);
+        self.site
+            .add(resource, detail, &stage.session.cache, &*stage.host);
         if is_recorded && resource.kind.interaction.is_part {
             self.settled.add_marks(resource, detail, &*stage.host);
         }

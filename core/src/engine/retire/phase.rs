@@ -70,11 +70,13 @@ impl Retiring {
             Phase::First => self.early.take(),
             Phase::Last => self.view.take(),
         };
-        let Some(mut view) = view else {
+        // After a signal, a role may have left resources out.
+        let is_needed = |_: &View| self.has_unnamed(false) && stage.host.stop_requested().is_none();
+        let Some(mut view) = view.filter(is_needed) else {
             return Vec::new();
         };
         if let Some(title) = &self.gap.clone() {
-            if self.may_have_dropped() {
+            if self.has_unnamed(true) {
                 let text = &format!("nothing is retired, since {title} cannot be read");
                 stage.observer.note(&Note::Warning { title, text });
             }
@@ -214,13 +216,13 @@ impl Retiring {
         }
     }
 
-    /// Whether the record has an own thing that no resource has named.
-    fn may_have_dropped(&mut self) -> bool {
-        (0..self.record.len()).any(|slot| {
-            let entry = (!self.record.slot(slot).is_named).then(|| self.record.entry(slot));
-            entry.flatten().is_some_and(|entry| {
-                self.is_ours(&entry) && self.mark_by_pattern(&entry).unwrap_or(entry.is_own)
-            })
+    /// Whether the record has a thing that no resource has named, and that `is_own` if that is asked.
+    fn has_unnamed(&mut self, is_own: bool) -> bool {
+        self.unforeseen.iter().any(|&index| {
+            let slot = self.record.slot(index);
+            !slot.is_named
+                && !slot.is_tried
+                && (!is_own || self.record.entry(index).is_some_and(|entry| entry.is_own))
         })
     }
 }

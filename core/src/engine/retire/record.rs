@@ -103,6 +103,12 @@ impl Record {
         Ok(record)
     }
 
+    /// Reads the record before a run, which warns if it cannot be used.
+    pub(super) fn read_or_empty(files: &dyn Files) -> Self {
+        let record = path(files).and_then(|path| Self::read(&path, files).ok());
+        record.unwrap_or_default()
+    }
+
     /// The slot of the line that starts with an identity.
     pub(super) fn find(&self, identity: &str) -> Option<usize> {
         self.starting_with(identity).next()
@@ -111,11 +117,13 @@ impl Record {
     /// The slots of the lines that start with a part of an identity.
     pub(super) fn starting_with<'a>(&'a self, start: &'a str) -> impl Iterator<Item = usize> {
         let first = (self.stored).partition_point(|line| self.stored_line(line) < start);
-        let stored = self.stored.iter().zip(0..).skip(first);
-        let stored = stored.take_while(move |(line, _)| self.stored_line(line).starts_with(start));
+        let has_start =
+            move |slot: &usize| self.stored_line(&self.stored[*slot]).starts_with(start);
         let added = self.added.starting_with(start);
         let added = added.filter_map(|line| Some(self.stored.len() + self.added.index_of(line)?));
-        stored.map(|(_, slot)| slot).chain(added)
+        (first..self.stored.len())
+            .take_while(has_start)
+            .chain(added)
     }
 
     fn stored_line(&self, line: &Range<usize>) -> &str {

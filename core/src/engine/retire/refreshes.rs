@@ -17,6 +17,8 @@ use crate::value::{NameMap, NameSet};
 
 #[derive(Debug, Default)]
 pub(super) struct Refreshes {
+    /// Whether any service of the run may have subscriptions.
+    pub(super) has_subscribers: bool,
     /// The services to refresh, each with the retirements of this run that it follows.
     due: BTreeMap<String, Vec<String>>,
     /// Those of them that have had their turn before the retirement.
@@ -34,6 +36,13 @@ pub(super) struct Refreshes {
 }
 
 impl Refreshes {
+    pub(super) fn new() -> Self {
+        Self {
+            has_subscribers: true,
+            ..Self::default()
+        }
+    }
+
     pub(super) fn enter_role(&mut self) {
         self.roles.push(self.slots.len());
     }
@@ -119,18 +128,24 @@ impl Retiring {
         let is_role = kind.name == "apply";
         let start = is_role.then(|| own.roles.pop()).flatten();
         let start = start.unwrap_or(own.slots.len());
+        if kind.interaction.restarts {
+            own.services.add(&common.name);
+        }
+        if !own.has_subscribers {
+            return;
+        }
         own.slots.extend(slots);
-        // Most resources have the name of their only thing, by which the record finds it.
-        let is_plain = kind.is_path && !kind.interaction.is_part && common.alias.is_none();
+        // Most resources have the name of their things, by which the record finds these.
+        let is_labelled = |slot: &usize| self.record.line(*slot).contains(",\"resource\":");
+        let is_plain = !is_role && common.alias.is_none() && !slots.iter().any(is_labelled);
         if !is_plain && start < own.slots.len() {
             for name in session.journal_names(kind.name, common) {
                 own.labels.or_default(&name).push(start..own.slots.len());
             }
         }
-        if !kind.interaction.restarts {
+        if !kind.interaction.restarts || session.private.found_in(&common.name).next().is_some() {
             return;
         }
-        own.services.add(&common.name);
         for to in &common.subscribe {
             let label = session.journal_name(to.as_str(), session.depth_of(to.as_str()));
             let labels = wildcard::matching_keys(&own.labels, &label);
@@ -138,7 +153,7 @@ impl Retiring {
             let slots = ranges.filter_map(|range| own.slots.get(range.clone()));
             let mut slots: Vec<usize> = slots.flatten().copied().collect();
             // A subscription to a file also follows the lines and links of that path.
-            for other in TYPES.iter().filter(|other| other.is_path) {
+            for other in TYPES {
                 let is_edit = to.kind() == contents::KIND && other.interaction.passes_for_file;
                 if other.name == to.kind() || is_edit {
                     let start = start_of_lines(other.name, Some(to.name()));
@@ -164,7 +179,7 @@ impl Retiring {
             {
                 continue;
             }
-            if let Some(mut entry) = self.record.entry(slot).filter(|it| self.is_ours(it)) {
+            if let Some(mut entry) = self.record.entry(slot).filter(|it| self.reach.has(it)) {
                 if !has_seen_all || entry.sites.len() > 1 {
                     services.extend(core::mem::take(&mut entry.subscribers));
                 }

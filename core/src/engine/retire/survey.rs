@@ -97,7 +97,7 @@ impl<'a, 's> Survey<'a, 's> {
         if kind.interaction.renames {
             self.new_name = Some(name.clone());
         }
-        if kind.is_path && self.moment == Moment::Early {
+        if kind.is_path && kind.name != "apply" && self.moment == Moment::Early {
             self.paths.insert(name.clone());
         }
         let is_known = match kept.and_then(|kept| kept.ready.as_ref()) {

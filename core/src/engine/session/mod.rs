@@ -89,6 +89,8 @@ pub struct Session {
     pub(super) reboot_options: Option<reboot::Options>,
     /// Set while a run with `retire`, or that of a mesh, goes on.
     pub(super) retiring: ForRetire<Box<Retiring>>,
+    /// See [`Session::set_own_facts`].
+    pub(super) own_facts: ForRetire<NameSet>,
     late: late::LateChanges,
     /// The subscribers of the current manifest that have run, and its roles that have some.
     pub(super) turns: Vec<Turn>,
@@ -205,6 +207,7 @@ impl Session {
             pending: self.pending.unread_copy(),
             selection: self.selection.unread_copy(),
             predicted: PredictedState::for_rehearsal(),
+            own_facts: self.own_facts.clone(),
             is_rehearsal: true,
             ..Self::default()
         };

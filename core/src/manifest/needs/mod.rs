@@ -22,6 +22,7 @@ use super::{Document, Item, Items, Resources, SecretFile, Unknown};
 use crate::error::{Error, Result};
 use crate::host::{FileKind, Files};
 use crate::parts;
+use crate::roster::is_of_mesh;
 use crate::span::{Location, Source, Span};
 use crate::text::address::scheme;
 use crate::text::path;
@@ -65,8 +66,7 @@ impl Needs {
     pub fn of_module(module: &Source, directory: &str, files: &dyn Files) -> Result<Self> {
         let mut finder = Finder::new(module, directory, files);
         finder.need("mesh");
-        // A mesh retires its blocks.
-        finder.need("retire");
+        finder.need_for_blocks();
         if let Some(list) = yaml::read(module, &Limits::default())?
             .root()
             .get("resources")
@@ -212,6 +212,9 @@ impl<'a> Finder<'a> {
                 .split(' ')
                 .for_each(|kind| self.need(kind));
         }
+        if is_of_mesh(source) {
+            self.need_for_blocks();
+        }
         self.data(&document.yaml);
         for message in [document.pre_message, document.post_message]
             .into_iter()
@@ -227,6 +230,12 @@ impl<'a> Finder<'a> {
                 self.printed_resources(&file);
             }
         }
+    }
+
+    /// A mesh retires its blocks, also after it has dropped the last one.
+    fn need_for_blocks(&mut self) {
+        self.need("retire");
+        self.need("file");
     }
 
     fn items(&mut self, items: &Items) {

@@ -104,11 +104,14 @@ impl Entry {
 
     /// Takes what a resource of `site` says about the thing.
     pub(crate) fn describe(&mut self, thing: &Listed<'_>, site: &str) {
-        let properties = thing.properties.iter();
-        let properties = properties.map(|&(key, value)| (key.into(), value.into()));
-        self.properties = properties.collect();
-        self.resource.clone_from(&thing.resource);
-        self.is_secret = thing.is_secret;
+        // Two sites with different words would rewrite the record in turn.
+        if self.sites.iter().all(|other| other == site) {
+            let properties = thing.properties.iter();
+            let properties = properties.map(|&(key, value)| (key.into(), value.into()));
+            self.properties = properties.collect();
+            self.resource.clone_from(&thing.resource);
+        }
+        self.is_secret |= thing.is_secret;
         self.add_site(site);
     }
 

@@ -9,11 +9,12 @@ use alloc::string::String;
 
 use super::interaction::Interaction;
 use super::programs::sudo;
-use super::things::{Detail, Things, key};
+use super::things::{Detail, Ending, Noun, Things, key, path_key};
 use super::types::{cron, file, group, line, link, service, sysctl, uci, user};
-use super::{Planned, Ready, Type, access};
+use super::{Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
 use crate::host::Host;
+use crate::text::secret::Secrets;
 use crate::value::NameSet;
 
 mod entry;
@@ -36,7 +37,7 @@ pub(crate) trait Retire: Interaction {
     /// the run, and not before the change.
     const IS_OBSERVED_FIRST: bool = false;
 
-    /// Lists the things that the resource names.
+    /// Lists the things that the resource names, its main thing first.
     fn list(&self, to: &mut Lister<'_>);
 
     /// Looks for a recorded thing on the machine. `None` if it is gone.
@@ -81,6 +82,8 @@ pub(crate) struct Dropped {
 pub(crate) struct Site {
     /// What its resources name and cover, and what other sites need.
     pub(crate) things: Things,
+    /// Whether the resources have had their turn, and so put nothing back.
+    pub(crate) is_after_run: bool,
     /// The type, name and part of each own thing in the record.
     own: NameSet,
 }
@@ -172,18 +175,68 @@ impl Site {
     }
 
     /// Adds what a resource names and covers.
-    pub(crate) fn add(&mut self, resource: &Ready, detail: Detail, host: &dyn Host) {
+    pub(crate) fn add(
+        &mut self,
+        resource: &Ready,
+        detail: Detail,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) {
         self.things.add_marks(resource, detail, host);
         plain::name(resource, &mut self.things);
+        // Only the machine tells which files these types write, such as the link that enables a
+        // service. Before the run, such a file may go, since its resource writes it again.
+        if self.is_after_run && !resource.kind.is_path {
+            for path in resource.writes(cache, host).files() {
+                self.things.names(&path_key(path));
+                user::name_keys(resource, path, &mut self.things);
+            }
+        }
     }
 }
 
-impl Listed<'_> {
-    /// Whether a login may depend on the thing.
-    pub(crate) fn is_for_login(&self, host: &dyn Host) -> bool {
-        matches!(self.kind, "user" | "group")
-            || (self.name.starts_with('/')
-                && (grants_access(self.name, host) || access::is_for_login(self.name)))
+/// Whether a resource manages a login, which may be meant to replace a dropped one.
+pub(crate) fn is_for_login(resource: &Ready, cache: &RunCache, host: &dyn Host) -> bool {
+    let Ready { kind, common, .. } = resource;
+    let is_whole = !kind.interaction.is_part && common.node("into").is_none();
+    let is_login = |path: &str| {
+        grants_access(path, host)
+            || access::of_file(path) != 0
+            || (is_whole && access::is_for_login(path))
+    };
+    matches!(kind.name, user::User::NAME | group::Group::NAME)
+        || (kind.is_path && resource.writes(cache, host).files().any(is_login))
+}
+
+/// Says for `check --since` what becomes of each thing of a dropped resource. `mark` is the answer of
+/// the site's patterns for a `type#name`, and `is_recorded` whether the record lists a thing at all.
+pub(crate) fn endings(
+    resource: &Ready,
+    mark: &dyn Fn(&str) -> Option<bool>,
+    is_recorded: &dyn Fn(&Listed<'_>) -> bool,
+) -> impl Fn(Noun) -> Ending + use<> {
+    let (mut is_first_retired, mut is_any_retired) = (None, false);
+    let mut is_kept = mark(&resource.id()) == Some(false);
+    Lister::list(
+        resource,
+        Detail::All,
+        None,
+        &Secrets::default(),
+        &mut |thing| {
+            let is_retired =
+                matches!(thing.claim, Claim::Always | Claim::IfCreated) && is_recorded(&thing);
+            if is_first_retired.is_none() {
+                is_kept |= mark(&[thing.kind, "#", thing.name].concat()) == Some(false);
+            }
+            is_first_retired.get_or_insert(is_retired);
+            is_any_retired |= is_retired;
+        },
+    );
+    move |noun| match noun {
+        _ if is_kept => Ending::Kept,
+        Noun::The(_) if is_first_retired == Some(true) => Ending::Retired,
+        Noun::A(_) if is_any_retired => Ending::Retired,
+        Noun::The(_) | Noun::A(_) | Noun::Path | Noun::Unknown => Ending::Stays,
     }
 }
 
@@ -196,8 +249,8 @@ fn grants_access(path: &str, host: &dyn Host) -> bool {
 pub(crate) const NEVER: &str = "write `ensure: absent` to remove it";
 
 static TABLES: [Option<Table>; 9] = [
-    Table::of::<file::File>(),
     Table::of::<cron::Cron>(),
+    Table::of::<file::File>(),
     Table::of::<group::Group>(),
     Table::of::<line::Line>(),
     Table::of::<link::Link>(),

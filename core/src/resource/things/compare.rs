@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{LINE, Mark, Noun, PATTERN, TEXT, Thing, Things, above, is_path, key};
+use super::{Ending, LINE, Mark, Noun, PATTERN, TEXT, Thing, Things, above, is_path, key};
 use crate::span::Location;
 use crate::text::pattern::Pattern;
 use crate::value::NameMap;
@@ -60,6 +60,7 @@ impl Things {
             for (thing, number) in things.iter().zip(&mut numbers) {
                 match comparison.fate(&[&thing.key, &thing.second_key], number) {
                     Fate::Handled => {}
+                    _ if thing.ending == Ending::Kept => {}
                     Fate::Stays if thing.noun != Noun::Unknown && !new.unread.contains(id) => {
                         staying.push(thing);
                     }
@@ -222,8 +223,27 @@ impl<'a> Comparison<'a> {
     }
 }
 
-/// Says that things stay: `the account and 2 keys are no longer managed, and stay`.
+/// Says what becomes of dropped things.
 fn message(things: &[&Thing]) -> Option<String> {
+    let (retired, staying): (Vec<&Thing>, _) = things
+        .iter()
+        .partition(|thing| thing.ending == Ending::Retired);
+    let retired = clause(
+        &retired,
+        [
+            "is retired where the site has created it",
+            "are retired where the site has created them",
+        ],
+    );
+    let clauses = retired
+        .into_iter()
+        .chain(clause(&staying, ["stays", "stay"]));
+    clauses.reduce(|first, second| first + "; " + &second)
+}
+
+/// A clause such as `the account and 2 keys are no longer managed, and stay`. `ends` has its end for
+/// one thing and for several.
+fn clause(things: &[&Thing], ends: [&str; 2]) -> Option<String> {
     let mut groups: Vec<(&Thing, usize)> = Vec::new();
     for thing in things {
         match groups
@@ -247,8 +267,8 @@ fn message(things: &[&Thing]) -> Option<String> {
         (last, others) => format!("{} and {last}", others.join(", ")),
     };
     Some(match things {
-        [_] => subject + " is no longer managed, and stays",
-        _ => subject + " are no longer managed, and stay",
+        [_] => subject + " is no longer managed, and " + ends[0],
+        _ => subject + " are no longer managed, and " + ends[1],
     })
 }
 

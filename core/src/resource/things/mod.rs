@@ -55,6 +55,17 @@ struct Thing {
     key: String,
     /// A second key, or an empty text. A job, for example, is also below its file.
     second_key: String,
+    ending: Ending,
+}
+
+/// What a run does about a thing that its site has dropped.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Ending {
+    Stays,
+    /// The thing is retired where it is the site's own.
+    Retired,
+    /// The thing stays, as `retire.keep` asks.
+    Kept,
 }
 
 /// How a warning calls a thing.
@@ -226,6 +237,15 @@ impl Things {
         self.marks_mut(key, marks);
     }
 
+    /// Sets the ending of each thing of the current resource.
+    pub(crate) fn set_endings(&mut self, ending: &dyn Fn(Noun) -> Ending) {
+        let current = self.resources.len().saturating_sub(1);
+        let own = self.list.iter_mut().rev();
+        for thing in own.take_while(|thing| thing.resource == current) {
+            thing.ending = ending(thing.noun);
+        }
+    }
+
     /// The keys of the things, in their order.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &str> {
         self.list.iter().map(|thing| &*thing.key)
@@ -278,6 +298,7 @@ impl Things {
             noun,
             key,
             second_key,
+            ending: Ending::Stays,
         });
     }
 }

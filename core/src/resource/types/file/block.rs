@@ -172,9 +172,8 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
         (Ensure::Absent, Some(before), None) => {
             return Ok(match region::remove(before, &region)? {
                 Rest::Unchanged => After::Same,
+                rest if RETIRES && common.is_retirement => After::Bytes(retired(wanted, rest)),
                 Rest::Bytes(rest) => After::Bytes(rest),
-                // The site may not have created the file.
-                Rest::Nothing if RETIRES && common.is_retirement => After::Bytes(Vec::new()),
                 Rest::Nothing => After::Gone,
             });
         }
@@ -193,6 +192,19 @@ pub(super) fn changed(wanted: &File, common: &Common, before: Option<&[u8]>) -> 
     } else {
         After::Bytes(after)
     })
+}
+
+/// The file after a retirement, whose `content` has the lines of the block that stay. So does the
+/// file, which the site may not have created.
+fn retired(wanted: &File, rest: Rest) -> Vec<u8> {
+    let mut file = match rest {
+        Rest::Bytes(rest) => rest,
+        Rest::Unchanged | Rest::Nothing => Vec::new(),
+    };
+    content_of(wanted)
+        .lines()
+        .for_each(|line| lines::push(&mut file, line));
+    file
 }
 
 fn content_of(wanted: &File) -> &str {

@@ -3,6 +3,7 @@
 //! The part of an entry is `content`, `block` with the marks, a format with the name of a setting,
 //! or `path` for whatever else always stays.
 
+use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -14,8 +15,10 @@ use crate::resource::retire::{
     Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire, Site, Verdict,
     digest,
 };
-use crate::resource::things::{Things, key, path_key};
+use crate::resource::system::real_path;
+use crate::resource::things::{LINE, TEXT, Things, key, path_key};
 use crate::resource::{Planned, Resource};
+use crate::text::lines;
 use crate::text::region::{self, Position, Region};
 
 impl Retire for File {
@@ -78,31 +81,19 @@ impl Retire for File {
     }
 
     fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
-        let (path, host) = (&*entry.name, finder.host);
         if !matches!(entry.word(0), CONTENT | BLOCK | SEED) {
             return Ok(None);
         }
-        let found = stat(path, follows(entry), finder)?;
+        let found = stat(&entry.name, follows(entry), finder)?;
         if found.is_none_or(|found| found.kind != FileKind::Regular) {
             return Ok(Some(String::new()));
         }
-        if entry.word(0) == CONTENT {
-            let mut whole = host.digest(path)?;
-            whole.truncate(DIGITS);
-            return Ok(Some(whole));
+        if entry.word(0) != CONTENT {
+            return Ok(block_of(entry, finder)?.map(|content| digest(&content)));
         }
-        let region = Region {
-            id: entry.word(2),
-            comment: entry.word(1),
-            position: Position::End,
-        };
-        let real = crate::resource::real_path(path, host)?;
-        let file = SharedFile::at(
-            if follows(entry) { &real } else { path },
-            finder.cache,
-            host,
-        )?;
-        Ok(region::content(file.bytes(), &region)?.map(digest))
+        let mut whole = finder.host.digest(&entry.name)?;
+        whole.truncate(DIGITS);
+        Ok(Some(whole))
     }
 
     fn verdict(thing: &Dropped, _: &Site, _: &Finder<'_>) -> Verdict {
@@ -115,7 +106,7 @@ impl Retire for File {
     fn retirement(
         thing: &Dropped,
         _: &[Dropped],
-        _: &Site,
+        site: &Site,
         finder: &Finder<'_>,
     ) -> Result<Planned> {
         let entry = &thing.entry;
@@ -123,9 +114,37 @@ impl Retire for File {
         if entry.word(0) == BLOCK {
             given.extend([("into", BLOCK.into()), ("comment", entry.word(1).into())]);
             given.extend((entry.word(2) != entry.name).then(|| ("alias", entry.word(2).into())));
+            // A resource that has found its line in the block has not added it again.
+            let block = block_of(entry, finder)?.filter(|_| site.is_after_run);
+            let is_named =
+                |line: &Cow<'_, str>| site.things.is_named(&key(&[&entry.name, LINE, TEXT, line]));
+            let named = lines::split(block.as_deref().unwrap_or_default())
+                .map(lines::text)
+                .filter(is_named);
+            let named = named.collect::<Vec<_>>().join("\n");
+            if !named.is_empty() {
+                given.extend([("content", named.into()), ("template", false.into())]);
+            }
         }
         entry.retirement(&given, finder.host)
     }
+}
+
+/// The content of an entry's block, if its file has the block.
+fn block_of(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Vec<u8>>> {
+    let (path, host) = (&*entry.name, finder.host);
+    let real = follows(entry)
+        .then(|| real_path::of(path, host))
+        .transpose()?;
+    let real = real.as_deref().unwrap_or(path);
+    let region = Region {
+        // Without an alias, the marks have the path of the file that is written.
+        id: Some(entry.word(2)).filter(|id| *id != path).unwrap_or(real),
+        comment: entry.word(1),
+        position: Position::End,
+    };
+    let file = SharedFile::at(real, finder.cache, host)?;
+    Ok(region::content(file.bytes(), &region)?.map(<[u8]>::to_vec))
 }
 
 fn follows(entry: &Entry) -> bool {

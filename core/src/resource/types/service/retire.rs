@@ -29,14 +29,14 @@ impl Retire for Service {
         let mut properties = Vec::from_iter(has_status.map(|word| ("has_status", word)));
         properties.extend(provider.as_deref().map(|provider| ("provider", provider)));
         let is_on = self.ensure == Some(Ensure::Running) || self.enable == Some(true);
-        let is_missing = |finder: &Finder<'_>| {
-            let seen = observe(name, provider.as_deref(), self.has_status, finder.host);
-            is_on && seen.is_ok_and(|seen| is_gone(&seen))
+        let claim = match access::of_service(name) {
+            _ if !is_on => Claim::Unchanged,
+            0 => Claim::IfCreated,
+            _ => Claim::Never,
         };
-        let claim = if is_on {
-            Claim::IfCreated
-        } else {
-            Claim::Unchanged
+        let is_missing = |finder: &Finder<'_>| {
+            let observe = || observe(name, provider.as_deref(), self.has_status, finder.host);
+            claim == Claim::IfCreated && observe().is_ok_and(|seen| is_gone(&seen))
         };
         to.add(Listed {
             properties: &properties,

@@ -15,7 +15,7 @@ use crate::error::Result;
 use crate::resource::retire::{
     Claim, Dropped, Entry, Finder, Found, Listed, Lister, Origin, Retire, Site, Verdict, digest,
 };
-use crate::resource::system::uci::{self, Config, Section, UciFile, Wanted};
+use crate::resource::system::uci::{self, Config, Section, Selector, UciFile, Wanted};
 use crate::resource::things::key;
 use crate::resource::{Planned, Resource};
 use crate::value::{NameSet, Value};
@@ -47,6 +47,12 @@ impl Retire for Uci {
             ..Listed::new(Self::NAME, name, &[SECTION], claim)
         });
         let conditions = path.section.conditions();
+        let of_option = match path.section {
+            Selector::Numbered(..) => Claim::Never,
+            Selector::Named(_) | Selector::ByOption(..) | Selector::ByOptions(..) => {
+                Claim::IfCreated
+            }
+        };
         for (option, setting) in options.iter().filter(|_| self.ensure == Ensure::Present) {
             let old = config.as_ref().zip(section);
             let old = old.map_or(Vec::new(), |(config, it)| members(config, it, option));
@@ -67,7 +73,7 @@ impl Retire for Uci {
             {
                 to.add(Listed {
                     origin: created_unless(!old.is_empty()),
-                    ..Listed::new(Self::NAME, name, &[OPTION, option], Claim::IfCreated)
+                    ..Listed::new(Self::NAME, name, &[OPTION, option], of_option)
                 });
             }
         }

@@ -56,6 +56,7 @@ pub(crate) use last_key::has_empty_key_list;
 use login::Login;
 use password::is_hash;
 use retire::Retirement;
+pub(crate) use retire::name_keys;
 pub(crate) use way_in::{Logins, opens_login};
 
 properties! {

@@ -19,8 +19,8 @@ use crate::resource::retire::{
 };
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::text_file;
-use crate::resource::things::{LINE, TEXT, key};
-use crate::resource::{Done, Planned, Resource, RunCache};
+use crate::resource::things::{LINE, TEXT, Things, key};
+use crate::resource::{Done, Planned, Ready, Resource, RunCache};
 use crate::text::passwd::{ID, NAME};
 use crate::text::{lines, region};
 use crate::value::{NameSet, Text};
@@ -36,6 +36,8 @@ pub(crate) struct Retirement {
     keys: NameSet,
     /// The lines in its files of keys that other resources manage.
     spared: NameSet,
+    /// Whether the keys in blocks are left to the resources of these blocks.
+    spares_blocks: bool,
 }
 
 impl Retire for User {
@@ -151,15 +153,12 @@ impl Retire for User {
 }
 
 impl Retirement {
-    /// Notes the lines of a file of keys that stay, because the site names them in another way.
+    /// Notes what stays in a file of keys, because the site names it in another way.
     fn spare(&mut self, path: &str, site: &Site, host: &dyn Host) {
-        let things = &site.things;
-        let spares_blocks = !self.closes || things.is_named_below(&key(&[path, "block"]));
-        let (content, mut is_in_block) = (text_file::read(path, host).unwrap_or_default(), false);
-        for line in lines::split(&content) {
-            is_in_block = region::begins(lines::content(line)).unwrap_or(is_in_block);
-            let text = lines::text(line);
-            if (is_in_block && spares_blocks) || things.handles(&key(&[path, LINE, TEXT, &text])) {
+        self.spares_blocks |= !self.closes || site.things.is_named_below(&key(&[path, "block"]));
+        let content = text_file::read(path, host).unwrap_or_default();
+        for text in lines::split(&content).map(lines::text) {
+            if site.things.handles(&key(&[path, LINE, TEXT, &text])) {
                 self.spared.add(&text);
             }
         }
@@ -169,9 +168,13 @@ impl Retirement {
     pub(super) fn keys_left(&self, old: &[u8]) -> Vec<u8> {
         let is_lost =
             |key: Key<'_>| self.closes || self.keys.contains(&digest(key.encoded.as_bytes()));
+        let mut is_in_block = false;
         let stays = |line: &&[u8]| {
+            is_in_block = region::begins(lines::content(line)).unwrap_or(is_in_block);
             let text = lines::text(line);
-            !Key::parse(&text).is_some_and(is_lost) || self.spared.contains(&text)
+            (is_in_block && self.spares_blocks)
+                || self.spared.contains(&text)
+                || !Key::parse(&text).is_some_and(is_lost)
         };
         lines::split(old).filter(stays).flatten().copied().collect()
     }
@@ -236,6 +239,17 @@ impl Retirement {
         let written: Vec<_> = state.key_files.iter().map(|it| it.write(host)).collect();
         written.into_iter().collect::<Result<()>>()?;
         (state.obstacle.as_ref()).map_or(Ok(Done::default()), |text| Err(Error::invalid(text)))
+    }
+}
+
+/// Names the keys that a resource writes to `path` as lines of that file. An earlier revision may have
+/// added them with a `line` or a block.
+pub(crate) fn name_keys(resource: &Ready, path: &str, things: &mut Things) {
+    let user = resource
+        .own::<User>()
+        .filter(|_| path.ends_with("/authorized_keys"));
+    for line in user.into_iter().flat_map(User::key_lines) {
+        things.names(&key(&[path, LINE, TEXT, line]));
     }
 }
 

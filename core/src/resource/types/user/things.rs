@@ -5,7 +5,7 @@ use alloc::format;
 use super::key::Key;
 use super::login::KEYS;
 use super::{Ensure, User};
-use crate::resource::things::{Detail, LINE, Mark, Noun, TEXT, Things, key, path_key};
+use crate::resource::things::{Detail, Mark, Noun, Things, key, path_key};
 
 pub(super) fn list(user: &User, name: &str, detail: Detail, to: &mut Things) {
     let account = key(&["user", name]);
@@ -43,8 +43,6 @@ pub(super) fn list(user: &User, name: &str, detail: Detail, to: &mut Things) {
     for public in user.key_lines().filter_map(Key::parse) {
         to.entry(Noun::A("key"), &key(&[&keys, public.encoded]), &file, true);
     }
-    // An earlier revision may have added the same keys with `line`.
-    (user.key_lines()).for_each(|line| to.names(&key(&[&file, LINE, TEXT, line])));
     if detail == Detail::WithoutKeys {
         to.has_unknown(&keys);
     }

@@ -1,0 +1,96 @@
+//! Which things a run records, and so can retire. `check --since` asks this without a machine.
+
+use super::record::Record;
+use crate::host::Files;
+use crate::manifest::{Document, Retire, Unknown};
+use crate::need;
+use crate::parts::{ForRetire, RETIRES};
+use crate::resource::Ready;
+use crate::resource::retire::{Claim, Entry, Listed, endings};
+use crate::resource::things::{Ending, Noun};
+use crate::roster::{COMPOSED_HEAD, is_of_mesh};
+use crate::span::Source;
+
+/// The sites for which a run acts.
+#[derive(Debug)]
+pub(in crate::engine) struct Reach {
+    pub(super) key: Option<Retire>,
+    pub(super) is_mesh: bool,
+}
+
+impl Reach {
+    /// What a run of the manifest `new` retires, of the things that a run of `old` has recorded.
+    pub(in crate::engine) fn between(old: &Source, new: &Source) -> ForRetire<Self> {
+        let key = |source| Document::read(source, Unknown::Warn).ok()?.retire.take();
+        let mut reach = ForRetire::default();
+        if RETIRES {
+            reach.set(Self {
+                key: key(new).filter(|new| key(old).is_some_and(|old| old.site == new.site)),
+                is_mesh: is_of_mesh(old) && is_of_mesh(new),
+            });
+        }
+        reach
+    }
+
+    /// What becomes of each thing of a resource, once that is dropped.
+    pub(in crate::engine) fn endings(&self, resource: &Ready) -> impl Fn(Noun) -> Ending + use<> {
+        let mark = |id: &str| self.key.as_ref()?.mark(&[id]);
+        endings(resource, &mark, &|thing| {
+            self.site_of(thing, resource).is_some()
+        })
+    }
+
+    /// The site under which a thing is recorded, if any.
+    pub(super) fn site_of(&self, thing: &Listed<'_>, resource: &Ready) -> Option<&str> {
+        let source = &resource.common.site.source;
+        if self.is_mesh && thing.is_block() && source.text().starts_with(COMPOSED_HEAD) {
+            return Some(MESH);
+        }
+        self.key.as_ref().map(|key| &*key.site)
+    }
+
+    /// The site under which the run stores what belongs to no thing.
+    pub(super) fn site(&self) -> &str {
+        self.key.as_ref().map_or(MESH, |key| &key.site)
+    }
+
+    pub(super) fn has_site(&self, site: &str) -> bool {
+        site == self.site() || (self.is_mesh && site == MESH)
+    }
+
+    pub(super) fn has(&self, entry: &Entry) -> bool {
+        entry.sites.iter().any(|site| self.has_site(site))
+    }
+
+    /// The mark that `keep` or `adopt` gives an entry.
+    pub(super) fn mark_of_entry(&self, entry: &Entry) -> Option<bool> {
+        self.key.as_ref()?.mark(&[&entry.own_id(), &entry.id()])
+    }
+
+    /// The mark of a named thing, if it does not depend on who has created the thing.
+    pub(super) fn mark(&self, thing: &Listed<'_>) -> Option<bool> {
+        let key = self.key.as_ref();
+        let key = key.filter(|key| !key.keep.is_empty() || !key.adopt.is_empty());
+        let by_pattern = key.and_then(|key| {
+            let own = [thing.kind, "#", thing.name].concat();
+            key.mark(&[&own, thing.resource.as_ref().unwrap_or(&own)])
+        });
+        match thing.claim {
+            Claim::Never => Some(false),
+            Claim::Always => Some(by_pattern.unwrap_or(true)),
+            Claim::IfCreated | Claim::Unchanged => by_pattern,
+        }
+    }
+}
+
+/// Whether the record has any block of a mesh, so that even a machine without modules needs a run.
+#[must_use]
+pub fn has_mesh_blocks(files: &dyn Files) -> bool {
+    need!("retire", false);
+    let record = Record::read_or_empty(files);
+    let mut entries = (0..record.len()).filter_map(|slot| record.entry(slot));
+    entries.any(|entry| entry.sites.iter().any(|site| site == MESH))
+}
+
+/// The site of a mesh's blocks. No manifest can have that name.
+const MESH: &str = "mesh:blocks";
