@@ -55,7 +55,7 @@ fn is_text(value: &Value) -> bool {
 
 fn are_managed(kind: &str, ensure: &str, is_set: &dyn Fn(&str) -> bool) -> bool {
     match (kind, ensure) {
-        (KIND, "directory") => is_set("recurse") && is_set("source"),
+        (KIND, "directory") => is_set("purge") || (is_set("recurse") && is_set("source")),
         ("scaffold", "present") => is_set("purge"),
         _ => false,
     }

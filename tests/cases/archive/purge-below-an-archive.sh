@@ -10,5 +10,5 @@ END
 applies; says 'from /srv/server/webapps that archive#/srv/server.tgz'; says '`keep`'; hides 'from /opt/other'
 [ "$(ls /srv/server/webapps)" = shop ] || fail "the server has: $(ls /srv/server/webapps)"
 stable; hides '`keep`'
-manifest <<<'- file: [/opt/other: {ensure: directory, purge: true}]'
+manifest <<<'- file: [/opt/other: {ensure: directory, source: webapps, purge: true}]'
 refuses 1 '`source`'; says '`recurse: true`'

@@ -258,11 +258,16 @@ impl Managed {
 
     /// Returns a view of the paths that other resources manage inside `top`, and of those that
     /// `.ccmignore` has kept out of its `source`.
-    pub(crate) fn others_in(&self, top: &str, source: &str, host: &dyn Host) -> Result<Others<'_>> {
+    pub(crate) fn others_in(
+        &self,
+        top: &str,
+        source: Option<&str>,
+        host: &dyn Host,
+    ) -> Result<Others<'_>> {
         Ok(Others {
             managed: self,
             tops: [top.into(), real_path::of(top, host)?],
-            ignored: host.sent_patterns(source)?,
+            ignored: source.map_or(Ok(None), |source| host.sent_patterns(source))?,
             caseless: RefCell::default(),
         })
     }

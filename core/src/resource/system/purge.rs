@@ -5,7 +5,7 @@ use alloc::format;
 use super::managed::with_parents;
 use super::real_path;
 use crate::error::{Error, Result};
-use crate::host::{Host, Stat};
+use crate::host::{FileKind, Host, Stat};
 use crate::text::case::lower;
 use crate::text::folder::is_in;
 use crate::text::path;
@@ -47,6 +47,27 @@ pub(crate) fn require_spared(
 fn removes_source(source: &str, directory: &str) -> Error {
     let text = format!("`purge` would remove the source {source}: move it out of {directory}");
     Error::invalid(text).about("source")
+}
+
+/// Whether `purge` without a source may look into `directory`, which must not be a symlink.
+///
+/// # Errors
+/// For `/`, where an expression in the path was probably empty, and `/bin` is often a symlink.
+pub(crate) fn is_purgeable(directory: &str, host: &dyn Host) -> Result<bool> {
+    let found = host.stat(directory)?;
+    if found.is_none_or(|found| found.kind != FileKind::Directory) {
+        return Ok(false);
+    }
+    if real_path::of(directory, host)? == "/" {
+        return Err(Error::invalid("`purge` cannot be used on /").about("purge"));
+    }
+    Ok(true)
+}
+
+/// Whether a path from a directory listing is a regular file or a symlink.
+pub(crate) fn is_file_or_link(path: &str, host: &dyn Host) -> Result<bool> {
+    let found = stat_listed(path, host)?;
+    Ok(found.is_some_and(|found| matches!(found.kind, FileKind::Regular | FileKind::Symlink)))
 }
 
 /// Whether the names in a directory ignore case, as on FAT: a name is then also found under a

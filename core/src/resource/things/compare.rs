@@ -188,6 +188,10 @@ impl<'a> Comparison<'a> {
             let marks = self.new.marks(directory);
             if marks.has(Mark::Purged) {
                 let below = path.get(directory.len() + 1..).unwrap_or_default();
+                let is_directory = self.old.marks(path).has(Mark::Closed);
+                if marks.has(Mark::Flat) && (is_directory || below.contains('/')) {
+                    return false;
+                }
                 let keep = self.new.keeps.get(directory);
                 return !keep.map_or(marks.has(Mark::Unpacked), |is_kept| is_kept(below));
             }

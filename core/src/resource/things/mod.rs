@@ -94,6 +94,8 @@ pub(crate) enum Mark {
     Closed,
     /// A directory with `purge`.
     Purged,
+    /// A directory whose `purge` neither enters nor removes a subdirectory.
+    Flat,
     /// A directory that an archive is unpacked into. `purge` only works there with `keep`.
     Unpacked,
     /// The directories above the path are named.

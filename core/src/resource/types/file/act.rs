@@ -111,7 +111,7 @@ pub(super) fn carry_out(
         }
         Action::Copy(_) => {}
     }
-    if wanted.is_tree() {
+    if wanted.manages_entries() {
         tree::copy(wanted, path, &attributes, cache, host)?;
     }
     Ok(done)
@@ -138,7 +138,7 @@ pub(super) fn difference(
     host: &dyn Host,
 ) -> Option<Difference> {
     let path = &*common.name;
-    if wanted.is_tree() {
+    if wanted.manages_entries() {
         return tree::difference(wanted, path, &cache.run.managed, host).ok();
     }
     let is_private = || {

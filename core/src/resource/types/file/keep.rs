@@ -44,9 +44,10 @@ impl Keep {
 }
 
 impl super::File {
-    /// Whether `keep` protects `path` from the purge of `top`.
+    /// Whether the purge of `top` leaves the file `path` alone, even if no resource names it.
     pub(crate) fn keeps(&self, top: &str, path: &str) -> bool {
-        Keep::new(&self.keep, top).has(&relative(path, top))
+        let below = relative(path, top);
+        (self.is_flat_purge() && below.contains('/')) || Keep::new(&self.keep, top).has(&below)
     }
 }
 

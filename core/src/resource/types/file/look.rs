@@ -79,13 +79,19 @@ pub(super) fn observe(
     {
         state.modeless = host.modeless(path);
     }
-    if wanted.is_tree() {
+    if wanted.manages_entries() {
         (state.tree, state.tree_warnings) = tree::compare(wanted, common, may_write, cache, host)?;
     } else if wanted.owns_tree() {
         state.owners = owners::survey(wanted, path, &state, managed, host)?;
         state.tree.written = state.owners.differing.count;
     }
     match difference(wanted, &state) {
+        None if state.is_link() && wanted.is_flat_purge() => {
+            return Err(Error::invalid(format!(
+                "{path} is a symlink, which `purge` does not follow: set `follow: true`, or manage \
+                 its target"
+            )));
+        }
         Some((Action::SetAttributes(_), _)) if state.is_link() => {
             return Err(Error::invalid(format!(
                 "{path} is a symlink; attributes are not set through it: manage its target"

@@ -8,7 +8,7 @@
 //! - `read` checks the properties of a manifest, `look` compares them with the machine and
 //!   gives a `state`.
 //! - `decide` chooses an action, and `act` carries it out.
-//! - `tree` copies a directory with everything in it, and `keep` has the patterns of `purge`.
+//! - `tree` copies or purges a directory, and `keep` has the patterns of `purge`.
 //! - `owners` sets the owner and group recursively.
 //! - `backup` keeps the old content. `desired_state` lists what the resource enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
@@ -150,6 +150,9 @@ properties! {
     ///
     /// ## Delete unmanaged files
     ///
+    /// With `recurse`, `purge` needs a `source`. Without both, it removes only the files and
+    /// symlinks directly in the directory, and never enters or removes a subdirectory.
+    ///
     /// `purge` spares what any resource of the run writes, such as the keys of a `user`, and the
     /// absolute `creates` of an `exec`, with the paths that such a command names. Name other
     /// files of commands and packages in `keep`.
@@ -187,7 +190,7 @@ properties! {
         mode: Option<Mode>,
         /// copy the whole source directory; without a source, set owner and group of the whole tree
         recurse: bool = false,
-        /// remove what the source does not have and no other resource manages
+        /// remove what is in the directory, unless the source has it or another resource manages it
         purge: bool = false,
         /// names or relative paths that purge leaves alone, with the wildcards `*`, `?` and `[0-9]`
         keep: Vec<Text>,
@@ -313,7 +316,7 @@ impl Resource for File {
         if self.owns_tree() {
             return owners::warnings(&seen.owners);
         }
-        if self.is_tree() {
+        if self.manages_entries() {
             return seen.tree_warnings.clone();
         }
         if seen.is_link()
@@ -484,7 +487,7 @@ impl Interaction for File {
     }
 
     fn sweep(&self, _: &str) -> Option<Sweep> {
-        if self.is_tree() {
+        if self.manages_entries() {
             self.purge.then_some(Sweep::Files)
         } else {
             self.owns_tree().then_some(Sweep::Owners)
@@ -609,6 +612,17 @@ impl<T> File<T> {
     /// Whether a directory is copied with everything in it.
     fn is_tree(&self) -> bool {
         self.ensure == Ensure::Directory && self.recurse && self.source.is_some()
+    }
+
+    /// Whether `purge` has no source, and so removes only the files and symlinks directly in the
+    /// directory.
+    fn is_flat_purge(&self) -> bool {
+        self.purge && !self.recurse
+    }
+
+    /// Whether the entries of the directory are copied or purged.
+    fn manages_entries(&self) -> bool {
+        self.is_tree() || self.is_flat_purge()
     }
 
     /// Whether the owner and group are set recursively.

@@ -185,15 +185,21 @@ impl File<Field<Text>> {
             .map_or(Ok(()), |headers| download::check_headers(headers, block))
     }
 
-    /// Checks the properties of a directory with `recurse`.
+    /// Checks the properties of a directory with `recurse` or `purge`.
     fn check_tree(&self, block: &Block<'_>) -> Result<()> {
-        if self.purge && (!self.recurse || self.source.is_none()) {
-            let text =
-                "`purge` needs a `source` that contains the files to keep, and `recurse: true`";
+        if self.purge && self.recurse != self.source.is_some() {
+            let text = "`purge` needs a `source` that contains the files to keep, and `recurse: \
+                        true`. Without both, it removes only the files directly in the directory";
             return Err(block
                 .fault("purge", text)
                 .needing(&["source", "recurse"])
-                .clashing_with(&["recurse"]));
+                .clashing_with(&["source", "recurse"]));
+        }
+        if self.is_flat_purge() && self.ensure != Ensure::Directory {
+            return Err(block
+                .fault("purge", "`purge` needs `ensure: directory`")
+                .needing(&["ensure"])
+                .clashing_with(&["ensure"]));
         }
         let has_task = self.source.is_some() || self.owner.is_some() || self.group.is_some();
         if self.recurse && (self.ensure != Ensure::Directory || !has_task) {

@@ -40,6 +40,9 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
         (None, Ensure::Directory) => {
             to.has(Noun::The("directory"), path);
             to.mark(path, &[Mark::Closed]);
+            if file.purge {
+                list_purge(file, path, to);
+            }
             if file.is_tree() {
                 list_tree(file, path, files, to);
             }
@@ -47,13 +50,19 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
     }
 }
 
-fn list_tree(file: &File, top: &str, files: Option<&dyn Files>, to: &mut Things) {
-    if file.purge && file.keep.is_empty() {
+fn list_purge(file: &File, top: &str, to: &mut Things) {
+    if file.keep.is_empty() {
         to.purges(top, None);
-    } else if file.purge {
+    } else {
         let keep = Keep::new(&file.keep, top);
         to.purges(top, Some(Box::new(move |below| keep.has(below))));
     }
+    if file.is_flat_purge() {
+        to.mark(top, &[Mark::Flat]);
+    }
+}
+
+fn list_tree(file: &File, top: &str, files: Option<&dyn Files>, to: &mut Things) {
     let listed = files.map(|files| {
         tree::list(file, files, &mut |below, found| {
             let path = format!("{top}/{below}");

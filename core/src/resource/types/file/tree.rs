@@ -1,4 +1,5 @@
-//! `recurse: true`: a directory with everything in it, copied from `source`.
+//! `recurse: true`: a directory with everything in it, copied from `source`. `purge` without a
+//! source is the same walk, which copies nothing and skips subdirectories.
 //!
 //! Owners and modes come from the properties. A file keeps the execute permission that it has in
 //! the source. Without a mode, everything has the mode of the source, except for the existing
@@ -272,7 +273,37 @@ fn steps(
     managed: &Managed,
     host: &dyn Host,
 ) -> Result<Steps> {
-    let source = wanted.source.as_ref().map_or("", |Source(path)| &**path);
+    let source = wanted.source.as_ref().map(|Source(path)| &**path);
+    match source {
+        Some(source) => require_copyable(wanted, source, top, host)?,
+        None if purge::is_purgeable(top, host)? => {}
+        None => return Ok(Vec::new()),
+    }
+    let mut walk = Walk {
+        keep: Keep::new(&wanted.keep, top),
+        lowered_keep: Keep::lowered(&wanted.keep, top),
+        others: managed.others_in(top, source, host)?,
+        is_from_archive: source.is_some_and(|source| managed.is_in_archive(source)),
+        dropped: match source {
+            Some(source) => Dropped::in_folder(source, managed, host)?,
+            None => Dropped::default(),
+        },
+        wanted,
+        owner,
+        host,
+        steps: Vec::new(),
+        inherited: None,
+    };
+    walk.directory(source, top, "", DEPTH)?;
+    if let Some(source) = source {
+        let removed = walk.steps.iter().filter(|step| step.is_removal());
+        let mut removed = removed.filter_map(|step| step.path.strip_prefix(top));
+        purge::require_spared(source, top, &mut removed, host)?;
+    }
+    Ok(walk.steps)
+}
+
+fn require_copyable(wanted: &File, source: &str, top: &str, host: &dyn Host) -> Result<()> {
     match host.stat_target(source)? {
         Some(found) if found.kind == FileKind::Directory => {}
         Some(_) => {
@@ -292,26 +323,7 @@ fn steps(
         let text = format!("{source} cannot be copied into itself");
         return Err(Error::invalid(text).about("source"));
     }
-    let mut walk = Walk {
-        keep: Keep::new(&wanted.keep, top),
-        lowered_keep: Keep::lowered(&wanted.keep, top),
-        others: managed.others_in(top, source, host)?,
-        is_from_archive: managed.is_in_archive(source),
-        dropped: Dropped::in_folder(source, managed, host)?,
-        wanted,
-        owner,
-        host,
-        steps: Vec::new(),
-        inherited: None,
-    };
-    walk.directory(Some(source), top, "", DEPTH)?;
-    let mut removed = walk
-        .steps
-        .iter()
-        .filter(|step| step.is_removal())
-        .filter_map(|step| step.path.strip_prefix(top));
-    purge::require_spared(source, top, &mut removed, host)?;
-    Ok(walk.steps)
+    Ok(())
 }
 
 struct Walk<'a> {
@@ -359,6 +371,8 @@ impl Walk<'_> {
             if names.binary_search(&name).is_ok()
                 || self.keep.has(&entry)
                 || self.others.has(&entry, self.host)
+                || (self.wanted.is_flat_purge()
+                    && !purge::is_file_or_link(&path::join(&[&here, &name]), self.host)?)
             {
                 continue;
             }

@@ -225,7 +225,7 @@ impl Resource for Scaffold {
                     cx.cache
                         .run
                         .managed
-                        .others_in(target, self.source.directory(), host)?,
+                        .others_in(target, Some(self.source.directory()), host)?,
                 );
                 let is_kept =
                     |name: &str, host: &dyn Host| own.contains(name) || others.needs(name, host);

@@ -101,7 +101,7 @@ pub(super) fn find(
     if scaffold.purge {
         let source = scaffold.source.directory();
         purge::require_outside(source, target, host)?;
-        let others = cache.run.managed.others_in(target, source, host)?;
+        let others = cache.run.managed.others_in(target, Some(source), host)?;
         foreign(target, "", scaffold, &mut found.foreign, &others, host)?;
         let mut removed = found.foreign.iter().map(|name| &**name);
         purge::require_spared(source, target, &mut removed, host)?;
