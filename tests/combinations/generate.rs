@@ -12,6 +12,7 @@ pub(crate) fn site(seed: u64) -> Site {
     let mut dice = Dice::new(seed);
     let mut site = Site {
         seed,
+        settings: Vec::new(),
         start: start(&mut dice),
         resources: Vec::new(),
     };

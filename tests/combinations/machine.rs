@@ -35,6 +35,9 @@ pub(crate) enum Mode {
     Plain,
     Dry,
     Undoable,
+    /// The run ends without a warning after so many resources, if it has that many. In memory,
+    /// retirements count too.
+    KilledAfter(usize),
 }
 
 /// The result of a run.
@@ -153,7 +156,7 @@ pub(crate) const SOURCES: [(&str, &str); 5] = [
 ];
 
 /// A service that only keeps its state.
-const SERVICE: &str = "#!/bin/sh
+pub(crate) const SERVICE: &str = "#!/bin/sh
 case $1 in
     start|restart) echo up >/run/up/${0##*/} ;;
     stop) rm -f /run/up/${0##*/} ;;

@@ -13,6 +13,7 @@ mod commands;
 #[path = "../support/dice.rs"]
 mod dice;
 mod effect;
+mod follows;
 mod generate;
 mod homes;
 mod laws;
@@ -26,6 +27,7 @@ mod real;
 mod reboots;
 mod retire;
 mod retire_table;
+mod revisions;
 mod roles;
 mod secret_flows;
 mod secrets;

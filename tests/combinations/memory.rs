@@ -1,5 +1,7 @@
 //! A machine in memory, and `ccm check`.
 
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+
 use ccm_core::engine::check::Check;
 use ccm_core::engine::undo::{Changes, Policy};
 use ccm_core::engine::{self, Event, Loaded, Note, Observer, Plan, Run, Session, Stage};
@@ -11,6 +13,7 @@ use ccm_core::{Error, Result};
 
 use super::generate::{NAMES, ZONES};
 use super::machine::{Machine, Mode, Ran, SOURCES, install};
+use super::revisions::SERVICE;
 use super::site::{Manifests, Site};
 
 #[derive(Default)]
@@ -56,18 +59,24 @@ impl Machine for InMemory {
             host.keep_journal();
             session.keep_journal(Policy::Record);
         }
-        let mut ran = Ran::default();
-        let mut stage = Stage::new(host, &mut session, &mut ran);
+        let mut watcher = Watcher {
+            ran: Ran::default(),
+            mode,
+        };
+        let mut stage = Stage::new(host, &mut session, &mut watcher);
         stage.load = &load;
         let selection = std::mem::take(&mut self.selection);
         if !selection.is_empty() {
             stage.select(&selection, &plan, &run).unwrap();
         }
-        engine::apply(&plan, &run, &mut stage);
+        let ended = catch_unwind(AssertUnwindSafe(|| engine::apply(&plan, &run, &mut stage)));
+        if let Some(panic) = ended.err().filter(|panic| !panic.is::<Killed>()) {
+            resume_unwind(panic);
+        }
         if mode == Mode::Undoable {
             self.changes = Changes::read(host.end_journal());
         }
-        ran
+        watcher.ran
     }
 
     fn undo(&mut self) -> Vec<String> {
@@ -96,6 +105,28 @@ impl InMemory {
     /// From now on, the program `flaky` works as `tick` does.
     pub(crate) fn repair(&mut self) {
         self.host.now_answers("flaky *", Reply::exits(0).doing(act));
+    }
+}
+
+/// Collects the result of a run, and kills the run if the mode says so.
+struct Watcher {
+    ran: Ran,
+    mode: Mode,
+}
+
+/// Unwinds a run, which so gets no chance to save anything.
+struct Killed;
+
+impl Observer for Watcher {
+    fn event(&mut self, event: &Event, within: Option<&str>) {
+        self.ran.event(event, within);
+        if matches!(self.mode, Mode::KilledAfter(count) if self.ran.events.len() >= count) {
+            resume_unwind(Box::new(Killed));
+        }
+    }
+
+    fn note(&mut self, note: &Note<'_>) {
+        self.ran.note(note);
     }
 }
 
@@ -163,7 +194,7 @@ fn with_tools(mut host: Memory) -> Memory {
     host = host.with_command("flaky *", Reply::exits(1));
     host = host.with_command("echo yes", Reply::says("yes\n"));
     host = host.with_command(SIMULATION, Reply::says(UPGRADE));
-    for name in NAMES {
+    for name in NAMES.into_iter().chain([SERVICE]) {
         for question in [
             format!("opkg status {name}"),
             format!("/etc/init.d/{name} status"),
@@ -219,7 +250,7 @@ fn act(host: &mut Memory) {
 fn answer(host: &mut Memory) {
     let steps = host.text(UPGRADED).map_or(UPGRADE, |_| "");
     host.now_answers(SIMULATION, Reply::says(steps));
-    for name in NAMES {
+    for name in NAMES.into_iter().chain([SERVICE]) {
         let installed = host.text(&format!("/var/packages/{name}"));
         let status = installed.map_or_else(String::new, |_| {
             format!("Package: {name}\nVersion: 1\nStatus: install user installed\n")

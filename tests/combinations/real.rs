@@ -12,7 +12,7 @@ use ccm_nats::{Client, Deadline};
 use ccm_platform::Linux;
 
 use super::machine::{Machine, Mode, Ran, SOURCES, install, put};
-use super::site::{Entry, Site};
+use super::site::{Entry, Resource, Site};
 use super::support::waiting::{PATIENCE, wait_for};
 use super::support::{Folder, signals};
 
@@ -193,6 +193,16 @@ impl Machine for Real {
             Mode::Plain => run(&[MANIFEST]),
             Mode::Dry => run(&[MANIFEST, "--noop"]),
             Mode::Undoable => run(&[MANIFEST, "--undoable"]),
+            Mode::KilledAfter(count) => {
+                let mut site = site.clone();
+                let kill = serde_json::json!({"name": "kill -KILL $PPID", "provider": "shell"});
+                let at = count.min(site.resources.len());
+                site.resources.insert(at, Resource::new("exec", &kill));
+                Self::write_manifests(&site);
+                let output = ccm(&["apply", MANIFEST], "");
+                assert_eq!(output.status.code(), None, "{}", printed(&output));
+                Ran::default()
+            }
         }
     }
 

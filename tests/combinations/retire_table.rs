@@ -1,4 +1,4 @@
-//! How to retire each type, and what stays: as the manual says it, and as the law does it.
+//! How to retire each type, and what stays: as the manual says it, and as the laws do it.
 
 use serde_json::{Value, json};
 
@@ -13,6 +13,8 @@ pub(crate) struct Row {
     /// Follows the advice, for a machine that had this state.
     retire: fn(&Resource, &State) -> Vec<Resource>,
     pub(crate) stays: &'static [Rest],
+    /// The resources that make what stays if a site with the key `retire` drops the resource.
+    pub(crate) remains: fn(&Resource, &State) -> Vec<Resource>,
 }
 
 /// Something that stays.
@@ -68,6 +70,7 @@ pub(crate) const ROWS: &[Row] = &[
             }]
         },
         stays: &[],
+        remains: nothing,
     },
     Row {
         kinds: &["archive"],
@@ -80,12 +83,14 @@ pub(crate) const ROWS: &[Row] = &[
                 left.path == file || left.is_above(&file)
             },
         }],
+        remains: everything,
     },
     Row {
         kinds: &["cron", "swap"],
         advice: "`absent`",
         retire: absent,
         stays: &[],
+        remains: |resource, _| unless(resource.kind == "cron", resource),
     },
     Row {
         kinds: &["exec"],
@@ -96,6 +101,7 @@ pub(crate) const ROWS: &[Row] = &[
             vec![Resource::new("exec", &opposite)]
         },
         stays: &[],
+        remains: everything,
     },
     Row {
         kinds: &["file"],
@@ -117,12 +123,23 @@ pub(crate) const ROWS: &[Row] = &[
                 },
             },
         ],
+        remains: |file, before| {
+            if file.text("into") == Some("block") {
+                let emptied = json!({"name": file.name(), "ensure": "present"});
+                return vec![Resource::new("file", &emptied)];
+            }
+            let is_whole = (file.has("content") || file.has("source"))
+                && !file.has("replace")
+                && !file.has("recurse");
+            unless(is_whole && !before.contains_key(file.name()), file)
+        },
     },
     Row {
         kinds: &["group"],
         advice: "`absent`, without `members`",
         retire: |group, before| absent(&with(group, &json!({"members": null})), before),
         stays: &[],
+        remains: |group, _| vec![with(group, &json!({"members": null}))],
     },
     Row {
         kinds: &["hostname", "timezone"],
@@ -135,6 +152,7 @@ pub(crate) const ROWS: &[Row] = &[
             vec![with(setting, &json!({"name": old}))]
         },
         stays: &[],
+        remains: everything,
     },
     Row {
         kinds: &["line", "module"],
@@ -150,12 +168,24 @@ pub(crate) const ROWS: &[Row] = &[
                 left.has_gained(&file, |_| false)
             },
         }],
+        remains: |entry, before| {
+            let has_key = |text: &String| text.contains(&format!("\n{} =", entry.name()));
+            let replaces =
+                entry.has("pattern") && before.get(&places(entry)[0]).is_some_and(has_key);
+            unless(entry.kind == "line" && !replaces, entry)
+        },
     },
     Row {
         kinds: &["link", "scaffold"],
         advice: "`absent`. A scaffold needs its templates, and also removes its directory if that is then empty",
         retire: absent,
         stays: &[PARENTS],
+        remains: |link, before| {
+            unless(
+                link.kind == "link" && !before.contains_key(link.name()),
+                link,
+            )
+        },
     },
     Row {
         kinds: &["mount"],
@@ -165,6 +195,7 @@ pub(crate) const ROWS: &[Row] = &[
             text: "the mount point",
             covers: |mount, left| left.is_above(&format!("{}/", mount.name())),
         }],
+        remains: everything,
     },
     Row {
         kinds: &["package"],
@@ -177,6 +208,7 @@ pub(crate) const ROWS: &[Row] = &[
             text: "upgrades",
             covers: |package, left| package.name() == "*" && left.path == "/var/packages/*",
         }],
+        remains: everything,
     },
     Row {
         kinds: &["service"],
@@ -188,6 +220,10 @@ pub(crate) const ROWS: &[Row] = &[
             )]
         },
         stays: &[],
+        remains: |service, before| {
+            let script = format!("/etc/init.d/{}", service.name());
+            unless(!before.contains_key(&script), service)
+        },
     },
     Row {
         kinds: &["sysctl"],
@@ -202,6 +238,7 @@ pub(crate) const ROWS: &[Row] = &[
             text: "the emptied file",
             covers: |_, left| left.has_gained("/etc/sysctl.d/99-ccm.conf", |_| false),
         }],
+        remains: |sysctl, _| vec![with(sysctl, &json!({"persist": false}))],
     },
     Row {
         kinds: &["uci"],
@@ -211,6 +248,7 @@ pub(crate) const ROWS: &[Row] = &[
             text: "a blank line",
             covers: |uci, left| left.has_gained(&places(uci)[0], str::is_empty),
         }],
+        remains: |uci, _| unless(!uci.has("value"), uci),
     },
     Row {
         kinds: &["user"],
@@ -233,6 +271,16 @@ pub(crate) const ROWS: &[Row] = &[
                 user.name() == "olaf" && (left.is_above(&file) || left.has_gained(&file, |_| false))
             },
         }],
+        remains: |user, before| {
+            if before["/etc/passwd"].contains(user.name()) {
+                return Vec::new();
+            }
+            let closed = json!({
+                "password": "*", "groups": [], "only_groups": true,
+                "authorized_keys": [], "only_keys": true,
+            });
+            vec![user.clone(), with(user, &closed)]
+        },
     },
 ];
 
@@ -246,6 +294,19 @@ pub(crate) const OLD_ZONE: &str = "/usr/share/zoneinfo/Europe/Berlin";
 
 fn absent(resource: &Resource, _: &State) -> Vec<Resource> {
     vec![with(resource, &json!({"ensure": "absent"}))]
+}
+
+fn nothing(_: &Resource, _: &State) -> Vec<Resource> {
+    Vec::new()
+}
+
+fn everything(resource: &Resource, _: &State) -> Vec<Resource> {
+    vec![resource.clone()]
+}
+
+/// The resource, unless its thing is the site's own.
+fn unless(is_own: bool, resource: &Resource) -> Vec<Resource> {
+    Vec::from_iter((!is_own).then(|| resource.clone()))
 }
 
 /// The same resource with some other properties. Null takes a property away.

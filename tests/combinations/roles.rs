@@ -188,6 +188,7 @@ pub(crate) fn site(seed: u64) -> Site {
         .collect();
     Site {
         seed,
+        settings: Vec::new(),
         start,
         resources,
     }

@@ -21,6 +21,7 @@ pub(crate) fn site(seed: u64) -> Site {
     start.push(("/srv/shared", Entry::File(dice.pick(&LINES))));
     Site {
         seed,
+        settings: Vec::new(),
         start,
         resources,
     }

@@ -12,6 +12,8 @@ pub(crate) struct Site {
     /// What the machine has besides its system.
     pub(crate) start: Vec<(&'static str, Entry)>,
     pub(crate) resources: Vec<Resource>,
+    /// Further lines below `ccm` in the top manifest.
+    pub(crate) settings: Vec<&'static str>,
 }
 
 /// What is at a path.
@@ -234,7 +236,9 @@ impl Site {
             let name = looped.unwrap_or(parent.name());
             (name.to_owned(), text(&parent.children))
         });
-        let top = ("manifest.yaml".to_owned(), text(&self.resources));
+        let add = |text: String, line: &&str| text + "  " + line + "\n";
+        let top = self.settings.iter().fold(text(&self.resources), add);
+        let top = ("manifest.yaml".to_owned(), top);
         [top].into_iter().chain(children).collect()
     }
 }
