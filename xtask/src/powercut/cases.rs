@@ -58,6 +58,11 @@ const BUNDLE: &str = "mkdir /srv/site; echo 'ccm: {resources: [{exec: {name: /bi
 const BUNDLE_AGAIN: &str =
     "ccm bundle create /srv/site -o /srv/site.ccm --key /srv/secret --counter 2";
 
+/// Gives the site the key `retire`, and a machine that has had an earlier revision.
+pub const EARLIER_REVISION: &str = "echo '  retire: {site: lora}' >>/etc/site.yaml; echo own >/srv/shared
+    echo 'ccm: {retire: {site: lora}, resources: [file: [/srv/kept: {content: x}, /srv/old: {content: x}],
+        line: {name: /srv/shared, line: old}]}' | ccm apply --no-report --no-read-env -";
+
 pub const CASE: Case = Case {
     name: "",
     of: None,
@@ -410,6 +415,22 @@ pub const CASES: &[Case] = &[
         before: &["echo old >/srv/a; mkdir -m 700 /var/lib/ccm/pending"],
         manifest: "file: {name: /srv/a, ensure: present, owner: root, group: root, mode: '0640', content: new}
                    exec: {name: touch /srv/told && sync /srv/told /srv, provider: shell, refreshonly: true, subscribe: [file#/srv/a]}",
+        ..CASE
+    },
+    // The record must not forget a thing before its removal is on the disk.
+    Case {
+        name: "retire",
+        before: &[EARLIER_REVISION],
+        manifest: "file: {name: /srv/kept, content: x}
+                   file: {name: /srv/kept-too, into: block, content: new}",
+        ..CASE
+    },
+    // A file that is created just before a cut is not the site's own, so the records differ.
+    Case {
+        name: "retire-first",
+        before: &["echo '  retire: {site: lora}' >>/etc/site.yaml"],
+        manifest: "file: {name: /srv/new, content: x}",
+        writes: Writes::Records,
         ..CASE
     },
     Case {

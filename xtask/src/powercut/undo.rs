@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use anyhow::{Result, ensure};
 
-use super::cases::{CASE, Case, GROUPS, TREES};
+use super::cases::{CASE, Case, EARLIER_REVISION, GROUPS, TREES};
 use super::disk::{Content, Disk, Inode, Listing, TOP};
 use super::machine::{Machine, said};
 use super::play::{self, Event, Report, STATE};
@@ -303,6 +303,14 @@ const SMALL: Case = Case {
     ..CASE
 };
 
+const RETIRE: Case = Case {
+    before: &[SYSTEMD, EARLIER_REVISION],
+    manifest: "file: {name: /srv/kept, content: x}
+               file: {name: /srv/new, content: x}",
+    is_slow: true,
+    ..CASE
+};
+
 const FILES: Case = Case {
     before: &[
         SYSTEMD,
@@ -398,4 +406,6 @@ pub const CASES: &[Case] = &[
     tell("confirm-user", Story::Confirm, USER),
     tell("boot-user", Story::Boot, USER),
     tell("undo-user", Story::Undo, USER),
+    tell("confirm-retire", Story::Confirm, RETIRE),
+    tell("boot-retire", Story::Boot, RETIRE),
 ];
