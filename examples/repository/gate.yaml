@@ -3,6 +3,7 @@ ccm:
   shared_data: [data/all.yaml, data/gateways.yaml]
   secrets: [secrets/common.age]
   fail_on_error: true
+  retire: { site: home }
   resources:
     - file:
         - /etc/banner: { ensure: present, source: files/gate.motd }

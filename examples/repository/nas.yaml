@@ -7,6 +7,7 @@ ccm:
   shared_data: [data/all.yaml]
   secrets: [secrets/common.age]
   fail_on_error: true
+  retire: { site: home }
   resources:
     - file:
         - /etc/motd: { ensure: present, source: files/nas.motd }

@@ -83,6 +83,10 @@ const FILES: &[(&str, &str)] = &[
         "refreshes that a run did not get to; the next one does them. Also the reboots that a manifest waits for, and their count",
     ),
     (
+        "/var/lib/ccm/sites",
+        "what each site with `retire` names and owns on this machine. Without this file, nothing is retired",
+    ),
+    (
         "/var/lib/ccm/source/",
         "what the agent got from servers, for a start without a network",
     ),

@@ -1,5 +1,5 @@
 # Applies examples/repository to its router, with stand-ins for procd.
-# Right: no slip is reported, both services are reloaded once, and a second run changes nothing.
+# Right: no slip is reported, both services are reloaded once, and a second run changes nothing. Without its role, the Wi-Fi goes.
 . "$LIB/openwrt.sh"
 need age age-keygen
 cp -r /checkout/examples/repository/. .
@@ -16,3 +16,6 @@ exits 1 grep level=WARN out.txt || fail "the run warns"
 grep -q MaxAuthTries /etc/config/dropbear && grep -q "mode 'ap'" /etc/config/wireless || fail "a setting is missing"
 stable gate.yaml
 has_text /run/reloaded $'dropbear\nnetwork'
+
+sed -i '\|roles/wifi|d' gate.yaml; applies gate.yaml
+grep -q radio0 /etc/config/wireless && exits 1 grep "mode 'ap'" /etc/config/wireless || fail "the router has: $(cat /etc/config/wireless)"
