@@ -18,6 +18,7 @@ mod since_0_6;
 mod since_0_7;
 mod since_0_8;
 mod since_0_9;
+mod sites;
 mod states;
 mod stored;
 

@@ -32,7 +32,8 @@ for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,r
     waiting-{ordered,owed} reboot_loop partial-{open,kept,closed} large captured patterns staged compose \
     built not_booted-{plain,reproducible} refused_download read_only_download unfit_archive captured_keys chunks \
     allowed stick-{applied,failed} \
-    last_runs bundle_on_trial bundle_in_ram signed_address archive_owner late profile daily_fetch lbu openwrt-{firewall,peers}; do
+    last_runs bundle_on_trial bundle_in_ram signed_address archive_owner late profile daily_fetch lbu openwrt-{firewall,peers} \
+    sites; do
     on "$state" "release=$2; for file in /compat/states{,_*}.sh; do . \$file; done; ${state/-/ }"
     mkdir "$packed/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$packed/states/$state"
