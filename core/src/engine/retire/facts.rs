@@ -8,8 +8,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Retiring;
-use super::record::Record;
+use super::{Retiring, record};
 use crate::engine::{Run, Session};
 use crate::host::Files;
 use crate::need;
@@ -28,11 +27,8 @@ pub fn may_retire(manifest: &Source) -> bool {
 /// The own facts that the machine had in the last run of any site.
 #[must_use]
 pub fn recorded_facts(files: &dyn Files) -> Vec<String> {
-    let (record, start) = (Record::read_or_empty(files), start_of_lines(KIND, None));
-    let entries = record
-        .starting_with(&start)
-        .filter_map(|slot| record.entry(slot));
-    entries.map(|entry| entry.name).collect()
+    let entries = record::peek(&start_of_lines(KIND, None), files);
+    entries.into_iter().map(|entry| entry.name).collect()
 }
 
 impl Session {

@@ -4,11 +4,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Phase, Retiring, View, is_thing};
+use super::{Retiring, View};
 use crate::error::Error;
-use crate::resource::Type;
-use crate::resource::retire::{Dropped, Entry, Finder, Found, Table, Verdict};
+use crate::resource::retire::{Dropped, Entry, Finder, Found, Table, Verdict, start_of_lines};
 use crate::resource::things::Fate;
+use crate::resource::{TYPES, Type};
 use crate::value::NameSet;
 
 /// The entries that a phase must act on.
@@ -32,21 +32,17 @@ impl Judgement {
 }
 
 impl Retiring {
-    pub(super) fn judge(
-        &mut self,
-        phase: Phase,
-        view: &mut View,
-        finder: &Finder<'_>,
-    ) -> Judgement {
-        let mut judgement = Judgement::default();
-        let mut unnamed = Vec::new();
-        for entry in self.unnamed(phase, view, finder) {
+    pub(super) fn judge(&self, view: &mut View, finder: &Finder<'_>) -> Judgement {
+        self.spare_foreign(view, finder);
+        let (mut judgement, mut unnamed) = (Judgement::default(), Vec::new());
+        for entry in self.unnamed() {
             match (Table::named(&entry.kind).find)(&entry, finder) {
                 Ok(Some(found)) => unnamed.push(Dropped { entry, found }),
                 Ok(None) => judgement.released.push(entry),
                 Err(error) => judgement.stays(&entry, unreadable(&error)),
             }
         }
+        self.find_own(&unnamed, view);
         if unnamed.iter().any(|thing| thing.found.is_whole_file) {
             view.site.things.name_real_paths(&|path| finder.real(path));
         }
@@ -63,46 +59,55 @@ impl Retiring {
         judgement
     }
 
-    /// The entries of the site that no resource names, in the order of retirement. Tells `view` which
-    /// things are own, and what other sites need.
-    fn unnamed(&mut self, phase: Phase, view: &mut View, finder: &Finder<'_>) -> Vec<Entry> {
-        let is_service = |entry: &Entry| {
-            Type::from_name(&entry.kind).is_some_and(|kind| kind.interaction.restarts)
-        };
-        let is_link = |entry: &Entry| {
-            let kind = Type::from_name(&entry.kind).map(|kind| &kind.interaction);
-            kind.is_some_and(|kind| kind.passes_for_file && !kind.is_part)
-        };
-        let mut unnamed = Vec::new();
-        for index in (0..self.record.len()).rev() {
-            let Some(mut entry) = self.record.entry(index).filter(is_thing) else {
-                continue;
-            };
-            if !self.reach.has(&entry) {
-                // Finding a service would start a program.
-                if !is_service(&entry)
-                    && let Ok(Some(found)) = (Table::named(&entry.kind).find)(&entry, finder)
-                {
-                    spare(&found, view);
-                }
-                continue;
-            }
-            entry.is_own = self.reach.mark_of_entry(&entry).unwrap_or(entry.is_own);
-            if entry.is_own {
-                view.site.add_own(&entry);
-            }
-            let slot = self.record.slot(index);
-            let is_named = match phase {
-                Phase::First => slot.is_foreseen,
-                Phase::Last => slot.is_named,
-            };
-            if !is_named && !slot.is_tried {
-                unnamed.push(entry);
+    /// The slots of the site's things that no resource has named, and that wait for a decision.
+    pub(super) fn open_slots(&self) -> impl DoubleEndedIterator<Item = usize> {
+        let slots = self.ahead.unforeseen.iter().copied();
+        slots.filter(|slot| self.record.is_open(*slot))
+    }
+
+    /// The entries of [`Retiring::open_slots`], in the order of retirement.
+    fn unnamed(&self) -> Vec<Entry> {
+        let slots = self.open_slots().rev();
+        let mut entries: Vec<Entry> = slots.filter_map(|slot| self.record.entry(slot)).collect();
+        // A symlink may lead to the other things.
+        entries.sort_by_key(|entry| (!is_service(entry), is_link(entry)));
+        entries
+    }
+
+    /// Tells `view` what the things of other sites need.
+    fn spare_foreign(&self, view: &mut View, finder: &Finder<'_>) {
+        let slots = self.ahead.foreign.iter();
+        // Finding a service would start a program.
+        for entry in slots
+            .filter_map(|slot| self.record.entry(*slot))
+            .filter(|it| !is_service(it))
+        {
+            if let Ok(Some(found)) = (Table::named(&entry.kind).find)(&entry, finder) {
+                spare(&found, view);
             }
         }
-        // A symlink may lead to the other things.
-        unnamed.sort_by_key(|entry| (!is_service(entry), is_link(entry)));
-        unnamed
+    }
+
+    /// Tells `view` of the own things that a verdict may depend on: those with the name of an unnamed
+    /// thing, and the files of a service.
+    fn find_own(&self, unnamed: &[Dropped], view: &mut View) {
+        let mut starts = NameSet::default();
+        for Dropped { entry, found } in unnamed {
+            starts.add(&start_of_lines(&entry.kind, Some(&entry.name)));
+            for path in found.needs.iter().filter(|_| is_service(entry)) {
+                for kind in TYPES.iter().filter(|kind| kind.is_path) {
+                    starts.add(&start_of_lines(kind.name, Some(path)));
+                }
+            }
+        }
+        let slots = starts
+            .iter()
+            .flat_map(|start| self.record.starting_with(start));
+        for entry in slots.filter_map(|slot| self.record.entry(slot)) {
+            if self.reach.has(&entry) && self.reach.mark_of_entry(&entry).unwrap_or(entry.is_own) {
+                view.site.add_own(&entry);
+            }
+        }
     }
 
     fn judge_dropped(
@@ -154,6 +159,15 @@ impl Retiring {
             Err(error) => to.stays(entry, unreadable(&error)),
         }
     }
+}
+
+fn is_service(entry: &Entry) -> bool {
+    Type::from_name(&entry.kind).is_some_and(|kind| kind.interaction.restarts)
+}
+
+fn is_link(entry: &Entry) -> bool {
+    let kind = Type::from_name(&entry.kind).map(|kind| &kind.interaction);
+    kind.is_some_and(|kind| kind.passes_for_file && !kind.is_part)
 }
 
 /// Lets nothing retire what a thing needs.

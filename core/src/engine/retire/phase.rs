@@ -71,12 +71,14 @@ impl Retiring {
             Phase::Last => self.view.take(),
         };
         // After a signal, a role may have left resources out.
-        let is_needed = |_: &View| self.has_unnamed(false) && stage.host.stop_requested().is_none();
+        let is_needed =
+            |_: &View| self.open_slots().next().is_some() && stage.host.stop_requested().is_none();
         let Some(mut view) = view.filter(is_needed) else {
             return Vec::new();
         };
-        if let Some(title) = &self.gap.clone() {
-            if self.has_unnamed(true) {
+        if let Some(title) = &self.gap {
+            let mut entries = self.open_slots().filter_map(|slot| self.record.entry(slot));
+            if entries.any(|entry| entry.is_own) {
                 let text = &format!("nothing is retired, since {title} cannot be read");
                 stage.observer.note(&Note::Warning { title, text });
             }
@@ -84,7 +86,7 @@ impl Retiring {
         }
         let cache = stage.session.cache.clone();
         let finder = Finder::new(&cache, &*stage.host);
-        let mut judgement = self.judge(phase, &mut view, &finder);
+        let mut judgement = self.judge(&mut view, &finder);
         let missing_fact = self.missing_fact(run);
         let waits = |thing: &mut Dropped| {
             (phase == Phase::First || view.failed_login.is_some()) && thing.is_login(finder.host)
@@ -214,16 +216,6 @@ impl Retiring {
             }
             self.release(entry);
         }
-    }
-
-    /// Whether the record has a thing that no resource has named, and that `is_own` if that is asked.
-    fn has_unnamed(&mut self, is_own: bool) -> bool {
-        self.unforeseen.iter().any(|&index| {
-            let slot = self.record.slot(index);
-            !slot.is_named
-                && !slot.is_tried
-                && (!is_own || self.record.entry(index).is_some_and(|entry| entry.is_own))
-        })
     }
 }
 

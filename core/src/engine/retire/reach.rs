@@ -1,13 +1,13 @@
 //! Which things a run records, and so can retire. `check --since` asks this without a machine.
 
-use super::record::Record;
+use super::record;
 use crate::host::Files;
 use crate::manifest::{Document, Retire, Unknown};
 use crate::need;
 use crate::parts::{ForRetire, RETIRES};
-use crate::resource::Ready;
-use crate::resource::retire::{Claim, Entry, Listed, endings};
+use crate::resource::retire::{Claim, Entry, Listed, endings, start_of_lines};
 use crate::resource::things::{Ending, Noun};
+use crate::resource::{Ready, contents};
 use crate::roster::{COMPOSED_HEAD, is_of_mesh};
 use crate::span::Source;
 
@@ -87,9 +87,10 @@ impl Reach {
 #[must_use]
 pub fn has_mesh_blocks(files: &dyn Files) -> bool {
     need!("retire", false);
-    let record = Record::read_or_empty(files);
-    let mut entries = (0..record.len()).filter_map(|slot| record.entry(slot));
-    entries.any(|entry| entry.sites.iter().any(|site| site == MESH))
+    let entries = record::peek(&start_of_lines(contents::KIND, None), files);
+    entries
+        .iter()
+        .any(|entry| entry.sites.iter().any(|site| site == MESH))
 }
 
 /// The site of a mesh's blocks. No manifest can have that name.

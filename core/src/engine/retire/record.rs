@@ -103,12 +103,6 @@ impl Record {
         Ok(record)
     }
 
-    /// Reads the record before a run, which warns if it cannot be used.
-    pub(super) fn read_or_empty(files: &dyn Files) -> Self {
-        let record = path(files).and_then(|path| Self::read(&path, files).ok());
-        record.unwrap_or_default()
-    }
-
     /// The slot of the line that starts with an identity.
     pub(super) fn find(&self, identity: &str) -> Option<usize> {
         self.starting_with(identity).next()
@@ -150,6 +144,11 @@ impl Record {
         &mut self.slots[slot]
     }
 
+    /// Whether no resource has named the thing at its turn, and no phase has tried to retire it.
+    pub(super) fn is_open(&self, slot: usize) -> bool {
+        !self.slots[slot].is_named && !self.slots[slot].is_tried
+    }
+
     /// Stores an entry, or removes it if no site names it. Returns its slot.
     pub(super) fn put(&mut self, entry: &Entry) -> usize {
         let line = Text::from(entry.to_line());
@@ -180,11 +179,15 @@ impl Record {
         if !self.is_changed {
             return Ok(None);
         }
-        let now = match Self::read(&self.path, files) {
-            Ok(now) if !self.is_damaged => now,
-            Ok(_) | Err(Fault::Damaged) => Self::default(),
-            Err(Fault::Unusable(error)) => return Err(error),
+        let is_as_read = !self.text.is_empty()
+            && matches!(files.holds(&self.path, self.text.as_bytes()), Ok(true));
+        let reread = match (!is_as_read).then(|| Self::read(&self.path, files)) {
+            None => None,
+            Some(Ok(now)) if !self.is_damaged => Some(now),
+            Some(Ok(_) | Err(Fault::Damaged)) => Some(Self::default()),
+            Some(Err(Fault::Unusable(error))) => return Err(error),
         };
+        let now = reread.as_ref().unwrap_or(self);
         let is_replaced = |line: &str| {
             let slot = identity_in(line).and_then(|identity| self.find(identity));
             slot.is_some_and(|slot| self.slots[slot].line.is_some())
@@ -204,6 +207,20 @@ impl Record {
     pub(super) fn set_saved(&mut self) {
         (self.is_changed, self.is_damaged) = (false, false);
     }
+}
+
+/// The entries of the lines that `start` in one way, for a look before the run. The run itself warns
+/// if the record cannot be used.
+pub(super) fn peek(start: &str, files: &dyn Files) -> Vec<Entry> {
+    let bytes = path(files).and_then(|path| files.read(&path, LARGEST).ok());
+    let (bytes, start) = (bytes.unwrap_or_default(), start.as_bytes());
+    let lines = bytes
+        .split(|byte| *byte == b'\n')
+        .skip_while(|line| *line < start);
+    let lines = lines.take_while(|line| line.starts_with(start));
+    lines
+        .filter_map(|line| Entry::parse(&String::from_utf8_lossy(line)))
+        .collect()
 }
 
 /// The path of the record, unless this user has no state directory.

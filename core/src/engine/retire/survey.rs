@@ -41,7 +41,7 @@ pub(super) struct Survey<'a, 's> {
     receive: &'a mut dyn FnMut(Seen<'_>),
     /// The first resource that hides others, or a path.
     pub(super) gap: Option<String>,
-    /// The paths of the earlier resources.
+    /// The paths of the earlier resources that may be a role, or its data.
     paths: NameSet,
     /// The name that an earlier resource may give the machine.
     new_name: Option<Text>,
@@ -97,7 +97,8 @@ impl<'a, 's> Survey<'a, 's> {
         if kind.interaction.renames {
             self.new_name = Some(name.clone());
         }
-        if kind.is_path && kind.name != "apply" && self.moment == Moment::Early {
+        if self.moment == Moment::Early && kind.is_path && kind.name != "apply" && is_document(name)
+        {
             self.paths.insert(name.clone());
         }
         let is_known = match kept.and_then(|kept| kept.ready.as_ref()) {
@@ -214,4 +215,10 @@ impl<'a, 's> Survey<'a, 's> {
             Moment::Glance | Moment::Early => world.early.during(evaluate),
         }
     }
+}
+
+fn is_document(path: &str) -> bool {
+    [".yaml", ".yml", ".json"]
+        .iter()
+        .any(|end| path.ends_with(end))
 }

@@ -84,7 +84,7 @@ pub(crate) struct Site {
     pub(crate) things: Things,
     /// Whether the resources have had their turn, and so put nothing back.
     pub(crate) is_after_run: bool,
-    /// The type, name and part of each own thing in the record.
+    /// The type, name and part of each own thing that a verdict may ask for.
     own: NameSet,
 }
 
