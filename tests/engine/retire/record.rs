@@ -53,6 +53,19 @@ fn a_converged_run_writes_nothing_also_with_two_sites() {
 }
 
 #[test]
+fn a_digest_that_could_not_be_taken_is_made_up_for() {
+    let mut host = host();
+    apply(&[FILE], &mut host);
+    let whole = host.text(RECORD).unwrap().to_owned();
+    host.place_file(
+        RECORD,
+        whole.replace("2d711642b726b04401627ca9fbac32f5", ""),
+    );
+    apply(&[FILE], &mut host);
+    assert_eq!(host.text(RECORD), Some(&*whole));
+}
+
+#[test]
 fn a_mark_is_saved_before_a_command() {
     let copy = Reply::exits(0).doing(|host| {
         let record = host.text(RECORD).unwrap_or_default().to_owned();

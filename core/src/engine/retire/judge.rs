@@ -152,6 +152,10 @@ impl Retiring {
         let entry = &thing.entry;
         match (Table::named(&entry.kind).digest)(entry, finder) {
             Ok(now) if now == entry.digest && now.as_deref() != Some("") => to.retired.push(thing),
+            Ok(_) if entry.digest.as_deref() == Some("") => to.stays(
+                entry,
+                "its content was never recorded. Remove it, or list it in `retire.keep`",
+            ),
             Ok(_) => to.stays(
                 entry,
                 "it was edited. Remove it, or list it in `retire.keep`",

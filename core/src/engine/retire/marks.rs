@@ -2,7 +2,7 @@
 //! created, and takes the digests of what it has written.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Retiring;
@@ -96,6 +96,12 @@ impl Retiring {
             slots.extend(slot);
         };
         Lister::list(resource, detail, None, &private, receive);
+        if let Some(error) = self.unreadable.take() {
+            let title = &*private.hide(&resource.id()).into_owned();
+            let error = private.hide(&error.to_string()).into_owned();
+            let text = &format!("the record for `retire` lacks the digest of {title}: {error}");
+            stage.observer.note(&Note::Warning { title, text });
+        }
         if has_secret_name && self.reach.key.is_some() {
             let title = &*private.hide(&resource.id()).into_owned();
             let text = &format!("{title} has a secret in its name, so it is never retired");
@@ -144,9 +150,16 @@ impl Retiring {
         let is_created = self.creates(origin.as_ref(), &entry) && (has_succeeded || is_there());
         let was_edited = matches!(&origin, Some(Origin::Edits(before)) if *before != entry.digest)
             && slot.is_some_and(|slot| !self.record.slot(slot).has_new_digest);
-        let is_written = is_new || is_created || (outcome.changed && !was_edited);
+        // A stable thing has the content of the site, so a missing digest can be made up for.
+        let is_due = entry.digest.as_deref() == Some("")
+            && outcome == Outcome::default()
+            && thing.claim != Claim::Unchanged;
+        let is_written = is_new || is_created || is_due || (outcome.changed && !was_edited);
         if is_written {
-            entry.digest = (table.digest)(&entry, finder).unwrap_or(Some(String::new()));
+            entry.digest = (table.digest)(&entry, finder).unwrap_or_else(|error| {
+                self.unreadable = Some(error).filter(|_| has_succeeded);
+                Some(String::new())
+            });
             // What a failed step has found is not the content of the site.
             if !has_succeeded && !is_created && entry.digest.is_some() {
                 return None;

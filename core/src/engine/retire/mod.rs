@@ -73,6 +73,8 @@ pub(super) struct Retiring {
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
     origins: BTreeMap<String, Origin>,
+    /// Why a digest of the current resource could not be taken.
+    unreadable: Option<Error>,
     /// The retirements of the current phase, by the address of their resource.
     running: BTreeMap<usize, phase::Running>,
     /// The facts that the last run had, and this one lacks.
@@ -126,6 +128,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         has_failure: false,
         has_role_run: false,
         origins: BTreeMap::new(),
+        unreadable: None,
         running: BTreeMap::new(),
         vanished: Vec::new(),
         refreshes: Refreshes::new(),

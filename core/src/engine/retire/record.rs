@@ -110,7 +110,8 @@ impl Record {
 
     /// The slots of the lines that start with a part of an identity.
     pub(super) fn starting_with<'a>(&'a self, start: &'a str) -> impl Iterator<Item = usize> {
-        let first = (self.stored).partition_point(|line| self.stored_line(line) < start);
+        let (text, bytes) = (self.text.as_bytes(), start.as_bytes());
+        let first = (self.stored).partition_point(|line| text[line.start..line.end] < *bytes);
         let has_start =
             move |slot: &usize| self.stored_line(&self.stored[*slot]).starts_with(start);
         let added = self.added.starting_with(start);

@@ -189,9 +189,13 @@ impl Listed<'_> {
             self.properties,
         );
         let own = rest.strip_prefix(&*details);
+        let own = own.filter(|own| !own.starts_with(OWN_WITHOUT_DIGEST));
         own.is_some_and(|own| mark.is_none_or(|mark| own.starts_with("true") == mark))
     }
 }
+
+/// The mark of an own thing whose digest could not be taken.
+const OWN_WITHOUT_DIGEST: &str = r#"true,"digest":"""#;
 
 /// The identity with which a line starts.
 pub(crate) fn identity_in(line: &str) -> Option<&str> {

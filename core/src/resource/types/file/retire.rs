@@ -16,7 +16,7 @@ use crate::resource::retire::{
     digest,
 };
 use crate::resource::system::real_path;
-use crate::resource::things::{LINE, TEXT, Things, key, path_key};
+use crate::resource::things::{LINE, TEXT, Things, key};
 use crate::resource::{Planned, Resource};
 use crate::text::lines;
 use crate::text::region::{self, Position, Region};
@@ -26,7 +26,8 @@ impl Retire for File {
         if self.ensure == Ensure::Absent {
             return;
         }
-        let path = &*path_key(&to.common().name);
+        // The name of a resource is a clean path.
+        let path = to.common().name.trim_end_matches('/');
         let listed = |part, claim| Listed {
             properties: if self.follow { &[FOLLOW] } else { &[] },
             ..Listed::new(Self::NAME, path, part, claim)
