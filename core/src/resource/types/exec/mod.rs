@@ -21,8 +21,8 @@ use crate::resource::{
     Common, Context, Deltas, Details, Done, Doubt, Provider, ProviderInfo, Resource, Undo, Writes,
     member,
 };
-use crate::text::operators;
 use crate::text::shell::MISUNDERSTOOD;
+use crate::text::{operators, path};
 use crate::value::{Text, Value};
 
 mod act;
@@ -401,7 +401,11 @@ impl Interaction for Exec {
 
     fn things(&self, _: &Common, _: Detail, _: &dyn Files, to: &mut Things) {
         // Removing that path would run the command again.
-        if let Some(path) = self.creates.as_deref().filter(|path| is_absolute(path)) {
+        if let Some(path) = self
+            .creates
+            .as_deref()
+            .filter(|path| path::is_absolute(path))
+        {
             to.names(&path_key(path));
         }
     }
