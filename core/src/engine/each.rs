@@ -211,9 +211,14 @@ fn read_each(
 fn variables_of(entries: Entries, block: &Block<'_>, reading: &Reading<'_>) -> Vec<Entry> {
     let (env, written) = (&reading.env, block.node("each"));
     let is_of_machine = written.is_some_and(|each| env.is_node_of_machine(each));
+    let mut is_of_environ = false;
+    if let Some(each) = written.filter(|_| is_of_machine) {
+        each.each_scalar(&mut |node| is_of_environ |= env.is_of_environ(node.text().unwrap_or("")));
+    }
     let entries = entries.into_iter().map(|(key, item)| {
         let mut entry = Entry::new(env.world(), key, item);
         (entry.written, entry.is_of_machine) = (written.cloned(), is_of_machine);
+        entry.is_of_environ = is_of_environ;
         entry
     });
     let mut entries: Vec<Entry> = entries.collect();

@@ -200,7 +200,9 @@ pub(crate) fn add_evaluated(
     }
     let is_of_machine = env.is_of_machine(template);
     if is_of_machine {
-        flaws.of_machine.add_path(&trail.path());
+        flaws
+            .of_machine
+            .add_path(&trail.path(), env.machine_mark(template));
     }
     if matches!(value, Value::Int(_) | Value::Float(_) | Value::List(_)) {
         env.inherit_numbers(value, template, &trail.path(), flaws);

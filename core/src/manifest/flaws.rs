@@ -128,8 +128,8 @@ pub(crate) fn passed_flaws(
         let template = node
             .text()
             .filter(|text| !node.is_result() && !is_plain(text));
-        if template.is_some_and(|text| env.is_of_machine(text)) {
-            passed.of_machine.add_path(&path());
+        if let Some(text) = template.filter(|text| env.is_of_machine(text)) {
+            passed.of_machine.add_path(&path(), env.machine_mark(text));
         }
         let may_inherit = |text: &&str| has_any || known.is_some_and(|it| it.may_be_read_by(text));
         let Some(template) = template.filter(may_inherit) else {

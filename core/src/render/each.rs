@@ -15,6 +15,8 @@ pub(crate) struct Entry {
     pub(crate) written: Option<Node>,
     /// Whether evaluating `each` has read the machine.
     pub(crate) is_of_machine: bool,
+    /// The same for the environment alone.
+    pub(crate) is_of_environ: bool,
     /// The changed numbers that `Item` is, or has as its items.
     pub(super) numbers: Vec<ChangedNumber>,
 }
@@ -27,6 +29,7 @@ impl Entry {
             variables: [facts, data, environ, (ITEM, item), (KEY, key)],
             written: None,
             is_of_machine: false,
+            is_of_environ: false,
             numbers: Vec::new(),
         }
     }
@@ -35,6 +38,7 @@ impl Entry {
     pub(crate) fn in_world(&self, world: &World) -> Self {
         Self {
             is_of_machine: self.is_of_machine,
+            is_of_environ: self.is_of_environ,
             numbers: self.numbers.clone(),
             ..Self::new(world, self.key().clone(), self.item().clone())
         }

@@ -168,7 +168,7 @@ impl Flaws {
     /// the resources that read it.
     pub(crate) fn assign_to_machine(&mut self, keys: &Map) {
         for (key, _) in keys.iter() {
-            self.of_machine.add_path(&[key]);
+            self.of_machine.add_path(&[key], OfMachine::ALL);
         }
         for Flaw { mark, slip, .. } in &mut self.list {
             slip.ceiling = slip.ceiling.min(Severity::FailsResource);

@@ -5,8 +5,8 @@ use crate::value::{ITEM, Map, Value};
 /// The values of some data that depend on the machine. Later sources only add to them, so in doubt
 /// a value is the machine's.
 ///
-/// This is a tree in the form of the data. A leaf is `true`, or null for a key that counts only
-/// where it is unset.
+/// This is a tree in the form of the data. A leaf is `true`, `false` for a value that depends on the
+/// environment, or null for a key that counts only where it is unset.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OfMachine(Value);
 
@@ -14,11 +14,14 @@ impl OfMachine {
     /// All of a value.
     pub(crate) const ALL: Self = Self(Value::Bool(true));
 
-    /// Adds the value at `path`. A list counts as a whole.
-    pub(crate) fn add_path(&mut self, path: &[impl AsRef<str>]) {
+    /// All of a value that may also differ between two runs on one machine.
+    pub(super) const ENVIRON: Self = Self(Value::Bool(false));
+
+    /// Adds the value at `path`, with the mark `leaf`. A list counts as a whole.
+    pub(crate) fn add_path(&mut self, path: &[impl AsRef<str>], leaf: Self) {
         let end = path.iter().position(|step| step.as_ref() == ITEM);
         let keys = path[..end.unwrap_or(path.len())].iter();
-        self.merge(&keys.rfold(Self::ALL, |below, key| below.under(key.as_ref())));
+        self.merge(&keys.rfold(leaf, |below, key| below.under(key.as_ref())));
     }
 
     /// Adds a top-level key that an override sets for other machines.
@@ -49,6 +52,11 @@ impl OfMachine {
         matches!(self.0, Value::Bool(_))
     }
 
+    /// Whether any of the values depends on the environment. Only `retire` needs to know.
+    pub(super) fn has_environ(&self) -> bool {
+        crate::parts::RETIRES && has_environ(&self.0)
+    }
+
     /// Whether the value at `path` is the machine's as a whole.
     pub(crate) fn has(&self, path: &[impl AsRef<str>]) -> bool {
         let mut keys = path.iter();
@@ -60,7 +68,7 @@ impl OfMachine {
     pub(super) fn below(&self, key: &str) -> Option<Self> {
         match &self.0 {
             Value::Map(map) => map.get(key).cloned().map(Self),
-            _ => self.is_all().then_some(Self::ALL),
+            _ => self.is_all().then(|| self.clone()),
         }
     }
 
@@ -72,9 +80,20 @@ impl OfMachine {
 }
 
 /// The nesting limit of documents bounds the recursion.
+fn has_environ(tree: &Value) -> bool {
+    match tree.as_map() {
+        Some(map) => map.iter().any(|(_, below)| has_environ(below)),
+        None => matches!(tree, Value::Bool(false)),
+    }
+}
+
+/// The nesting limit of documents bounds the recursion.
 fn unite(tree: &mut Value, other: &Value) {
     match (&mut *tree, other) {
-        (Value::Bool(_), _) | (_, Value::Null) => {}
+        (_, Value::Null) => {}
+        (Value::Bool(_), _) | (_, Value::Bool(_)) => {
+            *tree = Value::Bool(!has_environ(tree) && !has_environ(other));
+        }
         (Value::Map(map), Value::Map(other)) => {
             for (key, below) in other.iter() {
                 if map.update(key, |own| unite(own, below)).is_none() {

@@ -29,13 +29,17 @@ pub(crate) struct MarkedReads {
     pub(super) numbers: Numbers,
     /// The number of reads of the machine before the current evaluation.
     start: Cell<usize>,
-    /// The same before the current action of a template. `None` once a variable holds a value of the
+    /// The same for the reads of the environment.
+    start_of_environ: Cell<usize>,
+    /// The reads of the machine before the current action of a template. `None` once a variable holds a value of the
     /// machine, since any later action may use it.
     start_of_action: Cell<Option<usize>>,
     /// The number of reads of marks that were taken.
     taken: Cell<usize>,
     /// The expressions that have read the machine.
     of_machine: RefCell<NameSet>,
+    /// Those of them that depend on the environment.
+    of_environ: RefCell<NameSet>,
     /// The values of the machine that the manifest gets from its caller.
     pub(crate) given: OfMachine,
     /// The data of `secrets` and `--hiera`. It counts as the machine's, since a check of the site
@@ -85,7 +89,7 @@ impl MarkedReads {
             return;
         }
         let counts = Arc::default();
-        let watch = |given: &Map, map: Map| {
+        let watch = |given: &Map, map: Map, mark: OfMachine| {
             let (numbers, misleading) = (map.changed_numbers().iter(), map.misleading().iter());
             let numbers = numbers.map(|number| (&number.path[..], Mark::Number(number.clone())));
             let others = misleading.map(|value| (&value.path[..], Mark::Misleading(value.clone())));
@@ -93,13 +97,19 @@ impl MarkedReads {
             let (watch, step) = new_watch(marks, &OfMachine::ALL, &counts);
             Input {
                 given: given.clone(),
-                watched: watch.over(map, &step, OfMachine::ALL, None),
+                watched: watch.over(map, &step, mark, None),
                 watch,
             }
         };
         self.inputs = Rc::new(Inputs {
-            facts: facts.as_map().map(|facts| watch(facts, facts.clone())),
-            environ: Some(watch(environ, environ.clone().shaped(Shape::Texts))),
+            facts: facts
+                .as_map()
+                .map(|facts| watch(facts, facts.clone(), OfMachine::ALL)),
+            environ: Some(watch(
+                environ,
+                environ.clone().shaped(Shape::Texts),
+                OfMachine::ENVIRON,
+            )),
             counts,
         });
     }
@@ -166,10 +176,9 @@ impl MarkedReads {
         self.inputs.counts.of_machine.load(Relaxed)
     }
 
-    /// As [`MarkedReads::of_machine`], for the reads of the environment alone.
+    /// As [`MarkedReads::of_machine`], for the environment and the data made from it.
     pub(crate) fn of_environ(&self) -> usize {
-        let environ = self.inputs.environ.as_ref();
-        environ.map_or(0, |environ| environ.watch.accesses.load(Relaxed))
+        self.inputs.counts.of_environ.load(Relaxed)
     }
 
     /// Notes that code asks the machine.
@@ -223,7 +232,12 @@ impl Slips {
     pub(crate) fn without_suspects<T>(&self, evaluate: impl FnOnce() -> T) -> T {
         self.add_reads();
         let (before, reads) = (self.ignores_reads.replace(true), self.reads.of_machine());
-        let result = evaluate();
+        let (of_environ, result) = (self.reads.of_environ(), evaluate());
+        self.reads
+            .inputs
+            .counts
+            .of_environ
+            .store(of_environ, Relaxed);
         self.add_reads();
         self.ignores_reads.set(before);
         self.reads.inputs.counts.of_machine.store(reads, Relaxed);
@@ -237,6 +251,7 @@ impl Env<'_> {
         let reads = &self.world.slips.reads;
         if self.caller.code.is_empty() {
             reads.start.set(reads.of_machine());
+            reads.start_of_environ.set(reads.of_environ());
             reads.start_of_action.set(Some(reads.of_machine()));
             self.world.slips.missing_fact.take();
         }
@@ -258,6 +273,9 @@ impl Env<'_> {
             && reads.of_machine() != reads.start.get()
         {
             reads.of_machine.borrow_mut().add(code);
+            if reads.of_environ() != reads.start_of_environ.get() {
+                reads.of_environ.borrow_mut().add(code);
+            }
         }
     }
 
@@ -297,6 +315,25 @@ impl Env<'_> {
         }
         let mut found = expressions(text).unwrap_or_default().into_iter();
         found.any(|found| self.is_entry_of_machine() || known.contains(&text[found.inner]))
+    }
+
+    /// As [`Env::is_of_machine`], for the environment alone.
+    pub(crate) fn is_of_environ(&self, text: &str) -> bool {
+        let known = self.world.slips.reads.of_environ.borrow();
+        if known.is_empty() {
+            return false;
+        }
+        let is_of_entry = self.entry.is_some_and(|entry| entry.is_of_environ);
+        let mut found = expressions(text).unwrap_or_default().into_iter();
+        found.any(|found| is_of_entry || known.contains(&text[found.inner]))
+    }
+
+    /// The mark for the value of a `text` that is of the machine.
+    pub(crate) fn machine_mark(&self, text: &str) -> OfMachine {
+        if self.is_of_environ(text) {
+            return OfMachine::ENVIRON;
+        }
+        OfMachine::ALL
     }
 
     /// As [`Env::is_of_machine`], for all texts in a property.

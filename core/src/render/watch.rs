@@ -24,8 +24,6 @@ use crate::value::{Extent, ITEM, LazyMap, Map, NameMap, Value};
 pub(super) struct Watch {
     marks: Vec<Marked>,
     has_reads: AtomicBool,
-    /// The number of accesses to the watched maps, with or without a mark.
-    pub(super) accesses: AtomicUsize,
     counts: Arc<Counts>,
 }
 
@@ -33,6 +31,8 @@ pub(super) struct Watch {
 #[derive(Debug, Default)]
 pub(super) struct Counts {
     pub(super) of_machine: AtomicUsize,
+    /// Those of `of_machine` whose value depends on the environment.
+    pub(super) of_environ: AtomicUsize,
     pub(super) of_marks: AtomicUsize,
 }
 
@@ -135,7 +135,6 @@ impl Watch {
         Arc::new(Self {
             marks: marks.into_iter().map(marked).collect(),
             has_reads: AtomicBool::default(),
-            accesses: AtomicUsize::default(),
             counts: counts.clone(),
         })
     }
@@ -198,12 +197,6 @@ impl Watch {
         member
     }
 
-    fn count_access(&self) {
-        if crate::parts::RETIRES {
-            count(&self.accesses);
-        }
-    }
-
     fn record(&self, marks: &[usize], flag: fn(&Marked) -> &AtomicBool) {
         for &at in marks {
             flag(&self.marks[at]).store(true, Relaxed);
@@ -257,7 +250,6 @@ pub(super) fn count(reads: &AtomicUsize) {
 
 impl LazyMap for Watched {
     fn get(&self, key: &str) -> Option<&Value> {
-        self.watch.count_access();
         let next = &self.step.next;
         let watched = next.index_of(key).and_then(|at| {
             let step = next.get(key)?;
@@ -269,12 +261,17 @@ impl LazyMap for Watched {
         let value = watched.or_else(|| self.map.get(key));
         if self.of_machine.is_all() || self.is_of_machine(key, value) {
             count(&self.watch.counts.of_machine);
+            if (self.of_machine.below(key)).is_some_and(|own| own.is_all() && own.has_environ()) {
+                count(&self.watch.counts.of_environ);
+            }
         }
         value
     }
 
     fn all(&self) -> &Map {
-        self.watch.count_access();
+        if self.of_machine.has_environ() {
+            count(&self.watch.counts.of_environ);
+        }
         if self.has_values_of_machine() {
             count(&self.watch.counts.of_machine);
         }

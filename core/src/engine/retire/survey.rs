@@ -132,7 +132,9 @@ impl<'a, 's> Survey<'a, 's> {
         let (env, reads) = (Env::new(world, &*self.stage.host), &world.slips.reads);
         let before = reads.of_environ();
         let control = (world.early).during(|| control::is_managed(&resource.common, &env));
-        let is_settled = !control.has_looked && reads.of_environ() == before;
+        let is_of_environ = reads.of_environ() != before
+            || (resource.common.entry.as_ref()).is_some_and(|entry| entry.is_of_environ);
+        let is_settled = !control.has_looked && !is_of_environ;
         (control.result.ok()).filter(|is_managed| *is_managed || is_settled)
     }
 
