@@ -96,6 +96,16 @@ impl Table {
         all
     }
 
+    /// The lines that belong to `job`, without their markers.
+    pub(super) fn texts_of(&self, job: &Job<'_>) -> Vec<String> {
+        let text = |at: usize| {
+            let line = lines::text(self.lines.get(at));
+            let before = split_mark(&line).map_or(&*line, |(before, _)| before);
+            (!before.is_empty()).then(|| before.trim_end().into())
+        };
+        self.lines_of(job).into_iter().filter_map(text).collect()
+    }
+
     /// The indices of the unmarked lines with this key.
     pub(super) fn unmarked_lines(&self, key: &str) -> Vec<usize> {
         self.lines
