@@ -1,13 +1,15 @@
 //! Decides what becomes of each entry that no resource names. Nothing is changed here.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Retiring, View};
 use crate::error::Error;
+use crate::host::Host;
 use crate::resource::retire::{Dropped, Entry, Finder, Found, Table, Verdict, start_of_lines};
-use crate::resource::things::Fate;
+use crate::resource::things::{Fate, key};
 use crate::resource::{TYPES, Type};
 use crate::value::NameSet;
 
@@ -26,6 +28,16 @@ pub(super) struct Judgement {
 }
 
 impl Judgement {
+    /// The end of a warning that names the logins among the things to retire.
+    pub(super) fn open_logins(&self, host: &dyn Host) -> String {
+        let logins = self.retired.iter().filter(|thing| thing.is_login(host));
+        let ids: BTreeSet<String> = logins.map(|thing| thing.entry.id()).collect();
+        if ids.is_empty() {
+            return String::new();
+        }
+        format!(". These logins stay: {}", Vec::from_iter(ids).join(", "))
+    }
+
     fn stays(&mut self, entry: &Entry, reason: impl Into<String>) {
         self.staying.push((entry.id(), reason.into()));
     }
@@ -43,17 +55,28 @@ impl Retiring {
             }
         }
         self.find_own(&unnamed, view);
-        if unnamed.iter().any(|thing| thing.found.is_whole_file) {
-            view.site.things.name_real_paths(&|path| finder.real(path));
+        if !unnamed.is_empty() {
+            view.site.resolve_links(finder);
         }
         let keys: Vec<&[String]> = unnamed.iter().map(|it| &*it.found.keys).collect();
         let fates = view.site.things.fates(&keys, &view.settled);
         for (thing, fate) in unnamed.into_iter().zip(fates) {
+            let is_idle = || thing.found.keys.iter().any(|key| view.idle.handles(key));
             match fate {
                 Fate::Stays => self.judge_dropped(thing, view, finder, &mut judgement),
                 // The resource that takes the thing over may be the one that has failed.
-                Fate::Handled if !self.has_failure => judgement.released.push(thing.entry),
-                Fate::Handled | Fate::Unknown => {}
+                Fate::Handled | Fate::Unknown if self.has_failure => {}
+                Fate::Handled if !thing.entry.is_own || !is_idle() => {
+                    if keeps_grants(&thing, view, finder) {
+                        judgement.stays(&thing.entry, PARTLY_MANAGED);
+                    }
+                    judgement.released.push(thing.entry);
+                }
+                Fate::Handled | Fate::Unknown => {
+                    if thing.entry.is_own && thing.is_login(finder.host) {
+                        judgement.stays(&thing.entry, "it waits for a resource that was skipped");
+                    }
+                }
             }
         }
         judgement
@@ -134,7 +157,16 @@ impl Retiring {
             to.stays(entry, "a service that stays needs it");
         } else {
             match (table.verdict)(&thing, &view.site, finder) {
-                Verdict::Retire => return Self::judge_content(thing, finder, to),
+                Verdict::Retire => {
+                    let Some(other) = view.site.relying_on(&thing, finder) else {
+                        return Self::judge_content(thing, finder, to);
+                    };
+                    to.stays(entry, format!("{other} relies on it"));
+                    // The other lines of a block must still go.
+                    if entry.word(0) == "block" {
+                        return;
+                    }
+                }
                 Verdict::Stays(reason) => to.stays(entry, reason),
                 Verdict::IsNeeded(reason) => {
                     to.stays(entry, reason);
@@ -165,6 +197,19 @@ impl Retiring {
     }
 }
 
+/// Whether the site has written a whole file for logins, and no longer decides about all of it.
+fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
+    let Dropped { entry, found } = thing;
+    let is_covered = |path: &String| view.site.things.handles(&key(&[path, ""]));
+    let content = || (Table::named(&entry.kind).digest)(entry, finder);
+    entry.is_own
+        && found.is_whole_file
+        && !is_link(entry)
+        && thing.is_login(finder.host)
+        && !found.keys.iter().any(is_covered)
+        && matches!(content(), Ok(Some(digest)) if !digest.is_empty())
+}
+
 fn is_service(entry: &Entry) -> bool {
     Type::from_name(&entry.kind).is_some_and(|kind| kind.interaction.restarts)
 }
@@ -185,3 +230,6 @@ fn spare(found: &Found, view: &mut View) {
 fn unreadable(error: &Error) -> String {
     format!("it cannot be examined: {error}")
 }
+
+const PARTLY_MANAGED: &str =
+    "the site now manages only a part of it. Remove what it should no longer grant";

@@ -58,6 +58,9 @@ impl Retiring {
         }
         if let Some(view) = &mut self.view {
             view.add(resource, detail, is_recorded, stage);
+            if self.is_real && outcome.is_none_or(|outcome| outcome.skipped) {
+                view.idle.add_marks(resource, detail, &*stage.host);
+            }
             if has_failed && is_for_login(resource, &stage.session.cache, &*stage.host) {
                 view.failed_login.get_or_insert_with(|| resource.id());
             }

@@ -89,6 +89,8 @@ struct View {
     site: Site,
     /// The lines that the record has already, so that their patterns replace no other line.
     settled: Things,
+    /// What the resources name and cover that have not run, and so have taken nothing over.
+    idle: Things,
     /// The first resource for a login that has failed, or was skipped for `require`.
     failed_login: Option<String>,
     /// Whether a dry run has left out a new key or password.

@@ -76,16 +76,18 @@ impl Retiring {
         let Some(mut view) = view.filter(is_needed) else {
             return Vec::new();
         };
+        let cache = stage.session.cache.clone();
+        let finder = Finder::new(&cache, &*stage.host);
         if let Some(title) = &self.gap {
             let mut entries = self.open_slots().filter_map(|slot| self.record.entry(slot));
             if entries.any(|entry| entry.is_own) {
-                let text = &format!("nothing is retired, since {title} cannot be read");
+                let logins = self.judge(&mut view, &finder).open_logins(finder.host);
+                let logins = stage.private().hide(&logins).into_owned();
+                let text = &format!("nothing is retired, since {title} cannot be read{logins}");
                 stage.observer.note(&Note::Warning { title, text });
             }
             return Vec::new();
         }
-        let cache = stage.session.cache.clone();
-        let finder = Finder::new(&cache, &*stage.host);
         let mut judgement = self.judge(&mut view, &finder);
         let missing_fact = self.missing_fact(run);
         let waits = |thing: &mut Dropped| {

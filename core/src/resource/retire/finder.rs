@@ -6,8 +6,8 @@ use core::cell::RefCell;
 
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::RunCache;
 use crate::resource::system::real_path;
+use crate::resource::{RunCache, things};
 use crate::text::{path, sha256};
 use crate::value::NameMap;
 
@@ -17,8 +17,8 @@ pub(crate) struct Finder<'a> {
     pub(crate) host: &'a dyn Host,
     /// For each list that was searched, its texts by their digests.
     lists: RefCell<NameMap<NameMap<Vec<String>>>>,
-    /// The directories that were resolved.
-    directories: RefCell<NameMap<String>>,
+    /// The paths that were resolved.
+    resolved: RefCell<NameMap<String>>,
 }
 
 /// A recorded thing that is on the machine.
@@ -39,7 +39,7 @@ impl<'a> Finder<'a> {
             cache,
             host,
             lists: RefCell::default(),
-            directories: RefCell::default(),
+            resolved: RefCell::default(),
         }
     }
 
@@ -66,12 +66,26 @@ impl<'a> Finder<'a> {
 
     /// A path without symlinks in its directory, as `/usr/lib/a` for `/lib/a`.
     pub(crate) fn real(&self, path: &str) -> String {
-        let (directory, mut known) = (path::parent(path), self.directories.borrow_mut());
-        let real = known.or_default(&directory);
+        path::join(&[&self.target(&path::parent(path)), path::name(path)])
+    }
+
+    /// A path without any symlinks.
+    pub(super) fn target(&self, path: &str) -> String {
+        let mut known = self.resolved.borrow_mut();
+        let real = known.or_default(path);
         if real.is_empty() {
-            *real = real_path::of(&directory, self.host).unwrap_or(directory);
+            *real = real_path::of(path, self.host).unwrap_or_else(|_| path.into());
         }
-        path::join(&[real, path::name(path)])
+        real.clone()
+    }
+
+    /// The spelling of a key that all paths to its thing share. A part of a file is behind any
+    /// symlink.
+    pub(super) fn real_key(&self, key: &str) -> String {
+        match key.split_once('\0') {
+            Some((file, part)) => things::key(&[&self.target(file), part]),
+            None => self.real(key),
+        }
     }
 }
 
@@ -90,6 +104,15 @@ impl Found {
             needs: [path.into()].into(),
             is_whole_file: true,
             ..Self::with([path.into(), finder.real(path)])
+        }
+    }
+
+    /// A line or a block, whose `key` starts with its file.
+    pub(crate) fn part(key: &str, finder: &Finder<'_>) -> Self {
+        let (file, real) = (key.split('\0').next().unwrap_or(key), finder.real_key(key));
+        Self {
+            needs: [file.into(), finder.target(file), real.clone()].into(),
+            ..Self::with([key.into(), real])
         }
     }
 

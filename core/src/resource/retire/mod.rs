@@ -17,11 +17,13 @@ use crate::host::Host;
 use crate::text::secret::Secrets;
 use crate::value::NameSet;
 
+mod editors;
 mod entry;
 mod finder;
 mod list;
 mod plain;
 
+use editors::Editors;
 pub(crate) use entry::{Entry, identity_in, start_of_lines};
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
 pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
@@ -86,6 +88,7 @@ pub(crate) struct Site {
     pub(crate) is_after_run: bool,
     /// The type, name and part of each own thing that a verdict may ask for.
     own: NameSet,
+    editors: Editors,
 }
 
 /// What becomes of a dropped thing.
@@ -174,6 +177,12 @@ impl Site {
         self.own.contains(&key(&[kind, name, part]))
     }
 
+    /// Lets the site also have its things under the paths to which its symlinks lead.
+    pub(crate) fn resolve_links(&mut self, finder: &Finder<'_>) {
+        self.editors.find_files(&mut self.things, finder);
+        self.things.mark_real_paths(&|key| finder.real_key(key));
+    }
+
     /// Adds what a resource names and covers.
     pub(crate) fn add(
         &mut self,
@@ -184,6 +193,9 @@ impl Site {
     ) {
         self.things.add_marks(resource, detail, host);
         plain::name(resource, &mut self.things);
+        if self.is_after_run {
+            self.editors.add(resource);
+        }
         // Only the machine tells which files these types write, such as the link that enables a
         // service. Before the run, such a file may go, since its resource writes it again.
         if self.is_after_run && !resource.kind.is_path {

@@ -269,15 +269,18 @@ impl Things {
         self.is_named(key) || above(key).any(|holder| self.marks(holder).has(Mark::Covers))
     }
 
-    /// Also names each named path in its `real` spelling.
-    pub(crate) fn name_real_paths(&mut self, real: &dyn Fn(&str) -> String) {
-        let named = self
-            .marks
-            .keys()
-            .filter(|key| is_path(key) && self.is_named(key));
-        let others = named.filter_map(|path| Some(real(path)).filter(|real| **real != **path));
-        for path in others.collect::<Vec<_>>() {
-            self.names(&path);
+    /// Repeats in the `real` spelling what is named, covered or unknown at each path and in each file.
+    pub(crate) fn mark_real_paths(&mut self, real: &dyn Fn(&str) -> String) {
+        let paths = self.marks.iter().filter(|(key, _)| key.starts_with('/'));
+        let others = paths.filter_map(|(key, marks)| {
+            Some((real(key), *marks)).filter(|(real, _)| **real != **key)
+        });
+        for (key, marks) in others.collect::<Vec<_>>() {
+            for mark in [Mark::Named, Mark::Covers, Mark::Unknown] {
+                if marks.has(mark) {
+                    self.mark(&key, &[mark]);
+                }
+            }
         }
     }
 

@@ -73,10 +73,8 @@ impl Retire for File {
         }
         Ok(match entry.word(0) {
             CONTENT | "path" => Some(Found::at(path, finder)),
-            BLOCK | SEED => Self::digest(entry, finder)?.map(|_| {
-                let marks = [path, entry.word(1), entry.word(2)].join("\n");
-                Found::with([key(&[path, BLOCK, &marks])]).within(path)
-            }),
+            BLOCK | SEED => Self::digest(entry, finder)?
+                .map(|_| Found::part(&key(&[path, BLOCK, entry.word(1), entry.word(2)]), finder)),
             _ => Some(Found::with([key(&[path, &entry.part.join("\0")])]).within(path)),
         })
     }
@@ -94,6 +92,12 @@ impl Retire for File {
         }
         let mut whole = finder.host.digest(&entry.name)?;
         whole.truncate(DIGITS);
+        // A symlink may later lead to somebody else's file with the same content.
+        let is_link = |found: Stat| found.kind == FileKind::Symlink;
+        if follows(entry) && finder.host.stat(&entry.name)?.is_some_and(is_link) {
+            let real = real_path::of(&entry.name, finder.host)?;
+            whole = digest(key(&[&real, &whole]).as_bytes());
+        }
         Ok(Some(whole))
     }
 

@@ -22,7 +22,8 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
     }
     match (file.into, file.ensure) {
         (Some(Part::Block), _) => {
-            let own = key(&[path, "block", &block::marks(file, common)]);
+            let region = block::region_of(file, common);
+            let own = key(&[path, "block", region.comment, region.id]);
             to.entry(Noun::The("block"), &own, path, is_wanted);
         }
         (Some(part), _) => {

@@ -60,7 +60,7 @@ impl Retire for Line {
         let own = texts.first().map(|text| key(&[file, LINE, TEXT, text]));
         Ok(own.map(|own| Found {
             texts,
-            ..Found::with([own]).within(file)
+            ..Found::part(&own, finder)
         }))
     }
 
