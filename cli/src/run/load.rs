@@ -8,6 +8,7 @@ use ccm_core::engine::Loaded;
 use ccm_core::host::{Clock, Processes};
 use ccm_core::manifest::Handover;
 use ccm_core::parts::RETIRES;
+use ccm_core::roster::compose::roster_of;
 use ccm_core::roster::is_of_mesh;
 use ccm_core::span::Source;
 use ccm_core::text::address::{END_OF_REPOSITORY, END_OF_TOP, SENT, has_scheme, is_remote};
@@ -45,6 +46,8 @@ pub(crate) struct Loader {
     repository: RefCell<Option<Repository>>,
     /// The modules of a machine that also has its own manifest.
     modules: RefCell<Option<Loaded>>,
+    /// What identifies the mesh of the top manifest, if its path or address does not.
+    pub(crate) mesh_origin: RefCell<Option<String>>,
     pub(crate) guard: Guard,
 }
 
@@ -173,6 +176,13 @@ impl Loader {
         console: &Console,
         mut top: Loaded,
     ) -> Result<Loaded> {
+        if RETIRES && is_of_mesh(&top.source) {
+            // A pipe has no place, so each revision counts as a mesh of its own.
+            let is_piped = path::name(&top.identity) == "-" || top.identity.starts_with("/dev/");
+            if let Some(origin) = roster_of(&top.source).or(is_piped.then(|| top.source.text())) {
+                self.mesh_origin.replace(Some(origin.into()));
+            }
+        }
         let mut is_last = false;
         while let Some(handover) = Handover::of(&top.source) {
             if is_last {
@@ -298,6 +308,9 @@ impl Loader {
                 digest: Some(seal.digest.clone()),
             };
             self.guard.admit(&identity, bundle)?;
+            if is_named {
+                self.mesh_origin.replace(Some(seal.name.clone()));
+            }
             let pairs = [
                 ("bundle", seal.name.clone()),
                 ("version", seal.version.to_string()),
@@ -382,6 +395,7 @@ impl Loader {
                 digest: seal.digest.clone(),
             };
             self.guard.admit(identity, bundle)?;
+            self.mesh_origin.replace(Some(seal.name.clone()));
             self.sealed.borrow_mut().push(kept.folder.clone());
         } else {
             self.guard.admit_unsigned(identity, identity);

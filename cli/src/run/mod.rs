@@ -488,6 +488,9 @@ impl<'a> Setup<'a> {
             .filter(|_| retire::may_retire(&loaded.source))
         {
             session.set_own_facts(misleading::own_facts(facts));
+            if let Some(origin) = loader.mesh_origin.borrow().clone() {
+                session.set_mesh_origin(origin);
+            }
         }
         let checks = if run.mode.health_only {
             Checks::None

@@ -22,6 +22,7 @@ use crate::names::{Fuel, NoFunctions};
 use crate::span::Source;
 use crate::text::nearest::hint;
 use crate::text::region::{self, Position, Region};
+use crate::text::sha256;
 use crate::value::{NameMap, NameSet, Text, Value};
 use crate::yaml::{self, Node};
 
@@ -40,8 +41,30 @@ ccm:
 /// Whether a top manifest is all that a mesh has for a machine.
 #[must_use]
 pub fn is_of_mesh(top: &Source) -> bool {
-    top.is_handed_over() || top.text().starts_with(COMPOSED_HEAD) || top.text() == NOTHING
+    top.is_handed_over()
+        || top.text().starts_with(COMPOSED_HEAD)
+        || top.text().starts_with(head(NOTHING))
 }
+
+/// Adds a digest of `roster` to the first line of a composed manifest. It tells a machine which mesh
+/// the manifest is of, where the manifest's own name does not.
+#[must_use]
+pub fn with_roster(manifest: &str, roster: &str) -> String {
+    let (head, rest) = manifest.split_at(head(manifest).len());
+    [head, ROSTER, &sha256(roster.as_bytes()), rest].concat()
+}
+
+/// The digest that [`with_roster`] has added.
+#[must_use]
+pub fn roster_of(manifest: &Source) -> Option<&str> {
+    Some(head(manifest.text()).rsplit_once(ROSTER)?.1)
+}
+
+fn head(text: &str) -> &str {
+    text.lines().next().unwrap_or_default()
+}
+
+const ROSTER: &str = " Roster: ";
 
 /// A validated roster (`mesh.yaml`), with the modules that its machines run.
 #[derive(Debug)]

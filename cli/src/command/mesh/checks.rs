@@ -14,6 +14,7 @@ use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::source::encrypted::load_overlay;
 
+use super::files::MeshFiles;
 use crate::console::logger::Console;
 use crate::console::problem;
 use crate::run::guard::Guard;
@@ -65,6 +66,8 @@ pub(super) struct Manifests<'a> {
     network: Network<'a>,
     /// The folder of the record, where relative paths start.
     pub(super) directory: String,
+    /// The roster that each manifest must name, since it gets no address or file of its own.
+    pub(super) marking: Option<&'a MeshFiles>,
 }
 
 impl<'a> Manifests<'a> {
@@ -74,6 +77,7 @@ impl<'a> Manifests<'a> {
             mesh,
             network,
             directory,
+            marking: None,
         }
     }
 
@@ -90,7 +94,11 @@ impl<'a> Manifests<'a> {
         } else {
             composition.yaml()?
         };
-        Ok(Source::of_file(format!("mesh:{node}"), text))
+        let marked = self.marking.map(|files| files.mark(&text)).transpose()?;
+        Ok(Source::of_file(
+            format!("mesh:{node}"),
+            marked.unwrap_or(text),
+        ))
     }
 }
 

@@ -3,9 +3,11 @@
 use std::path::Path;
 
 use ccm_core::host::Files;
+use ccm_core::roster::compose::with_roster;
 use ccm_core::roster::module::BUILT_IN;
 use ccm_core::roster::{Mesh, Module, Record};
 use ccm_core::span::Source;
+use ccm_core::text::address::has_scheme;
 use ccm_core::text::path;
 use ccm_core::yaml::{self, Limits};
 use ccm_core::{Error, Result};
@@ -14,6 +16,7 @@ use ccm_platform::{Linux, facts, trusted};
 
 use crate::console::logger::{Console, Level};
 use crate::console::problem;
+use crate::run::environment::absolute;
 use crate::run::{inputs, load};
 
 pub(super) struct MeshFiles {
@@ -61,6 +64,19 @@ impl MeshFiles {
             record: String::new(),
             modules,
             must_be_whole: false,
+        })
+    }
+
+    /// Marks a manifest that `apply` or `push` has composed as one of this roster.
+    pub(super) fn mark(&self, manifest: &str) -> Result<String> {
+        let record = &self.record;
+        Ok(if has_scheme(record) {
+            with_roster(manifest, record)
+        } else if Path::new(record).is_file() {
+            with_roster(manifest, &path::clean(&absolute(record)?))
+        } else {
+            // A pipe has no place, so each revision counts as a mesh of its own.
+            with_roster(manifest, manifest)
         })
     }
 

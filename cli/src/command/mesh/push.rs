@@ -33,7 +33,8 @@ pub(crate) fn run(mut call: Call, console: &Console) -> Result<u8> {
     settings.batches = batches(&mut call, nodes.len())?;
     (call.command, call.arguments) = (vec!["apply"], vec!["mesh".into()]);
     let request = job::request(&mut call, &mut settings, host, console)?;
-    let manifests = Manifests::of(&mesh, &files.record);
+    let mut manifests = Manifests::of(&mesh, &files.record);
+    manifests.marking = Some(&files);
     let mut sites = Sites::of(&manifests, host)?;
     request
         .files

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use ccm_core::engine::retire;
 use ccm_core::engine::undo::{self, Etc, Extent, Handles, Options, Reason, Undone};
 use ccm_core::host::{Files, Processes};
 use ccm_core::resource::hostname;
@@ -190,9 +191,21 @@ fn carry_out(
     let has_rebooted = has_rebooted(record, cause);
     let (mut files, mut host, displaced) = prepare(record, cause, console);
     let (mut has_failed, mut warnings) = (false, Vec::new());
+    let sites = (cause == RollbackCause::Later)
+        .then(|| record.changed_sites())
+        .flatten();
     let mut restore = |at| {
         if let Some(disks) = &mut disks {
             disks.before_restore(at, record);
+        }
+        if let Some(path) = sites
+            .as_deref()
+            .filter(|it| record.contents.path(at) == Some(it))
+        {
+            let old = record.contents.content(at, u64::MAX).unwrap_or_default();
+            let merged = retire::undo_record(path, &old, &mut files);
+            has_failed |= merged.is_err();
+            return merged;
         }
         let restored = displaced.check(record, at);
         let restored =

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use ccm_core::Result;
+use ccm_core::engine::retire;
 use ccm_core::engine::undo::{Changes, Policy, Reason, Stored, texts};
 use ccm_core::text::secret::{Secrets, hide_credentials};
 use ccm_core::text::time::Timestamp;
@@ -162,11 +163,21 @@ impl Record {
             .try_for_each(|entry| self.run.note(entry))
     }
 
-    /// As [`Contents::changed_since`], with the account files.
+    /// As [`Contents::changed_since`], with the account files, and without the record of sites.
     pub(crate) fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
         let mut paths = self.contents.changed_since(if_unknown);
+        let sites = retire::record_path(&Linux::new());
+        paths.retain(|path| Some(*path) != sites.as_deref());
         paths.extend(self.changes.edited_accounts(&Linux::new()));
         paths
+    }
+
+    /// The path of the record of sites, if the journal has it, and a later run may have changed it.
+    pub(super) fn changed_sites(&self) -> Option<String> {
+        // No other run starts while this one is open.
+        let if_unknown = !self.was_rejected_while_open();
+        let changed = |path: &String| self.contents.changed_since(if_unknown).contains(&&**path);
+        retire::record_path(&Linux::new()).filter(changed)
     }
 
     /// Returns the text field `key` of the journal's header, or an empty string if it is missing.

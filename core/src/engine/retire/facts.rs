@@ -13,15 +13,16 @@ use crate::engine::{Run, Session};
 use crate::host::Files;
 use crate::need;
 use crate::resource::retire::start_of_lines;
+use crate::roster::is_of_mesh;
 use crate::span::Source;
 use crate::value::NameSet;
 
-/// Whether a top manifest may have the key `retire`. Only then does a run need
+/// Whether a top manifest may have the key `retire`, or is that of a mesh. Only then does a run need
 /// [`Session::set_own_facts`] and [`recorded_facts`].
 #[must_use]
 pub fn may_retire(manifest: &Source) -> bool {
     need!("retire", false);
-    manifest.text().contains("retire")
+    is_of_mesh(manifest) || manifest.text().contains("retire")
 }
 
 /// The own facts that the machine had in the last run of any site.
@@ -40,14 +41,21 @@ impl Session {
 }
 
 impl Retiring {
-    /// Records the facts of this run, and notes which of the earlier ones have vanished.
+    /// Notes which of the recorded facts have vanished.
+    pub(super) fn find_vanished_facts(&mut self, session: &Session) {
+        if let Some(own) = session.own_facts.get() {
+            self.vanished = self.entries_of(KIND);
+            self.vanished.retain(|entry| !own.contains(&entry.name));
+        }
+    }
+
+    /// Records the facts of this run. A mesh without blocks needs no record.
     pub(super) fn record_facts(&mut self, session: &Session) {
-        let Some(own) = session.own_facts.get().filter(|_| self.reach.key.is_some()) else {
-            return;
-        };
-        self.vanished = self.entries_of(KIND);
-        self.vanished.retain(|entry| !own.contains(&entry.name));
-        own.iter().for_each(|name| self.claim(KIND, name));
+        if let Some(own) = session.own_facts.get()
+            && (self.reach.key.is_some() || self.has_blocks_of(self.reach.site()))
+        {
+            own.iter().for_each(|name| self.claim(KIND, name));
+        }
     }
 
     /// A fact that the last run had, and that this run has tried to read in vain.

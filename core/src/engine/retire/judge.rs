@@ -159,7 +159,7 @@ impl Retiring {
             match (table.verdict)(&thing, &view.site, finder) {
                 Verdict::Retire => {
                     let Some(other) = view.site.relying_on(&thing, finder) else {
-                        return Self::judge_content(thing, finder, to);
+                        return self.judge_content(thing, finder, to);
                     };
                     to.stays(entry, format!("{other} relies on it"));
                     // The other lines of a block must still go.
@@ -180,18 +180,16 @@ impl Retiring {
     }
 
     /// Retires an own thing, unless its content is no longer what the site has written.
-    fn judge_content(thing: Dropped, finder: &Finder<'_>, to: &mut Judgement) {
+    fn judge_content(&self, thing: Dropped, finder: &Finder<'_>, to: &mut Judgement) {
         let entry = &thing.entry;
         match (Table::named(&entry.kind).digest)(entry, finder) {
             Ok(now) if now == entry.digest && now.as_deref() != Some("") => to.retired.push(thing),
             Ok(_) if entry.digest.as_deref() == Some("") => to.stays(
                 entry,
-                "its content was never recorded. Remove it, or list it in `retire.keep`",
+                self.reach
+                    .or_keep("its content was never recorded. Remove it"),
             ),
-            Ok(_) => to.stays(
-                entry,
-                "it was edited. Remove it, or list it in `retire.keep`",
-            ),
+            Ok(_) => to.stays(entry, self.reach.or_keep("it was edited. Remove it")),
             Err(error) => to.stays(entry, unreadable(&error)),
         }
     }

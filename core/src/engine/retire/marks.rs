@@ -102,7 +102,9 @@ impl Retiring {
         if let Some(error) = self.unreadable.take() {
             let title = &*private.hide(&resource.id()).into_owned();
             let error = private.hide(&error.to_string()).into_owned();
-            let text = &format!("the record for `retire` lacks the digest of {title}: {error}");
+            let text = &format!(
+                "the content of {title} is not recorded, so it stays if it is dropped: {error}"
+            );
             stage.observer.note(&Note::Warning { title, text });
         }
         if has_secret_name && self.reach.key.is_some() {

@@ -10,14 +10,16 @@
 //! ```
 //!
 //! A run in which every entry is named skips both phases. `survey` evaluates resources outside of
-//! their turn, `reach` knows the run's sites, `refreshes` makes services follow a retirement, and
-//! `facts` holds all retirements while a fact is missing. What differs between the types is in
-//! `resource::retire`.
+//! their turn, `reach` knows the run's sites, `mesh` tells meshes apart, `keep` finds what is
+//! kept, `refreshes` makes services follow a retirement, and `facts` holds all retirements while a
+//! fact is missing. What differs between the types is in `resource::retire`.
 
 mod ahead;
 mod facts;
 mod judge;
+mod keep;
 mod marks;
+mod mesh;
 mod phase;
 mod reach;
 mod record;
@@ -34,20 +36,21 @@ use alloc::vec::Vec;
 
 use self::ahead::Ahead;
 pub use self::facts::{may_retire, recorded_facts};
+pub use self::mesh::has_mesh_blocks;
 pub(super) use self::phase::{Phase, require_allowed, retire};
 pub(super) use self::reach::Reach;
-pub use self::reach::has_mesh_blocks;
 use self::record::{Fault, Record};
 use self::refreshes::Refreshes;
 pub(super) use self::refreshes::{causes, end_refresh, has_late_refresh, is_late, may_be_late};
 use self::save::Saves;
+pub use self::save::{record_path, undo_record};
 pub(super) use self::steps::{before_change, before_step, enter_role, leave_role, note};
 use super::{Note, Plan, Run, Stage};
 use crate::error::Error;
 use crate::manifest::Retire;
 use crate::need;
 use crate::resource::Ready;
-use crate::resource::retire::{Entry, Origin, Site, start_of_lines};
+use crate::resource::retire::{Entry, MESH, Origin, Site, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
 use crate::roster::is_of_mesh;
 
@@ -69,6 +72,8 @@ pub(super) struct Retiring {
     gap: Option<String>,
     /// Whether a resource has failed, or was skipped for `require`.
     has_failure: bool,
+    /// Whether the run has changed a block.
+    has_changed_block: bool,
     /// Whether the latest `apply` has begun its manifest.
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
@@ -118,7 +123,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
     let mut state = Retiring {
         reach: Reach {
             key: plan.retire.get().map(|key| at_home(key, plan, stage)),
-            is_mesh,
+            mesh: is_mesh.then(|| mesh::site(run, stage.session)),
         },
         is_real: run.mode.changes(),
         is_whole: !stage.session.selection.is_partial(),
@@ -128,6 +133,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         view: None,
         gap: None,
         has_failure: false,
+        has_changed_block: false,
         has_role_run: false,
         origins: BTreeMap::new(),
         unreadable: None,
@@ -137,9 +143,10 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         saves: Saves::default(),
     };
     if state.reach.key.is_some() || state.record.len() > 0 {
+        state.keep_real_paths(&stage.session.cache, &*stage.host);
         state.look_ahead(plan, run, stage);
         state.begin_refreshes();
-        state.record_facts(stage.session);
+        state.find_vanished_facts(stage.session);
     }
     stage.session.retiring.set(Box::new(state));
 }
@@ -155,10 +162,18 @@ pub(super) fn end(is_complete: bool, run: &Run, stage: &mut Stage<'_>) {
         state.end_refreshes(has_seen_all);
         if has_seen_all {
             state.forget_unread_facts(run);
+            state.report_other_meshes(stage);
         }
         if let Err(error) = state.save(stage) {
-            let error = error.doing("the record for `retire` is not saved");
-            stage.observer.note(&Note::Fault(&error));
+            let text = match state.reach.key {
+                Some(_) => "the record for `retire` is not saved",
+                None if state.has_changed_block => {
+                    "the blocks of the mesh are not recorded, so they may stay when it drops them"
+                }
+                // Without the key, a machine may never have had a writable state directory.
+                None => return,
+            };
+            stage.observer.note(&Note::Fault(&error.doing(text)));
         }
     });
     stage.session.retiring.take();
@@ -186,7 +201,10 @@ fn load(plan: &Plan, stage: &mut Stage<'_>) -> Option<Record> {
         None if plan.retire.get().is_none() => return None,
         None => Error::invalid("this user has no state directory"),
     };
-    let error = error.doing("nothing is recorded or retired");
+    let error = error.doing(match plan.retire.get() {
+        Some(_) => "nothing is recorded or retired",
+        None => "the blocks that the mesh has dropped stay",
+    });
     stage.observer.note(&Note::Fault(&error));
     None
 }
@@ -207,7 +225,7 @@ fn at_home(key: &Retire, plan: &Plan, stage: &Stage<'_>) -> Retire {
             *pattern = [kind, "#", &path].concat();
         }
     }
-    key
+    keep::with_clean_paths(key)
 }
 
 impl Retiring {
@@ -224,6 +242,9 @@ impl Retiring {
         let new = Entry::new(kind, name, &[]);
         let slot = self.record.find(&new.identity());
         let mut entry = slot.and_then(|slot| self.record.entry(slot)).unwrap_or(new);
+        // A roster that has moved has left its blocks to its new site.
+        let is_in_use = |site: &String| !site.starts_with(MESH) || self.has_blocks_of(site);
+        entry.sites.retain(is_in_use);
         entry.add_site(self.reach.site());
         self.record.put(&entry);
     }

@@ -88,6 +88,7 @@ impl Retiring {
             }
             return Vec::new();
         }
+        self.spare_kept(&mut view, &finder);
         let mut judgement = self.judge(&mut view, &finder);
         let missing_fact = self.missing_fact(run);
         let waits = |thing: &mut Dropped| {
@@ -160,6 +161,9 @@ impl Retiring {
                     match guard(logins, &resource, thing, finder) {
                         // A resource of the run may open another way in.
                         Err(_) if phase == Phase::First => continue,
+                        Err(error) if self.reach.key.is_some() => {
+                            Some(error.with_hint("`retire.keep` lets it stay"))
+                        }
                         result => result.err(),
                     }
                 }

@@ -1,13 +1,13 @@
 //! Which things a run records, and so can retire. `check --since` asks this without a machine.
 
-use super::record;
-use crate::host::Files;
+use alloc::string::String;
+
+use super::keep::with_clean_paths;
 use crate::manifest::{Document, Retire, Unknown};
-use crate::need;
 use crate::parts::{ForRetire, RETIRES};
-use crate::resource::retire::{Claim, Entry, Listed, endings, start_of_lines};
+use crate::resource::Ready;
+use crate::resource::retire::{Claim, Entry, Listed, MESH, endings};
 use crate::resource::things::{Ending, Noun};
-use crate::resource::{Ready, contents};
 use crate::roster::{COMPOSED_HEAD, is_of_mesh};
 use crate::span::Source;
 
@@ -15,7 +15,8 @@ use crate::span::Source;
 #[derive(Debug)]
 pub(in crate::engine) struct Reach {
     pub(super) key: Option<Retire>,
-    pub(super) is_mesh: bool,
+    /// The site of the blocks, in a run of a mesh.
+    pub(super) mesh: Option<String>,
 }
 
 impl Reach {
@@ -25,8 +26,10 @@ impl Reach {
         let mut reach = ForRetire::default();
         if RETIRES {
             reach.set(Self {
-                key: key(new).filter(|new| key(old).is_some_and(|old| old.site == new.site)),
-                is_mesh: is_of_mesh(old) && is_of_mesh(new),
+                key: key(new)
+                    .filter(|new| key(old).is_some_and(|old| old.site == new.site))
+                    .map(with_clean_paths),
+                mesh: (is_of_mesh(old) && is_of_mesh(new)).then(|| MESH.into()),
             });
         }
         reach
@@ -43,23 +46,30 @@ impl Reach {
     /// The site under which a thing is recorded, if any.
     pub(super) fn site_of(&self, thing: &Listed<'_>, resource: &Ready) -> Option<&str> {
         let source = &resource.common.site.source;
-        if self.is_mesh && thing.is_block() && source.text().starts_with(COMPOSED_HEAD) {
-            return Some(MESH);
+        if self.mesh.is_some() && thing.is_block() && source.text().starts_with(COMPOSED_HEAD) {
+            return self.mesh.as_deref();
         }
         self.key.as_ref().map(|key| &*key.site)
     }
 
     /// The site under which the run stores what belongs to no thing.
     pub(super) fn site(&self) -> &str {
-        self.key.as_ref().map_or(MESH, |key| &key.site)
+        let site = self.key.as_ref().map(|key| &*key.site);
+        site.or(self.mesh.as_deref()).unwrap_or_default()
     }
 
     pub(super) fn has_site(&self, site: &str) -> bool {
-        site == self.site() || (self.is_mesh && site == MESH)
+        site == self.site() || self.mesh.as_deref() == Some(site)
     }
 
     pub(super) fn has(&self, entry: &Entry) -> bool {
         entry.sites.iter().any(|site| self.has_site(site))
+    }
+
+    /// Adds `keep` to the ways out that `text` ends with, unless the run has no key to put it in.
+    pub(super) fn or_keep(&self, text: &str) -> String {
+        let other = self.key.as_ref().map(|_| ", or list it in `retire.keep`");
+        [text, other.unwrap_or_default()].concat()
     }
 
     /// The mark that `keep` or `adopt` gives an entry.
@@ -82,16 +92,3 @@ impl Reach {
         }
     }
 }
-
-/// Whether the record has any block of a mesh, so that even a machine without modules needs a run.
-#[must_use]
-pub fn has_mesh_blocks(files: &dyn Files) -> bool {
-    need!("retire", false);
-    let entries = record::peek(&start_of_lines(contents::KIND, None), files);
-    entries
-        .iter()
-        .any(|entry| entry.sites.iter().any(|site| site == MESH))
-}
-
-/// The site of a mesh's blocks. No manifest can have that name.
-const MESH: &str = "mesh:blocks";

@@ -1,9 +1,16 @@
 //! Decides when the record is written, and puts it into the journal, so that an undo brings it back
 //! with its things.
 
+use alloc::string::String;
+
 use super::Retiring;
+use super::record::{self, Record};
 use crate::engine::Stage;
 use crate::error::Result;
+use crate::host::Files;
+use crate::need;
+use crate::resource::Type;
+use crate::resource::retire::Entry;
 use crate::value::Map;
 
 #[derive(Debug, Default)]
@@ -33,6 +40,7 @@ impl Retiring {
             return Ok(());
         }
         (self.saves.count, self.saves.waiting) = (self.saves.count + 1, 0);
+        self.record_facts(stage.session);
         let host = &mut *stage.host;
         if let Some(text) = self.record.changed_text(host)? {
             host.make_writable()?;
@@ -53,6 +61,60 @@ impl Retiring {
         self.record.set_saved();
         Ok(())
     }
+}
+
+/// The path of the record, unless there can be none.
+#[must_use]
+pub fn record_path(files: &dyn Files) -> Option<String> {
+    need!("retire", None);
+    record::path(files)
+}
+
+/// Takes a run out of a record that later runs have changed. `old` is the record before that run.
+///
+/// Nothing tells which run has made which difference. So a thing is own only if both versions say
+/// so, and a digest in which they differ is taken again by the next run.
+///
+/// # Errors
+/// When the record cannot be written.
+pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> {
+    need!("retire", Ok(()));
+    let Ok(mut record) = Record::read(path, files) else {
+        return Ok(());
+    };
+    let old = String::from_utf8_lossy(old);
+    let things = old.lines().filter_map(Entry::parse);
+    for before in things.filter(|entry| Type::from_name(&entry.kind).is_some()) {
+        let slot = record.find(&before.identity());
+        let entry = match slot.and_then(|slot| record.entry(slot)) {
+            Some(now) => Entry {
+                is_own: now.is_own && before.is_own,
+                is_secret: now.is_secret || before.is_secret,
+                digest: if now.digest == before.digest {
+                    before.digest
+                } else {
+                    Some(String::new())
+                },
+                ..now
+            },
+            None => Entry {
+                is_own: false,
+                ..before
+            },
+        };
+        let slot = record.put(&entry);
+        record.slot(slot).is_named = true;
+    }
+    for slot in 0..record.len() {
+        if let Some(new) = record.entry(slot).filter(|_| record.is_open(slot)) {
+            record.put(&Entry {
+                is_own: false,
+                ..new
+            });
+        }
+    }
+    let text = record.changed_text(files)?;
+    text.map_or(Ok(()), |text| files.write_state(path, text.as_bytes()))
 }
 
 /// The number of saves in a run before each must be worth its cost.

@@ -34,6 +34,7 @@ pub(in crate::engine) fn before_change(resource: &Ready, session: &mut Session, 
     }
     let (finder, origins) = (Finder::new(&session.cache, host), &mut state.origins);
     let receive = &mut |thing: Listed<'_>| {
+        state.has_changed_block |= thing.is_block();
         if thing.origin != Origin::Found {
             // In a batch, several changes come before the first event.
             origins.entry(thing.identity()).or_insert(thing.origin);

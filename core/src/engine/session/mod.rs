@@ -91,6 +91,8 @@ pub struct Session {
     pub(super) retiring: ForRetire<Box<Retiring>>,
     /// See [`Session::set_own_facts`].
     pub(super) own_facts: ForRetire<NameSet>,
+    /// See [`Session::set_mesh_origin`].
+    pub(super) mesh_origin: ForRetire<String>,
     late: late::LateChanges,
     /// The subscribers of the current manifest that have run, and its roles that have some.
     pub(super) turns: Vec<Turn>,
@@ -208,6 +210,7 @@ impl Session {
             selection: self.selection.unread_copy(),
             predicted: PredictedState::for_rehearsal(),
             own_facts: self.own_facts.clone(),
+            mesh_origin: self.mesh_origin.clone(),
             is_rehearsal: true,
             ..Self::default()
         };

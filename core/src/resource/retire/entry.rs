@@ -32,12 +32,14 @@ pub(crate) struct Entry {
     pub(crate) properties: Vec<(String, String)>,
     /// The mark: whether a site has created the thing.
     pub(crate) is_own: bool,
-    /// Whether the text for which a digest stands has a secret.
+    /// Whether a text for which a digest stands has or had a secret.
     pub(crate) is_secret: bool,
     /// The digest of what the site has written.
     pub(crate) digest: Option<String>,
     /// The services that subscribe to the thing by name, sorted.
     pub(crate) subscribers: Vec<String>,
+    /// Whether another mesh has warned of the block.
+    pub(crate) is_reported: bool,
 }
 
 impl Entry {
@@ -72,6 +74,7 @@ impl Entry {
             is_secret: stored.flag("secret") == Some(true),
             digest: stored.text("digest").map(Into::into),
             subscribers: stored.texts("subscribers"),
+            is_reported: stored.flag("reported") == Some(true),
         };
         line.starts_with(&entry.identity()).then_some(entry)
     }
@@ -89,7 +92,7 @@ impl Entry {
         push_details(&mut line, &words(&self.sites), resource, &properties);
         line += if self.is_own { "true" } else { "false" };
         if self.is_secret {
-            line += ",\"secret\":true";
+            line += SECRET;
         }
         if let Some(digest) = &self.digest {
             line += ",\"digest\":";
@@ -99,11 +102,19 @@ impl Entry {
             line += ",\"subscribers\":";
             push_list(&mut line, &words(&self.subscribers));
         }
+        if self.is_reported {
+            line += ",\"reported\":true";
+        }
         line + "}"
     }
 
     /// Takes what a resource of `site` says about the thing.
     pub(crate) fn describe(&mut self, thing: &Listed<'_>, site: &str) {
+        // A block has one content, so it belongs to one mesh.
+        if site.starts_with(MESH) && self.mesh() != Some(site) {
+            self.sites.retain(|other| !other.starts_with(MESH));
+            self.is_reported = false;
+        }
         // Two sites with different words would rewrite the record in turn.
         if self.sites.iter().all(|other| other == site) {
             let properties = thing.properties.iter();
@@ -120,6 +131,12 @@ impl Entry {
             self.sites.push(site.into());
             self.sites.sort_unstable();
         }
+    }
+
+    /// The site of the mesh that names the thing, if any.
+    pub(crate) fn mesh(&self) -> Option<&str> {
+        let mut sites = self.sites.iter().map(String::as_str);
+        sites.find(|site| site.starts_with(MESH))
     }
 
     /// The word of the part at `index`, or an empty text.
@@ -190,10 +207,14 @@ impl Listed<'_> {
         );
         let own = rest.strip_prefix(&*details);
         let own = own.filter(|own| !own.starts_with(OWN_WITHOUT_DIGEST));
+        let own = own.filter(|own| !self.is_secret || own.contains(SECRET));
         own.is_some_and(|own| mark.is_none_or(|mark| own.starts_with("true") == mark))
     }
 }
 
+/// The start of the site of a mesh. No manifest can give its site such a name.
+pub(crate) const MESH: &str = "mesh:";
+const SECRET: &str = r#","secret":true"#;
 /// The mark of an own thing whose digest could not be taken.
 const OWN_WITHOUT_DIGEST: &str = r#"true,"digest":"""#;
 

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Finder, Table, digest};
+use crate::render::has_expression;
 use crate::resource::system::accounts::Tables;
 use crate::resource::things::Detail;
 use crate::resource::{Common, Ready};
@@ -145,6 +146,13 @@ impl<'a> Lister<'a> {
 
     pub(crate) fn has_secret(&self, text: &str) -> bool {
         self.private.found_in(text).next().is_some()
+    }
+
+    /// Whether a content has a secret. A template that is not yet rendered may have any.
+    pub(crate) fn may_have_secret(&self, content: &str) -> bool {
+        let is_open =
+            || self.detail != Detail::All && !matches!(has_expression(content), Ok(false));
+        !self.private.is_empty() && (is_open() || self.has_secret(content))
     }
 
     /// The name under which the things of an account are stored.

@@ -24,7 +24,7 @@ mod list;
 mod plain;
 
 use editors::Editors;
-pub(crate) use entry::{Entry, identity_in, start_of_lines};
+pub(crate) use entry::{Entry, MESH, identity_in, start_of_lines};
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
 pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
 pub(crate) use user::{Logins, opens_login};

@@ -317,6 +317,7 @@ impl Retire for Link {
         if self.ensure == Ensure::Present {
             to.add(Listed {
                 origin: to.origin(|finder| matches!(finder.host.stat(path), Ok(None))),
+                is_secret: self.target.as_deref().is_some_and(|it| to.has_secret(it)),
                 ..Listed::new(Self::NAME, path, &[], Claim::IfCreated)
             });
         }
@@ -324,7 +325,13 @@ impl Retire for Link {
 
     fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
         let found = finder.host.stat(&entry.name)?;
-        Ok(found.map(|_| Found::at(&entry.name, finder)))
+        let target = entry
+            .is_secret
+            .then(|| finder.host.read_link(&entry.name).ok());
+        Ok(found.map(|_| Found {
+            texts: Vec::from_iter(target.flatten()),
+            ..Found::at(&entry.name, finder)
+        }))
     }
 
     fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {

@@ -11,6 +11,7 @@ use super::shared::SharedFile;
 use super::{Ensure, File, Part, block, things};
 use crate::error::Result;
 use crate::host::{FileKind, Stat};
+use crate::resource::diff::LARGEST;
 use crate::resource::retire::{
     Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire, Site, Verdict,
     digest,
@@ -32,11 +33,16 @@ impl Retire for File {
             properties: if self.follow { &[FOLLOW] } else { &[] },
             ..Listed::new(Self::NAME, path, part, claim)
         };
+        let is_secret = self
+            .content
+            .as_ref()
+            .is_some_and(|it| to.may_have_secret(&it.0));
         match self.into {
             None if self.ensure == Ensure::Present && self.manages_content() && self.replace => {
                 let is_missing = |it: &Finder<'_>| matches!(stat(path, self.follow, it), Ok(None));
                 to.add(Listed {
                     origin: to.origin(is_missing),
+                    is_secret,
                     ..listed(&[CONTENT], Claim::IfCreated)
                 });
             }
@@ -44,7 +50,10 @@ impl Retire for File {
             Some(Part::Block) => {
                 let Region { id, comment, .. } = block::region_of(self, to.common());
                 if self.replace {
-                    to.add(listed(&[BLOCK, comment, id], Claim::Always));
+                    to.add(Listed {
+                        is_secret,
+                        ..listed(&[BLOCK, comment, id], Claim::Always)
+                    });
                 } else {
                     to.add(listed(&[SEED, comment, id], Claim::Never));
                 }
@@ -71,12 +80,14 @@ impl Retire for File {
         {
             return Ok(None);
         }
-        Ok(match entry.word(0) {
+        let found = match entry.word(0) {
             CONTENT | "path" => Some(Found::at(path, finder)),
             BLOCK | SEED => Self::digest(entry, finder)?
                 .map(|_| Found::part(&key(&[path, BLOCK, entry.word(1), entry.word(2)]), finder)),
             _ => Some(Found::with([key(&[path, &entry.part.join("\0")])]).within(path)),
-        })
+        };
+        let texts = Vec::from_iter(secret_content(entry, finder)?);
+        Ok(found.map(|found| Found { texts, ..found }))
     }
 
     fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
@@ -133,6 +144,21 @@ impl Retire for File {
         }
         entry.retirement(&given, finder.host)
     }
+}
+
+/// The content of an entry with a secret, if a diff would show it. The run may no longer know the
+/// secret itself.
+fn secret_content(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
+    let is_shown =
+        |it: Stat| it.kind == FileKind::Regular && it.mode & 0o004 != 0 && it.size <= LARGEST;
+    if !entry.is_secret || !stat(&entry.name, follows(entry), finder)?.is_some_and(is_shown) {
+        return Ok(None);
+    }
+    let content = match entry.word(0) {
+        BLOCK => block_of(entry, finder)?,
+        _ => Some(finder.host.read(&entry.name, LARGEST)?),
+    };
+    Ok(content.map(|content| String::from_utf8_lossy(&content).into_owned()))
 }
 
 /// The content of an entry's block, if its file has the block.

@@ -95,7 +95,7 @@ impl<'a> Logins<'a> {
             if known.is_none() {
                 self.tables = tables;
                 self.replace(replaced.into_iter());
-                let hint = "give another account a key first, or list this in `retire.keep`";
+                let hint = "give another account a key first";
                 return Err(
                     Error::invalid(format!("refusing to close the last {what}")).with_hint(hint)
                 );
