@@ -7,9 +7,8 @@ use alloc::vec::Vec;
 
 use super::{Retiring, View};
 use crate::error::Error;
-use crate::host::Host;
 use crate::resource::retire::{Dropped, Entry, Finder, Found, Table, Verdict, start_of_lines};
-use crate::resource::things::{Fate, key};
+use crate::resource::things::{Fate, LINE, Mark, key};
 use crate::resource::{TYPES, Type};
 use crate::value::NameSet;
 
@@ -29,8 +28,8 @@ pub(super) struct Judgement {
 
 impl Judgement {
     /// The end of a warning that names the logins among the things to retire.
-    pub(super) fn open_logins(&self, host: &dyn Host) -> String {
-        let logins = self.retired.iter().filter(|thing| thing.is_login(host));
+    pub(super) fn open_logins(&self, finder: &Finder<'_>) -> String {
+        let logins = self.retired.iter().filter(|thing| thing.is_login(finder));
         let ids: BTreeSet<String> = logins.map(|thing| thing.entry.id()).collect();
         if ids.is_empty() {
             return String::new();
@@ -73,7 +72,7 @@ impl Retiring {
                     judgement.released.push(thing.entry);
                 }
                 Fate::Handled | Fate::Unknown => {
-                    if thing.entry.is_own && thing.is_login(finder.host) {
+                    if thing.entry.is_own && thing.is_login(finder) {
                         judgement.stays(&thing.entry, "it waits for a resource that was skipped");
                     }
                 }
@@ -106,7 +105,7 @@ impl Retiring {
             .filter(|it| !is_service(it))
         {
             if let Ok(Some(found)) = (Table::named(&entry.kind).find)(&entry, finder) {
-                spare(&found, view);
+                spare(&entry, &found, view);
             }
         }
     }
@@ -144,7 +143,7 @@ impl Retiring {
         let other = entry.sites.iter().find(|site| !self.reach.has_site(site));
         if self.reach.mark_of_entry(entry) == Some(false) {
             if table.joins {
-                spare(&thing.found, view);
+                spare(entry, &thing.found, view);
             }
         } else if let Some(other) = other {
             let path = &self.record.path;
@@ -152,7 +151,7 @@ impl Retiring {
                 "the site {other} still has it. If that site is gone, remove its name from {path}"
             );
             to.stays(entry, reason);
-            spare(&thing.found, view);
+            spare(entry, &thing.found, view);
         } else if to.needed.contains(&entry.name) {
             to.stays(entry, "a service that stays needs it");
         } else {
@@ -203,7 +202,7 @@ fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
     entry.is_own
         && found.is_whole_file
         && !is_link(entry)
-        && thing.is_login(finder.host)
+        && thing.is_login(finder)
         && !found.keys.iter().any(is_covered)
         && matches!(content(), Ok(Some(digest)) if !digest.is_empty())
 }
@@ -217,12 +216,16 @@ fn is_link(entry: &Entry) -> bool {
     kind.is_some_and(|kind| kind.passes_for_file && !kind.is_part)
 }
 
-/// Lets nothing retire what a thing needs.
-fn spare(found: &Found, view: &mut View) {
-    found
-        .needs
-        .iter()
-        .for_each(|key| view.site.things.names(key));
+/// Lets nothing retire what a thing needs, or what it has written into a file.
+fn spare(entry: &Entry, found: &Found, view: &mut View) {
+    let things = &mut view.site.things;
+    let in_files = found.keys.iter().filter(|key| key.starts_with('/'));
+    for key in found.needs.iter().chain(in_files) {
+        things.names(key);
+    }
+    if found.is_whole_file && entry.digest.is_some() && !is_link(entry) {
+        things.mark(&key(&[&entry.name, LINE]), &[Mark::Covers]);
+    }
 }
 
 fn unreadable(error: &Error) -> String {

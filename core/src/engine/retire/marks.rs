@@ -109,7 +109,14 @@ impl Retiring {
         }
         if has_secret_name && self.reach.key.is_some() {
             let title = &*private.hide(&resource.id()).into_owned();
-            let text = &format!("{title} has a secret in its name, so it is never retired");
+            let text = &if slots.is_empty() {
+                format!("{title} has a secret in its name, so it is never retired")
+            } else {
+                format!(
+                    "a group or another part of {title} has a secret in its name, so that part \
+                     stays if it alone is dropped"
+                )
+            };
             stage.observer.note(&Note::Warning { title, text });
         }
         (slots, is_recorded)
@@ -173,12 +180,25 @@ impl Retiring {
             // The further changes of a batch must not hide the edit either.
             self.origins.extend(origin.map(|it| (entry.identity(), it)));
         }
+        entry.is_own |= is_new && self.has_returned(&entry);
         entry.is_own = self.reach.mark(thing).unwrap_or(entry.is_own || is_created);
         let is_news = is_new || is_created || (is_written && entry.digest.is_some());
         self.saves.waiting += usize::from(entry.is_own && is_news);
         let slot = self.record.put(&entry);
         self.record.slot(slot).has_new_digest |= is_written;
         Some(slot)
+    }
+
+    /// Whether the thing of a new entry was own until it was retired. The record then forgets that.
+    fn has_returned(&mut self, entry: &Entry) -> bool {
+        let slot =
+            (entry.digest.as_ref()).and_then(|_| self.record.find(&entry.to_retired().identity()));
+        let Some(mut retired) = slot.and_then(|slot| self.record.entry(slot)) else {
+            return false;
+        };
+        retired.sites.clear();
+        self.record.put(&retired);
+        retired.digest == entry.digest
     }
 
     /// Whether a change with this origin makes a thing the site's own.

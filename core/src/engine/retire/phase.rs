@@ -30,6 +30,8 @@ pub(in crate::engine) enum Phase {
 pub(super) struct Running {
     phase: Phase,
     entries: Vec<Entry>,
+    /// What the record remembers of the things that outlast it.
+    retired: Vec<Entry>,
     /// Why its step must fail.
     refusal: Option<Error>,
 }
@@ -81,7 +83,7 @@ impl Retiring {
         if let Some(title) = &self.gap {
             let mut entries = self.open_slots().filter_map(|slot| self.record.entry(slot));
             if entries.any(|entry| entry.is_own) {
-                let logins = self.judge(&mut view, &finder).open_logins(finder.host);
+                let logins = self.judge(&mut view, &finder).open_logins(&finder);
                 let logins = stage.private().hide(&logins).into_owned();
                 let text = &format!("nothing is retired, since {title} cannot be read{logins}");
                 stage.observer.note(&Note::Warning { title, text });
@@ -92,7 +94,7 @@ impl Retiring {
         let mut judgement = self.judge(&mut view, &finder);
         let missing_fact = self.missing_fact(run);
         let waits = |thing: &mut Dropped| {
-            (phase == Phase::First || view.failed_login.is_some()) && thing.is_login(finder.host)
+            (phase == Phase::First || view.failed_login.is_some()) && thing.is_login(&finder)
         };
         let waiting: Vec<Dropped> = judgement.retired.extract_if(.., waits).collect();
         for thing in judgement.retired.iter().filter(|it| it.entry.is_secret) {
@@ -183,12 +185,15 @@ impl Retiring {
                     .require
                     .clone_from(services);
             }
+            let lasting = things.iter().filter(|it| it.found.outlasts_retirement);
+            let retired = lasting.map(|thing| thing.entry.to_retired()).collect();
             let entries: Vec<Entry> = things.into_iter().map(|thing| thing.entry).collect();
             self.begin_retirement(
                 &resource,
                 Running {
                     phase,
                     entries,
+                    retired,
                     refusal,
                 },
             );
@@ -222,6 +227,9 @@ impl Retiring {
             }
             self.release(entry);
         }
+        for entry in &running.retired {
+            self.record.put(entry);
+        }
     }
 }
 
@@ -250,7 +258,7 @@ fn guard(
 ) -> Result<()> {
     let logins = match logins {
         Ok(logins) => logins,
-        Err(error) if thing.is_login(finder.host) => return Err(error.copy()),
+        Err(error) if thing.is_login(finder) => return Err(error.copy()),
         Err(_) => return Ok(()),
     };
     let world = World::new(Value::Null, Value::Null, Map::new());

@@ -139,6 +139,18 @@ impl Entry {
         sites.find(|site| site.starts_with(MESH))
     }
 
+    /// The entry that remembers an own thing which has outlasted its retirement.
+    pub(crate) fn to_retired(&self) -> Self {
+        let mut retired = Self::new("retired", &self.name, &[&self.kind]);
+        retired.part.extend_from_slice(&self.part);
+        Self {
+            sites: self.sites.clone(),
+            is_own: true,
+            digest: self.digest.clone(),
+            ..retired
+        }
+    }
+
     /// The word of the part at `index`, or an empty text.
     pub(crate) fn word(&self, index: usize) -> &str {
         self.part.get(index).map_or("", |word| word)

@@ -15,7 +15,7 @@ use super::{Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::secret::Secrets;
-use crate::value::NameSet;
+use crate::value::NameMap;
 
 mod editors;
 mod entry;
@@ -86,8 +86,8 @@ pub(crate) struct Site {
     pub(crate) things: Things,
     /// Whether the resources have had their turn, and so put nothing back.
     pub(crate) is_after_run: bool,
-    /// The type, name and part of each own thing that a verdict may ask for.
-    own: NameSet,
+    /// The digest of each own thing that a verdict may ask for, by its type, name and part.
+    own: NameMap<Option<String>>,
     editors: Editors,
 }
 
@@ -155,11 +155,11 @@ impl Dropped {
     }
 
     /// Whether the thing is retired after the last resource, since a login may depend on it.
-    pub(crate) fn is_login(&self, host: &dyn Host) -> bool {
+    pub(crate) fn is_login(&self, finder: &Finder<'_>) -> bool {
         let Entry { kind, name, .. } = &self.entry;
         Type::from_name(kind).is_some_and(|kind| {
             kind.interaction.has_home
-                || (kind.is_path && grants_access(name, host))
+                || (kind.is_path && grants_access(name, finder))
                 || (self.found.is_whole_file && access::is_for_login(name))
         })
     }
@@ -169,12 +169,20 @@ impl Site {
     /// Notes that a thing has the mark.
     pub(crate) fn add_own(&mut self, entry: &Entry) {
         let part = entry.part.join("\0");
-        self.own.add(&key(&[&entry.kind, &entry.name, &part]));
+        let digest = self
+            .own
+            .or_default(&key(&[&entry.kind, &entry.name, &part]));
+        digest.clone_from(&entry.digest);
     }
 
     /// Whether the thing with this type, name and part has the mark.
     pub(crate) fn is_own(&self, kind: &str, name: &str, part: &str) -> bool {
-        self.own.contains(&key(&[kind, name, part]))
+        self.own.contains_key(&key(&[kind, name, part]))
+    }
+
+    /// The recorded digest of such a thing.
+    pub(crate) fn own_digest(&self, kind: &str, name: &str, part: &str) -> Option<&str> {
+        self.own.get(&key(&[kind, name, part]))?.as_deref()
     }
 
     /// Lets the site also have its things under the paths to which its symlinks lead.
@@ -211,8 +219,9 @@ impl Site {
 pub(crate) fn is_for_login(resource: &Ready, cache: &RunCache, host: &dyn Host) -> bool {
     let Ready { kind, common, .. } = resource;
     let is_whole = !kind.interaction.is_part && common.node("into").is_none();
+    let finder = Finder::new(cache, host);
     let is_login = |path: &str| {
-        grants_access(path, host)
+        grants_access(path, &finder)
             || access::of_file(path) != 0
             || (is_whole && access::is_for_login(path))
     };
@@ -252,9 +261,13 @@ pub(crate) fn endings(
     }
 }
 
-/// Whether a file has public keys, or the rules of sudo or doas.
-fn grants_access(path: &str, host: &dyn Host) -> bool {
-    path.contains("/authorized_keys") || path.contains("/doas.") || sudo::reads(path, host)
+/// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
+fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
+    path.contains("/authorized_keys")
+        || path.contains("/doas.")
+        || access::has_server(access::of_file(path))
+        || sudo::reads(path, finder.host)
+        || user::is_for_ssh(path, finder)
 }
 
 /// The reason for a thing that no site retires.

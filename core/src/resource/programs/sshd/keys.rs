@@ -36,16 +36,38 @@ impl Config {
         named.map_or(USUAL.into(), |all| all.iter().map(String::as_str).collect())
     }
 
+    /// The patterns of all lines of `AuthorizedKeysFile`, also of those in `Match` blocks.
+    pub(crate) fn named_key_patterns(&self) -> impl Iterator<Item = &str> {
+        let named = self.values_anywhere(KEYWORD).map(String::as_str);
+        named.filter(|pattern| !pattern.eq_ignore_ascii_case("none"))
+    }
+
     /// Whether sshd accepts keys that are in no file of an account.
     pub(crate) fn has_other_keys(&self) -> bool {
+        self.has_key_command() || self.has_authority()
+    }
+
+    /// Whether sshd asks a command for keys.
+    pub(crate) fn has_key_command(&self) -> bool {
         // Packages of systemd set this command by themselves, so it shows no other source of keys.
         let is_of_systemd = |line: &str| {
             let (program, arguments) = line.split_once(' ').unwrap_or_default();
             path::name(program) == "userdbctl" && arguments == "ssh-authorized-keys %u"
         };
         let is_source = |line: &str| line != "none" && !is_of_systemd(line);
-        self.may_be(("authorizedkeyscommand", "none"), &is_source)
-            || self.may_be(("trustedusercakeys", "none"), &|line| line != "none")
+        self.may_be((KEY_COMMAND, "none"), &is_source)
+    }
+
+    /// Whether sshd accepts certificates.
+    pub(crate) fn has_authority(&self) -> bool {
+        self.may_be((AUTHORITIES, "none"), &|line| line != "none")
+    }
+
+    /// The files that every login may need, apart from the settings.
+    pub(crate) fn named_files(&self) -> Vec<String> {
+        let named = [KEY_COMMAND, AUTHORITIES, REVOKED].map(|keyword| self.paths(keyword));
+        let named = named.into_iter().flatten().cloned();
+        named.chain(self.host_keys()).collect()
     }
 }
 
@@ -56,5 +78,8 @@ pub(crate) fn key_file(pattern: &str, name: &str, uid: Option<u32>, home: &str) 
     path::resolve(home, &file.replace("%h", home).replace("~/", ""))
 }
 
+pub(crate) const KEY_COMMAND: &str = "authorizedkeyscommand";
+pub(crate) const AUTHORITIES: &str = "trustedusercakeys";
+pub(crate) const REVOKED: &str = "revokedkeys";
 const KEYWORD: &str = "authorizedkeysfile";
 const USUAL: [&str; 2] = [".ssh/authorized_keys", ".ssh/authorized_keys2"];

@@ -27,8 +27,8 @@ mod search;
 mod settings;
 
 pub(crate) use guard::Guard;
-pub(crate) use keys::key_file;
 pub use keys::key_paths;
+pub(crate) use keys::{AUTHORITIES, KEY_COMMAND, REVOKED, key_file};
 pub(crate) use search::{Changed, Entry, before, rivals};
 pub(crate) use settings::{Config, files, host_keys, reads};
 

@@ -63,6 +63,17 @@ impl Config {
             || count(&self.all) > count(&self.global)
     }
 
+    /// The paths at which sshd looks for its host keys.
+    pub(crate) fn host_keys(&self) -> Vec<String> {
+        or_usual_keys(self.values("hostkey").cloned().collect())
+    }
+
+    /// The file or program that each line with a keyword names, also in `Match` blocks.
+    pub(crate) fn paths(&self, keyword: &'static str) -> impl Iterator<Item = &String> {
+        let first = lines(&self.all, keyword).filter_map(<[_]>::first);
+        first.filter(|path| !path.eq_ignore_ascii_case("none"))
+    }
+
     /// Whether sshd checks the owner and mode of the files of all accounts.
     pub(crate) fn has_strict_modes(&self) -> bool {
         self.may_be(("strictmodes", "yes"), &|value| value != "no")
@@ -83,7 +94,10 @@ pub(crate) fn files(host: &dyn Host) -> Vec<String> {
 
 /// The paths at which sshd looks for its host keys.
 pub(crate) fn host_keys(host: &dyn Host) -> Vec<String> {
-    let named = super::values_of("hostkey", false, host).concat();
+    or_usual_keys(super::values_of("hostkey", false, host).concat())
+}
+
+fn or_usual_keys(named: Vec<String>) -> Vec<String> {
     if !named.is_empty() {
         return named;
     }

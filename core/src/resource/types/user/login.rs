@@ -14,7 +14,9 @@ use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::resource::RunCache;
 use crate::resource::programs::sshd::{Config, key_file};
 use crate::resource::system::accounts::{File, Tables};
+use crate::resource::system::managed::with_parents;
 use crate::resource::system::optional::{find, leads_somewhere, read_optional};
+use crate::resource::system::real_path;
 use crate::text::passwd::{ID, NAME};
 use crate::text::{lines, path};
 
@@ -79,10 +81,55 @@ impl<'a> Login<'a> {
         let mut paths = self.key_paths(cache, host)?;
         if paths.pop_if(|path| *path == self.keys_at_home()).is_some() {
             for pattern in config.unwrap_or(&Config::default()).key_patterns() {
-                paths.push(key_file(pattern, self.name, self.owner.uid, self.home));
+                paths.push(self.expand(pattern));
             }
         }
         Ok(paths)
+    }
+
+    /// The files that any line of `AuthorizedKeysFile` names, also one in a `Match` block.
+    pub(super) fn named_paths(&self, config: Option<&Config>) -> Vec<String> {
+        let patterns = config.into_iter().flat_map(Config::named_key_patterns);
+        patterns.map(|pattern| self.expand(pattern)).collect()
+    }
+
+    /// The file that a pattern of sshd's settings names for this user.
+    pub(super) fn expand(&self, pattern: &str) -> String {
+        key_file(pattern, self.name, self.owner.uid, self.home)
+    }
+
+    /// Whether SSH accepts the owner and mode of a file of keys, and of its directories up to the
+    /// home.
+    pub(super) fn is_safe(&self, file: &str, host: &dyn Host) -> Result<bool> {
+        let (file, home) = (real_path::of(file, host)?, real_path::of(self.home, host)?);
+        for path in with_parents(&file).filter(|path| !path.is_empty()) {
+            if let Some(found) = self.stat(path, host)?
+                && self.fault(path, &found, host).is_some()
+            {
+                return Ok(false);
+            }
+            if path == home {
+                break;
+            }
+        }
+        Ok(true)
+    }
+
+    /// The status of a path, without a permission that SSH tolerates.
+    fn stat(&self, path: &str, host: &dyn Host) -> Result<Option<Stat>> {
+        let Some(mut found) = host.stat_target(path)? else {
+            return Ok(None);
+        };
+        // Ignore group write permission: Debian's OpenSSH allows it if the user is the group's only
+        // member.
+        let group = self.tables.by_id(File::Group, found.gid);
+        if group.unwrap_or_default().text(NAME) == self.name
+            && leads_somewhere("/etc/debian_version", host)?
+            && leads_somewhere(OPENSSH, host)?
+        {
+            found.mode &= !0o020;
+        }
+        Ok(Some(found))
     }
 
     fn keys_at_home(&self) -> String {
@@ -110,23 +157,11 @@ impl<'a> Login<'a> {
         if !self.key_paths(cache, host)?.contains(&self.keys_at_home()) {
             return Ok(None);
         }
-        let Some(mut found) = host.stat_target(home)? else {
+        let Some(found) = self.stat(home, host)? else {
             return Ok(Some(format!(
                 "the keys of {name} need the home directory {home}, which does not exist"
             )));
         };
-        // Ignore group write permission: Debian's OpenSSH allows it if the user is the group's only
-        // member.
-        let group = self
-            .tables
-            .by_id(File::Group, found.gid)
-            .unwrap_or_default();
-        if group.text(NAME) == *name
-            && leads_somewhere("/etc/debian_version", host)?
-            && leads_somewhere(OPENSSH, host)?
-        {
-            found.mode &= !0o020;
-        }
         let mut fault = self.fault(home, &found, host);
         if fault.is_some() && !Config::read(host).unwrap_or_default().has_strict_modes() {
             fault = None;

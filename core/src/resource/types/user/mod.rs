@@ -43,6 +43,8 @@ mod login;
 mod new_home;
 mod password;
 mod retire;
+mod revocation;
+mod ssh_files;
 mod ssh_server;
 mod things;
 mod unread_keys;
@@ -57,6 +59,7 @@ use login::Login;
 use password::is_hash;
 use retire::Retirement;
 pub(crate) use retire::name_keys;
+pub(crate) use ssh_files::is_for_ssh;
 pub(crate) use way_in::{Logins, opens_login};
 
 properties! {
@@ -270,7 +273,7 @@ impl Resource for User {
             found,
         };
         if let Some(retirement) = self.retirement.get() {
-            return retirement.observe(self, name, state, cx.cache, host);
+            return retirement.observe(self, name, state, host);
         }
         if self.ensure == Ensure::Absent {
             if name == "root" {
@@ -373,9 +376,11 @@ impl Resource for User {
     }
 
     fn warnings(&self, cx: &Context<'_, Self>, seen: &State, host: &dyn Host) -> Vec<String> {
+        if let Some(retirement) = self.retirement.get() {
+            return retirement.warnings(&cx.common.name);
+        }
         let entry = seen.wanted.entry(File::Passwd, &cx.common.name);
         match self.ensure {
-            Ensure::Present if self.retirement.get().is_some() => Vec::new(),
             Ensure::Present => {
                 let mut warnings = self.login_warnings(entry.unwrap_or_default().text(SHELL), host);
                 warnings.extend(self.last_key_warning(cx, seen, host));

@@ -92,6 +92,12 @@ pub(super) fn password_of(name: &str, tables: &Tables) -> String {
     }
 }
 
+/// Whether the day has come on which an account expires.
+pub(super) fn has_expired(name: &str, tables: &Tables, host: &dyn Host) -> bool {
+    let day = (tables.entry(File::Shadow, name)).and_then(|entry| entry.number(EXPIRY));
+    day.is_some_and(|day| host.now().seconds / 86_400 >= day.into())
+}
+
 pub(super) fn field_of(file: File, name: &str, tables: &Tables) -> String {
     let field = tables
         .entry(file, name)
@@ -137,6 +143,8 @@ pub(super) const NO_PASSWORD: &str = "*";
 pub(super) const SHADOWED: &str = "x";
 /// The field of `/etc/shadow` with the day of the last change.
 const LAST_CHANGE: usize = 2;
+/// The field of `/etc/shadow` with the day on which the account expires.
+const EXPIRY: usize = 7;
 /// The `/etc/login.defs` settings for the three password aging fields of `/etc/shadow`, and their
 /// defaults.
 const AGES: [(&str, i64); 3] = [

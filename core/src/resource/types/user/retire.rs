@@ -10,19 +10,18 @@ use alloc::vec::Vec;
 
 use super::key::Key;
 use super::key_file::KeyFile;
-use super::login::Login;
+use super::revocation::Revocation;
 use super::{Ensure, State, User};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, HIDDEN, Listed, Lister, Retire, Site, Verdict, digest,
+    Claim, Dropped, Entry, Finder, Found, HIDDEN, Listed, Lister, Origin, Retire, Site, Verdict,
+    digest,
 };
 use crate::resource::system::accounts::{File, Tables};
-use crate::resource::system::text_file;
 use crate::resource::things::{LINE, TEXT, Things, key};
-use crate::resource::{Done, Planned, Ready, Resource, RunCache};
+use crate::resource::{Done, Planned, Ready, Resource};
 use crate::text::passwd::{ID, NAME};
-use crate::text::{lines, region};
 use crate::value::{NameSet, Text};
 
 /// What an account loses.
@@ -32,12 +31,8 @@ pub(crate) struct Retirement {
     pub(super) closes: bool,
     /// The groups that it leaves.
     pub(super) groups: NameSet,
-    /// The digests of the keys that it loses.
-    keys: NameSet,
-    /// The lines in its files of keys that other resources manage.
-    spared: NameSet,
-    /// Whether the keys in blocks are left to the resources of these blocks.
-    spares_blocks: bool,
+    /// What its files of keys lose.
+    pub(super) files: Vec<Revocation>,
 }
 
 impl Retire for User {
@@ -49,16 +44,16 @@ impl Retire for User {
         }
         let name = &*to.common().name;
         let stored = &*to.account(name);
-        let is_missing = |finder: &Finder<'_>| {
-            let tables = Tables::read(finder.cache, finder.host);
-            tables.is_ok_and(|tables| tables.entry(File::Passwd, name).is_none())
-        };
+        let origin = to.before.and_then(|finder| {
+            let number = number_of(name, &Tables::read(finder.cache, finder.host).ok()?);
+            Some(number.map_or(Origin::Created, |it| Origin::Edits(Some(it))))
+        });
         let claim = match name {
             "root" => Claim::Never,
             _ => Claim::IfCreated,
         };
         to.add(Listed {
-            origin: to.origin(is_missing),
+            origin: origin.unwrap_or(Origin::Found),
             is_secret: stored != name,
             ..Listed::new(Self::NAME, stored, &[ACCOUNT], claim)
         });
@@ -83,7 +78,10 @@ impl Retire for User {
         let account = key(&[Self::NAME, &name]);
         let exists = tables.entry(File::Passwd, &name).is_some();
         let found = match entry.word(0) {
-            ACCOUNT => exists.then(|| Found::with([account])),
+            ACCOUNT => exists.then(|| Found {
+                outlasts_retirement: true,
+                ..Found::with([account])
+            }),
             // The keys are left to the retirement, which goes on if they cannot be read.
             KEY => exists.then(|| Found::with([key(&[&account, "keys", entry.word(1)])])),
             _ => tables.membership(&name, entry.word(1)).map(|group| {
@@ -98,14 +96,33 @@ impl Retire for User {
         }))
     }
 
+    /// The number of an account tells it from another that has taken its name.
+    fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
+        // An own account that was recorded without its number is known by its name alone.
+        if entry.word(0) != ACCOUNT || (entry.is_own && entry.digest.is_none()) {
+            return Ok(None);
+        }
+        let tables = Tables::read(finder.cache, finder.host)?;
+        Ok(name_of(entry, &tables, finder)?.and_then(|name| number_of(&name, &tables)))
+    }
+
     fn verdict(thing: &Dropped, site: &Site, finder: &Finder<'_>) -> Verdict {
         let Dropped { entry, found } = thing;
         let name = found.texts.concat();
         let is_closed = site.is_own(Self::NAME, &entry.name, ACCOUNT)
             && !site.things.is_named(&key(&[Self::NAME, &name]));
+        let is_other = || {
+            let tables = Tables::read(finder.cache, finder.host);
+            let recorded = site.own_digest(Self::NAME, &entry.name, ACCOUNT);
+            recorded.is_some()
+                && tables.is_ok_and(|tables| number_of(&name, &tables).as_deref() != recorded)
+        };
         match entry.word(0) {
             ACCOUNT if matches!(finder.host.user(&name), Ok(Some(0))) => {
                 Verdict::Stays("root is never closed")
+            }
+            part if part != KEY && is_closed && is_other() => {
+                Verdict::Stays("the account that the site has created had another uid")
             }
             // Closing the account takes all its groups.
             _ if is_closed && !entry.is_own && name != "root" => Verdict::Follows,
@@ -121,11 +138,11 @@ impl Retire for User {
     ) -> Result<Planned> {
         let name = &*thing.found.texts.concat();
         let tables = Tables::read(finder.cache, finder.host)?;
-        let mut retirement = Retirement::default();
+        let (mut retirement, mut keys) = (Retirement::default(), NameSet::default());
         for Dropped { entry, .. } in others.iter().chain([thing]) {
             match entry.word(0) {
                 ACCOUNT => retirement.closes = true,
-                KEY => retirement.keys.add(entry.word(1)),
+                KEY => keys.add(entry.word(1)),
                 _ => {
                     let group = tables.membership(name, entry.word(1));
                     retirement.groups.add(group.unwrap_or_default().text(NAME));
@@ -138,9 +155,7 @@ impl Retire for User {
                 retirement.groups.add(group.text(NAME));
             }
         }
-        for path in key_paths(name, &tables, finder.cache, finder.host)? {
-            retirement.spare(&path, site, finder.host);
-        }
+        retirement.files = Revocation::plan(name, retirement.closes, &keys, site, finder)?;
         let mut given = Vec::from([("name", name.into()), ("create_home", false.into())]);
         given.extend(retirement.closes.then(|| ("password", "*".into())));
         let mut resource = thing.entry.retirement(&given, finder.host)?;
@@ -153,30 +168,13 @@ impl Retire for User {
 }
 
 impl Retirement {
-    /// Notes what stays in a file of keys, because the site names it in another way.
-    fn spare(&mut self, path: &str, site: &Site, host: &dyn Host) {
-        self.spares_blocks |= !self.closes || site.things.is_named_below(&key(&[path, "block"]));
-        let content = text_file::read(path, host).unwrap_or_default();
-        for text in lines::split(&content).map(lines::text) {
-            if site.things.handles(&key(&[path, LINE, TEXT, &text])) {
-                self.spared.add(&text);
-            }
-        }
-    }
-
-    /// The content of a file of keys after the retirement.
-    pub(super) fn keys_left(&self, old: &[u8]) -> Vec<u8> {
-        let is_lost =
-            |key: Key<'_>| self.closes || self.keys.contains(&digest(key.encoded.as_bytes()));
-        let mut is_in_block = false;
-        let stays = |line: &&[u8]| {
-            is_in_block = region::begins(lines::content(line)).unwrap_or(is_in_block);
-            let text = lines::text(line);
-            (is_in_block && self.spares_blocks)
-                || self.spared.contains(&text)
-                || !Key::parse(&text).is_some_and(is_lost)
+    /// Reports the keys that stay for the sake of other accounts.
+    pub(super) fn warnings(&self, name: &str) -> Vec<String> {
+        let warning = |Revocation { path, .. }: &Revocation| {
+            format!("keys of {name} stay in {path}, since another account reads that file too")
         };
-        lines::split(old).filter(stays).flatten().copied().collect()
+        let files = self.files.iter();
+        files.filter(|file| file.is_partial).map(warning).collect()
     }
 
     /// Takes the password and the groups from an account. `user` is the retiring resource.
@@ -214,16 +212,12 @@ impl Retirement {
         user: &User,
         name: &str,
         mut state: State,
-        cache: &RunCache,
         host: &dyn Host,
     ) -> Result<State> {
         state.wanted = state.found.clone();
         self.change(user, name, &mut state.wanted, host)?;
-        if !self.closes && self.keys.is_empty() {
-            return Ok(state);
-        }
-        for path in key_paths(name, &state.found, cache, host)? {
-            match KeyFile::edited(&path, &|old| self.keys_left(old), host) {
+        for file in &self.files {
+            match KeyFile::edited(&file.path, &|old| file.keys_left(old), host) {
                 Ok(file) => state.key_files.extend(file),
                 Err(error) => state.obstacle = state.obstacle.or(Some(error.to_string())),
             }
@@ -253,18 +247,11 @@ pub(crate) fn name_keys(resource: &Ready, path: &str, things: &mut Things) {
     }
 }
 
-/// The files to which ccm writes the keys of an account, and those that OpenSSH reads beside them.
-pub(super) fn key_paths(
-    name: &str,
-    tables: &Tables,
-    cache: &RunCache,
-    host: &dyn Host,
-) -> Result<Vec<String>> {
-    if tables.entry(File::Passwd, name).is_none() {
-        return Ok(Vec::new());
-    }
-    let paths = Login::of(name, tables).key_paths(cache, host)?.into_iter();
-    Ok(paths.flat_map(|path| [format!("{path}2"), path]).collect())
+/// The digest of an account's number, if the account exists.
+fn number_of(name: &str, tables: &Tables) -> Option<String> {
+    Some(digest(
+        tables.entry(File::Passwd, name)?.text(ID).as_bytes(),
+    ))
 }
 
 /// The name of an entry's account. A secret one is stored as its digest.

@@ -45,6 +45,11 @@ impl Servers {
         self.openssh.as_ref()
     }
 
+    /// Takes sshd to be unable to start.
+    pub(super) fn stop_openssh(&mut self) {
+        self.openssh = None;
+    }
+
     /// Whether sshd accepts keys that are in no file of an account.
     pub(super) fn has_other_keys(&self) -> bool {
         self.openssh.as_ref().is_some_and(Config::has_other_keys)

@@ -13,10 +13,13 @@ use super::User;
 use super::last_key::will_give_key;
 use super::lockout::{has_free_key, shell_of};
 use super::login::{Login, is_real_shell};
-use super::retire::key_paths;
+use super::password::has_expired;
+use super::revocation::Revocation;
+use super::ssh_files::{self, is_for_ssh};
 use super::ssh_server::{Account, Servers};
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::resource::programs::sshd::{AUTHORITIES, Config, KEY_COMMAND, REVOKED};
 use crate::resource::retire::Finder;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::{real_path, text_file};
@@ -30,8 +33,10 @@ pub(crate) struct Logins<'a> {
     /// The new content of files, by their real paths. That of a removed path is empty.
     files: BTreeMap<String, Vec<u8>>,
     servers: Servers,
+    /// Whether sshd had a host key before the retirements. In a new image it has none yet.
+    had_host_key: bool,
     /// For each of `WAYS`, an account that has it. The next search starts there.
-    open: [Option<String>; 2],
+    open: [Option<String>; WAYS.len()],
 }
 
 /// A way to log in that some account must keep.
@@ -42,9 +47,19 @@ enum Way {
     Any,
 }
 
-const WAYS: [(Way, &str); 2] = [
-    (Way::Ssh, "way in over ssh"),
-    (Way::Any, "account that has a password or key"),
+/// Whether a login counts that looks broken: that of an expired account, or a key in a file with an
+/// unsafe mode. Such a login replaces no sound one. But it may work, so the last of them stays too.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Standard {
+    Sound,
+    Possible,
+}
+
+const WAYS: [(Way, Standard); 4] = [
+    (Way::Ssh, Standard::Sound),
+    (Way::Ssh, Standard::Possible),
+    (Way::Any, Standard::Sound),
+    (Way::Any, Standard::Possible),
 ];
 
 impl<'a> Logins<'a> {
@@ -59,10 +74,12 @@ impl<'a> Logins<'a> {
             tables: Tables::read(finder.cache, finder.host)?,
             files: BTreeMap::new(),
             servers: Servers::read(&|_| None, finder.cache, finder.host),
-            open: [None, None],
+            had_host_key: false,
+            open: Default::default(),
         };
+        logins.had_host_key = logins.has_host_key();
         if !gains_login {
-            logins.open = WAYS.map(|(way, _)| logins.search(way, None));
+            logins.open = WAYS.map(|(way, standard)| logins.search(way, standard, None));
         }
         Ok(logins)
     }
@@ -80,8 +97,15 @@ impl<'a> Logins<'a> {
         let mut tables = self.tables.clone();
         let files = match resource.own::<User>() {
             Some(user) => self.of_account(user, &resource.common.name, &mut tables)?,
+            None if is_whole_file && self.lists_revoked_keys(name) => {
+                return Err(Error::invalid(
+                    "sshd refuses all keys without this file: remove its `RevokedKeys` first",
+                ));
+            }
             None if is_whole_file => [(self.finder.real(name), Vec::new())].into(),
-            None if name.contains("ssh") || name.contains("/authorized_keys") => {
+            None if resource.kind.is_path
+                && (name.contains("/authorized_keys") || is_for_ssh(name, self.finder)) =>
+            {
                 let new = resource.edited(name, &self.content(name), None);
                 Vec::from_iter(new.map(|new| (self.real(name), new)))
             }
@@ -90,11 +114,15 @@ impl<'a> Logins<'a> {
         let tables = core::mem::replace(&mut self.tables, tables);
         let replaced = self.replace(files.into_iter().map(|(path, new)| (path, Some(new))));
         let mut open = self.open.clone();
-        for (known, (way, what)) in open.iter_mut().zip(WAYS).filter(|it| it.0.is_some()) {
-            *known = self.search(way, known.as_deref());
+        for (known, (way, standard)) in open.iter_mut().zip(WAYS).filter(|it| it.0.is_some()) {
+            *known = self.search(way, standard, known.as_deref());
             if known.is_none() {
                 self.tables = tables;
                 self.replace(replaced.into_iter());
+                let what = match way {
+                    Way::Ssh => "way in over ssh",
+                    Way::Any => "account that has a password or key",
+                };
                 let hint = "give another account a key first";
                 return Err(
                     Error::invalid(format!("refusing to close the last {what}")).with_hint(hint)
@@ -112,7 +140,7 @@ impl<'a> Logins<'a> {
         name: &str,
         tables: &mut Tables,
     ) -> Result<Vec<(String, Vec<u8>)>> {
-        let Finder { cache, host, .. } = *self.finder;
+        let host = self.finder.host;
         let Some(retirement) = user.retirement.get() else {
             return Ok(Vec::new());
         };
@@ -124,11 +152,18 @@ impl<'a> Logins<'a> {
             )));
         }
         retirement.change(user, name, tables, host)?;
-        let edited = |path: &String| (self.real(path), retirement.keys_left(&self.content(path)));
-        Ok(key_paths(name, tables, cache, host)?
-            .iter()
-            .map(edited)
-            .collect())
+        let edited = |file: &Revocation| {
+            let left = file.keys_left(&self.content(&file.path));
+            (self.real(&file.path), left)
+        };
+        Ok(retirement.files.iter().map(edited).collect())
+    }
+
+    fn lists_revoked_keys(&self, path: &str) -> bool {
+        let config = self.servers.config();
+        let mut lists = config.into_iter().flat_map(|config| config.paths(REVOKED));
+        let path = self.finder.real(path);
+        lists.any(|list| self.finder.real(list) == path || self.real(list) == path)
     }
 
     /// Sets or forgets the content of some files, and returns what the model had before.
@@ -145,41 +180,81 @@ impl<'a> Logins<'a> {
             // Two paths may lead to one file, so the oldest content must be put back last.
             replaced.insert(0, (path, old));
         }
-        if replaced.iter().any(|(path, _)| path.contains("ssh/ssh")) {
+        if replaced
+            .iter()
+            .any(|(path, _)| is_for_ssh(path, self.finder))
+        {
             let Finder { cache, host, .. } = *self.finder;
             self.servers = Servers::read(&|path| self.changed(path).cloned(), cache, host);
+            if self.had_host_key && !self.has_host_key() {
+                self.servers.stop_openssh();
+            }
         }
         replaced
     }
 
     /// An account that has a way to log in. `known` is tried first.
-    fn search(&self, way: Way, known: Option<&str>) -> Option<String> {
+    fn search(&self, way: Way, standard: Standard, known: Option<&str>) -> Option<String> {
         match way {
             Way::Ssh if self.finder.host.is_in_chroot() => return None,
-            Way::Ssh if self.servers.has_other_keys() => return Some(String::new()),
+            Way::Ssh if self.has_other_keys() => return Some(String::new()),
             Way::Ssh | Way::Any => {}
         }
         let all = self.tables.entries(File::Passwd).map(|it| it.text(NAME));
         let mut names = known.filter(|name| !name.is_empty()).into_iter().chain(all);
-        names.find(|name| self.has(way, name)).map(Into::into)
+        names
+            .find(|name| self.has(way, standard, name))
+            .map(Into::into)
     }
 
-    fn has(&self, way: Way, name: &str) -> bool {
-        let (Finder { cache, host, .. }, tables) = (self.finder, &self.tables);
+    fn has(&self, way: Way, standard: Standard, name: &str) -> bool {
+        let (cache, host, tables) = (self.finder.cache, self.finder.host, &self.tables);
         let shell = shell_of(name, tables);
-        if !shell.is_empty() && (!is_real_shell(shell) || self.changed(shell).is_some()) {
+        if (!shell.is_empty() && (!is_real_shell(shell) || self.changed(shell).is_some()))
+            || (standard == Standard::Sound && has_expired(name, tables, host))
+        {
             return false;
         }
-        let paths = Login::of(name, tables).paths_read_by(self.servers.config(), cache, *host);
+        let (login, config) = (Login::of(name, tables), self.servers.config());
+        let mut paths = login.paths_read_by(config, cache, host).unwrap_or_default();
+        if standard == Standard::Possible {
+            paths.extend(login.named_paths(config));
+        }
+        let is_strict = standard == Standard::Sound && config.is_none_or(Config::has_strict_modes);
+        let opens = |path: &String| {
+            has_free_key(&self.content(path))
+                && (!is_strict || login.is_safe(path, host).unwrap_or(false))
+        };
         let account = Account {
             name,
             tables,
-            has_key: (paths.iter().flatten()).any(|path| has_free_key(&self.content(path))),
+            has_key: paths.iter().any(opens),
         };
         match way {
             Way::Ssh => self.servers.admit(account),
             Way::Any => account.has_key || account.has_password(),
         }
+    }
+
+    /// Whether sshd has a source of keys that are in no file of an account.
+    fn has_other_keys(&self) -> bool {
+        self.servers.config().is_some_and(|config| {
+            let has_key = |path: &String| has_free_key(&self.content(path));
+            (config.has_key_command() && config.paths(KEY_COMMAND).any(|it| self.exists(it)))
+                || (config.has_authority() && config.paths(AUTHORITIES).any(has_key))
+        })
+    }
+
+    fn has_host_key(&self) -> bool {
+        let paths = self.servers.config().map(Config::host_keys);
+        paths.iter().flatten().any(|path| self.exists(path))
+    }
+
+    /// Whether a file is there, and is not empty.
+    fn exists(&self, path: &str) -> bool {
+        let on_disk = || matches!(self.finder.host.stat_target(path), Ok(Some(it)) if it.size > 0);
+        self.changed(path)
+            .map_or_else(on_disk, |new| !new.is_empty())
     }
 
     fn content(&self, path: &str) -> Vec<u8> {
@@ -197,16 +272,22 @@ impl<'a> Logins<'a> {
     }
 
     fn real(&self, path: &str) -> String {
-        real_path::of(path, self.finder.host).unwrap_or_else(|_| path.into())
+        ssh_files::real(path, self.finder.host)
     }
 }
 
-/// Whether the change of a resource may give an account a key or a password.
+/// Whether the change of a resource may give an account a key or a password, or sshd a file.
 pub(crate) fn opens_login(resource: &Ready, cache: &RunCache, host: &dyn Host) -> bool {
     let has_password = |user: &User| {
         user.password
             .as_deref()
             .is_some_and(|it| it.starts_with('$'))
     };
-    resource.own().is_some_and(has_password) || will_give_key(resource, cache, host)
+    let writes_for_ssh = || {
+        let (files, writes) = (ssh_files::all(cache, host), resource.writes(cache, host));
+        writes.files().any(|path| files.iter().any(|it| it == path))
+    };
+    resource.own().is_some_and(has_password)
+        || will_give_key(resource, cache, host)
+        || (resource.kind.is_path && &*resource.common.ensure != "absent" && writes_for_ssh())
 }
