@@ -294,7 +294,11 @@ impl<'a> Run<'a> {
     fn unreported(&self, output: &Output, found: &Listing) -> Vec<String> {
         let text = said(output);
         // What ccm keeps for the next run may be missing or left over, with a warning.
-        let is_reported = |path: &str| path.starts_with(STATE) && text.contains("level=WARN");
+        // So may dropped things, if the record of sites cannot be read.
+        let is_reported = |path: &str| {
+            (path.starts_with(STATE) && text.contains("level=WARN"))
+                || text.contains("nothing is recorded or retired")
+        };
         match output.status.code() {
             Some(0) => differing(found, &self.promise.after)
                 .filter(|path| !is_reported(path))

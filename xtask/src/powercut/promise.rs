@@ -7,6 +7,8 @@
 //! * a file that is a mount point, which can only be overwritten. The next run puts its old content
 //!   back first;
 //! * the record of a bundle's run, which first says that the run is unfinished.
+//!
+//! After a failed resource, the record of sites has only the changes of the other resources.
 
 use super::disk::{Content, Inode, Listing};
 use super::play::Event;
@@ -28,6 +30,7 @@ impl Promise {
             match (before, after, found) {
                 (None, None, _) => false,
                 (.., Some(found)) if is_unfinished(path, found) => false,
+                (.., Some(_)) if event == Event::Error && path.ends_with("/ccm/sites") => false,
                 (Some(before), Some(after), Some(found)) if event != Event::Error => {
                     found != after && !self.is_between(path, found, before, after)
                 }
