@@ -169,7 +169,7 @@ impl Retiring {
         let is_written = is_new || is_created || is_due || (outcome.changed && !was_edited);
         if is_written {
             entry.digest = (table.digest)(&entry, finder).unwrap_or_else(|error| {
-                self.unreadable = Some(error).filter(|_| has_succeeded);
+                self.unreadable = has_succeeded.then_some(error);
                 Some(String::new())
             });
             // What a failed step has found is not the content of the site.
