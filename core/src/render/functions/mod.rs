@@ -299,8 +299,7 @@ mod tests {
 
     #[test]
     fn a_template_that_calls_itself_is_stopped_within_a_small_stack() {
-        // The lightly optimised frames of a test are larger than those of a release.
-        let small = std::thread::Builder::new().stack_size(288 << 10);
+        let small = std::thread::Builder::new().stack_size(256 << 10);
         let told = small.spawn(|| {
             [
                 text("{{ template('self.templ') }}"),

@@ -9,9 +9,17 @@ use crate::error::{Error, RenderFault, Result};
 use crate::jet::{self, Delimiters};
 use crate::names::{Fuel, Scope};
 use crate::render::template_name::extension;
-use crate::render::{Env, Pass, Printed, jinja, with_line_break};
+use crate::render::{Env, Output, Pass, Printed, jinja, with_line_break};
 use crate::span::{Source, Span};
 use crate::value::{Value, refused_lookup, show};
+
+/// What a call of `jet` renders.
+struct JetCall<'v> {
+    source: Source,
+    delimiters: Delimiters,
+    /// The path as it was given, unless the template is inline.
+    file: Option<&'v str>,
+}
 
 impl Env<'_> {
     /// Implements `template(given)`, where `given` is either inline template text or the name of a
@@ -46,23 +54,40 @@ impl Env<'_> {
         let output = env.output_of(source.text(), &pass).map_err(|fault| {
             jinja::with_hint(fault, &source).doing(format!("in template {given}"))
         })?;
+        Ok(self.result_of_file(output, source))
+    }
+
+    /// Drops the template before its output is copied. Not inlined, to keep its caller's frame small.
+    #[inline(never)]
+    fn result_of_file(&self, output: Output, source: Source) -> Value {
         let mut ends = ["\r\n", "\n"].into_iter();
         let end = ends.find(|end| source.text().ends_with(end)).unwrap_or("");
         drop(source);
         // A file that is one expression gives only its value, without the final line break.
-        Ok(match output.into_value() {
+        match output.into_value() {
             value @ (Value::Text(_) | Value::Int(_) | Value::Float(_) | Value::Bool(_))
                 if self.caller.is_whole_file() =>
             {
                 Value::Text(with_line_break(show::text(&value), end))
             }
             value => value,
-        })
+        }
     }
 
     /// Implements `jet(template)` and `jet(template, left, right)`. `template` is either inline jet
     /// text or a file name; `left` and `right` are custom delimiters.
     pub(super) fn jet(&self, arguments: &[Value], fuel: &Fuel) -> Result<Value> {
+        let _level = fuel.enter()?;
+        let call = self.read_jet_call(arguments, fuel)?;
+        let text = (self.in_template(call.file)).jet_text(&call.source, &call.delimiters, fuel);
+        drop(call);
+        text.map(Value::from)
+            .map_err(|fault| fault.doing("in jet()"))
+    }
+
+    /// Not inlined, so that jet templates that call each other need less stack.
+    #[inline(never)]
+    fn read_jet_call<'v>(&self, arguments: &'v [Value], fuel: &Fuel) -> Result<Box<JetCall<'v>>> {
         let delimiters = match arguments.len() {
             1 => Delimiters::default(),
             3 => Delimiters::new(text("jet", arguments, 1)?, text("jet", arguments, 2)?),
@@ -77,7 +102,6 @@ impl Env<'_> {
             }
         };
         let given = text("jet", arguments, 0)?;
-        let _level = fuel.enter()?;
         let left = arguments
             .get(1)
             .and_then(Value::as_text)
@@ -91,11 +115,11 @@ impl Env<'_> {
         };
         self.examine_file(&source, delimiters.pair());
         self.warn_of_jinja_braces(&source, delimiters.pair().0);
-        let text =
-            (self.in_template(is_file.then_some(given))).jet_text(&source, &delimiters, fuel);
-        drop(source);
-        text.map(Value::from)
-            .map_err(|fault| fault.doing("in jet()"))
+        Ok(Box::new(JetCall {
+            source,
+            delimiters,
+            file: is_file.then_some(given),
+        }))
     }
 
     /// Reads a template file. Rejects Jinja and ERB statements, which would otherwise be copied to
