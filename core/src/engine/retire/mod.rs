@@ -48,7 +48,7 @@ pub(super) use self::steps::{before_change, before_step, enter_role, leave_role,
 use super::{Note, Plan, Run, Stage};
 use crate::error::Error;
 use crate::manifest::Retire;
-use crate::need;
+use crate::parts;
 use crate::resource::Ready;
 use crate::resource::retire::{Entry, MESH, Origin, Site, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
@@ -110,7 +110,9 @@ impl core::fmt::Debug for View {
 
 /// Reads the record before the first resource of a run, if the run retires anything.
 pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
-    need!("retire", ());
+    if const { !parts::has("retire") } {
+        return;
+    }
     stage.session.retiring.take();
     let source = plan.world.slips.manifest.as_ref();
     let is_mesh = source.is_some_and(|(source, _)| is_of_mesh(source));
