@@ -100,9 +100,11 @@ impl Writes {
         self.paths.push((path.into(), extent));
     }
 
-    /// Spares a path from `purge`, also with another extension, a further one or none.
+    /// Spares a path from `purge`, also with another extension, a further one or none. Other
+    /// versions are not spared.
     pub(crate) fn spare_with_stem(&mut self, path: &str) {
-        for path in [path, without_extension(path)] {
+        let stem = (!ends_in_version(path)).then(|| without_extension(path));
+        for path in [path].into_iter().chain(stem) {
             (self.spared).extend([path.into(), [path, ANY_EXTENSION].concat()]);
         }
     }
@@ -165,12 +167,16 @@ impl Writes {
     }
 }
 
-/// A path without the last extension of its name. A leading dot starts no extension, and neither
-/// does the number of a version.
-pub(crate) fn without_extension(path: &str) -> &str {
+/// Whether a path ends in a version, as `app-1.3` does.
+fn ends_in_version(path: &str) -> bool {
     let is_digit = |letter: char| letter.is_ascii_digit();
+    (path.rsplit_once('.'))
+        .is_some_and(|(stem, end)| stem.ends_with(is_digit) && end.chars().all(is_digit))
+}
+
+/// A path without the last extension of its name. A leading dot starts no extension.
+pub(crate) fn without_extension(path: &str) -> &str {
     match path.rsplit_once('.') {
-        Some((stem, end)) if stem.ends_with(is_digit) && end.chars().all(is_digit) => path,
         Some((stem, end)) if !end.contains('/') && !stem.is_empty() && !stem.ends_with('/') => stem,
         _ => path,
     }

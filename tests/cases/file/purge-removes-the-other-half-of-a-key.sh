@@ -13,5 +13,5 @@ manifest <<'END'
     - id root; mkdir /etc/app/v1.3: {provider: shell, creates: /etc/app/v1.3}
 END
 applies; stable
-touch /etc/app/{v1.2,root,old.conf,identity,g2.crt,.hidden}; applies
-has_text <(find /etc/app -mindepth 1 -maxdepth 1 -printf '%f\n' | LC_ALL=C sort | xargs) 'a g.crt host.key host.key.pub id id.pub private.pem public secret v1.3'
+touch /etc/app/{v1.2,v1.3.0,root,old.conf,identity,g2.crt,.hidden}; applies
+has_text <(find /etc/app -mindepth 1 -maxdepth 1 -printf '%f\n' | LC_ALL=C sort | xargs) 'a g.crt host.key host.key.pub id id.pub private.pem public secret v1.3 v1.3.0'
