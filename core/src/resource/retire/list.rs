@@ -115,6 +115,9 @@ impl<'a> Lister<'a> {
         if (kind != thing.kind || name != thing.name) && !self.has_secret(name) {
             thing.resource = Some(self.resource.id());
         }
+        if self.common().is_retirement {
+            thing.claim = Claim::Unchanged;
+        }
         // A short secret may occur by chance in a digest, or in the first word of a part.
         let details = thing.part.iter().skip(1).filter(|_| !thing.is_by_digest);
         let name = Some(&thing.name).filter(|name| !name.starts_with(HIDDEN));
