@@ -21,7 +21,7 @@ use crate::resource::retire::{
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::things::{LINE, TEXT, Things, key};
 use crate::resource::{Done, Planned, Ready, Resource};
-use crate::text::passwd::{ID, NAME};
+use crate::text::passwd::{GID, ID, NAME};
 use crate::value::{NameSet, Text};
 
 /// What an account loses.
@@ -197,6 +197,11 @@ impl Retirement {
         }
         if self.closes && tables.entry(File::Passwd, name).is_some() {
             tables.dismiss(name);
+            // A primary group such as `sudo` grants as much as any other.
+            let gid = |file, field| tables.entry(file, name).map(|entry| entry.text(field));
+            if gid(File::Passwd, GID) != gid(File::Group, ID) {
+                tables.set(File::Passwd, name, GID, NO_GROUP);
+            }
             user.set_password(name, tables, host)?;
         }
         Ok(())
@@ -271,5 +276,7 @@ fn membership_keys(user: &str, group: [&str; 2]) -> [String; 2] {
     group.map(|group| key(&[User::NAME, user, "groups", group]))
 }
 
+/// The gid of `nogroup` or `nobody`.
+const NO_GROUP: &str = "65534";
 const ACCOUNT: &str = "account";
 const KEY: &str = "key";
