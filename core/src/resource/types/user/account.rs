@@ -32,9 +32,7 @@ impl User {
         let old = tables.entry(File::Passwd, name);
         let old_uid = old.and_then(|entry| entry.text(ID).parse().ok());
         let uid = self.uid.filter(|uid| Some(*uid) != old_uid);
-        let uid = uid
-            .map(|uid| tables.require_free(File::Passwd, uid))
-            .transpose()?;
+        let uid = uid.map(|uid| require_free(uid, name, tables)).transpose()?;
         if old.is_none() {
             let home = self.home.as_deref();
             let leftovers = cache.run.orphans.for_user(name, home, host)?;
@@ -137,6 +135,22 @@ impl User {
         }
         Ok(())
     }
+}
+
+/// Fails if another user has the `uid` that `name` is to get.
+fn require_free(uid: i32, name: &str, tables: &Tables) -> Result<u32> {
+    tables.require_free(File::Passwd, uid).map_err(|error| {
+        let other = u32::try_from(uid).ok().filter(|uid| *uid != 0);
+        match other.and_then(|uid| tables.by_id(File::Passwd, uid)) {
+            Some(other) => error.with_hint(&how_to_replace(other.text(NAME), name)),
+            None => error,
+        }
+    })
+}
+
+/// The advice for a user `name` that needs the number or the home of the user `old`.
+pub(super) fn how_to_replace(old: &str, name: &str) -> String {
+    format!("to replace {old}, list `{old}: {{ensure: absent}}` before {name}")
 }
 
 /// Resolves `group`, a name or a number, to a gid.

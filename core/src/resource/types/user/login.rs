@@ -8,6 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::User;
+use super::account::how_to_replace;
 use super::home::{home_of, owner_of};
 use crate::error::Result;
 use crate::host::{Attributes, FileKind, Host, Stat};
@@ -166,7 +167,14 @@ impl<'a> Login<'a> {
         if fault.is_some() && !Config::read(host).unwrap_or_default().has_strict_modes() {
             fault = None;
         }
-        Ok(fault.map(|fault| format!("SSH ignores the keys of {name}, because {home} {fault}")))
+        let owner = self.tables.by_id(File::Passwd, found.uid);
+        let advice = owner.filter(|_| self.is_of_housemate(&found)).map(|owner| {
+            let advice = how_to_replace(owner.text(NAME), name);
+            format!(". Or, {advice}, and give {name} `uid: {}`", found.uid)
+        });
+        let advice = advice.unwrap_or_default();
+        Ok(fault
+            .map(|fault| format!("SSH ignores the keys of {name}, because {home} {fault}{advice}")))
     }
 
     /// The reason why SSH would reject the owner or mode of `path`, if any.
