@@ -127,7 +127,7 @@ impl RunConflicts {
         is_dry: bool,
         files: &dyn Files,
     ) -> Option<String> {
-        if self.may_run_once {
+        if self.may_run_once || resource.common.is_retirement {
             self.passed_over.push(Listed::of(resource));
             return None;
         }

@@ -160,7 +160,10 @@ pub(crate) fn missing_parents<'a>(path: &'a str, host: &dyn Files) -> Result<Vec
         match host.stat_target(parent)? {
             None => missing.push(parent),
             Some(found) if found.kind == FileKind::Directory => break,
-            Some(_) => return Err(Error::invalid(format!("{parent} is not a directory"))),
+            Some(_) => {
+                let error = Error::invalid(format!("{parent} is not a directory"));
+                return Err(error.lacking(LackKind::Removal, &format!("file#{parent}")));
+            }
         }
         rest = parent;
     }

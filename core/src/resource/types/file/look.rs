@@ -129,7 +129,8 @@ fn refuse_kind(wanted: &File, path: &str, seen: &State) -> Result<()> {
         }
         _ => return Ok(()),
     };
-    Err(Error::invalid(format!("{path} {fault}")))
+    let error = Error::invalid(format!("{path} {fault}"));
+    Err(error.lacking(LackKind::Removal, &format!("file#{path}")))
 }
 
 /// Compares the current and desired content. Sizes are compared first, which usually avoids reading
