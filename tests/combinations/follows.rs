@@ -12,7 +12,7 @@ use serde_json::json;
 use super::machine::{Machine, Mode, Ran, State, same};
 use super::memory::InMemory;
 use super::retire_table::{Left, row};
-use super::revisions::{OWN_KEY, SCRIPT, dice_for, edits, pool, revision, wrapped};
+use super::revisions::{CHANGING, OWN_KEY, SCRIPT, dice_for, edits, pool, revision, wrapped};
 use super::site::{Entry, Resource, Site};
 use super::{Verdict, holds_for, real, tries_all};
 
@@ -87,6 +87,10 @@ impl History {
         if story == Story::Undone {
             let is_undone = |resource: &Resource| !["exec", "package"].contains(&resource.kind);
             second.resources.retain(is_undone);
+        }
+        if story == Story::Killed {
+            // What the record has not saved makes way for nothing.
+            second.resources.retain(|it| it.name() != CHANGING);
         }
         let dice = &mut dice_for("story", pool, 2);
         Self {

@@ -23,6 +23,7 @@ pub(crate) fn pool(seed: u64) -> Site {
     for _ in 0..8 + dice.below(8) {
         resources.extend(groups.swap_remove(dice.below(groups.len())));
     }
+    resources.push(Resource::new("file", &json!({"name": CHANGING})));
     Site {
         seed,
         start,
@@ -36,6 +37,9 @@ pub(crate) fn pool(seed: u64) -> Site {
 pub(crate) fn revision(pool: &Site, number: u64) -> Site {
     let mut site = pool.rewritten(|_, resource| {
         let dice = &mut dice_for(&resource.title(), pool, number);
+        if resource.name() == CHANGING {
+            *resource = of_any_kind(dice, number == 3);
+        }
         vary(resource, dice);
         dice.below(5) < 3
     });
@@ -124,6 +128,21 @@ fn resources(dice: &mut Dice) -> Vec<Vec<Resource>> {
     all
 }
 
+/// A resource that makes [`CHANGING`]. Only the last revision may make what would stay there.
+fn of_any_kind(dice: &mut Dice, is_last: bool) -> Resource {
+    #[rustfmt::skip]
+    let all = [
+        ("file", json!({"name": CHANGING, "content": ""})),
+        ("link", json!({"name": CHANGING})),
+        ("file", json!({"name": CHANGING, "ensure": "directory"})),
+        ("file", json!({"name": format!("{CHANGING}/a"), "content": "", "parents": true})),
+        ("file", json!({"name": CHANGING, "into": "block", "content": ""})),
+        ("line", json!({"name": "any", "path": CHANGING, "create": true})),
+    ];
+    let (kind, properties) = &all[dice.below(if is_last { all.len() } else { 2 })];
+    Resource::new(kind, properties)
+}
+
 /// Gives a resource the values of one revision. Each line is unique in its file.
 fn vary(resource: &mut Resource, dice: &mut Dice) {
     let value = format!("{}-{}", resource.title(), dice.below(2));
@@ -149,6 +168,9 @@ fn vary(resource: &mut Resource, dice: &mut Dice) {
 /// The service whose script the site writes, and that script.
 pub(crate) const SERVICE: &str = "web";
 pub(crate) const SCRIPT: &str = "/etc/init.d/web";
+
+/// A path that has another type in each revision.
+pub(crate) const CHANGING: &str = "/srv/t/changing";
 
 /// The paths of whole files.
 const FILES: [&str; 5] = [

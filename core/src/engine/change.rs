@@ -27,7 +27,7 @@ pub(super) fn make(
     event: &Event,
     deltas: &mut Deltas,
 ) -> Result<StepResult> {
-    retire::require_allowed(resource, stage.session)?;
+    retire::require_allowed(resource, stage)?;
     volatile::require_mounted(resource, &stage.session.cache, &*stage.host)?;
     announce::prepare(resource, event, run, stage)?;
     let mut refresh = before(resource, run, stage)?;

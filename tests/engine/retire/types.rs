@@ -137,6 +137,59 @@ fn a_file_goes_before_the_link_that_leads_to_it() {
     );
 }
 
+const LINK: &str = "link: [/etc/app: {target: /srv}]";
+const BELOW: &str = "file: [/etc/app/a: {content: x, parents: true}]";
+
+#[test]
+fn a_link_makes_no_way_if_anything_may_still_want_it() {
+    for holder in [
+        LINK,
+        "link: [/etc/app: {target: /srv, control: {if: 'fileExists(\"/none\")'}}]",
+        "link: [/other/app: {target: /srv}]",
+        "exec: [/bin/false: {creates: /etc/app}]",
+    ] {
+        let mut host = host().with_link("/other", "etc");
+        apply(&[LINK], &mut host);
+        apply(&[holder, BELOW], &mut host);
+        assert_eq!(host.text("/srv/a"), Some("x"), "{holder}");
+    }
+}
+
+#[test]
+fn nothing_is_written_through_a_link_that_waits_for_the_end_of_the_run() {
+    let mut host = host().with_file("/srv/a", "mine");
+    apply(&[LINK], &mut host);
+    let late = Revision {
+        role: &["file: ['/srv/{{ fileExists(\"/etc\") ? \"new\" : \"\" }}': {content: x}]"],
+        ..revision(&[BELOW, "apply: [role.yaml: {}]"])
+    };
+    assert!(says(
+        &late.apply(&mut host),
+        &["/etc/app is not retired yet"]
+    ));
+    assert_eq!(
+        eventful(&late.apply(&mut host)),
+        ["file#/etc/app/a changed"]
+    );
+    assert_eq!(host.text("/srv/a"), Some("mine"));
+}
+
+#[test]
+fn a_file_makes_way_only_for_a_line_that_creates_it_and_only_unedited() {
+    for (create, before, after) in [
+        (true, "a\n", "b\n"),
+        (false, "a\n", "a\nb\n"),
+        (true, "mine\n", "mine\nb\n"),
+    ] {
+        let mut host = host();
+        apply(&["file: [/srv/a: {content: \"a\\n\"}]"], &mut host);
+        host.place_file("/srv/a", before);
+        let line = format!("line: [/srv/a: {{line: b, create: {create}}}]");
+        apply(&[&line], &mut host);
+        assert_eq!(host.text("/srv/a"), Some(after));
+    }
+}
+
 #[test]
 fn a_block_leaves_its_file_also_behind_a_symlink() {
     let mut host = host()

@@ -1,9 +1,11 @@
 //! Compares the record with what the resources are going to name, before the first of them runs.
 
+use alloc::string::String;
 use alloc::sync::{Arc, Weak};
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::judge::is_link;
 use super::survey::{Moment, Seen, Survey};
 use super::{Retiring, View, replace_damaged};
 use crate::engine::{Plan, Run, Stage, precheck};
@@ -19,6 +21,8 @@ pub(super) struct Ahead {
     pub(super) unforeseen: Vec<usize>,
     /// The same for the things of other sites.
     pub(super) foreign: Vec<usize>,
+    /// The slot and the path of each unforeseen link that no other site has.
+    pub(super) links: Vec<(usize, String)>,
     /// Whether a role cannot be read before its turn.
     pub(super) has_late_roles: bool,
     /// The resources whose entries are up to date, sorted by address, each with its part of `slots`.
@@ -127,6 +131,9 @@ impl Retiring {
             if let Some(mark) = self.reach.mark_of_entry(&entry) {
                 entry.is_own = mark;
                 self.record.put(&entry);
+            }
+            if is_link(&entry) && entry.sites.len() == 1 {
+                self.ahead.links.push((slot, entry.name));
             }
         }
         Some(())

@@ -6,10 +6,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Retiring, View};
-use crate::error::Error;
-use crate::resource::retire::{Dropped, Entry, Finder, Found, Table, Verdict, start_of_lines};
-use crate::resource::things::{Fate, LINE, Mark, key};
-use crate::resource::{TYPES, Type};
+use crate::error::{Error, Result};
+use crate::resource::retire::{
+    Dropped, Entry, Finder, Found, Table, Verdict, defined_by, start_of_lines,
+};
+use crate::resource::things::{Detail, Fate, LINE, Mark, key};
+use crate::resource::{Ready, TYPES, Type};
 use crate::value::NameSet;
 
 /// The entries that a phase must act on.
@@ -62,6 +64,9 @@ impl Retiring {
         for (thing, fate) in unnamed.into_iter().zip(fates) {
             let is_idle = || thing.found.keys.iter().any(|key| view.idle.handles(key));
             match fate {
+                _ if is_displaced(&thing, view, finder) => {
+                    self.judge_dropped(thing, view, finder, &mut judgement);
+                }
                 Fate::Stays => self.judge_dropped(thing, view, finder, &mut judgement),
                 // The resource that takes the thing over may be the one that has failed.
                 Fate::Handled | Fate::Unknown if self.has_failure => {}
@@ -78,7 +83,59 @@ impl Retiring {
                 }
             }
         }
+        self.add_services(&mut judgement.retired, view, finder);
         judgement
+    }
+
+    /// Adds the services that lose their units, and that no site has recorded.
+    fn add_services(&self, retired: &mut Vec<Dropped>, view: &View, finder: &Finder<'_>) {
+        let is_retired = |service: &Dropped| {
+            let (entry, table) = (&service.entry, Table::named(&service.entry.kind));
+            self.record.find(&entry.identity()).is_none()
+                && self.reach.mark_of_entry(entry) != Some(false)
+                && matches!(
+                    (table.verdict)(service, &view.site, finder),
+                    Verdict::Retire
+                )
+        };
+        let services = (retired.iter()).filter_map(|file| defined_by(file, &view.site, finder));
+        let services: Vec<Dropped> = services.filter(is_retired).collect();
+        retired.extend(services);
+        retired.sort_by_key(|thing| !is_service(&thing.entry));
+    }
+
+    /// Fails for a resource that would write through an own link which it displaces. Such a link is
+    /// still there if its retirement has failed, or waits for the end of the run.
+    pub(super) fn require_no_old_link(
+        &mut self,
+        resource: &Ready,
+        finder: &Finder<'_>,
+    ) -> Result<()> {
+        let is_whole = resource.kind.is_path && !resource.kind.interaction.is_part;
+        let Some(view) = self
+            .view
+            .as_mut()
+            .filter(|_| is_whole && self.gap.is_none())
+        else {
+            return Ok(());
+        };
+        for (slot, path) in &self.ahead.links {
+            let rest = resource.common.name.strip_prefix(path);
+            if rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+                && !self.record.slot(*slot).is_named
+                && let Some(entry) = self.record.entry(*slot)
+                && let Some(found) = (Table::named(&entry.kind).find)(&entry, finder)?
+            {
+                (view.site.things).add_marks(resource, Detail::All, finder.host);
+                view.site.resolve_links(finder);
+                if is_displaced(&Dropped { entry, found }, view, finder) {
+                    let text = format!("the dropped link {path} is not retired yet");
+                    let hint = "apply the site again, or list the link in `retire.keep`";
+                    return Err(Error::invalid(text).with_hint(hint));
+                }
+            }
+        }
+        Ok(())
     }
 
     /// The slots of the site's things that no resource has named, and that wait for a decision.
@@ -194,6 +251,19 @@ impl Retiring {
     }
 }
 
+/// Whether an own, unedited thing must make way for another kind of thing at its path. A login does
+/// not, since the new one may fail.
+fn is_displaced(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
+    let (entry, table) = (&thing.entry, Table::named(&thing.entry.kind));
+    let is_unedited = |digest: &String| {
+        !digest.is_empty() && (table.digest)(entry, finder).is_ok_and(|now| now == entry.digest)
+    };
+    entry.is_own
+        && view.site.displaces(thing)
+        && !thing.is_login(finder)
+        && entry.digest.as_ref().is_some_and(is_unedited)
+}
+
 /// Whether the site has written a whole file for logins, and no longer decides about all of it.
 fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
     let Dropped { entry, found } = thing;
@@ -211,7 +281,7 @@ fn is_service(entry: &Entry) -> bool {
     Type::from_name(&entry.kind).is_some_and(|kind| kind.interaction.restarts)
 }
 
-fn is_link(entry: &Entry) -> bool {
+pub(super) fn is_link(entry: &Entry) -> bool {
     let kind = Type::from_name(&entry.kind).map(|kind| &kind.interaction);
     kind.is_some_and(|kind| kind.passes_for_file && !kind.is_part)
 }
@@ -221,7 +291,7 @@ fn spare(entry: &Entry, found: &Found, view: &mut View) {
     let things = &mut view.site.things;
     let in_files = found.keys.iter().filter(|key| key.starts_with('/'));
     for key in found.needs.iter().chain(in_files) {
-        things.names(key);
+        things.needs(key);
     }
     if found.is_whole_file && entry.digest.is_some() && !is_link(entry) {
         things.mark(&key(&[&entry.name, LINE]), &[Mark::Covers]);

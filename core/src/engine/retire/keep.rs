@@ -73,7 +73,7 @@ impl Retiring {
                 && !found.needs.is_empty()
             {
                 let keys = found.keys.iter().chain(&found.needs);
-                keys.for_each(|key| view.site.things.names(key));
+                keys.for_each(|key| view.site.things.needs(key));
             }
         }
     }

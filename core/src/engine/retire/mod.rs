@@ -269,6 +269,6 @@ impl View {
     }
 
     fn add_unknown(&mut self, path: &str) {
-        self.site.things.mark(&path_key(path), &[Mark::Unknown]);
+        (self.site.things).mark(&path_key(path), &[Mark::Unknown, Mark::Needed]);
     }
 }

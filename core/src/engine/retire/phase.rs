@@ -9,7 +9,7 @@ use core::ops::ControlFlow;
 
 use super::judge::Judgement;
 use super::{Retiring, View, with_state};
-use crate::engine::{Event, Note, Plan, Run, Session, Stage, Tally, apply};
+use crate::engine::{Event, Note, Plan, Run, Stage, Tally, apply};
 use crate::error::{Error, Result};
 use crate::render::{Env, World};
 use crate::resource::retire::{Dropped, Entry, Finder, Logins, Table};
@@ -54,13 +54,19 @@ pub(in crate::engine) fn retire(
     flow
 }
 
-/// Fails for a retirement that is refused.
+/// Fails for a retirement that is refused, and for a resource that must wait for a retirement.
 ///
 /// # Errors
 /// The reason.
-pub(in crate::engine) fn require_allowed(resource: &Ready, session: &Session) -> Result<()> {
-    let address = Arc::as_ptr(&resource.common).addr();
-    let running = (session.retiring.get()).and_then(|state| state.running.get(&address));
+pub(in crate::engine) fn require_allowed(resource: &Ready, stage: &mut Stage<'_>) -> Result<()> {
+    let Some(state) = stage.session.retiring.get_mut() else {
+        return Ok(());
+    };
+    if !resource.common.is_retirement {
+        let finder = Finder::new(&stage.session.cache, &*stage.host);
+        return state.require_no_old_link(resource, &finder);
+    }
+    let running = state.running.get(&Arc::as_ptr(&resource.common).addr());
     let refusal = running.and_then(|running| running.refusal.as_ref());
     refusal.map_or(Ok(()), |error| Err(error.copy()))
 }
@@ -122,6 +128,10 @@ impl Retiring {
                 .released
                 .into_iter()
                 .for_each(|entry| self.release(entry));
+        }
+        // A large site's view takes much memory, and only serves entries that still wait.
+        if self.open_slots().next().is_none() && self.ahead.links.is_empty() {
+            self.view = None;
         }
         self.save_early(stage);
         resources

@@ -9,7 +9,7 @@ use alloc::string::String;
 
 use super::interaction::Interaction;
 use super::programs::sudo;
-use super::things::{Detail, Ending, Noun, Things, key, path_key};
+use super::things::{Detail, Ending, Mark, Noun, Things, key, path_key};
 use super::types::{cron, file, group, line, link, service, sysctl, uci, user};
 use super::{Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
@@ -27,6 +27,7 @@ use editors::Editors;
 pub(crate) use entry::{Entry, MESH, identity_in, start_of_lines};
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
 pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
+pub(crate) use service::defined_by;
 pub(crate) use user::{Logins, opens_login};
 
 /// How the things of a type are recorded and retired.
@@ -151,7 +152,9 @@ impl Dropped {
         if self.entry.is_own {
             return Verdict::Retire;
         }
-        Verdict::Stays("the site has not created it")
+        Verdict::Stays(
+            "the site has not created it. To retire it, `adopt` it in a revision that still names it",
+        )
     }
 
     /// Whether the thing is retired after the last resource, since a login may depend on it.
@@ -183,6 +186,21 @@ impl Site {
     /// The recorded digest of such a thing.
     pub(crate) fn own_digest(&self, kind: &str, name: &str, part: &str) -> Option<&str> {
         self.own.get(&key(&[kind, name, part]))?.as_deref()
+    }
+
+    /// Whether the site makes another kind of thing at the path of a file, link or job.
+    pub(crate) fn displaces(&self, thing: &Dropped) -> bool {
+        let Dropped { entry, found } = thing;
+        let (paths, own) = match &*entry.kind {
+            link::Link::NAME => (&found.keys, Mark::Link),
+            cron::Cron::NAME => (&found.needs, Mark::Filled),
+            _ if found.is_whole_file => (&found.keys, Mark::File),
+            _ => return false,
+        };
+        let has = |other: &[Mark]| self.things.has_instead(paths, own, other);
+        // After its turn, a resource for a file may rely on the content that it has found.
+        has(&[Mark::Link, Mark::Closed, Mark::HasParents, Mark::Directory])
+            || (!self.is_after_run && has(&[Mark::File, Mark::Filled]))
     }
 
     /// Lets the site also have its things under the paths to which its symlinks lead.

@@ -82,7 +82,7 @@ pub(crate) enum Noun {
 }
 
 /// What a revision says about a key.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mark {
     /// A resource manages, needs or removes the thing.
     Named,
@@ -106,6 +106,14 @@ pub(crate) enum Mark {
     Replaces,
     /// The path is removed if it is a symlink.
     Unlinks,
+    /// The path is a regular file that a resource manages as a whole.
+    File,
+    /// The path is a directory in a copied or rendered tree.
+    Directory,
+    /// A resource writes a part of the file, and creates the file if it is missing.
+    Filled,
+    /// Something relies on whatever is at the path, as a command does on its `creates`.
+    Needed,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -162,7 +170,8 @@ impl Things {
         self.has_in(Noun::A("membership"), &own, &key(&["group", group]));
     }
 
-    /// As [`Things::entry`], for a thing whose key is its noun and its name.
+    /// As [`Things::entry`], for a thing whose key is its noun and its name, and which creates its
+    /// `file`.
     pub(crate) fn system_entry(
         &mut self,
         noun: &'static str,
@@ -172,6 +181,9 @@ impl Things {
     ) {
         let is_present = ensure == Ensure::Present;
         self.entry(Noun::The(noun), &key(&[noun, name]), file, is_present);
+        if is_present && !file.is_empty() {
+            self.mark(file, &[Mark::Filled]);
+        }
     }
 
     /// Names the files and the options of OpenWrt that hold a setting which every machine has.
@@ -196,6 +208,11 @@ impl Things {
     /// Records that the current resource needs a thing, which it is not reported for.
     pub(crate) fn names(&mut self, key: &str) {
         self.mark(key, &[Mark::Named]);
+    }
+
+    /// As [`Things::names`], for a thing that no other kind of thing may take the place of.
+    pub(crate) fn needs(&mut self, key: &str) {
+        self.mark(key, &[Mark::Named, Mark::Needed]);
     }
 
     /// Records that the current resource removes a thing and everything below it.
@@ -269,14 +286,25 @@ impl Things {
         self.is_named(key) || above(key).any(|holder| self.marks(holder).has(Mark::Covers))
     }
 
-    /// Repeats in the `real` spelling what is named, covered or unknown at each path and in each file.
+    /// Whether the path with these spellings has one of the `other` marks, and no resource may want
+    /// the thing with the `own` mark there.
+    pub(crate) fn has_instead(&self, paths: &[String], own: Mark, other: &[Mark]) -> bool {
+        let has = |mark: Mark| paths.iter().any(|path| self.marks(path).has(mark));
+        let mut holders = paths.iter().flat_map(|path| above(path));
+        other.iter().copied().any(has)
+            && !has(own)
+            && !has(Mark::Needed)
+            && !holders.any(|holder| self.marks(holder).has(Mark::Unknown))
+    }
+
+    /// Repeats in the `real` spelling what is at each path and in each file, apart from `purge`.
     pub(crate) fn mark_real_paths(&mut self, real: &dyn Fn(&str) -> String) {
         let paths = self.marks.iter().filter(|(key, _)| key.starts_with('/'));
         let others = paths.filter_map(|(key, marks)| {
             Some((real(key), *marks)).filter(|(real, _)| **real != **key)
         });
         for (key, marks) in others.collect::<Vec<_>>() {
-            for mark in [Mark::Named, Mark::Covers, Mark::Unknown] {
+            for mark in OF_ANY_SPELLING {
                 if marks.has(mark) {
                     self.mark(&key, &[mark]);
                 }
@@ -333,6 +361,20 @@ fn above(key: &str) -> impl Iterator<Item = &str> {
     }
     core::iter::successors(parent(key), |key| parent(key))
 }
+
+/// The marks that hold however their path is spelt.
+const OF_ANY_SPELLING: [Mark; 10] = [
+    Mark::Named,
+    Mark::Covers,
+    Mark::Unknown,
+    Mark::Closed,
+    Mark::HasParents,
+    Mark::Link,
+    Mark::File,
+    Mark::Directory,
+    Mark::Filled,
+    Mark::Needed,
+];
 
 /// The details in the key of a line: the word, and what comes before its text or its pattern.
 pub(crate) const LINE: &str = "line";

@@ -375,6 +375,9 @@ impl Interaction for Archive {
         if let Some(directory) = &directory {
             to.mark(directory, &[Mark::Named, Mark::Closed, Mark::Unpacked]);
         }
+        if let Some(path) = &creates {
+            to.needs(path);
+        }
         if let Some(path) = creates.or(directory) {
             to.has(Noun::The("unpacked content"), &path);
             to.names_parents(&path);

@@ -406,7 +406,7 @@ impl Interaction for Exec {
             .as_deref()
             .filter(|path| path::is_absolute(path))
         {
-            to.names(&path_key(path));
+            to.needs(&path_key(path));
         }
     }
 

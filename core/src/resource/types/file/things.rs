@@ -20,6 +20,9 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
     if is_wanted && file.parents {
         to.names_parents(path);
     }
+    if is_wanted && file.into.is_some() {
+        to.mark(path, &[Mark::Filled]);
+    }
     match (file.into, file.ensure) {
         (Some(Part::Block), _) => {
             let region = block::region_of(file, common);
@@ -34,6 +37,7 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
         (None, Ensure::Absent) => to.removes(path),
         (None, Ensure::Present) => {
             to.has(Noun::The("file"), path);
+            to.mark(path, &[Mark::File]);
             if file.manages_content() && file.replace {
                 to.mark(path, &[Mark::Covers]);
             }
@@ -71,7 +75,9 @@ fn list_tree(file: &File, top: &str, files: Option<&dyn Files>, to: &mut Things)
             if found.kind == FileKind::Symlink {
                 to.mark(&path, &[Mark::Link, Mark::Replaces]);
             } else if found.kind == FileKind::Regular {
-                to.mark(&path, &[Mark::Covers]);
+                to.mark(&path, &[Mark::Covers, Mark::File]);
+            } else {
+                to.mark(&path, &[Mark::Directory]);
             }
         })
     });

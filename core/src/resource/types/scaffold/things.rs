@@ -24,9 +24,11 @@ pub(super) fn list(scaffold: &Scaffold, target: &str, to: &mut Things) {
     for name in scaffold.source.files().keys() {
         let path = format!("{target}/{name}");
         to.has_in(Noun::Path, &path, &record);
-        to.mark(&path, &[Mark::Covers]);
+        to.mark(&path, &[Mark::Covers, Mark::File]);
     }
     for name in scaffold.directories() {
-        to.has_in(Noun::Path, &format!("{target}/{name}"), &record);
+        let path = format!("{target}/{name}");
+        to.has_in(Noun::Path, &path, &record);
+        to.mark(&path, &[Mark::Directory]);
     }
 }

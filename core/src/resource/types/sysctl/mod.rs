@@ -12,7 +12,7 @@ use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::review::finding;
 use crate::resource::system::{next_boot, settings};
-use crate::resource::things::{Detail, Noun, Things, key, path_key};
+use crate::resource::things::{Detail, Mark, Noun, Things, key, path_key};
 use crate::resource::{
     Common, Context, Deltas, DesiredState, Details, Difference, Done, ProviderInfo, Resource,
     RunCache, Writes, member,
@@ -256,7 +256,7 @@ impl Interaction for Sysctl {
         let holder = if self.persist { stored } else { live };
         to.has_in(Noun::The("parameter"), &key(&["parameter", &name]), &holder);
         if self.persist {
-            to.names(&file);
+            to.mark(&file, &[Mark::Named, Mark::Filled]);
         }
     }
 

@@ -29,7 +29,7 @@ pub(super) fn list(user: &User, name: &str, detail: Detail, to: &mut Things) {
     let home = home.unwrap_or(usual);
     to.goes_with(&home, home_key);
     if user.needs_home(&home) {
-        to.mark(&home, &[Mark::Named, Mark::Closed]);
+        to.mark(&home, &[Mark::Named, Mark::Closed, Mark::Needed]);
     }
     let groups = key(&[&account, "groups"]);
     (user.groups.iter()).for_each(|group| to.membership(name, group));
