@@ -274,13 +274,6 @@ impl Things {
         self.marks(key).has(Mark::Named)
     }
 
-    /// Whether a resource names any detail of `key` that has this `end`.
-    pub(crate) fn is_named_below(&self, key: &str, end: &str) -> bool {
-        let start = self::key(&[key, ""]);
-        let mut below = self.marks.starting_with(&start);
-        below.any(|key| key.ends_with(end) && self.is_named(key))
-    }
-
     /// Whether a resource names the thing, or decides about all that is in a holder of it.
     pub(crate) fn handles(&self, key: &str) -> bool {
         self.is_named(key) || above(key).any(|holder| self.marks(holder).has(Mark::Covers))

@@ -110,9 +110,8 @@ impl Revocation {
                 // Without an alias, the marks have the path behind a symlink.
                 let is_named = |(comment, id): (&str, &str)| {
                     let ids = [id, if id == real_path { path } else { id }];
-                    let ends = ids.map(|id| ["", comment, id].join("\n"));
-                    let blocks = key(&[path, "block"]);
-                    (ends.iter()).any(|end| site.things.is_named_below(&blocks, end))
+                    let keys = ids.map(|id| key(&[path, "block", comment, id]));
+                    keys.iter().any(|key| site.things.is_named(key))
                 };
                 if marks.is_some_and(is_named) {
                     self.blocks.add(text.trim());
