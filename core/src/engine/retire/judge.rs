@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::{Retiring, View};
 use crate::error::{Error, Result};
 use crate::resource::retire::{
-    Dropped, Entry, Finder, Found, Table, Verdict, defined_by, start_of_lines,
+    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, defined_by, start_of_lines,
 };
 use crate::resource::things::{Detail, Fate, LINE, Mark, key};
 use crate::resource::{Ready, TYPES, Type};
@@ -22,6 +22,10 @@ pub(super) struct Judgement {
     pub(super) retired: Vec<Dropped>,
     /// The entries that leave the record without a retirement.
     pub(super) released: Vec<Entry>,
+    /// The dropped services that had subscriptions.
+    pub(super) subscribers: Vec<Entry>,
+    /// The own files of logins whose remaining lines the site manages one by one.
+    pub(super) divided: Vec<String>,
     /// For each thing that stays, its resource and the reason.
     pub(super) staying: Vec<(String, String)>,
     /// The keys of the things that a staying thing needs.
@@ -37,6 +41,13 @@ impl Judgement {
             return String::new();
         }
         format!(". These logins stay: {}", Vec::from_iter(ids).join(", "))
+    }
+
+    /// Retires all of a file but its `rest`.
+    fn divide(&mut self, mut thing: Dropped, rest: String) {
+        self.divided.push(thing.entry.name.clone());
+        (thing.found.rest, thing.found.is_whole_file) = (Some(rest), false);
+        self.retired.push(thing);
     }
 
     fn stays(&mut self, entry: &Entry, reason: impl Into<String>) {
@@ -66,6 +77,15 @@ impl Retiring {
             match fate {
                 _ if is_displaced(&thing, view, finder) => {
                     self.judge_dropped(thing, view, finder, &mut judgement);
+                }
+                Fate::Stays if thing.entry.is_subscriber() => {
+                    judgement.subscribers.push(thing.entry)
+                }
+                Fate::Handled
+                    if !is_idle()
+                        && let Some(rest) = self.rest_of(&thing, view, finder) =>
+                {
+                    judgement.divide(thing, rest);
                 }
                 Fate::Stays => self.judge_dropped(thing, view, finder, &mut judgement),
                 // The resource that takes the thing over may be the one that has failed.
@@ -168,11 +188,14 @@ impl Retiring {
     }
 
     /// Tells `view` of the own things that a verdict may depend on: those with the name of an unnamed
-    /// thing, and the files of a service.
+    /// thing, the former homes of an account, and the files of a service.
     fn find_own(&self, unnamed: &[Dropped], view: &mut View) {
         let mut starts = NameSet::default();
         for Dropped { entry, found } in unnamed {
             starts.add(&start_of_lines(&entry.kind, Some(&entry.name)));
+            if Table::named(&entry.kind).joins {
+                starts.add(&start_of_lines(LEFT, Some(&entry.name)));
+            }
             for path in found.needs.iter().filter(|_| is_service(entry)) {
                 for kind in TYPES.iter().filter(|kind| kind.is_path) {
                     starts.add(&start_of_lines(kind.name, Some(path)));
@@ -265,7 +288,7 @@ fn is_displaced(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
 }
 
 /// Whether the site has written a whole file for logins, and no longer decides about all of it.
-fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
+pub(super) fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
     let Dropped { entry, found } = thing;
     let is_covered = |path: &String| view.site.things.handles(&key(&[path, ""]));
     let content = || (Table::named(&entry.kind).digest)(entry, finder);

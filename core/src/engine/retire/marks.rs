@@ -35,6 +35,27 @@ impl Retiring {
         Lister::list(resource, Detail::All, Some(&finder), &private, receive);
     }
 
+    /// Notes the origin of a thing that its resource is about to change.
+    pub(super) fn expect(&mut self, thing: Listed<'_>, resource: &Ready) {
+        self.has_changed_block |= thing.is_block();
+        if thing.origin == Origin::Left {
+            let site = self.reach.site_of(&thing, resource);
+            if let Some(site) = site.filter(|_| !thing.reveals_secret) {
+                let slot = self.record.find(&thing.identity());
+                let old = slot.and_then(|slot| self.record.entry(slot));
+                let mut entry =
+                    old.unwrap_or_else(|| Entry::new(thing.kind, thing.name, thing.part));
+                entry.add_site(site);
+                entry.is_own = true;
+                self.record.put(&entry);
+                self.saves.waiting += 1;
+            }
+        } else if thing.origin != Origin::Found {
+            // In a batch, several changes come before the first event.
+            self.origins.entry(thing.identity()).or_insert(thing.origin);
+        }
+    }
+
     /// Notes that a resource names its things, and returns their slots. With the `outcome` of a real
     /// step, also brings their entries up to date.
     pub(super) fn add(
@@ -63,6 +84,8 @@ impl Retiring {
             }
             if has_failed && is_for_login(resource, &stage.session.cache, &*stage.host) {
                 view.failed_login.get_or_insert_with(|| resource.id());
+                let finder = Finder::new(&stage.session.cache, &*stage.host);
+                view.site.add_failure(resource, &finder);
             }
         }
         slots
@@ -212,7 +235,7 @@ impl Retiring {
                 slot.and_then(|slot| self.record.entry(slot))
                     .is_some_and(|old| old.is_own)
             }
-            Some(Origin::Found | Origin::Edits(_)) | None => false,
+            Some(Origin::Found | Origin::Edits(_) | Origin::Left) | None => false,
         }
     }
 }

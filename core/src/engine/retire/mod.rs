@@ -12,7 +12,8 @@
 //! A run in which every entry is named skips both phases. `survey` evaluates resources outside of
 //! their turn, `reach` knows the run's sites, `mesh` tells meshes apart, `keep` finds what is
 //! kept, `refreshes` makes services follow a retirement, and `facts` holds all retirements while a
-//! fact is missing. What differs between the types is in `resource::retire`.
+//! fact is missing. `partial` follows an own file of which the site now manages only parts. What
+//! differs between the types is in `resource::retire`.
 
 mod ahead;
 mod facts;
@@ -20,6 +21,7 @@ mod judge;
 mod keep;
 mod marks;
 mod mesh;
+mod partial;
 mod phase;
 mod reach;
 mod record;
@@ -78,6 +80,8 @@ pub(super) struct Retiring {
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
     origins: BTreeMap<String, Origin>,
+    /// The slots of the own, unedited files of which the current step changes a part.
+    edited: Vec<usize>,
     /// Why a digest of the current resource could not be taken.
     unreadable: Option<Error>,
     /// The retirements of the current phase, by the address of their resource.
@@ -138,6 +142,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         has_changed_block: false,
         has_role_run: false,
         origins: BTreeMap::new(),
+        edited: Vec::new(),
         unreadable: None,
         running: BTreeMap::new(),
         vanished: Vec::new(),

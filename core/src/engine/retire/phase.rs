@@ -36,7 +36,8 @@ pub(super) struct Running {
     refusal: Option<Error>,
 }
 
-/// Runs the retirements of a phase. Breaks if a failure or a signal ends the run.
+/// Runs the retirements of a phase. After the last, also refreshes the dropped services that stay.
+/// Breaks if a failure or a signal ends the run.
 pub(in crate::engine) fn retire(
     phase: Phase,
     plan: &Plan,
@@ -45,6 +46,18 @@ pub(in crate::engine) fn retire(
     stage: &mut Stage<'_>,
 ) -> ControlFlow<()> {
     let resources = with_state(stage, |state, stage| state.prepare(phase, run, stage));
+    take(resources, plan, run, tally, stage)?;
+    let refreshes = with_state(stage, |state, stage| state.refresh_dropped(&*stage.host));
+    take(refreshes, plan, run, tally, stage)
+}
+
+fn take(
+    resources: Option<Vec<Planned>>,
+    plan: &Plan,
+    run: &Run,
+    tally: &mut Tally,
+    stage: &mut Stage<'_>,
+) -> ControlFlow<()> {
     let Some(resources) = resources.filter(|resources| !resources.is_empty()) else {
         return ControlFlow::Continue(());
     };
@@ -97,10 +110,15 @@ impl Retiring {
             return Vec::new();
         }
         self.spare_kept(&mut view, &finder);
+        self.resolve_wildcards();
         let mut judgement = self.judge(&mut view, &finder);
+        if phase == Phase::Last {
+            self.refreshes.dropped = core::mem::take(&mut judgement.subscribers);
+        }
         let missing_fact = self.missing_fact(run);
         let waits = |thing: &mut Dropped| {
-            (phase == Phase::First || view.failed_login.is_some()) && thing.is_login(&finder)
+            let lacks_successor = view.failed_login.is_some() && !thing.is_in_the_way(&view.site);
+            (phase == Phase::First || lacks_successor) && thing.is_login(&finder)
         };
         let waiting: Vec<Dropped> = judgement.retired.extract_if(.., waits).collect();
         for thing in judgement.retired.iter().filter(|it| it.entry.is_secret) {
@@ -124,6 +142,10 @@ impl Retiring {
                 judgement.staying.push((thing.entry.id(), reason));
             }
             warn_of_staying(&judgement.staying, stage);
+            judgement
+                .divided
+                .iter()
+                .for_each(|path| self.own_parts(path));
             judgement
                 .released
                 .into_iter()

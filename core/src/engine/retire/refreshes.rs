@@ -3,6 +3,9 @@
 //! The subscription has left the site with the thing, so each entry lists its subscribers. A refresh
 //! that is due has a line in the record too, and so survives a failure or a power cut. A wildcard
 //! follows a retirement like any other change.
+//!
+//! The service may have left the site too. So each subscriber has an entry of its own, from which the
+//! end of the run makes a resource that only refreshes it.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -11,7 +14,8 @@ use core::ops::Range;
 
 use super::{Phase, Retiring};
 use crate::engine::{Session, wildcard};
-use crate::resource::retire::start_of_lines;
+use crate::host::Host;
+use crate::resource::retire::{Entry, start_of_lines};
 use crate::resource::{Planned, Ready, TYPES, contents};
 use crate::value::{NameMap, NameSet};
 
@@ -19,6 +23,8 @@ use crate::value::{NameMap, NameSet};
 pub(super) struct Refreshes {
     /// Whether any service of the run may have subscriptions.
     pub(super) has_subscribers: bool,
+    /// The entries of the subscribers that the site has dropped. Known after the last resource.
+    pub(super) dropped: Vec<Entry>,
     /// The services to refresh, each with the retirements of this run that it follows.
     due: BTreeMap<String, Vec<String>>,
     /// Those of them that have had their turn before the retirement.
@@ -116,6 +122,42 @@ impl Retiring {
         }
     }
 
+    /// Adds each service whose wildcards have left the site to the subscribers of the unnamed things
+    /// that these match.
+    pub(super) fn resolve_wildcards(&mut self) {
+        let entries = self.open_slots().filter_map(|slot| self.record.entry(slot));
+        let services = entries.filter(|entry| entry.is_subscriber() && entry.part.len() > 1);
+        for service in Vec::from_iter(services) {
+            let name = name_of(&service);
+            for slot in Vec::from_iter(self.open_slots()) {
+                let entry = self.record.entry(slot);
+                if let Some(mut entry) = entry.filter(|entry| is_followed(entry, &service))
+                    && let Err(at) = entry.subscribers.binary_search(&name)
+                {
+                    entry.subscribers.insert(at, name.clone());
+                    self.record.put(&entry);
+                }
+            }
+        }
+    }
+
+    /// The resources that refresh the dropped services, where that is due.
+    pub(super) fn refresh_dropped(&mut self, host: &dyn Host) -> Vec<Planned> {
+        let (mut resources, mut seen) = (Vec::new(), NameSet::default());
+        for entry in &self.refreshes.dropped {
+            let name = name_of(entry);
+            let service = Entry::new(&entry.kind, &entry.name, &[]).identity();
+            // A dry run has not stopped the service that it retires.
+            if (self.record.find(&service)).is_some_and(|slot| self.record.slot(slot).is_tried) {
+                self.refreshes.due.remove(&name);
+            }
+            if self.refreshes.due.contains_key(&name) && seen.insert(name.as_str().into()) {
+                resources.extend(entry.retirement(&[("name", name.into())], host).ok());
+            }
+        }
+        resources
+    }
+
     /// Notes the names by which a service can mean the things in `slots`, and what `resource`
     /// subscribes to if it is a service itself.
     pub(super) fn note_subscriptions(
@@ -193,7 +235,33 @@ impl Retiring {
                 self.release(entry);
             }
         }
+        // A dropped subscriber is needed until it has followed the last of its things.
+        for service in core::mem::take(&mut self.refreshes.dropped) {
+            let name = name_of(&service);
+            let waits = |slot: &usize| {
+                let entry = self.record.entry(*slot).filter(|entry| entry.is_own);
+                entry.is_some_and(|entry| {
+                    !entry.is_subscriber() && entry.subscribers.contains(&name)
+                })
+            };
+            if !self.refreshes.due.contains_key(&name) && !self.ahead.unforeseen.iter().any(waits) {
+                self.release(service);
+            }
+        }
     }
+}
+
+/// The name of a subscriber, as its resource has spelt it.
+fn name_of(service: &Entry) -> String {
+    service.id().split_once('#').unwrap_or_default().1.into()
+}
+
+/// Whether a wildcard of a subscriber matches a thing, its resource or its file.
+fn is_followed(thing: &Entry, service: &Entry) -> bool {
+    let mut ids = Vec::from([thing.id(), thing.own_id()]);
+    ids.extend((thing.name.starts_with('/')).then(|| [contents::KIND, "#", &thing.name].concat()));
+    let matches = |pattern: &String| ids.iter().any(|id| wildcard::matches(pattern, id));
+    service.part.iter().skip(1).any(matches)
 }
 
 /// The type of a refresh's entry.

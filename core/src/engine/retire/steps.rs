@@ -8,7 +8,7 @@ use super::{Retiring, with_state};
 use crate::engine::event::Properties;
 use crate::engine::{Event, Plan, Run, Session, Stage, control};
 use crate::host::Host;
-use crate::resource::retire::{Finder, Listed, Lister, Origin, Table, opens_login};
+use crate::resource::retire::{Finder, Listed, Lister, Table, opens_login};
 use crate::resource::things::Detail;
 use crate::resource::{Planned, Ready};
 
@@ -32,14 +32,9 @@ pub(in crate::engine) fn before_change(resource: &Ready, session: &mut Session, 
     if Table::named(resource.kind.name).is_observed_first {
         return;
     }
-    let (finder, origins) = (Finder::new(&session.cache, host), &mut state.origins);
-    let receive = &mut |thing: Listed<'_>| {
-        state.has_changed_block |= thing.is_block();
-        if thing.origin != Origin::Found {
-            // In a batch, several changes come before the first event.
-            origins.entry(thing.identity()).or_insert(thing.origin);
-        }
-    };
+    let finder = Finder::new(&session.cache, host);
+    state.before_edit(resource, &finder);
+    let receive = &mut |thing: Listed<'_>| state.expect(thing, resource);
     Lister::list(
         resource,
         Detail::All,
@@ -98,6 +93,7 @@ pub(in crate::engine) fn note(
     with_state(stage, |state, stage| {
         let has_failed = event.outcome.failed || !event.unmet.is_empty();
         state.has_failure |= has_failed;
+        state.after_edit(stage);
         let is_role = resource.kind.name == "apply";
         let mut slots = Vec::new();
         match &event.properties {

@@ -156,6 +156,12 @@ impl Entry {
         self.part.get(index).map_or("", |word| word)
     }
 
+    /// Whether the entry says how to refresh a service. The further words of its part are the
+    /// wildcards to which the service subscribes.
+    pub(crate) fn is_subscriber(&self) -> bool {
+        self.word(0) == SUBSCRIBER
+    }
+
     pub(crate) fn property(&self, name: &str) -> Option<&str> {
         let mut all = self.properties.iter();
         all.find(|(key, _)| key == name).map(|(_, value)| &**value)
@@ -172,7 +178,7 @@ impl Entry {
     }
 
     /// Reads the retiring resource, which has the entry's properties and those `given`. No text in it
-    /// is a template.
+    /// is a template. That of a subscriber is an ordinary resource, which retires nothing.
     ///
     /// # Errors
     /// When the resource is not valid.
@@ -196,7 +202,7 @@ impl Entry {
             Node::result(&properties.into(), span),
         );
         let mut resource = Planned::read(kind, (None, source.at(span)), &body, None, &reading)?;
-        Arc::make_mut(&mut resource.common).is_retirement = true;
+        Arc::make_mut(&mut resource.common).is_retirement = !self.is_subscriber();
         Ok(resource)
     }
 }
@@ -226,6 +232,8 @@ impl Listed<'_> {
 
 /// The start of the site of a mesh. No manifest can give its site such a name.
 pub(crate) const MESH: &str = "mesh:";
+/// See [`Entry::is_subscriber`].
+pub(crate) const SUBSCRIBER: &str = "subscriber";
 const SECRET: &str = r#","secret":true"#;
 /// The mark of an own thing whose digest could not be taken.
 const OWN_WITHOUT_DIGEST: &str = r#"true,"digest":"""#;

@@ -58,6 +58,8 @@ pub(crate) enum Origin {
     Replaces(Vec<String>),
     /// A part of the thing changes, and the whole has this digest now.
     Edits(Option<String>),
+    /// The change leaves this trace, which no resource names afterwards. The record keeps it.
+    Left,
 }
 
 impl<'a> Listed<'a> {

@@ -6,6 +6,7 @@
 //! so the linker drops this module from a build without the part.
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::interaction::Interaction;
 use super::programs::sudo;
@@ -15,7 +16,7 @@ use super::{Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::secret::Secrets;
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 mod editors;
 mod entry;
@@ -24,11 +25,11 @@ mod list;
 mod plain;
 
 use editors::Editors;
-pub(crate) use entry::{Entry, MESH, identity_in, start_of_lines};
+pub(crate) use entry::{Entry, MESH, SUBSCRIBER, identity_in, start_of_lines};
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
 pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
 pub(crate) use service::defined_by;
-pub(crate) use user::{Logins, opens_login};
+pub(crate) use user::{LEFT, Logins, opens_login};
 
 /// How the things of a type are recorded and retired.
 pub(crate) trait Retire: Interaction {
@@ -90,6 +91,8 @@ pub(crate) struct Site {
     /// The digest of each own thing that a verdict may ask for, by its type, name and part.
     own: NameMap<Option<String>>,
     editors: Editors,
+    /// The accounts that have the number or the home which a failed resource needs.
+    in_the_way: NameSet,
 }
 
 /// What becomes of a dropped thing.
@@ -157,6 +160,15 @@ impl Dropped {
         )
     }
 
+    /// Whether the thing belongs to a dropped account that makes a resource fail. It would wait
+    /// for that resource forever.
+    pub(crate) fn is_in_the_way(&self, site: &Site) -> bool {
+        let name = self.found.texts.concat();
+        self.entry.kind == user::User::NAME
+            && site.in_the_way.contains(&name)
+            && !site.things.is_named(&key(&[user::User::NAME, &name]))
+    }
+
     /// Whether the thing is retired after the last resource, since a login may depend on it.
     pub(crate) fn is_login(&self, finder: &Finder<'_>) -> bool {
         let Entry { kind, name, .. } = &self.entry;
@@ -183,6 +195,14 @@ impl Site {
         self.own.contains_key(&key(&[kind, name, part]))
     }
 
+    /// What follows `word` in the part of each own thing with this type and name.
+    pub(crate) fn own_details(&self, kind: &str, name: &str, word: &str) -> Vec<String> {
+        let start = key(&[kind, name, word, ""]);
+        let keys = self.own.starting_with(&start);
+        let details = keys.filter_map(|key| key.strip_prefix(&*start));
+        details.map(Into::into).collect()
+    }
+
     /// The recorded digest of such a thing.
     pub(crate) fn own_digest(&self, kind: &str, name: &str, part: &str) -> Option<&str> {
         self.own.get(&key(&[kind, name, part]))?.as_deref()
@@ -201,6 +221,13 @@ impl Site {
         // After its turn, a resource for a file may rely on the content that it has found.
         has(&[Mark::Link, Mark::Closed, Mark::HasParents, Mark::Directory])
             || (!self.is_after_run && has(&[Mark::File, Mark::Filled]))
+    }
+
+    /// Notes that a resource for a login has failed.
+    pub(crate) fn add_failure(&mut self, resource: &Ready, finder: &Finder<'_>) {
+        if let Some(name) = user::account_in_the_way(resource, finder) {
+            self.in_the_way.insert(name);
+        }
     }
 
     /// Lets the site also have its things under the paths to which its symlinks lead.

@@ -13,10 +13,10 @@ use super::{Ensure, OnChange, Service, State, state};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, Site, Verdict,
+    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, SUBSCRIBER, Site, Verdict,
 };
 use crate::resource::things::key;
-use crate::resource::{Planned, Resource, access, provider};
+use crate::resource::{Planned, Reference, Resource, access, provider};
 
 impl Retire for Service {
     const IS_OBSERVED_FIRST: bool = true;
@@ -46,6 +46,28 @@ impl Retire for Service {
         });
         if self.mask == Some(true) {
             to.add(Listed::new(Self::NAME, name, &[MASK], Claim::Never));
+        }
+        if !common.subscribe.is_empty() && self.ensure != Some(Ensure::Stopped) {
+            // With these properties, a service that runs is refreshed, and nothing else happens.
+            properties.push(("ensure", "unmanaged"));
+            properties
+                .extend((self.on_change == OnChange::Reload).then_some(("on_change", "reload")));
+            properties.sort_unstable();
+            // An address may have a password.
+            let is_stored =
+                |name: &&str| name.contains('*') && !name.contains("://") && !to.has_secret(name);
+            let mut part = Vec::from([SUBSCRIBER]);
+            part.extend(
+                common
+                    .subscribe
+                    .iter()
+                    .map(Reference::as_str)
+                    .filter(is_stored),
+            );
+            to.add(Listed {
+                properties: &properties,
+                ..Listed::new(Self::NAME, name, &part, Claim::Never)
+            });
         }
     }
 

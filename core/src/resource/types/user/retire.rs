@@ -29,6 +29,8 @@ use crate::value::{NameSet, Text};
 pub(crate) struct Retirement {
     /// Whether the account loses its password and all keys.
     pub(super) closes: bool,
+    /// Whether a failed resource was to replace the account, which then is no way in.
+    pub(super) is_in_the_way: bool,
     /// The groups that it leaves.
     pub(super) groups: NameSet,
     /// What its files of keys lose.
@@ -57,6 +59,16 @@ impl Retire for User {
             is_secret: stored != name,
             ..Listed::new(Self::NAME, stored, &[ACCOUNT], claim)
         });
+        let tables = (to.before).and_then(|finder| Tables::read(finder.cache, finder.host).ok());
+        let home = tables
+            .as_ref()
+            .and_then(|it| it.entry(File::Passwd, name)?.home());
+        if let Some(old) = home.filter(|old| self.home.as_deref().is_some_and(|new| new != *old)) {
+            to.add(Listed {
+                origin: Origin::Left,
+                ..Listed::new(LEFT, stored, &[HOME, old], Claim::Always)
+            });
+        }
         for group in &self.groups {
             to.add_membership(name, group);
         }
@@ -155,7 +167,9 @@ impl Retire for User {
                 retirement.groups.add(group.text(NAME));
             }
         }
-        retirement.files = Revocation::plan(name, retirement.closes, &keys, site, finder)?;
+        let homes = site.own_details(LEFT, &thing.entry.name, HOME);
+        retirement.files = Revocation::plan(name, &homes, retirement.closes, &keys, site, finder)?;
+        retirement.is_in_the_way = thing.is_in_the_way(site);
         let mut given = Vec::from([("name", name.into()), ("create_home", false.into())]);
         given.extend(retirement.closes.then(|| ("password", "*".into())));
         let mut resource = thing.entry.retirement(&given, finder.host)?;
@@ -252,6 +266,18 @@ pub(crate) fn name_keys(resource: &Ready, path: &str, things: &mut Things) {
     }
 }
 
+/// The other account that has the `uid` of a `user`, or else owns its `home`.
+pub(crate) fn account_in_the_way(resource: &Ready, finder: &Finder<'_>) -> Option<Text> {
+    let user = (resource.own::<User>()).filter(|user| user.ensure == Ensure::Present)?;
+    let tables = Tables::read(finder.cache, finder.host).ok()?;
+    let other = |uid: u32| {
+        let name = tables.by_id(File::Passwd, uid)?.text(NAME);
+        (uid != 0 && name != &*resource.common.name).then(|| name.into())
+    };
+    let of_home = || other(finder.host.stat_target(user.home.as_deref()?).ok()??.uid);
+    (user.uid.and_then(|uid| other(uid.try_into().ok()?))).or_else(of_home)
+}
+
 /// The digest of an account's number, if the account exists.
 fn number_of(name: &str, tables: &Tables) -> Option<String> {
     Some(digest(
@@ -280,3 +306,6 @@ fn membership_keys(user: &str, group: [&str; 2]) -> [String; 2] {
 const NO_GROUP: &str = "65534";
 const ACCOUNT: &str = "account";
 const KEY: &str = "key";
+/// The type of the entry for a former home, in which an account may have left keys.
+pub(crate) const LEFT: &str = "left";
+pub(super) const HOME: &str = "home";

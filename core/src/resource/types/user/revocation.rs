@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::User;
 use super::key::Key;
 use super::login::Login;
-use super::ssh_files::{is_shared, key_paths, real};
+use super::ssh_files::{count_readers, key_paths, real};
 use crate::error::Result;
 use crate::resource::Resource;
 use crate::resource::programs::sshd::Config;
@@ -37,12 +37,14 @@ pub(super) struct Revocation {
 }
 
 impl Revocation {
-    /// Plans to take these `keys`, or all, from each file of an account.
+    /// Plans to take these `keys`, or all, from each file of an account. That includes the files in its
+    /// `former_homes`, to which it may return.
     ///
     /// # Errors
     /// When the files of the accounts cannot be listed.
     pub(super) fn plan(
         name: &str,
+        former_homes: &[String],
         takes_all: bool,
         keys: &NameSet,
         site: &Site,
@@ -53,9 +55,21 @@ impl Revocation {
         if (!takes_all && keys.is_empty()) || tables.entry(File::Passwd, name).is_none() {
             return Ok(files);
         }
-        let (login, config) = (Login::of(name, &tables), Config::read(host));
-        let written = login.key_paths(cache, host)?;
-        for path in key_paths(&login, config.as_ref(), cache, host)? {
+        let (mut login, config) = (Login::of(name, &tables), Config::read(host));
+        let mut written = login.key_paths(cache, host)?;
+        let mut paths = key_paths(&login, config.as_ref(), cache, host)?;
+        let in_use = paths.len();
+        for home in former_homes {
+            login.home = home;
+            written.extend(login.key_paths(cache, host)?);
+            for path in key_paths(&login, config.as_ref(), cache, host)? {
+                let real_path = real(&path, host);
+                if !paths.iter().any(|known| real(known, host) == real_path) {
+                    paths.push(path);
+                }
+            }
+        }
+        for (at, path) in paths.into_iter().enumerate() {
             let content = text_file::read(&path, host).unwrap_or_default();
             let real_path = real(&path, host);
             let mut file = Self {
@@ -65,7 +79,9 @@ impl Revocation {
                 ..Self::default()
             };
             file.spare_named(&content, &real_path, site);
-            if file.keys_left(&content) != content && is_shared(&file.path, finder)? {
+            if file.keys_left(&content) != content
+                && count_readers(&file.path, finder)? > usize::from(at < in_use)
+            {
                 let reads = |other: &str| {
                     let paths = key_paths(&Login::of(other, &tables), config.as_ref(), cache, host);
                     (paths.iter().flatten()).any(|path| real(path, host) == real_path)

@@ -29,8 +29,8 @@ pub(super) fn key_paths(
     Ok(paths)
 }
 
-/// Whether several accounts take their keys from a file.
-pub(super) fn is_shared(path: &str, finder: &Finder<'_>) -> Result<bool> {
+/// The number of accounts that take their keys from a file.
+pub(super) fn count_readers(path: &str, finder: &Finder<'_>) -> Result<usize> {
     let Finder { cache, host, .. } = *finder;
     let list = || {
         let resolved = |paths: Vec<String>| {
@@ -43,7 +43,7 @@ pub(super) fn is_shared(path: &str, finder: &Finder<'_>) -> Result<bool> {
         Ok(all.into_iter().flat_map(resolved).collect())
     };
     let wanted = digest(real(path, host).as_bytes());
-    Ok(finder.texts(&wanted, "files of keys", &list)?.len() > 1)
+    Ok(finder.texts(&wanted, "files of keys", &list)?.len())
 }
 
 /// Whether a path is one of [`all`], or a symlink on the way to one.
