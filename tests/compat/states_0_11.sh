@@ -32,9 +32,12 @@ site_with_each_thing() {
 M
 }
 
-# A site with `retire` has created its things.
+# A site with `retire` has created its things. Its earlier revision had one more account, and another home.
 sites() {
     site_with_each_thing
     echo '  retire: {site: lora}' >>m.yaml
+    sed 's|^\( *\)- mira: {\(.*\)|\1- mira: {home: /home/old, \2\n\1- nils: {}|' m.yaml >earlier.yaml
+    ccm apply --fact plant=north earlier.yaml
+    sed -i 's|- mira: {|&home: /home/mira, |' m.yaml
     ccm apply --fact plant=north m.yaml
 }

@@ -110,8 +110,7 @@ impl Retire for User {
 
     /// The number of an account tells it from another that has taken its name.
     fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
-        // An own account that was recorded without its number is known by its name alone.
-        if entry.word(0) != ACCOUNT || (entry.is_own && entry.digest.is_none()) {
+        if entry.word(0) != ACCOUNT {
             return Ok(None);
         }
         let tables = Tables::read(finder.cache, finder.host)?;
