@@ -13,20 +13,25 @@ use crate::value::{Text, Value, json};
 #[derive(Default)]
 pub(super) struct Made {
     texts: Vec<Text>,
-    /// The output of the latest nested template. Its actions have been noted, and the rest is public.
-    rendered: Option<Text>,
+    /// The latest outputs of nested templates, whose actions have been noted, and the latest public
+    /// results that have lines.
+    known: Vec<Text>,
     /// See [`SecretReads::follows_variables`].
     follows_variables: bool,
 }
 
 impl Made {
     fn add(&mut self, text: &Text) {
-        let rendered = self.rendered.as_deref().unwrap_or_default().trim();
+        let known = || self.known.iter().rev().map(|known| known.trim());
+        let mut pieces = Vec::from([&**text]);
         // A single line may occur in another secret by chance.
-        if rendered.contains('\n') && text.contains(rendered) {
-            self.texts.extend(text.split(rendered).map(Text::from));
-        } else if rendered != text.trim() {
-            self.texts.push(text.clone());
+        for known in known().filter(|known| known.contains('\n')) {
+            pieces = pieces.iter().flat_map(|it| it.split(known)).collect();
+        }
+        pieces.retain(|piece| !piece.trim().is_empty() && !known().any(|it| it == piece.trim()));
+        match *pieces {
+            [only] if only.len() == text.len() => self.texts.push(text.clone()),
+            _ => self.texts.extend(pieces.into_iter().map(Text::from)),
         }
     }
 }
@@ -60,8 +65,10 @@ impl SecretReads {
 
     /// Notes an intermediate result. Of a collection, code may use only a part.
     pub(crate) fn note_step(&self, start: Count, value: &Value) {
-        if value.as_text().is_some() {
-            self.note_made(start, value);
+        match value.as_text() {
+            Some(_) if self.has_secret(start) => self.note_new(value),
+            Some(text) if self.is_collecting() && text.contains('\n') => self.note_rendered(value),
+            _ => {}
         }
     }
 
@@ -101,7 +108,10 @@ impl SecretReads {
     /// Notes the output of a nested template.
     pub(crate) fn note_rendered(&self, output: &Value) {
         if let (Some(made), Value::Text(text)) = (&mut *self.made.borrow_mut(), output) {
-            made.rendered = Some(text.clone());
+            made.known.retain(|known| !Arc::ptr_eq(known, text));
+            made.known
+                .drain(..made.known.len().saturating_sub(KNOWN - 1));
+            made.known.push(text.clone());
         }
     }
 
@@ -111,3 +121,6 @@ impl SecretReads {
         is_new(text) || (Arc::strong_count(text) == 2 && is_marked())
     }
 }
+
+/// The number of texts in [`Made::known`]. Each new text is searched for all of them.
+const KNOWN: usize = 8;
