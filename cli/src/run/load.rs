@@ -1,6 +1,7 @@
 //! Loads manifests, and checks the bundles that they come in. [`super::inputs`] loads the rest.
 
 use std::cell::RefCell;
+use std::fmt::Display;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -168,6 +169,11 @@ impl Loader {
         Ok(child)
     }
 
+    /// Each mesh names a machine's bundle after the machine, so the signer tells them apart.
+    fn set_mesh_origin(&self, bundle: &str, key: &dyn Display) {
+        self.mesh_origin.replace(Some(format!("{bundle} {key}")));
+    }
+
     /// Replaces a generated top manifest by the manifest that it hands the run over to. The run
     /// keeps its identity and revision.
     pub(crate) fn hand_over(
@@ -309,7 +315,7 @@ impl Loader {
             };
             self.guard.admit(&identity, bundle)?;
             if is_named {
-                self.mesh_origin.replace(Some(seal.name.clone()));
+                self.set_mesh_origin(&seal.name, &seal.key);
             }
             let pairs = [
                 ("bundle", seal.name.clone()),
@@ -395,7 +401,7 @@ impl Loader {
                 digest: seal.digest.clone(),
             };
             self.guard.admit(identity, bundle)?;
-            self.mesh_origin.replace(Some(seal.name.clone()));
+            self.set_mesh_origin(&seal.name, &seal.key);
             self.sealed.borrow_mut().push(kept.folder.clone());
         } else {
             self.guard.admit_unsigned(identity, identity);

@@ -18,3 +18,14 @@ for roster in one two; do ccm mesh compose gw --mesh $roster.yaml >composed.yaml
 
 follows moved.yaml a,c; follows moved.yaml a; has a b; has_text /srv/c ''
 follows moved.yaml ''; has b; has_text /srv/a ''
+
+# Two rosters on standard input, two entries for one machine, and two signers.
+for name in a c; do
+    echo "machines: {gw: {address: 192.0.2.1, modules: [$name]}}" >$name.yaml; ends 0 ccm mesh apply --node gw --mesh /dev/stdin <$name.yaml
+done; has a c
+echo 'machines: {gw: {address: 192.0.2.1, modules: [a]}, twin: {address: 192.0.2.2, modules: [c]}}' >both.yaml
+for node in gw twin; do ends 0 ccm mesh apply --node $node --mesh both.yaml; done; has a c
+for name in a c; do
+    quietly ccm bundle keygen -s $name.key -p $name.pub; quietly ccm mesh compose --mesh $name.yaml --all -o out-$name --key $name.key
+    ends 0 ccm apply --node gw --key $name.pub out-$name/gw.ccm
+done; has a c

@@ -94,7 +94,10 @@ impl<'a> Manifests<'a> {
         } else {
             composition.yaml()?
         };
-        let marked = self.marking.map(|files| files.mark(&text)).transpose()?;
+        let marked = self
+            .marking
+            .map(|files| files.mark(&text, node))
+            .transpose()?;
         Ok(Source::of_file(
             format!("mesh:{node}"),
             marked.unwrap_or(text),

@@ -67,17 +67,18 @@ impl MeshFiles {
         })
     }
 
-    /// Marks a manifest that `apply` or `push` has composed as one of this roster.
-    pub(super) fn mark(&self, manifest: &str) -> Result<String> {
+    /// Marks a manifest that `apply` or `push` has composed as that of `node` in this roster.
+    pub(super) fn mark(&self, manifest: &str, node: &str) -> Result<String> {
         let record = &self.record;
-        Ok(if has_scheme(record) {
-            with_roster(manifest, record)
-        } else if Path::new(record).is_file() {
-            with_roster(manifest, &path::clean(&absolute(record)?))
+        let place = if has_scheme(record) {
+            record.clone()
+        } else if Path::new(record).is_file() && !record.starts_with("/dev/") {
+            path::clean(&absolute(record)?)
         } else {
             // A pipe has no place, so each revision counts as a mesh of its own.
-            with_roster(manifest, manifest)
-        })
+            manifest.into()
+        };
+        Ok(with_roster(manifest, &format!("{place} {node}")))
     }
 
     /// Reads the mesh. If it has errors, shows all of them and returns `None`.

@@ -241,7 +241,7 @@ impl Apply {
         } else {
             composition.yaml()?
         };
-        let text = root::outside(|| files.mark(&text))?;
+        let text = root::outside(|| files.mark(&text, &node))?;
         request.run(Guard::new(None, false)?, console, |_, loader| {
             loader.guard.unsigned(&format!("mesh:{node}"))?;
             loader.hand_over(
