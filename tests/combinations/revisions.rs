@@ -136,8 +136,6 @@ fn of_any_kind(dice: &mut Dice, is_last: bool) -> Resource {
         ("link", json!({"name": CHANGING})),
         ("file", json!({"name": CHANGING, "ensure": "directory"})),
         ("file", json!({"name": format!("{CHANGING}/a"), "content": "", "parents": true})),
-        ("file", json!({"name": CHANGING, "into": "block", "content": ""})),
-        ("line", json!({"name": "any", "path": CHANGING, "create": true})),
     ];
     let (kind, properties) = &all[dice.below(if is_last { all.len() } else { 2 })];
     Resource::new(kind, properties)

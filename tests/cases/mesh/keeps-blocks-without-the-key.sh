@@ -10,7 +10,7 @@ echo 'machines: {gw: {address: 192.0.2.1, modules: [ops]}}' >mesh.yaml
 follows() { ends "$1" ccm mesh apply --node gw "${@:2}"; if grep -q '`retire' out.txt; then fail "it names the key: $(grep '`retire' out.txt)"; fi; }
 
 follows 0 --fact plant=x
-follows 4; reports 'the fact plant is missing'; quietly grep -q 'of ops' /srv/keys
+follows 0; reports WARN 'the fact plant is missing'; quietly grep -q 'of ops' /srv/keys
 sed -i 's/of ops/mine/' /srv/keys; follows 0 --fact plant=y; reports WARN 'it was edited'
 
 rm /var/lib/ccm/sites; mount --bind /var/lib/ccm /var/lib/ccm && mount -o remount,ro,bind /var/lib/ccm || exit 77

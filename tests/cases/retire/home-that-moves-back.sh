@@ -15,3 +15,7 @@ chown -R root: /srv/git; chmod -R go+rX /srv/git; public_key d >>/srv/git/.ssh/a
 heir="heir: {home: /srv/git, authorized_keys: [$b]}"
 git /home/git "$b" "$heir"
 revision <<<"- user: [$heir]"; applies; keeps_out git b; lets_in heir b; lets_in heir d
+
+# So does one that has a revoked key by itself.
+e=$(public_key e); echo "$e" >>/srv/git/.ssh/authorized_keys
+git /home/git "$e" "$heir"; git /home/git "$a" "$heir"; keeps_out git e; lets_in heir e

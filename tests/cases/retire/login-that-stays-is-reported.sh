@@ -1,4 +1,4 @@
-# A site drops bob's key, but a skipped resource or a missing role may still name it.
+# A site drops bob's key, but a skipped resource or a missing role may still name it, or only a part of its file is still managed.
 # Right: each run names the login that stays open. The key goes as soon as nothing may name it.
 . "$LIB/retire.sh"
 . "$LIB/admins.sh"
@@ -19,3 +19,7 @@ holds "$both" "$only_ann
 holds "$only_ann
 - line: [bob: {path: $keys, line: $bob}]" "$only_ann
 - line: [vendor: {path: $keys, line: \"{{ file('/opt/missing') }}\", $skipped}]" line#bob 'was skipped'
+
+rm $keys
+revision <<<"- file: [$keys: {content: \"$ann\\n$bob\\n\", mode: '0600'}]"; applies
+revision <<<"$only_ann"; applies; reports "file#$keys" 'only a part of it'

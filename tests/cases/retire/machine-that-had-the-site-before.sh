@@ -12,3 +12,8 @@ revision <<<"$all"; stable
 revision 'adopt: ["file#/usr/local/*"]' <<<"- user: [root: {authorized_keys: [$ann]}]"; applies
 lets_in root ann; keeps_out root bob
 gone /etc/cron.d/report /usr/local/bin/report; there /etc/report.conf; reports file#/etc/report.conf stays
+
+# A membership that stays is named.
+groupadd wheels; useradd -G wheels pia
+revision <<<"- user: [root: {authorized_keys: [$ann]}, pia: {groups: [wheels]}]"; applies
+revision <<<"- user: [root: {authorized_keys: [$ann]}, pia: {}]"; applies; reports 'the group wheels of user#pia is no longer managed'

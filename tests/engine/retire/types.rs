@@ -161,7 +161,11 @@ fn nothing_is_written_through_a_link_that_waits_for_the_end_of_the_run() {
     apply(&[LINK], &mut host);
     let late = Revision {
         role: &["file: ['/srv/{{ fileExists(\"/etc\") ? \"new\" : \"\" }}': {content: x}]"],
-        ..revision(&[BELOW, "apply: [role.yaml: {}]"])
+        ..revision(&[
+            "file: [/etc/app: {ensure: directory}]",
+            BELOW,
+            "apply: [role.yaml: {}]",
+        ])
     };
     assert!(says(
         &late.apply(&mut host),
@@ -169,24 +173,40 @@ fn nothing_is_written_through_a_link_that_waits_for_the_end_of_the_run() {
     ));
     assert_eq!(
         eventful(&late.apply(&mut host)),
-        ["file#/etc/app/a changed"]
+        ["file#/etc/app changed", "file#/etc/app/a changed"]
     );
     assert_eq!(host.text("/srv/a"), Some("mine"));
 }
 
 #[test]
-fn a_file_makes_way_only_for_a_line_that_creates_it_and_only_unedited() {
-    for (create, before, after) in [
-        (true, "a\n", "b\n"),
-        (false, "a\n", "a\nb\n"),
-        (true, "mine\n", "mine\nb\n"),
-    ] {
+fn a_late_role_may_name_the_link_above_a_file() {
+    let mut host = host();
+    apply(&[LINK], &mut host);
+    let late = Revision {
+        role: &["link: ['/etc/{{ fileExists(\"/etc\") ? \"app\" : \"\" }}': {target: /srv}]"],
+        ..revision(&[BELOW, "apply: [role.yaml: {}]"])
+    };
+    late.apply(&mut host);
+    assert_eq!(host.text("/srv/a"), Some("x"));
+}
+
+#[test]
+fn a_file_makes_no_way_while_it_is_a_source() {
+    let mut host = host();
+    apply(&["file: [/srv/a: {content: x}]"], &mut host);
+    let link = "link: [/srv/a: {target: /srv/b, force: true}]";
+    apply(&["file: [/srv/b: {source: /srv/a}]", link], &mut host);
+    assert_eq!(host.text("/srv/b"), Some("x"));
+}
+
+#[test]
+fn a_file_stays_whole_when_the_site_manages_only_a_line() {
+    for create in [true, false] {
         let mut host = host();
         apply(&["file: [/srv/a: {content: \"a\\n\"}]"], &mut host);
-        host.place_file("/srv/a", before);
         let line = format!("line: [/srv/a: {{line: b, create: {create}}}]");
         apply(&[&line], &mut host);
-        assert_eq!(host.text("/srv/a"), Some(after));
+        assert_eq!(host.text("/srv/a"), Some("a\nb\n"));
     }
 }
 

@@ -79,7 +79,8 @@ impl Retiring {
         current.sort_unstable_by_key(|(common, _)| common.as_ptr());
         if self.is_whole && !self.ahead.unforeseen.is_empty() {
             self.view.insert(View::default()).site.is_after_run = true;
-            if !self.ahead.has_late_roles {
+            // Without the key, an old block stays until its successor is written.
+            if !self.ahead.has_late_roles && self.reach.key.is_some() {
                 self.early = self.survey_early(plan, run, stage);
             }
         }

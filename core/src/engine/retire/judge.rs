@@ -8,10 +8,11 @@ use alloc::vec::Vec;
 use super::{Retiring, View};
 use crate::error::{Error, Result};
 use crate::resource::retire::{
-    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, defined_by, start_of_lines,
+    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, start_of_lines,
 };
+use crate::resource::system::text_file;
 use crate::resource::things::{Detail, Fate, LINE, Mark, key};
-use crate::resource::{Ready, TYPES, Type};
+use crate::resource::{Ready, TYPES, Type, contents};
 use crate::value::NameSet;
 
 /// The entries that a phase must act on.
@@ -22,10 +23,8 @@ pub(super) struct Judgement {
     pub(super) retired: Vec<Dropped>,
     /// The entries that leave the record without a retirement.
     pub(super) released: Vec<Entry>,
-    /// The dropped services that had subscriptions.
+    /// The dropped ssh servers that had subscriptions.
     pub(super) subscribers: Vec<Entry>,
-    /// The own files of logins whose remaining lines the site manages one by one.
-    pub(super) divided: Vec<String>,
     /// For each thing that stays, its resource and the reason.
     pub(super) staying: Vec<(String, String)>,
     /// The keys of the things that a staying thing needs.
@@ -43,11 +42,20 @@ impl Judgement {
         format!(". These logins stay: {}", Vec::from_iter(ids).join(", "))
     }
 
-    /// Retires all of a file but its `rest`.
-    fn divide(&mut self, mut thing: Dropped, rest: String) {
-        self.divided.push(thing.entry.name.clone());
-        (thing.found.rest, thing.found.is_whole_file) = (Some(rest), false);
-        self.retired.push(thing);
+    /// Lets a service that stays keep its unit or script, and the paths that an own one names.
+    fn add_needs(&mut self, service: &Found, view: &View, finder: &Finder<'_>) {
+        for path in &service.needs {
+            self.needed.add(path);
+            if view.site.is_own(contents::KIND, path, "content") {
+                let text = text_file::read(path, finder.host).unwrap_or_default();
+                let text = String::from_utf8_lossy(&text);
+                let words = text.split(|it: char| it.is_whitespace() || "=\"';".contains(it));
+                for word in words {
+                    self.needed
+                        .add(word.trim_start_matches(['-', '+', '!', '@']));
+                }
+            }
+        }
     }
 
     fn stays(&mut self, entry: &Entry, reason: impl Into<String>) {
@@ -81,12 +89,6 @@ impl Retiring {
                 Fate::Stays if thing.entry.is_subscriber() => {
                     judgement.subscribers.push(thing.entry)
                 }
-                Fate::Handled
-                    if !is_idle()
-                        && let Some(rest) = self.rest_of(&thing, view, finder) =>
-                {
-                    judgement.divide(thing, rest);
-                }
                 Fate::Stays => self.judge_dropped(thing, view, finder, &mut judgement),
                 // The resource that takes the thing over may be the one that has failed.
                 Fate::Handled | Fate::Unknown if self.has_failure => {}
@@ -103,25 +105,7 @@ impl Retiring {
                 }
             }
         }
-        self.add_services(&mut judgement.retired, view, finder);
         judgement
-    }
-
-    /// Adds the services that lose their units, and that no site has recorded.
-    fn add_services(&self, retired: &mut Vec<Dropped>, view: &View, finder: &Finder<'_>) {
-        let is_retired = |service: &Dropped| {
-            let (entry, table) = (&service.entry, Table::named(&service.entry.kind));
-            self.record.find(&entry.identity()).is_none()
-                && self.reach.mark_of_entry(entry) != Some(false)
-                && matches!(
-                    (table.verdict)(service, &view.site, finder),
-                    Verdict::Retire
-                )
-        };
-        let services = (retired.iter()).filter_map(|file| defined_by(file, &view.site, finder));
-        let services: Vec<Dropped> = services.filter(is_retired).collect();
-        retired.extend(services);
-        retired.sort_by_key(|thing| !is_service(&thing.entry));
     }
 
     /// Fails for a resource that would write through an own link which it displaces. Such a link is
@@ -224,16 +208,21 @@ impl Retiring {
         if self.reach.mark_of_entry(entry) == Some(false) {
             if table.joins {
                 spare(entry, &thing.found, view);
+            } else if is_service(entry) {
+                to.add_needs(&thing.found, view, finder);
             }
         } else if let Some(other) = other {
-            let path = &self.record.path;
+            let (path, site) = (&self.record.path, self.reach.site());
             let reason = format!(
-                "the site {other} still has it. If that site is gone, remove its name from {path}"
+                "the site {other} still has it. If that site is gone, replace its name with {site} \
+                 in {path}"
             );
             to.stays(entry, reason);
             spare(entry, &thing.found, view);
-        } else if to.needed.contains(&entry.name) {
+        } else if entry.name.starts_with('/') && to.needed.contains(&entry.name) {
             to.stays(entry, "a service that stays needs it");
+        } else if view.failed_files.contains(&entry.name) && !thing.found.is_whole_file {
+            return to.stays(entry, "it waits, since a resource for its file has failed");
         } else {
             match (table.verdict)(&thing, &view.site, finder) {
                 Verdict::Retire => {
@@ -247,9 +236,13 @@ impl Retiring {
                     }
                 }
                 Verdict::Stays(reason) => to.stays(entry, reason),
+                Verdict::PartStays(part, reason) => {
+                    to.staying
+                        .push((format!("{part} of {}", entry.id()), reason.into()));
+                }
                 Verdict::IsNeeded(reason) => {
                     to.stays(entry, reason);
-                    thing.found.needs.iter().for_each(|key| to.needed.add(key));
+                    to.add_needs(&thing.found, view, finder);
                 }
                 // The entry is released once the other thing is gone, and matters again if that stays.
                 Verdict::Follows => return,
@@ -288,7 +281,7 @@ fn is_displaced(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
 }
 
 /// Whether the site has written a whole file for logins, and no longer decides about all of it.
-pub(super) fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
+fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
     let Dropped { entry, found } = thing;
     let is_covered = |path: &String| view.site.things.handles(&key(&[path, ""]));
     let content = || (Table::named(&entry.kind).digest)(entry, finder);

@@ -6,10 +6,11 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Retiring;
+use super::reach::is_composed;
 use crate::engine::{Note, Outcome, Stage};
 use crate::resource::Ready;
 use crate::resource::retire::{Claim, Entry, Finder, Listed, Lister, Origin, Table, is_for_login};
-use crate::resource::things::Detail;
+use crate::resource::things::{Detail, path_key};
 
 impl Retiring {
     /// Marks the things of a resource that are missing before the run.
@@ -77,6 +78,14 @@ impl Retiring {
         for slot in &slots {
             self.record.slot(*slot).is_named = true;
         }
+        if self.reach.key.is_none() && outcome.is_some() && !is_composed(resource) {
+            // The machine's own manifest has taken these blocks from the mesh.
+            for slot in &slots {
+                if let Some(entry) = self.record.entry(*slot) {
+                    self.release(entry);
+                }
+            }
+        }
         if let Some(view) = &mut self.view {
             view.add(resource, detail, is_recorded, stage);
             if self.is_real && outcome.is_none_or(|outcome| outcome.skipped) {
@@ -84,8 +93,9 @@ impl Retiring {
             }
             if has_failed && is_for_login(resource, &stage.session.cache, &*stage.host) {
                 view.failed_login.get_or_insert_with(|| resource.id());
-                let finder = Finder::new(&stage.session.cache, &*stage.host);
-                view.site.add_failure(resource, &finder);
+            }
+            if has_failed && resource.kind.is_path && self.reach.key.is_none() {
+                view.failed_files.add(&path_key(&resource.common.name));
             }
         }
         slots

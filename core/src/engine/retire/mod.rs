@@ -12,8 +12,7 @@
 //! A run in which every entry is named skips both phases. `survey` evaluates resources outside of
 //! their turn, `reach` knows the run's sites, `mesh` tells meshes apart, `keep` finds what is
 //! kept, `refreshes` makes services follow a retirement, and `facts` holds all retirements while a
-//! fact is missing. `partial` follows an own file of which the site now manages only parts. What
-//! differs between the types is in `resource::retire`.
+//! fact is missing. What differs between the types is in `resource::retire`.
 
 mod ahead;
 mod facts;
@@ -21,7 +20,6 @@ mod judge;
 mod keep;
 mod marks;
 mod mesh;
-mod partial;
 mod phase;
 mod reach;
 mod record;
@@ -41,7 +39,7 @@ pub use self::facts::{may_retire, recorded_facts};
 pub use self::mesh::has_mesh_blocks;
 pub(super) use self::phase::{Phase, require_allowed, retire};
 pub(super) use self::reach::Reach;
-use self::record::{Fault, Record};
+use self::record::{DAMAGED, Fault, Record};
 use self::refreshes::Refreshes;
 pub(super) use self::refreshes::{causes, end_refresh, has_late_refresh, is_late, may_be_late};
 use self::save::Saves;
@@ -55,6 +53,7 @@ use crate::resource::Ready;
 use crate::resource::retire::{Entry, MESH, Origin, Site, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
 use crate::roster::is_of_mesh;
+use crate::value::NameSet;
 
 /// The state of a run that retires.
 #[derive(Debug)]
@@ -80,8 +79,6 @@ pub(super) struct Retiring {
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
     origins: BTreeMap<String, Origin>,
-    /// The slots of the own, unedited files of which the current step changes a part.
-    edited: Vec<usize>,
     /// Why a digest of the current resource could not be taken.
     unreadable: Option<Error>,
     /// The retirements of the current phase, by the address of their resource.
@@ -102,6 +99,8 @@ struct View {
     idle: Things,
     /// The first resource for a login that has failed, or was skipped for `require`.
     failed_login: Option<String>,
+    /// The files whose resources have failed, in a mesh without the key.
+    failed_files: NameSet,
     /// Whether a dry run has left out a new key or password.
     gains_login: bool,
 }
@@ -142,7 +141,6 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         has_changed_block: false,
         has_role_run: false,
         origins: BTreeMap::new(),
-        edited: Vec::new(),
         unreadable: None,
         running: BTreeMap::new(),
         vanished: Vec::new(),
@@ -217,7 +215,10 @@ fn load(plan: &Plan, stage: &mut Stage<'_>) -> Option<Record> {
 }
 
 fn replace_damaged(path: &str, stage: &mut Stage<'_>) -> Record {
-    let text = format!("{path} is damaged, so nothing is retired, and a new record begins");
+    let text = format!(
+        "{path} is damaged, so nothing is retired, and a new record begins. The old one is kept as \
+         {path}{DAMAGED}"
+    );
     stage.observer.note(&Note::Fault(&Error::invalid(text)));
     Record::replacing(path)
 }

@@ -36,7 +36,7 @@ pub(super) struct Running {
     refusal: Option<Error>,
 }
 
-/// Runs the retirements of a phase. After the last, also refreshes the dropped services that stay.
+/// Runs the retirements of a phase. After the last, also refreshes the dropped ssh servers.
 /// Breaks if a failure or a signal ends the run.
 pub(in crate::engine) fn retire(
     phase: Phase,
@@ -116,9 +116,16 @@ impl Retiring {
             self.refreshes.dropped = core::mem::take(&mut judgement.subscribers);
         }
         let missing_fact = self.missing_fact(run);
+        if let (Some(fact), None) = (&missing_fact, &self.reach.key) {
+            // Without the key, no run may fail for a block that only seems dropped.
+            let reason = format!("the fact {fact} is missing. Give it any value");
+            let all = judgement.retired.drain(..);
+            let staying = Vec::from_iter(all.map(|thing| (thing.entry.id(), reason.clone())));
+            warn_of_staying(&staying, stage);
+            return Vec::new();
+        }
         let waits = |thing: &mut Dropped| {
-            let lacks_successor = view.failed_login.is_some() && !thing.is_in_the_way(&view.site);
-            (phase == Phase::First || lacks_successor) && thing.is_login(&finder)
+            (phase == Phase::First || view.failed_login.is_some()) && thing.is_login(&finder)
         };
         let waiting: Vec<Dropped> = judgement.retired.extract_if(.., waits).collect();
         for thing in judgement.retired.iter().filter(|it| it.entry.is_secret) {
@@ -142,10 +149,6 @@ impl Retiring {
                 judgement.staying.push((thing.entry.id(), reason));
             }
             warn_of_staying(&judgement.staying, stage);
-            judgement
-                .divided
-                .iter()
-                .for_each(|path| self.own_parts(path));
             judgement
                 .released
                 .into_iter()

@@ -45,8 +45,7 @@ impl Reach {
 
     /// The site under which a thing is recorded, if any.
     pub(super) fn site_of(&self, thing: &Listed<'_>, resource: &Ready) -> Option<&str> {
-        let source = &resource.common.site.source;
-        if self.mesh.is_some() && thing.is_block() && source.text().starts_with(COMPOSED_HEAD) {
+        if self.mesh.is_some() && thing.is_block() && is_composed(resource) {
             return self.mesh.as_deref();
         }
         self.key.as_ref().map(|key| &*key.site)
@@ -91,4 +90,9 @@ impl Reach {
             Claim::IfCreated | Claim::Unchanged => by_pattern,
         }
     }
+}
+
+/// Whether a resource is from a module of a mesh.
+pub(super) fn is_composed(resource: &Ready) -> bool {
+    (resource.common.site.source.text()).starts_with(COMPOSED_HEAD)
 }

@@ -77,7 +77,8 @@ impl Record {
             .split(|byte| *byte == b'\n')
             .next()
             .unwrap_or_default();
-        let header = json::parse(&String::from_utf8_lossy(head)).map_err(|_| Fault::Damaged)?;
+        let header = json::parse(String::from_utf8_lossy(head).trim_start_matches('\u{feff}'));
+        let header = header.map_err(|_| Fault::Damaged)?;
         match Stored::new(&header).number("format") {
             Some(FORMAT) => {}
             None | Some(0) => return Err(Fault::Damaged),
@@ -88,13 +89,14 @@ impl Record {
         }
         let mut start = head.len() + 1;
         let text = String::from_utf8(bytes).map_err(|_| Fault::Damaged)?;
-        for line in text.get(start..).unwrap_or_default().split('\n') {
+        for whole in text.get(start..).unwrap_or_default().split('\n') {
+            let line = whole.trim_ascii_end();
             if line.starts_with("{\"type\":\"") && line.ends_with('}') {
                 record.stored.push(start..start + line.len());
             } else if !line.is_empty() {
                 return Err(Fault::Damaged);
             }
-            start += line.len() + 1;
+            start += whole.len() + 1;
         }
         // The administrator may have edited the file.
         (record.stored).sort_unstable_by_key(|line| text.get(line.clone()));
@@ -204,6 +206,19 @@ impl Record {
         Ok((text != now.text).then_some(text))
     }
 
+    /// Copies a damaged file, before it is replaced.
+    ///
+    /// # Errors
+    /// When the copy cannot be written.
+    pub(super) fn keep_if_damaged(&self, files: &mut dyn Files) -> Result<()> {
+        if self.is_damaged
+            && let Some(bytes) = read_optional(&self.path, LARGEST, files)?
+        {
+            files.write_state(&[&self.path, DAMAGED].concat(), &bytes)?;
+        }
+        Ok(())
+    }
+
     /// Notes that the file has all changes so far.
     pub(super) fn set_saved(&mut self) {
         (self.is_changed, self.is_damaged) = (false, false);
@@ -217,6 +232,7 @@ pub(super) fn peek(start: &str, files: &dyn Files) -> Vec<Entry> {
     let (bytes, start) = (bytes.unwrap_or_default(), start.as_bytes());
     let lines = bytes
         .split(|byte| *byte == b'\n')
+        .skip(1)
         .skip_while(|line| *line < start);
     let lines = lines.take_while(|line| line.starts_with(start));
     lines
@@ -231,4 +247,6 @@ pub(super) fn path(files: &dyn Files) -> Option<String> {
 
 /// The number of the format. A release that cannot read a record leaves it alone.
 const FORMAT: u64 = 1;
+/// The end of the name under which a damaged record is kept.
+pub(super) const DAMAGED: &str = ".damaged";
 const LARGEST: u64 = 256 << 20;

@@ -4,8 +4,8 @@
 //! that is due has a line in the record too, and so survives a failure or a power cut. A wildcard
 //! follows a retirement like any other change.
 //!
-//! The service may have left the site too. So each subscriber has an entry of its own, from which the
-//! end of the run makes a resource that only refreshes it.
+//! An ssh server that has left the site too must still forget a revoked key. So it has a *subscriber*
+//! entry, from which the end of the run makes a resource that only refreshes it.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -146,11 +146,6 @@ impl Retiring {
         let (mut resources, mut seen) = (Vec::new(), NameSet::default());
         for entry in &self.refreshes.dropped {
             let name = name_of(entry);
-            let service = Entry::new(&entry.kind, &entry.name, &[]).identity();
-            // A dry run has not stopped the service that it retires.
-            if (self.record.find(&service)).is_some_and(|slot| self.record.slot(slot).is_tried) {
-                self.refreshes.due.remove(&name);
-            }
             if self.refreshes.due.contains_key(&name) && seen.insert(name.as_str().into()) {
                 resources.extend(entry.retirement(&[("name", name.into())], host).ok());
             }

@@ -44,6 +44,7 @@ impl Retiring {
         let host = &mut *stage.host;
         if let Some(text) = self.record.changed_text(host)? {
             host.make_writable()?;
+            self.record.keep_if_damaged(host)?;
             let is_first = stage.session.recorder.changes > 0 && !self.saves.is_in_journal;
             let journal = host.journal().filter(|_| is_first);
             if let Some(journal) = &journal {
@@ -73,7 +74,8 @@ pub fn record_path(files: &dyn Files) -> Option<String> {
 /// Takes a run out of a record that later runs have changed. `old` is the record before that run.
 ///
 /// Nothing tells which run has made which difference. So a thing is own only if both versions say
-/// so, and a digest in which they differ is taken again by the next run.
+/// so, and a digest in which they differ is taken again by the next run. A block keeps its mark, since
+/// it is own whoever has written it.
 ///
 /// # Errors
 /// When the record cannot be written.
@@ -98,7 +100,7 @@ pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> 
                 ..now
             },
             None => Entry {
-                is_own: false,
+                is_own: before.is_own && before.word(0) == BLOCK,
                 ..before
             },
         };
@@ -108,7 +110,7 @@ pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> 
     for slot in 0..record.len() {
         if let Some(new) = record.entry(slot).filter(|_| record.is_open(slot)) {
             record.put(&Entry {
-                is_own: false,
+                is_own: new.is_own && new.word(0) == BLOCK,
                 ..new
             });
         }
@@ -119,3 +121,4 @@ pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> 
 
 /// The number of saves in a run before each must be worth its cost.
 const FREE_SAVES: usize = 32;
+const BLOCK: &str = "block";

@@ -33,7 +33,6 @@ pub(in crate::engine) fn before_change(resource: &Ready, session: &mut Session, 
         return;
     }
     let finder = Finder::new(&session.cache, host);
-    state.before_edit(resource, &finder);
     let receive = &mut |thing: Listed<'_>| state.expect(thing, resource);
     Lister::list(
         resource,
@@ -93,7 +92,6 @@ pub(in crate::engine) fn note(
     with_state(stage, |state, stage| {
         let has_failed = event.outcome.failed || !event.unmet.is_empty();
         state.has_failure |= has_failed;
-        state.after_edit(stage);
         let is_role = resource.kind.name == "apply";
         let mut slots = Vec::new();
         match &event.properties {
@@ -144,7 +142,9 @@ impl Retiring {
         };
         let mut survey = Survey::new(Moment::Turn, stage, receive);
         survey.resource(resource, None, plan, run, false);
-        self.gap = self.gap.take().or(survey.gap);
+        // A role that the machine's own manifest skips has no blocks of the mesh.
+        let gap = (survey.gap).filter(|_| has_failed || self.reach.key.is_some());
+        self.gap = self.gap.take().or(gap);
         for (ready, detail) in &found {
             self.add(ready, *detail, None, has_failed, stage);
         }

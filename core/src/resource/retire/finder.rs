@@ -31,8 +31,6 @@ pub(crate) struct Found {
     /// The texts for which a digest in the entry stands.
     pub(crate) texts: Vec<String>,
     pub(crate) is_whole_file: bool,
-    /// The content that a file keeps, since the site still manages those parts of it.
-    pub(crate) rest: Option<String>,
     /// Whether a retirement only disables the thing, so that it is own again if it returns.
     pub(crate) outlasts_retirement: bool,
 }

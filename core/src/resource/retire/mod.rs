@@ -16,7 +16,7 @@ use super::{Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::secret::Secrets;
-use crate::value::{NameMap, NameSet};
+use crate::value::NameMap;
 
 mod editors;
 mod entry;
@@ -28,7 +28,6 @@ use editors::Editors;
 pub(crate) use entry::{Entry, MESH, SUBSCRIBER, identity_in, start_of_lines};
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
 pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
-pub(crate) use service::defined_by;
 pub(crate) use user::{LEFT, Logins, opens_login};
 
 /// How the things of a type are recorded and retired.
@@ -91,8 +90,6 @@ pub(crate) struct Site {
     /// The digest of each own thing that a verdict may ask for, by its type, name and part.
     own: NameMap<Option<String>>,
     editors: Editors,
-    /// The accounts that have the number or the home which a failed resource needs.
-    in_the_way: NameSet,
 }
 
 /// What becomes of a dropped thing.
@@ -100,6 +97,8 @@ pub(crate) enum Verdict {
     Retire,
     /// The thing stays, for this reason.
     Stays(&'static str),
+    /// As `Stays`, for this part of a resource that the site may still have.
+    PartStays(String, &'static str),
     /// As `Stays`, and so do the things that it [needs](Found::needs).
     IsNeeded(&'static str),
     /// The thing shares the fate of another.
@@ -155,18 +154,7 @@ impl Dropped {
         if self.entry.is_own {
             return Verdict::Retire;
         }
-        Verdict::Stays(
-            "the site has not created it. To retire it, `adopt` it in a revision that still names it",
-        )
-    }
-
-    /// Whether the thing belongs to a dropped account that makes a resource fail. It would wait
-    /// for that resource forever.
-    pub(crate) fn is_in_the_way(&self, site: &Site) -> bool {
-        let name = self.found.texts.concat();
-        self.entry.kind == user::User::NAME
-            && site.in_the_way.contains(&name)
-            && !site.things.is_named(&key(&[user::User::NAME, &name]))
+        Verdict::Stays(NOT_OWN)
     }
 
     /// Whether the thing is retired after the last resource, since a login may depend on it.
@@ -218,16 +206,9 @@ impl Site {
             _ => return false,
         };
         let has = |other: &[Mark]| self.things.has_instead(paths, own, other);
-        // After its turn, a resource for a file may rely on the content that it has found.
-        has(&[Mark::Link, Mark::Closed, Mark::HasParents, Mark::Directory])
-            || (!self.is_after_run && has(&[Mark::File, Mark::Filled]))
-    }
-
-    /// Notes that a resource for a login has failed.
-    pub(crate) fn add_failure(&mut self, resource: &Ready, finder: &Finder<'_>) {
-        if let Some(name) = user::account_in_the_way(resource, finder) {
-            self.in_the_way.insert(name);
-        }
+        // After its turn, a resource may rely on the content that it has found, or on a link above it.
+        has(&[Mark::Link, Mark::Closed, Mark::Directory])
+            || (!self.is_after_run && has(&[Mark::HasParents, Mark::File, Mark::Filled]))
     }
 
     /// Lets the site also have its things under the paths to which its symlinks lead.
@@ -315,6 +296,9 @@ fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
         || user::is_for_ssh(path, finder)
 }
 
+/// The reason for a thing without the mark.
+pub(crate) const NOT_OWN: &str =
+    "the site has not created it. To retire it, `adopt` it in a revision that still names it";
 /// The reason for a thing that no site retires.
 pub(crate) const NEVER: &str = "write `ensure: absent` to remove it";
 

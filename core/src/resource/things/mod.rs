@@ -110,7 +110,7 @@ pub(crate) enum Mark {
     File,
     /// The path is a directory in a copied or rendered tree.
     Directory,
-    /// A resource writes a part of the file, and creates the file if it is missing.
+    /// A job or a setting is written into the file, which its resource creates.
     Filled,
     /// Something relies on whatever is at the path, as a command does on its `creates`.
     Needed,

@@ -126,10 +126,6 @@ impl Retire for File {
         finder: &Finder<'_>,
     ) -> Result<Planned> {
         let entry = &thing.entry;
-        if let Some(rest) = thing.found.rest.as_deref() {
-            let given = [("content", rest.into()), ("template", false.into())];
-            return entry.retirement(&given, finder.host);
-        }
         let mut given = Vec::from([("ensure", "absent".into())]);
         if entry.word(0) == BLOCK {
             given.extend([("into", BLOCK.into()), ("comment", entry.word(1).into())]);

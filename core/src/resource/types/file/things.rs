@@ -7,6 +7,7 @@ use alloc::string::String;
 use super::formats::Format;
 use super::keep::Keep;
 use super::settings::Edit;
+use super::source::Source;
 use super::values::Setting;
 use super::{Ensure, File, Part, block, tree};
 use crate::error::Result;
@@ -20,8 +21,10 @@ pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: 
     if is_wanted && file.parents {
         to.names_parents(path);
     }
-    if is_wanted && file.into.is_some() {
-        to.mark(path, &[Mark::Filled]);
+    if let Some(Source(source)) = &file.source
+        && source.starts_with('/')
+    {
+        to.mark(&path_key(source), &[Mark::Needed]);
     }
     match (file.into, file.ensure) {
         (Some(Part::Block), _) => {

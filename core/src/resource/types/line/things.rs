@@ -3,7 +3,7 @@
 use super::{Ensure, Line, Matches};
 use crate::render::has_expression;
 use crate::resource::Common;
-use crate::resource::things::{Detail, LINE, Mark, Noun, PATTERN, TEXT, Things, key, path_key};
+use crate::resource::things::{Detail, LINE, Noun, PATTERN, TEXT, Things, key, path_key};
 
 pub(super) fn list(line: &Line, common: &Common, detail: Detail, to: &mut Things) {
     let file = path_key(line.path.as_deref().unwrap_or(&common.name));
@@ -31,9 +31,6 @@ pub(super) fn list(line: &Line, common: &Common, detail: Detail, to: &mut Things
     let [first, second] = [keys.next(), keys.next()];
     for key in first.iter().chain(&second).chain([&file]) {
         to.names(key);
-    }
-    if line.create {
-        to.mark(&file, &[Mark::Filled]);
     }
     let [first, second] = [first, second].map(Option::unwrap_or_default);
     to.push(Noun::The("line"), first, second);

@@ -61,7 +61,6 @@ pub use hook::Hook;
 pub(crate) use init::Init;
 pub(crate) use inits::systemd::ssh::running_dependents;
 pub(crate) use inits::systemd::{WrittenUnits, has_units};
-pub(crate) use retire::defined_by;
 pub(crate) use state::State;
 pub(crate) use undo::{Before, Services, load_units};
 

@@ -5,9 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::all::Reported;
-use super::init::{Answer, Init, Report};
+use super::init::{Answer, Init};
 use super::inits::INITS;
-use super::inits::systemd::is_unit_path;
 use super::unit::Unit;
 use super::{Ensure, OnChange, Service, State, state};
 use crate::error::Result;
@@ -37,7 +36,7 @@ impl Retire for Service {
         };
         let is_missing = |finder: &Finder<'_>| {
             let observe = || observe(name, provider.as_deref(), self.has_status, finder.host);
-            claim == Claim::IfCreated && observe().is_ok_and(|seen| is_new(name, &seen))
+            claim == Claim::IfCreated && observe().is_ok_and(|seen| is_gone(&seen))
         };
         to.add(Listed {
             properties: &properties,
@@ -47,7 +46,8 @@ impl Retire for Service {
         if self.mask == Some(true) {
             to.add(Listed::new(Self::NAME, name, &[MASK], Claim::Never));
         }
-        if !common.subscribe.is_empty() && self.ensure != Some(Ensure::Stopped) {
+        let is_server = access::has_server(access::of_service(name));
+        if is_server && !common.subscribe.is_empty() && self.ensure != Some(Ensure::Stopped) {
             // With these properties, a service that runs is refreshed, and nothing else happens.
             properties.push(("ensure", "unmanaged"));
             properties
@@ -74,7 +74,10 @@ impl Retire for Service {
     fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
         let seen = observe_entry(entry, finder.host)?;
         let is_there = !is_gone(&seen) && (entry.word(0) != MASK || seen.is_masked());
-        Ok(is_there.then(|| found(&entry.name, seen.init, finder.host)))
+        Ok(is_there.then(|| Found {
+            needs: definitions(&entry.name, seen.init, finder.host),
+            ..Found::with([key(&[Self::NAME, &entry.name])])
+        }))
     }
 
     fn verdict(thing: &Dropped, site: &Site, finder: &Finder<'_>) -> Verdict {
@@ -83,7 +86,7 @@ impl Retire for Service {
             return Verdict::Stays("write `mask: false` to unmask it");
         }
         if access::of_service(&entry.name) != 0 {
-            return Verdict::Stays("a login may depend on it");
+            return Verdict::IsNeeded("a login may depend on it");
         }
         let is_own =
             |path: &String| site.is_own("file", path, "content") || site.is_own("link", path, "");
@@ -116,45 +119,6 @@ impl Retire for Service {
     }
 }
 
-/// The service that runs or is enabled, and whose only unit is this file. A timer or a command may
-/// have started it, so that no resource has ever named it.
-pub(crate) fn defined_by(file: &Dropped, site: &Site, finder: &Finder<'_>) -> Option<Dropped> {
-    let (path, host) = (&file.entry.name, finder.host);
-    let (unit, suffix) = path.rsplit_once('/')?.1.rsplit_once('.')?;
-    let name = match suffix {
-        _ if !file.found.is_whole_file || !is_unit_path(path) || file.is_login(finder) => {
-            return None;
-        }
-        "service" => unit.into(),
-        "timer" | "socket" | "path" => format!("{unit}.{suffix}"),
-        _ => return None,
-    };
-    let entry = Entry {
-        is_own: true,
-        ..Entry::new(Service::NAME, &name, &[])
-    };
-    let seen = observe_entry(&entry, host).ok()?;
-    let found = found(&name, seen.init, host);
-    let is_other = |other: &String| {
-        finder.real(other) != finder.real(path) && matches!(host.stat(other), Ok(Some(_)))
-    };
-    let is_only_unit = found.needs.contains(path) && !found.needs.iter().any(is_other);
-    let is_named = (found.keys.iter().chain(&found.needs)).any(|key| site.things.is_named(key));
-    let is_on =
-        matches!(seen.runs.answer, Answer::Yes | Answer::Soon) || seen.boots.answer == Answer::Yes;
-    // Stopping an alias would stop the service that it leads to.
-    let is_itself = Unit::find(&name, seen.init, host).is_ok_and(|unit| unit.name == name);
-    (is_only_unit && !is_named && is_on && is_itself && !seen.init.has_scripts)
-        .then_some(Dropped { entry, found })
-}
-
-fn found(name: &str, init: &'static Init, host: &dyn Host) -> Found {
-    Found {
-        needs: definitions(name, init, host),
-        ..Found::with([key(&[Service::NAME, name])])
-    }
-}
-
 fn observe_entry(entry: &Entry, host: &dyn Host) -> Result<State> {
     let has_status = entry.property("has_status").map(|word| word == "true");
     observe(&entry.name, entry.property("provider"), has_status, host)
@@ -181,14 +145,6 @@ fn observe(
 /// A process can outlive its unit.
 fn is_gone(seen: &State) -> bool {
     seen.is_missing() && seen.runs.answer != Answer::Yes
-}
-
-/// Whether a service does not exist yet. An instance of a template, such as `a@b`, only exists while
-/// it runs or is enabled.
-fn is_new(name: &str, seen: &State) -> bool {
-    let is_stopped = seen.runs.answer == Answer::No || seen.runs == Report::OFFLINE;
-    let is_disabled = matches!(seen.boots.answer, Answer::No | Answer::Always) && !seen.is_masked();
-    is_gone(seen) || (name.contains('@') && is_stopped && is_disabled)
 }
 
 /// The paths at which a site can write the unit or the script of a service.

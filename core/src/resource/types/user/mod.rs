@@ -58,7 +58,7 @@ pub(crate) use last_key::has_empty_key_list;
 use login::Login;
 use password::is_hash;
 use retire::Retirement;
-pub(crate) use retire::{LEFT, account_in_the_way, name_keys};
+pub(crate) use retire::{LEFT, name_keys};
 pub(crate) use ssh_files::is_for_ssh;
 pub(crate) use way_in::{Logins, opens_login};
 

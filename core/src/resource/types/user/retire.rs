@@ -15,8 +15,8 @@ use super::{Ensure, State, User};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, HIDDEN, Listed, Lister, Origin, Retire, Site, Verdict,
-    digest,
+    Claim, Dropped, Entry, Finder, Found, HIDDEN, Listed, Lister, NOT_OWN, Origin, Retire, Site,
+    Verdict, digest,
 };
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::things::{LINE, TEXT, Things, key};
@@ -29,8 +29,6 @@ use crate::value::{NameSet, Text};
 pub(crate) struct Retirement {
     /// Whether the account loses its password and all keys.
     pub(super) closes: bool,
-    /// Whether a failed resource was to replace the account, which then is no way in.
-    pub(super) is_in_the_way: bool,
     /// The groups that it leaves.
     pub(super) groups: NameSet,
     /// What its files of keys lose.
@@ -137,6 +135,9 @@ impl Retire for User {
             }
             // Closing the account takes all its groups.
             _ if is_closed && !entry.is_own && name != "root" => Verdict::Follows,
+            GROUP if !entry.is_own => {
+                Verdict::PartStays(format!("the group {}", entry.word(1)), NOT_OWN)
+            }
             _ => thing.if_own(),
         }
     }
@@ -168,7 +169,6 @@ impl Retire for User {
         }
         let homes = site.own_details(LEFT, &thing.entry.name, HOME);
         retirement.files = Revocation::plan(name, &homes, retirement.closes, &keys, site, finder)?;
-        retirement.is_in_the_way = thing.is_in_the_way(site);
         let mut given = Vec::from([("name", name.into()), ("create_home", false.into())]);
         given.extend(retirement.closes.then(|| ("password", "*".into())));
         let mut resource = thing.entry.retirement(&given, finder.host)?;
@@ -265,18 +265,6 @@ pub(crate) fn name_keys(resource: &Ready, path: &str, things: &mut Things) {
     }
 }
 
-/// The other account that has the `uid` of a `user`, or else owns its `home`.
-pub(crate) fn account_in_the_way(resource: &Ready, finder: &Finder<'_>) -> Option<Text> {
-    let user = (resource.own::<User>()).filter(|user| user.ensure == Ensure::Present)?;
-    let tables = Tables::read(finder.cache, finder.host).ok()?;
-    let other = |uid: u32| {
-        let name = tables.by_id(File::Passwd, uid)?.text(NAME);
-        (uid != 0 && name != &*resource.common.name).then(|| name.into())
-    };
-    let of_home = || other(finder.host.stat_target(user.home.as_deref()?).ok()??.uid);
-    (user.uid.and_then(|uid| other(uid.try_into().ok()?))).or_else(of_home)
-}
-
 /// The digest of an account's number, if the account exists.
 fn number_of(name: &str, tables: &Tables) -> Option<String> {
     Some(digest(
@@ -304,6 +292,7 @@ fn membership_keys(user: &str, group: [&str; 2]) -> [String; 2] {
 /// The gid of `nogroup` or `nobody`.
 const NO_GROUP: &str = "65534";
 const ACCOUNT: &str = "account";
+const GROUP: &str = "group";
 const KEY: &str = "key";
 /// The type of the entry for a former home, in which an account may have left keys.
 pub(crate) const LEFT: &str = "left";

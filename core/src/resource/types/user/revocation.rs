@@ -70,6 +70,10 @@ impl Revocation {
             }
         }
         for (at, path) in paths.into_iter().enumerate() {
+            // A former home may be that of another account now.
+            if at >= in_use && count_readers(&path, finder)? > 0 {
+                continue;
+            }
             let content = text_file::read(&path, host).unwrap_or_default();
             let real_path = real(&path, host);
             let mut file = Self {
@@ -79,9 +83,7 @@ impl Revocation {
                 ..Self::default()
             };
             file.spare_named(&content, &real_path, site);
-            if file.keys_left(&content) != content
-                && count_readers(&file.path, finder)? > usize::from(at < in_use)
-            {
+            if file.keys_left(&content) != content && count_readers(&file.path, finder)? > 1 {
                 let reads = |other: &str| {
                     let paths = key_paths(&Login::of(other, &tables), config.as_ref(), cache, host);
                     (paths.iter().flatten()).any(|path| real(path, host) == real_path)

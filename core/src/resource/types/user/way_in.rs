@@ -24,7 +24,7 @@ use crate::resource::retire::Finder;
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::{real_path, text_file};
 use crate::resource::{Ready, RunCache};
-use crate::text::passwd::{NAME, SHELL};
+use crate::text::passwd::NAME;
 
 /// The logins of a machine, as the retirements so far will leave them.
 pub(crate) struct Logins<'a> {
@@ -152,10 +152,6 @@ impl<'a> Logins<'a> {
             )));
         }
         retirement.change(user, name, tables, host)?;
-        if retirement.is_in_the_way {
-            // A shared home has the keys of its successor, which would open it without its groups.
-            tables.set(File::Passwd, name, SHELL, "/bin/false");
-        }
         let edited = |file: &Revocation| {
             let left = file.keys_left(&self.content(&file.path));
             (self.real(&file.path), left)
