@@ -1,6 +1,5 @@
 //! Decides what becomes of each entry that no resource names. Nothing is changed here.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -35,11 +34,15 @@ impl Judgement {
     /// The end of a warning that names the logins among the things to retire.
     pub(super) fn open_logins(&self, finder: &Finder<'_>) -> String {
         let logins = self.retired.iter().filter(|thing| thing.is_login(finder));
-        let ids: BTreeSet<String> = logins.map(|thing| thing.entry.id()).collect();
+        let mut ids = NameSet::default();
+        logins.for_each(|thing| ids.add(&thing.entry.id()));
         if ids.is_empty() {
             return String::new();
         }
-        format!(". These logins stay: {}", Vec::from_iter(ids).join(", "))
+        format!(
+            ". These logins stay: {}",
+            Vec::from_iter(ids.iter().map(|id| &**id)).join(", ")
+        )
     }
 
     /// Lets a service that stays keep its unit or script, and the paths that an own one names.

@@ -81,8 +81,10 @@ pub(super) struct Retiring {
     origins: BTreeMap<String, Origin>,
     /// Why a digest of the current resource could not be taken.
     unreadable: Option<Error>,
-    /// The retirements of the current phase, by the address of their resource.
-    running: BTreeMap<usize, phase::Running>,
+    /// The retirements of the current phase.
+    running: Vec<phase::Running>,
+    /// Their indices, by the address of their resource.
+    indices: BTreeMap<usize, usize>,
     /// The facts that the last run had, and this one lacks.
     vanished: Vec<Entry>,
     refreshes: Refreshes,
@@ -142,7 +144,8 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         has_role_run: false,
         origins: BTreeMap::new(),
         unreadable: None,
-        running: BTreeMap::new(),
+        running: Vec::new(),
+        indices: BTreeMap::new(),
         vanished: Vec::new(),
         refreshes: Refreshes::new(),
         saves: Saves::default(),

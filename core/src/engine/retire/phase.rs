@@ -79,8 +79,8 @@ pub(in crate::engine) fn require_allowed(resource: &Ready, stage: &mut Stage<'_>
         let finder = Finder::new(&stage.session.cache, &*stage.host);
         return state.require_no_old_link(resource, &finder);
     }
-    let running = state.running.get(&Arc::as_ptr(&resource.common).addr());
-    let refusal = running.and_then(|running| running.refusal.as_ref());
+    let index = state.indices.get(&Arc::as_ptr(&resource.common).addr());
+    let refusal = index.and_then(|index| state.running[*index].refusal.as_ref());
     refusal.map_or(Ok(()), |error| Err(error.copy()))
 }
 
@@ -172,6 +172,7 @@ impl Retiring {
         finder: &Finder<'_>,
     ) -> Vec<Planned> {
         self.running.clear();
+        self.indices.clear();
         let (mut resources, mut logins) = (Vec::new(), None);
         let mut services = NameMap::<Vec<Reference>>::default();
         for things in groups(core::mem::take(&mut judgement.retired)) {
@@ -246,23 +247,25 @@ impl Retiring {
                 self.expect_refreshes(&entry.subscribers);
             }
         }
-        self.running.insert(address(resource), running);
+        self.indices.insert(address(resource), self.running.len());
+        self.running.push(running);
     }
 
     /// Takes the things of a retirement out of the record, if it has succeeded.
     pub(super) fn end_retirement(&mut self, resource: &Planned, event: &Event) {
-        let running = self.running.remove(&address(resource));
-        let Some(running) = running.filter(|_| !event.outcome.failed && !event.outcome.skipped)
-        else {
+        let index = self.indices.get(&address(resource));
+        let Some(index) = index.filter(|_| !event.outcome.failed && !event.outcome.skipped) else {
             return;
         };
-        for entry in running.entries {
+        let running = &mut self.running[*index];
+        let (phase, retired) = (running.phase, core::mem::take(&mut running.retired));
+        for entry in core::mem::take(&mut running.entries) {
             if event.outcome.changed {
-                (self.refreshes).add(&entry.subscribers, &resource.id(), running.phase);
+                (self.refreshes).add(&entry.subscribers, &resource.id(), phase);
             }
             self.release(entry);
         }
-        for entry in &running.retired {
+        for entry in &retired {
             self.record.put(entry);
         }
     }
