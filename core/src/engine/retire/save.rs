@@ -9,8 +9,8 @@ use crate::engine::Stage;
 use crate::error::Result;
 use crate::host::Files;
 use crate::need;
-use crate::resource::Type;
 use crate::resource::retire::Entry;
+use crate::resource::{Type, contents};
 use crate::value::Map;
 
 #[derive(Debug, Default)]
@@ -49,7 +49,10 @@ impl Retiring {
             let journal = host.journal().filter(|_| is_first);
             if let Some(journal) = &journal {
                 let mut entry = Map::new();
-                entry.insert("resource", ["file#", &self.record.path].concat());
+                entry.insert(
+                    "resource",
+                    [contents::KIND, "#", &self.record.path].concat(),
+                );
                 journal.add(&entry.into(), false)?;
             }
             let written = host.write_state(&self.record.path, text.as_bytes());
