@@ -184,7 +184,7 @@ impl Loader {
     ) -> Result<Loaded> {
         if RETIRES && is_of_mesh(&top.source) {
             // A pipe has no place, so each revision counts as a mesh of its own.
-            let is_piped = path::name(&top.identity) == "-" || top.identity.starts_with("/dev/");
+            let is_piped = path::name(&top.identity) == "-" || is_descriptor(&top.identity);
             if let Some(origin) = roster_of(&top.source).or(is_piped.then(|| top.source.text())) {
                 self.mesh_origin.replace(Some(origin.into()));
             }
@@ -427,6 +427,11 @@ pub(crate) fn top_of(
         ..Loaded::new(manifest.clone())
     };
     Loader::new(Guard::for_check(None)).hand_over(host, console, loaded)
+}
+
+/// Whether a path stands for whatever the caller has opened, such as standard input.
+pub(crate) fn is_descriptor(path: &str) -> bool {
+    path == "/dev/stdin" || path.starts_with("/dev/fd/") || path.starts_with("/proc/self/fd/")
 }
 
 /// Renames a manifest sent by `--host` to its path on the sender, since the folder it is received

@@ -17,6 +17,8 @@ manifest <<<"$optional"
 
 module dhcp old; follows 0 dhcp
 module lan typo; follows 4 lan; has old; reports WARN 'a resource for its file has failed'
+echo 'resources: [line: {name: x, path: /srv/conf, line: typo, validate: /case/valid %}]' >modules/lan/module.yaml
+follows 4 lan; has old
 module lan new; follows 0 'reader, lan'; has new; lacks old
 
 # After an undo that is not of the last run, blocks are still retired.

@@ -29,3 +29,6 @@ for name in a c; do
     quietly ccm bundle keygen -s $name.key -p $name.pub; quietly ccm mesh compose --mesh $name.yaml --all -o out-$name --key $name.key
     ends 0 ccm apply --node gw --key $name.pub out-$name/gw.ccm
 done; has a c
+
+# A roster in RAM has a place.
+mkdir -p /dev/shm; follows /dev/shm/mesh.yaml a,c; follows /dev/shm/mesh.yaml a; has_text /srv/c ''

@@ -11,7 +11,7 @@ publish() {
     TO=site/manifest.yaml revision <<<"$(files "$2")"$'\n- apply: [role.yaml: {}]'
     tar -czf next.tgz -C site .; touch -d "@$((1700000000 + $1))" next.tgz; mv next.tgz www/site.tgz
 }
-has_files() { [ "$(ls /srv | xargs)" = "$1" ]; }
+has_files() { [ "$(cd /srv && echo *)" = "$1" ]; }
 reaches() { within 30 has_files "$1" || fail "/srv has $(ls /srv), not $1: $(tail -n 3 agent.log)"; }
 publish 1 moved first; ccm agent 2>agent.log & agent=$!
 reaches 'first local moved'; ln /srv/moved witness

@@ -1,5 +1,5 @@
 # A site drops its firewall and a kept service, with their units and programs.
-# Right: both can still start. The files of a third service go.
+# Right: both can still start. The files of a third service go, and so do rules of sudo that a unit names.
 # Tier: slow
 . "$LIB/retire.sh"
 . "$LIB/systemd.sh"
@@ -9,10 +9,11 @@ revision <<'END'
     - "/srv/{{ Item }}": {each: [firewall, kept, other], content: "#!/bin/sh\nexec sleep 9999\n", mode: "0755"}
     - "/etc/systemd/system/{{ Item }}.service":
         each: [firewall, kept, other]
-        content: "[Service]\nExecStart=/srv/{{ Item }}\n[Install]\nWantedBy=multi-user.target\n"
+        content: "# See /etc/sudoers.d/bob\n[Service]\nExecStart=/srv/{{ Item }}\n[Install]\nWantedBy=multi-user.target\n"
+    - /etc/sudoers.d/bob: {content: "bob ALL=(ALL) ALL\n", mode: "0440", parents: true}
 - service: ["{{ Item }}": {each: [firewall, kept, other], enable: true}]
 END
 applies
 revision 'keep: ["service#kept"]' <<<"$(files a)"; applies; reports file#/srv/firewall 'a service that stays needs it'
-gone /srv/other /etc/systemd/system/other.service
+gone /etc/sudoers.d/bob /srv/other /etc/systemd/system/other.service
 stable; there /srv/{firewall,kept}; quietly systemctl daemon-reload; quietly systemctl restart firewall kept

@@ -72,7 +72,7 @@ impl MeshFiles {
         let record = &self.record;
         let place = if has_scheme(record) {
             record.clone()
-        } else if Path::new(record).is_file() && !record.starts_with("/dev/") {
+        } else if Path::new(record).is_file() && !load::is_descriptor(record) {
             path::clean(&absolute(record)?)
         } else {
             // A pipe has no place, so each revision counts as a mesh of its own.

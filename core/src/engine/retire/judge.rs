@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::{Retiring, View};
 use crate::error::{Error, Result};
 use crate::resource::retire::{
-    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, start_of_lines,
+    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, grants_access, start_of_lines,
 };
 use crate::resource::system::text_file;
 use crate::resource::things::{Detail, Fate, LINE, Mark, key};
@@ -45,7 +45,8 @@ impl Judgement {
         )
     }
 
-    /// Lets a service that stays keep its unit or script, and the paths that an own one names.
+    /// Lets a service that stays keep its unit or script, and the files that an own one names. A
+    /// revocation of keys or rules still holds.
     fn add_needs(&mut self, service: &Found, view: &View, finder: &Finder<'_>) {
         for path in &service.needs {
             self.needed.add(path);
@@ -53,10 +54,9 @@ impl Judgement {
                 let text = text_file::read(path, finder.host).unwrap_or_default();
                 let text = String::from_utf8_lossy(&text);
                 let words = text.split(|it: char| it.is_whitespace() || "=\"';".contains(it));
-                for word in words {
-                    self.needed
-                        .add(word.trim_start_matches(['-', '+', '!', '@']));
-                }
+                (words.map(|word| word.trim_start_matches(['-', '+', '!', '@'])))
+                    .filter(|word| word.starts_with('/') && !grants_access(word, finder))
+                    .for_each(|path| self.needed.add(path));
             }
         }
     }
@@ -222,10 +222,12 @@ impl Retiring {
             );
             to.stays(entry, reason);
             spare(entry, &thing.found, view);
-        } else if entry.name.starts_with('/') && to.needed.contains(&entry.name) {
+        } else if thing.found.is_whole_file && to.needed.contains(&entry.name) {
             to.stays(entry, "a service that stays needs it");
-        } else if view.failed_files.contains(&entry.name) && !thing.found.is_whole_file {
-            return to.stays(entry, "it waits, since a resource for its file has failed");
+        } else if !view.failed_files.is_empty()
+            && view.failed_files.contains(&finder.target(&entry.name))
+        {
+            return to.stays(entry, AFTER_FAILURE);
         } else {
             match (table.verdict)(&thing, &view.site, finder) {
                 Verdict::Retire => {
@@ -323,3 +325,5 @@ fn unreadable(error: &Error) -> String {
 
 const PARTLY_MANAGED: &str =
     "the site now manages only a part of it. Remove what it should no longer grant";
+const AFTER_FAILURE: &str = "a resource for its file has failed. If this block is in the way, \
+                             remove it first, with `ensure: absent`";

@@ -10,7 +10,7 @@ use super::reach::is_composed;
 use crate::engine::{Note, Outcome, Stage};
 use crate::resource::Ready;
 use crate::resource::retire::{Claim, Entry, Finder, Listed, Lister, Origin, Table, is_for_login};
-use crate::resource::things::{Detail, path_key};
+use crate::resource::things::Detail;
 
 impl Retiring {
     /// Marks the things of a resource that are missing before the run.
@@ -95,7 +95,10 @@ impl Retiring {
                 view.failed_login.get_or_insert_with(|| resource.id());
             }
             if has_failed && resource.kind.is_path && self.reach.key.is_none() {
-                view.failed_files.add(&path_key(&resource.common.name));
+                let finder = Finder::new(&stage.session.cache, &*stage.host);
+                for path in resource.writes(finder.cache, finder.host).files() {
+                    view.failed_files.add(&finder.target(path));
+                }
             }
         }
         slots

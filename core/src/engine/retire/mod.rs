@@ -101,7 +101,7 @@ struct View {
     idle: Things,
     /// The first resource for a login that has failed, or was skipped for `require`.
     failed_login: Option<String>,
-    /// The files whose resources have failed, in a mesh without the key.
+    /// The real paths of the files whose resources have failed, in a mesh without the key.
     failed_files: NameSet,
     /// Whether a dry run has left out a new key or password.
     gains_login: bool,
@@ -219,7 +219,7 @@ fn load(plan: &Plan, stage: &mut Stage<'_>) -> Option<Record> {
 
 fn replace_damaged(path: &str, stage: &mut Stage<'_>) -> Record {
     let text = format!(
-        "{path} is damaged, so nothing is retired, and a new record begins. The old one is kept as \
+        "{path} is damaged, so nothing is retired, and a new record begins. The old one goes to \
          {path}{DAMAGED}"
     );
     stage.observer.note(&Note::Fault(&Error::invalid(text)));

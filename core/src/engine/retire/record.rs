@@ -213,6 +213,7 @@ impl Record {
     pub(super) fn keep_if_damaged(&self, files: &mut dyn Files) -> Result<()> {
         if self.is_damaged
             && let Some(bytes) = read_optional(&self.path, LARGEST, files)?
+            && !bytes.is_empty()
         {
             files.write_state(&[&self.path, DAMAGED].concat(), &bytes)?;
         }

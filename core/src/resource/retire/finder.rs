@@ -72,7 +72,7 @@ impl<'a> Finder<'a> {
     }
 
     /// A path without any symlinks.
-    pub(super) fn target(&self, path: &str) -> String {
+    pub(crate) fn target(&self, path: &str) -> String {
         let mut known = self.resolved.borrow_mut();
         let real = known.or_default(path);
         if real.is_empty() {

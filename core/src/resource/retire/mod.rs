@@ -288,7 +288,7 @@ pub(crate) fn endings(
 }
 
 /// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
-fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
+pub(crate) fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
     path.contains("/authorized_keys")
         || path.contains("/doas.")
         || access::has_server(access::of_file(path))

@@ -13,8 +13,7 @@ use crate::value::{Text, Value, json};
 #[derive(Default)]
 pub(super) struct Made {
     texts: Vec<Text>,
-    /// The latest outputs of nested templates, whose actions have been noted, and the latest public
-    /// results that have lines.
+    /// The latest outputs of nested templates. Their actions have been noted, and the rest is public.
     known: Vec<Text>,
     /// See [`SecretReads::follows_variables`].
     follows_variables: bool,
@@ -65,10 +64,8 @@ impl SecretReads {
 
     /// Notes an intermediate result. Of a collection, code may use only a part.
     pub(crate) fn note_step(&self, start: Count, value: &Value) {
-        match value.as_text() {
-            Some(_) if self.has_secret(start) => self.note_new(value),
-            Some(text) if self.is_collecting() && text.contains('\n') => self.note_rendered(value),
-            _ => {}
+        if value.as_text().is_some() {
+            self.note_made(start, value);
         }
     }
 
@@ -108,7 +105,6 @@ impl SecretReads {
     /// Notes the output of a nested template.
     pub(crate) fn note_rendered(&self, output: &Value) {
         if let (Some(made), Value::Text(text)) = (&mut *self.made.borrow_mut(), output) {
-            made.known.retain(|known| !Arc::ptr_eq(known, text));
             made.known
                 .drain(..made.known.len().saturating_sub(KNOWN - 1));
             made.known.push(text.clone());
