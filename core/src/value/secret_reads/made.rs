@@ -13,24 +13,20 @@ use crate::value::{Text, Value, json};
 #[derive(Default)]
 pub(super) struct Made {
     texts: Vec<Text>,
-    /// The latest outputs of nested templates. Their actions have been noted, and the rest is public.
-    known: Vec<Text>,
+    /// The output of the latest nested template. Its actions have been noted, and the rest is public.
+    rendered: Option<Text>,
     /// See [`SecretReads::follows_variables`].
     follows_variables: bool,
 }
 
 impl Made {
     fn add(&mut self, text: &Text) {
-        let known = || self.known.iter().rev().map(|known| known.trim());
-        let mut pieces = Vec::from([&**text]);
+        let rendered = self.rendered.as_deref().unwrap_or_default().trim();
         // A single line may occur in another secret by chance.
-        for known in known().filter(|known| known.contains('\n')) {
-            pieces = pieces.iter().flat_map(|it| it.split(known)).collect();
-        }
-        pieces.retain(|piece| !piece.trim().is_empty() && !known().any(|it| it == piece.trim()));
-        match *pieces {
-            [only] if only.len() == text.len() => self.texts.push(text.clone()),
-            _ => self.texts.extend(pieces.into_iter().map(Text::from)),
+        if rendered.contains('\n') && text.contains(rendered) {
+            self.texts.extend(text.split(rendered).map(Text::from));
+        } else if rendered != text.trim() {
+            self.texts.push(text.clone());
         }
     }
 }
@@ -105,9 +101,7 @@ impl SecretReads {
     /// Notes the output of a nested template.
     pub(crate) fn note_rendered(&self, output: &Value) {
         if let (Some(made), Value::Text(text)) = (&mut *self.made.borrow_mut(), output) {
-            made.known
-                .drain(..made.known.len().saturating_sub(KNOWN - 1));
-            made.known.push(text.clone());
+            made.rendered = Some(text.clone());
         }
     }
 
@@ -117,6 +111,3 @@ impl SecretReads {
         is_new(text) || (Arc::strong_count(text) == 2 && is_marked())
     }
 }
-
-/// The number of texts in [`Made::known`]. Each new text is searched for all of them.
-const KNOWN: usize = 8;
