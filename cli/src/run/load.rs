@@ -431,7 +431,8 @@ pub(crate) fn top_of(
 
 /// Whether a path stands for whatever the caller has opened, such as standard input.
 pub(crate) fn is_descriptor(path: &str) -> bool {
-    path == "/dev/stdin" || path.starts_with("/dev/fd/") || path.starts_with("/proc/self/fd/")
+    let starts = ["/dev/stdin", "/dev/fd/", "/proc/self/fd/"];
+    starts.iter().any(|start| path.starts_with(start))
 }
 
 /// Renames a manifest sent by `--host` to its path on the sender, since the folder it is received

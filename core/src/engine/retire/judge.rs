@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::{Retiring, View};
 use crate::error::{Error, Result};
 use crate::resource::retire::{
-    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, grants_access, start_of_lines,
+    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, is_read_for_access, start_of_lines,
 };
 use crate::resource::system::text_file;
 use crate::resource::things::{Detail, Fate, LINE, Mark, key};
@@ -55,7 +55,7 @@ impl Judgement {
                 let text = String::from_utf8_lossy(&text);
                 let words = text.split(|it: char| it.is_whitespace() || "=\"';".contains(it));
                 (words.map(|word| word.trim_start_matches(['-', '+', '!', '@'])))
-                    .filter(|word| word.starts_with('/') && !grants_access(word, finder))
+                    .filter(|word| word.starts_with('/') && !is_read_for_access(word, finder))
                     .for_each(|path| self.needed.add(path));
             }
         }

@@ -288,9 +288,13 @@ pub(crate) fn endings(
 }
 
 /// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
-pub(crate) fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
-    path.contains("/authorized_keys")
-        || path.contains("/doas.")
+fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
+    path.contains("/authorized_keys") || path.contains("/doas.") || is_read_for_access(path, finder)
+}
+
+/// As [`grants_access`], without the files that only have such a name.
+pub(crate) fn is_read_for_access(path: &str, finder: &Finder<'_>) -> bool {
+    path.starts_with("/etc/doas.")
         || access::has_server(access::of_file(path))
         || sudo::reads(path, finder.host)
         || user::is_for_ssh(path, finder)
