@@ -2,7 +2,7 @@
 # Right: a diff hides the secret in each of its forms.
 . "$LIB/secret-data.sh"
 echo '# Managed by us' >h.tpl
-printf '{{ x := fromBase64(Data.coded) }}user=app\n{{ upper(x) }}\n' >a.jet
+printf '[[ x := fromBase64(Data.coded) ]]user=app\n[[ upper(x) ]]\n' >a.jet
 manifest <<'END'
 - file:
     - /srv/a: {mode: "0644", content: "{{ jet('a.jet') + template('h.tpl') }}"}
