@@ -87,6 +87,23 @@ pub fn are_equal(one: &[u8], other: &[u8]) -> bool {
     one.len() == other.len() && (0..words.len()).all(is_equal) && rest == other_rest
 }
 
+/// Whether `one` sorts before `other`. This is faster than `<` if they have a long common start.
+pub(crate) fn is_before(mut one: &[u8], mut other: &[u8]) -> bool {
+    while let (Some((word, rest)), Some((other_word, other_rest))) =
+        (one.split_first_chunk(), other.split_first_chunk())
+    {
+        let (word, other_word) = (
+            usize::from_be_bytes(*word),
+            usize::from_be_bytes(*other_word),
+        );
+        if word != other_word {
+            return word < other_word;
+        }
+        (one, other) = (rest, other_rest);
+    }
+    one < other
+}
+
 /// Compares two keys. Most keys differ in length or in their first letter. In code that is
 /// optimised for size, `==` needs a function call to find that out.
 pub(crate) fn is_same_key(one: &str, other: &str) -> bool {
@@ -104,6 +121,17 @@ mod tests {
             for at in 0..20 {
                 let text = format!("{}{letter}{}", "z".repeat(at), "|".repeat(19 - at));
                 assert_eq!(has_bracket(&text), "{}[]".contains(letter), "{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn texts_are_ordered_as_by_their_bytes() {
+        let text = |at, end| format!("{}{end}", "m".repeat(at));
+        let all = (0..20).flat_map(|at| ["", "a", "û", "azzzzzzzz"].map(|end| text(at, end)));
+        for one in all.clone() {
+            for other in all.clone() {
+                assert_eq!(is_before(one.as_bytes(), other.as_bytes()), one < other);
             }
         }
     }

@@ -13,6 +13,7 @@ use crate::host::Files;
 use crate::resource::retire::{Entry, identity_in};
 use crate::resource::system::optional::read_optional;
 use crate::resource::undo::Stored;
+use crate::text::bytes::{are_equal, is_before};
 use crate::value::{NameSet, Text, json};
 
 /// The record, with the changes of the current run.
@@ -99,7 +100,10 @@ impl Record {
             start += whole.len() + 1;
         }
         // The administrator may have edited the file.
-        (record.stored).sort_unstable_by_key(|line| text.get(line.clone()));
+        let bytes = |line: &Range<usize>| &text.as_bytes()[line.start..line.end];
+        if !(record.stored).is_sorted_by(|one, next| is_before(bytes(one), bytes(next))) {
+            (record.stored).sort_unstable_by_key(bytes);
+        }
         record.slots.resize_with(record.stored.len(), Slot::default);
         record.text = text;
         Ok(record)
@@ -113,9 +117,12 @@ impl Record {
     /// The slots of the lines that start with a part of an identity.
     pub(super) fn starting_with<'a>(&'a self, start: &'a str) -> impl Iterator<Item = usize> {
         let (text, bytes) = (self.text.as_bytes(), start.as_bytes());
-        let first = (self.stored).partition_point(|line| text[line.start..line.end] < *bytes);
-        let has_start =
-            move |slot: &usize| self.stored_line(&self.stored[*slot]).starts_with(start);
+        let first =
+            (self.stored).partition_point(|line| is_before(&text[line.start..line.end], bytes));
+        let has_start = move |slot: &usize| {
+            let line = &text[self.stored[*slot].clone()];
+            (line.get(..bytes.len())).is_some_and(|line| are_equal(line, bytes))
+        };
         let added = self.added.starting_with(start);
         let added = added.filter_map(|line| Some(self.stored.len() + self.added.index_of(line)?));
         (first..self.stored.len())
