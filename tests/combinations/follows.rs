@@ -26,33 +26,72 @@ enum Story {
     Undone,
 }
 
-/// Tests that try a story in memory, and with the real binary.
-macro_rules! stories {
-    ($($story:ident: $in_memory:ident, $real:ident;)*) => {$(
-        #[test]
-        fn $in_memory() {
-            let law = |machine: &mut _, pool: &_| follows(machine, pool, Story::$story);
-            let seen = holds_for(pool, &mut InMemory::default(), law, SEEDS);
-            let unseen = TYPES.iter().find(|kind| !seen.contains(kind.name));
-            let unseen = unseen.filter(|_| tries_all(SEEDS)).map(|kind| kind.name);
-            assert_eq!(unseen, None, "never tried");
-        }
-
-        #[test]
-        #[ignore = "needs root, mounts, netns, ip, tar"]
-        fn $real() {
-            let law = |machine: &mut _, pool: &_| follows(machine, pool, Story::$story);
-            real::enter(|machine| drop(holds_for(pool, machine, law, 10)));
-        }
-    )*};
+#[test]
+fn revisions_leave_no_trace_in_memory() {
+    in_memory(Story::Applied);
 }
 
-stories! {
-    Applied: revisions_leave_no_trace_in_memory, revisions_leave_no_trace_on_a_real_machine;
-    Skipped: a_revision_may_be_skipped_in_memory, a_revision_may_be_skipped_on_a_real_machine;
-    Failed: a_revision_may_fail_in_memory, a_revision_may_fail_on_a_real_machine;
-    Killed: a_revision_may_be_killed_in_memory, a_revision_may_be_killed_on_a_real_machine;
-    Undone: a_revision_may_be_undone_in_memory, a_revision_may_be_undone_on_a_real_machine;
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn revisions_leave_no_trace_on_a_real_machine() {
+    with_the_binary(Story::Applied);
+}
+
+#[test]
+fn a_revision_may_be_skipped_in_memory() {
+    in_memory(Story::Skipped);
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_revision_may_be_skipped_on_a_real_machine() {
+    with_the_binary(Story::Skipped);
+}
+
+#[test]
+fn a_revision_may_fail_in_memory() {
+    in_memory(Story::Failed);
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_revision_may_fail_on_a_real_machine() {
+    with_the_binary(Story::Failed);
+}
+
+#[test]
+fn a_revision_may_be_killed_in_memory() {
+    in_memory(Story::Killed);
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_revision_may_be_killed_on_a_real_machine() {
+    with_the_binary(Story::Killed);
+}
+
+#[test]
+fn a_revision_may_be_undone_in_memory() {
+    in_memory(Story::Undone);
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_revision_may_be_undone_on_a_real_machine() {
+    with_the_binary(Story::Undone);
+}
+
+fn in_memory(story: Story) {
+    let law = |machine: &mut _, pool: &_| follows(machine, pool, story);
+    let seen = holds_for(pool, &mut InMemory::default(), law, SEEDS);
+    let unseen = TYPES.iter().find(|kind| !seen.contains(kind.name));
+    let unseen = unseen.filter(|_| tries_all(SEEDS)).map(|kind| kind.name);
+    assert_eq!(unseen, None, "never tried");
+}
+
+fn with_the_binary(story: Story) {
+    let law = |machine: &mut _, pool: &_| follows(machine, pool, story);
+    real::enter(|machine| drop(holds_for(pool, machine, law, 10)));
 }
 
 fn follows(machine: &mut impl Machine, pool: &Site, story: Story) -> Verdict {
