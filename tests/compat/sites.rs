@@ -47,7 +47,7 @@ fn a_recorded_fact_that_is_missing_holds_the_retirements() {
 
 #[test]
 #[ignore = "needs root, mounts, netns, ip"]
-fn the_record_of_a_later_release_is_left_alone() {
+fn a_later_format_of_the_sites_is_left_alone() {
     with_record(
         r#"
         sed -i '1s/1/2/' $record; echo 'a line of another format' >>$record; cp $record later
