@@ -204,7 +204,7 @@ fn holds<M>(machine: &mut M, law: fn(&mut M, &Site) -> Verdict, count: u64) {
 fn holds_for<M>(
     generator: fn(u64) -> Site,
     machine: &mut M,
-    law: fn(&mut M, &Site) -> Verdict,
+    law: impl Fn(&mut M, &Site) -> Verdict,
     count: u64,
 ) -> BTreeSet<String> {
     let seeds = seeds(count);
