@@ -11,7 +11,7 @@ use crate::resource::retire::{
 };
 use crate::resource::system::text_file;
 use crate::resource::things::{Detail, Fate, LINE, Mark, key};
-use crate::resource::{Ready, TYPES, Type, contents};
+use crate::resource::{Ready, TYPES, Type};
 use crate::value::NameSet;
 
 /// The entries that a phase must act on.
@@ -50,7 +50,7 @@ impl Judgement {
     fn add_needs(&mut self, service: &Found, view: &View, finder: &Finder<'_>) {
         for path in &service.needs {
             self.needed.add(path);
-            if view.site.is_own(contents::KIND, path, "content") {
+            if view.site.is_own_file(path) {
                 let text = text_file::read(path, finder.host).unwrap_or_default();
                 let text = String::from_utf8_lossy(&text);
                 let words = text.split(|it: char| it.is_whitespace() || "=\"';".contains(it));
@@ -236,7 +236,7 @@ impl Retiring {
                     };
                     to.stays(entry, format!("{other} relies on it"));
                     // The other lines of a block must still go.
-                    if entry.word(0) == "block" {
+                    if entry.is_block() {
                         return;
                     }
                 }

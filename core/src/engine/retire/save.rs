@@ -103,7 +103,7 @@ pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> 
                 ..now
             },
             None => Entry {
-                is_own: before.is_own && before.word(0) == BLOCK,
+                is_own: before.is_own && before.is_block(),
                 ..before
             },
         };
@@ -113,7 +113,7 @@ pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> 
     for slot in 0..record.len() {
         if let Some(new) = record.entry(slot).filter(|_| record.is_open(slot)) {
             record.put(&Entry {
-                is_own: new.is_own && new.word(0) == BLOCK,
+                is_own: new.is_own && new.is_block(),
                 ..new
             });
         }
@@ -124,4 +124,3 @@ pub fn undo_record(path: &str, old: &[u8], files: &mut dyn Files) -> Result<()> 
 
 /// The number of saves in a run before each must be worth its cost.
 const FREE_SAVES: usize = 32;
-const BLOCK: &str = "block";

@@ -156,6 +156,11 @@ impl Entry {
         self.part.get(index).map_or("", |word| word)
     }
 
+    /// Whether the thing is a marked region of a file.
+    pub(crate) fn is_block(&self) -> bool {
+        self.word(0) == BLOCK
+    }
+
     /// Whether the entry says how to refresh a service. The further words of its part are the
     /// wildcards to which the service subscribes.
     pub(crate) fn is_subscriber(&self) -> bool {
@@ -232,6 +237,9 @@ impl Listed<'_> {
 
 /// The start of the site of a mesh. No manifest can give its site such a name.
 pub(crate) const MESH: &str = "mesh:";
+/// The first word of the part, for a block and for a file with all its content.
+pub(crate) const BLOCK: &str = "block";
+pub(crate) const CONTENT: &str = "content";
 /// See [`Entry::is_subscriber`].
 pub(crate) const SUBSCRIBER: &str = "subscriber";
 const SECRET: &str = r#","secret":true"#;

@@ -85,7 +85,7 @@ impl<'a> Listed<'a> {
 
     /// Whether the thing is a marked region of a file.
     pub(crate) fn is_block(&self) -> bool {
-        self.part.first() == Some(&"block")
+        self.part.first() == Some(&super::BLOCK)
     }
 }
 

@@ -25,7 +25,7 @@ mod list;
 mod plain;
 
 use editors::Editors;
-pub(crate) use entry::{Entry, MESH, SUBSCRIBER, identity_in, start_of_lines};
+pub(crate) use entry::{BLOCK, CONTENT, Entry, MESH, SUBSCRIBER, identity_in, start_of_lines};
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
 pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
 pub(crate) use user::{LEFT, Logins, opens_login};
@@ -181,6 +181,11 @@ impl Site {
     /// Whether the thing with this type, name and part has the mark.
     pub(crate) fn is_own(&self, kind: &str, name: &str, part: &str) -> bool {
         self.own.contains_key(&key(&[kind, name, part]))
+    }
+
+    /// Whether the site has created the file at `path`, and writes all of it.
+    pub(crate) fn is_own_file(&self, path: &str) -> bool {
+        self.is_own(file::File::NAME, path, CONTENT)
     }
 
     /// What follows `word` in the part of each own thing with this type and name.

@@ -13,8 +13,8 @@ use crate::error::Result;
 use crate::host::{FileKind, Stat};
 use crate::resource::diff::LARGEST;
 use crate::resource::retire::{
-    Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire, Site, Verdict,
-    digest,
+    BLOCK, CONTENT, Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire,
+    Site, Verdict, digest,
 };
 use crate::resource::system::real_path;
 use crate::resource::things::{LINE, TEXT, Things, key};
@@ -127,7 +127,7 @@ impl Retire for File {
     ) -> Result<Planned> {
         let entry = &thing.entry;
         let mut given = Vec::from([("ensure", "absent".into())]);
-        if entry.word(0) == BLOCK {
+        if entry.is_block() {
             given.extend([("into", BLOCK.into()), ("comment", entry.word(1).into())]);
             given.extend((entry.word(2) != entry.name).then(|| ("alias", entry.word(2).into())));
             // A resource that has found its line in the block has not added it again.
@@ -189,8 +189,6 @@ fn stat(path: &str, follows: bool, finder: &Finder<'_>) -> Result<Option<Stat>> 
     finder.host.stat(path)
 }
 
-const CONTENT: &str = "content";
-const BLOCK: &str = "block";
 /// A block with `replace: false`.
 const SEED: &str = "seed";
 const FOLLOW: (&str, &str) = ("follow", "true");

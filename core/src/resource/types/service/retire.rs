@@ -88,8 +88,7 @@ impl Retire for Service {
         if access::of_service(&entry.name) != 0 {
             return Verdict::IsNeeded("a login may depend on it");
         }
-        let is_own =
-            |path: &String| site.is_own("file", path, "content") || site.is_own("link", path, "");
+        let is_own = |path: &String| site.is_own_file(path) || site.is_own("link", path, "");
         let runs_ccm = || {
             let init = provider::choose(INITS, entry.property("provider"), host)?;
             init.rules
