@@ -94,14 +94,11 @@ impl<'a> Manifests<'a> {
         } else {
             composition.yaml()?
         };
-        let marked = self
-            .marking
-            .map(|files| files.mark(&text, node))
-            .transpose()?;
-        Ok(Source::of_file(
-            format!("mesh:{node}"),
-            marked.unwrap_or(text),
-        ))
+        let text = match self.marking {
+            Some(files) => files.mark(&text, node)?,
+            None => text,
+        };
+        Ok(Source::of_file(format!("mesh:{node}"), text))
     }
 }
 
