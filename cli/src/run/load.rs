@@ -169,7 +169,8 @@ impl Loader {
         Ok(child)
     }
 
-    /// Each mesh names a machine's bundle after the machine, so the signer tells them apart.
+    /// Identifies the mesh by a bundle's name and signing key. The name alone is not enough, since
+    /// every mesh names the bundle after the machine.
     fn set_mesh_origin(&self, bundle: &str, key: &dyn Display) {
         self.mesh_origin.replace(Some(format!("{bundle} {key}")));
     }

@@ -46,8 +46,8 @@ pub fn is_of_mesh(top: &Source) -> bool {
         || top.text().starts_with(head(NOTHING))
 }
 
-/// Adds a digest of `roster` to the first line of a composed manifest. It tells a machine which mesh
-/// the manifest is of, where the manifest's own name does not.
+/// Adds a digest of `roster` to the first line of a composed manifest. A machine identifies the mesh
+/// by it if the manifest has no path or address.
 #[must_use]
 pub fn with_roster(manifest: &str, roster: &str) -> String {
     let (head, rest) = manifest.split_at(head(manifest).len());

@@ -14,7 +14,7 @@ use crate::resource::things::Detail;
 use crate::resource::{Common, Ready, Type};
 use crate::text::secret::Secrets;
 
-/// What is known of the entries before the run.
+/// The result of comparing the record with the resources before the run.
 #[derive(Debug, Default)]
 pub(super) struct Ahead {
     /// The slots of the site's things that no resource is known to name.
@@ -120,7 +120,7 @@ impl Retiring {
                 continue;
             }
             let mut entry = self.record.entry(slot)?;
-            // Facts and refreshes are no things.
+            // Skip the entries for facts and refreshes, which are never retired.
             if Type::from_name(&entry.kind).is_none() {
                 continue;
             }

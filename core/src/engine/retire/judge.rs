@@ -45,8 +45,8 @@ impl Judgement {
         )
     }
 
-    /// Lets a service that stays keep its unit or script, and the files that an own one names. A
-    /// revocation of keys or rules still holds.
+    /// Keeps the unit or script of a service that stays. If the site wrote it, the files that it
+    /// mentions stay too, except those of ssh, sudo and doas.
     fn add_needs(&mut self, service: &Found, view: &View, finder: &Finder<'_>) {
         for path in &service.needs {
             self.needed.add(path);
@@ -160,7 +160,7 @@ impl Retiring {
         entries
     }
 
-    /// Tells `view` what the things of other sites need.
+    /// Marks in `view` what other sites still need, so that it is not retired.
     fn spare_foreign(&self, view: &mut View, finder: &Finder<'_>) {
         let slots = self.ahead.foreign.iter();
         // Finding a service would start a program.
@@ -174,8 +174,8 @@ impl Retiring {
         }
     }
 
-    /// Tells `view` of the own things that a verdict may depend on: those with the name of an unnamed
-    /// thing, the former homes of an account, and the files of a service.
+    /// Adds to `view` the own things that a verdict may depend on. These are the other parts of each
+    /// unnamed thing, the former homes of an account, and the files of a service.
     fn find_own(&self, unnamed: &[Dropped], view: &mut View) {
         let mut starts = NameSet::default();
         for Dropped { entry, found } in unnamed {

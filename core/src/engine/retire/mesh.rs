@@ -1,4 +1,4 @@
-//! Tells meshes apart, since a machine may follow several, and each retires only its own blocks.
+//! Identifies the mesh of a run. A machine may follow several, and each retires only its own blocks.
 //!
 //! A roster has no name, so the site of a mesh is a digest of where its manifests come from. A block
 //! belongs to the mesh that has named it last: a roster that has moved takes over its blocks in its

@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A run in which every entry is named skips both phases. `survey` evaluates resources outside of
-//! their turn, `reach` knows the run's sites, `mesh` tells meshes apart, `keep` finds what is
+//! their turn, `reach` knows the run's sites, `mesh` identifies the mesh, `keep` finds what is
 //! kept, `refreshes` makes services follow a retirement, and `facts` holds all retirements while a
 //! fact is missing. What differs between the types is in `resource::retire`.
 

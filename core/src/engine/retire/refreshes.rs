@@ -141,7 +141,7 @@ impl Retiring {
         }
     }
 
-    /// The resources that refresh the dropped services, where that is due.
+    /// The resources that refresh the dropped ssh servers, where that is due.
     pub(super) fn refresh_dropped(&mut self, host: &dyn Host) -> Vec<Planned> {
         let (mut resources, mut seen) = (Vec::new(), NameSet::default());
         for entry in &self.refreshes.dropped {

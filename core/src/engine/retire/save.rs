@@ -76,9 +76,9 @@ pub fn record_path(files: &dyn Files) -> Option<String> {
 
 /// Takes a run out of a record that later runs have changed. `old` is the record before that run.
 ///
-/// Nothing tells which run has made which difference. So a thing is own only if both versions say
-/// so, and a digest in which they differ is taken again by the next run. A block keeps its mark, since
-/// it is own whoever has written it.
+/// The record does not say which run made a change. So a thing is own only if both versions say so,
+/// and the next run takes any digest again in which they differ. A block that only one version has
+/// stays own, since blocks always are.
 ///
 /// # Errors
 /// When the record cannot be written.

@@ -106,7 +106,7 @@ impl Retire for User {
         }))
     }
 
-    /// The number of an account tells it from another that has taken its name.
+    /// A digest of the uid, which shows whether another account has taken the name.
     fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
         if entry.word(0) != ACCOUNT {
             return Ok(None);
