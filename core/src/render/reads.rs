@@ -31,9 +31,8 @@ pub(crate) struct MarkedReads {
     start: Cell<usize>,
     /// The same for the reads of the environment.
     start_of_environ: Cell<usize>,
-    /// The reads of the machine before the current action of a template.
-    /// `None` once a variable holds a value of the
-    /// machine, since any later action may use it.
+    /// The reads of the machine before the current action of a template. `None` once a variable
+    /// holds a value of the machine, since any later action may use it.
     start_of_action: Cell<Option<usize>>,
     /// The number of reads of marks that were taken.
     taken: Cell<usize>,
