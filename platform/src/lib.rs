@@ -15,6 +15,7 @@
 //!   months; [`cache`] keeps what it has from other machines.
 //! - [`trusted`] reads files that no user named: keys, the policy, `.env`. [`state`] keeps files
 //!   between runs.
+//! - [`order`] postpones the flushes of a run.
 //! - [`root`] makes a mounted disk the root of a run.
 //! - [`journal`] saves what a run replaces; [`watcher`] waits for the confirmation of a trial.
 //! - `detached` starts a process that outlives this one. `login` finds the ssh login of this
@@ -70,7 +71,7 @@ mod dice;
 #[allow(dead_code, unreachable_pub)]
 mod support;
 
-pub use files::journal;
+pub use files::{journal, order};
 #[cfg(feature = "nats")]
 pub use net::nats::{fleet, registry};
 #[cfg(feature = "tls")]

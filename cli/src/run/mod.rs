@@ -40,6 +40,7 @@ use ccm_core::span::Source;
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 use ccm_platform::lock::{RunLock, run_directory};
+use ccm_platform::order::Deferral;
 use ccm_platform::remote::received;
 use ccm_platform::root::outside;
 use ccm_platform::{Linux, state, trusted};
@@ -323,7 +324,7 @@ impl<'a> Setup<'a> {
         let (run, plan, lock) = self.prepare(loaded, loader, Checks::All, &mut session)?;
         let mut reporter = Reporter::new(self.console);
         reporter.open(loaded.source.name(), &plan, run.mode);
-        let (summary, reboot) = self.perform(&plan, &run, loader, session, &mut reporter);
+        let (summary, reboot) = self.perform_in_order(&plan, &run, loader, session, &mut reporter);
         let is_finished = summary.errors == 0 && reboot.is_none();
         if let Some(message) = plan.post_message.as_ref().filter(|_| is_finished) {
             self.console.remark(&format!("{message}\n"));
@@ -466,7 +467,7 @@ impl<'a> Setup<'a> {
         let has_checks = plan.resources.iter().any(|resource| {
             !resource.common.health_checks.is_empty() || resource.kind.name == "apply"
         });
-        let (summary, reboot) = self.perform(&plan, &run, loader, session, observer);
+        let (summary, reboot) = self.perform_in_order(&plan, &run, loader, session, observer);
         self.end_run(&summary, None, reboot.is_some(), loader);
         self.keep_reboot(reboot, &summary, lock);
         Ok((summary, has_checks))
@@ -543,6 +544,26 @@ impl<'a> Setup<'a> {
             ..Stage::new(&mut self.host, session, &mut events)
         };
         stage.select(&self.options.select, plan, run)
+    }
+
+    /// As [`Setup::perform`], but an event may be reported before its change is on the disk. That
+    /// does not suit `ccm ensure`, whose event is its result.
+    fn perform_in_order(
+        &mut self,
+        plan: &Plan,
+        run: &Run,
+        loader: &Loader,
+        session: Session,
+        observer: &mut dyn Observer,
+    ) -> (Summary, Option<Reboot>) {
+        let deferral = (self.options.sync && run.mode.changes()).then(Deferral::for_run);
+        let (mut summary, reboot) = self.perform(plan, run, loader, session, observer);
+        if let Some(Err(error)) = deferral.map(Deferral::end) {
+            problem::report(self.console, Level::Error, &error);
+            summary.failed += 1;
+            summary.errors += 1;
+        }
+        (summary, reboot)
     }
 
     /// Runs all resources of a plan, or those up to a reboot.

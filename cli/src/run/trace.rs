@@ -370,6 +370,7 @@ impl Files for Traced<'_> {
         fn modeless(&self, path: &str) -> Option<Modeless>;
         fn storage(&self, directory: &str) -> ccm_core::host::Storage;
         fn umask(&self) -> u32;
+        fn expect_writes(&self, writes: Vec<Option<ccm_core::host::ExpectedWrite>>);
     }
 
     forward_to_host! {

@@ -52,6 +52,7 @@ mod each;
 mod editable;
 mod ending;
 pub mod event;
+mod expected;
 mod goss;
 mod health;
 mod history;

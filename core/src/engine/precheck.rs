@@ -13,7 +13,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::child::{self, Child};
-use super::{Event, Plan, Run, Stage, control, limit, slips};
+use super::{Event, Plan, Run, Stage, control, expected, limit, slips};
 use crate::error::{Error, Result, Severity};
 use crate::hiera::Resolved;
 use crate::host::{FileKind, Host};
@@ -110,7 +110,9 @@ pub(super) fn keep_results(plan: &Plan, run: &Run, stage: &Stage<'_>) {
 pub(super) fn take(resource: &Planned, plan: &Plan, stage: &Stage<'_>) -> Option<Ready> {
     let mut all = plan.kept.borrow_mut();
     if !is_valid(plan, stage) {
-        *all = Vec::new();
+        if !all.is_empty() {
+            expected::announce(plan, core::mem::take(&mut *all), stage);
+        }
         return None;
     }
     let kept = all.get_mut(stage.session.index)?.as_mut()?;

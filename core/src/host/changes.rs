@@ -42,6 +42,24 @@ pub enum Operation {
     RemoveTree,
 }
 
+/// A write that a later resource will probably make. See [`Files::expect_writes`].
+#[derive(Debug)]
+pub struct ExpectedWrite {
+    /// The path of the file.
+    pub path: Text,
+    /// Its new content.
+    pub content: ExpectedContent,
+}
+
+/// The content of an [`ExpectedWrite`].
+#[derive(Debug)]
+pub enum ExpectedContent {
+    /// A text.
+    Text(Text),
+    /// A copy of the file at this path.
+    CopyOf(Text),
+}
+
 /// A callback for each change that was made, or has failed with the given error.
 pub type OnChange<'a> = dyn Fn(&PathChange, Option<&Error>) + 'a;
 

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-use super::{Disks, Host, Journal, OnChange, Owners, PathChange, Survey, Timestamp};
+use super::{Disks, ExpectedWrite, Host, Journal, OnChange, Owners, PathChange, Survey, Timestamp};
 use crate::error::{Error, Result};
 use crate::text::path;
 
@@ -192,6 +192,12 @@ pub trait Files {
         }
     }
 
+    /// Announces the writes that will probably follow, in their order, so that the host can prepare
+    /// many at once. A `None` marks where a command may start. Nothing changes, and a wrong guess
+    /// costs only time.
+    #[doc(hidden)]
+    fn expect_writes(&self, _writes: Vec<Option<ExpectedWrite>>) {}
+
     /// Unpacks an archive into a directory, either completely or not at all. Returns the path of
     /// its main file if the host knows it: [`Unpack::last`] if that is a file, else the largest
     /// program or the largest file.
@@ -370,7 +376,7 @@ pub trait Files {
     fn remove_directory(&mut self, path: &str, recursive: bool) -> Result<()>;
 
     /// Makes many changes, which the host may reorder and flush together. After a power cut each
-    /// path is old or new, and all changes are on the disk when the call returns.
+    /// path is old or new, and all changes reach the disk before any later one.
     ///
     /// A new directory comes before its contents. No change may depend on another in any other way.
     ///

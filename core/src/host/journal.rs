@@ -14,7 +14,7 @@ pub trait Journal {
     fn announce(&self, entry: Value);
 
     /// Stores an entry. From now until the end of the resource's step, the host saves the files
-    /// that it changes. With `flush` the entry is on the disk when this returns.
+    /// that it changes. With `flush` the entry reaches the disk before any later change or command.
     ///
     /// # Errors
     /// When the entry cannot be stored. The change must not be made then.

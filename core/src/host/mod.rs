@@ -29,7 +29,7 @@ use crate::text::secret::Secrets;
 use crate::value::Value;
 
 pub use crate::text::time::Timestamp;
-pub use changes::{OnChange, Operation, PathChange};
+pub use changes::{ExpectedContent, ExpectedWrite, OnChange, Operation, PathChange};
 pub use disks::{Disk, Disks, Volume};
 pub(crate) use files::Edit;
 pub use files::{

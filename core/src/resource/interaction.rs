@@ -12,7 +12,7 @@ use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
 use super::{Common, Context, DesiredState, Planned, Ready, Resource, RunCache, Writes};
 use crate::error::{Error, Result};
-use crate::host::{Files, Host, Timestamp};
+use crate::host::{ExpectedContent, Files, Host, Timestamp};
 use crate::value::Text;
 
 /// The questions that a resource answers for other resources and for the checks.
@@ -84,6 +84,11 @@ pub(crate) trait Interaction: Resource {
 
     /// The account that the resource wants. Only asked of types with [`Interaction::HAS_HOME`].
     fn declared_user(&self, _name: &Text) -> Option<DeclaredUser> {
+        None
+    }
+
+    /// The content of the file that the resource names, if that is known without the machine.
+    fn expected_content(&self) -> Option<ExpectedContent> {
         None
     }
 
@@ -243,6 +248,7 @@ pub(crate) struct InteractionTable {
     pub(crate) is_destructive: fn(&Ready) -> bool,
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
     pub(crate) sweeps_nothing: fn(&Ready, &RunCache, &dyn Host) -> bool,
+    pub(crate) expected_content: fn(&Ready) -> Option<ExpectedContent>,
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
@@ -286,6 +292,7 @@ impl InteractionTable {
                 let own = resource.own::<R>();
                 own.is_some_and(|own| own.sweeps_nothing(&resource.common, cache, host))
             },
+            expected_content: |resource| resource.own::<R>()?.expected_content(),
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
             effects: |resource, change, to| {
                 if let Some(own) = resource.own::<R>() {
@@ -321,6 +328,7 @@ impl InteractionTable {
             is_destructive: |_| false,
             declared_user: |_| None,
             sweeps_nothing: |_, _, _| false,
+            expected_content: |_| None,
             unpacked_file: |_| None,
             effects: |_, _, _| {},
             copied_directory: |_| None,

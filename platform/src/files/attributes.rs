@@ -15,7 +15,7 @@ use rustix::io::Errno as XattrErrno;
 use super::extended::Holder;
 use super::target::Target;
 use super::temporary::Temporary;
-use super::{kind, mode};
+use super::{kind, mode, order};
 use crate::open::refuse_foreign_hard_link;
 use crate::os::errno::{fault, refusal};
 use crate::os::wide::{FileStat, FileSystem, fstat, fstatfs, statfs};
@@ -155,9 +155,12 @@ pub(super) fn set_in_place(target: &Target<'_>, wanted: &Attributes, sync: bool)
         return Err(refusal("chmod", target.path, Cause::Symlink, text));
     }
     refuse_foreign_hard_link(&target.directory, &before, "chmod", target.path)?;
+    // A mount point is not on the file system of its directory.
+    order::before_change_in(found.as_fd())?;
     let inode = Inode::reference(target, &found);
+    let old = Rights::of(&before);
     let is_directory = kind(&before) == FileKind::Directory;
-    let before = Rights::of(&before).before(wanted, target)?;
+    let before = old.before(wanted, target)?;
     // If no mode is wanted, request a directory's current mode, so that it keeps its setgid bit.
     let kept = is_directory.then_some(before.mode);
     let wanted = Attributes {
@@ -169,7 +172,7 @@ pub(super) fn set_in_place(target: &Target<'_>, wanted: &Attributes, sync: bool)
         // Restore the old rights. If that fails too, only the first error is reported.
         let _ = inode.set(before);
     } else if sync {
-        inode.flush()?;
+        inode.flush(old)?;
     }
     set
 }
@@ -258,7 +261,12 @@ impl<'a> Inode<'a> {
         let mode = Mode::from_bits_truncate(mode);
         let changed = if self.is_reference {
             let follow = FchmodatFlags::FollowSymlink;
-            match fchmodat(AT_FDCWD, self.link().as_str(), mode, follow) {
+            match fchmodat(
+                AT_FDCWD,
+                descriptor_path(self.descriptor).as_str(),
+                mode,
+                follow,
+            ) {
                 Err(Errno::ENOENT | Errno::ENOTDIR) => {
                     self.open_again().and_then(|file| fchmod(&file, mode))
                 }
@@ -274,7 +282,7 @@ impl<'a> Inode<'a> {
     pub(super) fn remove_access_lists(&self) -> Result<()> {
         for name in ACCESS_LISTS {
             let removed = if self.is_reference {
-                match rustix::fs::removexattr(self.link(), name) {
+                match rustix::fs::removexattr(descriptor_path(self.descriptor), name) {
                     Err(XattrErrno::NOENT | XattrErrno::NOTDIR) => self
                         .open_again()
                         .map_err(|errno| XattrErrno::from_raw_os_error(errno as i32))
@@ -295,23 +303,21 @@ impl<'a> Inode<'a> {
         Ok(())
     }
 
-    /// Flushes a file or directory, so that its attributes survive a power cut. Other kinds cannot
-    /// be flushed.
-    fn flush(&self) -> Result<()> {
-        let is_flushable = |kind| matches!(kind, FileKind::Regular | FileKind::Directory);
-        if !is_flushable(kind(&self.status()?)) {
+    /// Flushes a file or directory that had the rights `old`, so that its attributes survive a power
+    /// cut. Other kinds cannot be flushed.
+    fn flush(&self, old: Rights) -> Result<()> {
+        let now = self.status()?;
+        if !matches!(kind(&now), FileKind::Regular | FileKind::Directory) {
             return Ok(());
         }
+        // A fast commit of ext4 leaves out directories, so a later file could overtake their mode.
+        let keeps_order = kind(&now) == FileKind::Regular && Rights::of(&now) != old;
         match self.open_again() {
+            Ok(file) if keeps_order => self.target.commit_open(file),
             Ok(file) => self.target.flush_open(file),
             // Skip the flush if this user may change the file but not read it.
             Err(_) => Ok(()),
         }
-    }
-
-    /// The `/proc/self/fd` path of this inode. It works only if /proc is mounted.
-    fn link(&self) -> String {
-        format!("/proc/self/fd/{}", self.descriptor.as_raw_fd())
     }
 
     /// Opens the same inode by its name, for systems without /proc.
@@ -337,6 +343,11 @@ impl<'a> Inode<'a> {
             _ => fault(operation, path, errno),
         }
     }
+}
+
+/// The `/proc/self/fd` path of an open inode. It works only if /proc is mounted.
+pub(super) fn descriptor_path(descriptor: BorrowedFd<'_>) -> String {
+    format!("/proc/self/fd/{}", descriptor.as_raw_fd())
 }
 
 /// Extended attributes with access lists: of the file itself, and for new files in a directory.

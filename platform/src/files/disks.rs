@@ -73,6 +73,7 @@ impl Disks for Linux {
 
     fn write_at(&mut self, path: &str, offset: u64, bytes: &[u8]) -> Result<()> {
         self.reach(path)?;
+        super::order::barrier()?;
         let flags = O_EXCL | O_NOFOLLOW | O_NONBLOCK;
         let file = OpenOptions::new()
             .write(true)

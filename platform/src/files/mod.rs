@@ -12,7 +12,9 @@
 //! - [`overwrite`] writes files that cannot be replaced.
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
-//! - [`group`] makes the many changes of a copied directory with few flushes.
+//! - [`order`] postpones flushes where the file system keeps the order of changes.
+//! - [`group`] makes the many changes of a copied directory with few flushes, and [`spares`] writes
+//!   many single files together. [`ahead`] has their limits.
 //! - [`attributes`] sets owner, group and mode, and [`extended`] the extended attributes.
 //! - [`labels`] gives new files their SELinux labels.
 //! - [`owners`] sets owner and group of a whole directory, which [`tree`] walks.
@@ -30,8 +32,9 @@ use std::rc::Rc;
 use std::sync::OnceLock;
 
 use ccm_core::host::{
-    Archive, Attributes, Check, Content, Disks, FileKind, FileLock, FileVersion, Files, IsIgnored,
-    Journal, Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey, Unpack, Written,
+    Archive, Attributes, Check, Content, Disks, ExpectedWrite, FileKind, FileLock, FileVersion,
+    Files, IsIgnored, Journal, Modeless, OnChange, Owners, PathChange, Stat, Storage, Survey,
+    Unpack, Written,
 };
 use ccm_core::resource::setuid;
 use ccm_core::text::address::SENT_WHOLE;
@@ -49,6 +52,7 @@ use crate::os::wide::{self, FileStat, lstat, stat, statvfs};
 use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
+mod ahead;
 mod attributes;
 mod confined;
 mod disks;
@@ -59,11 +63,13 @@ pub mod journal;
 mod labels;
 mod learned;
 pub(crate) mod mounts;
+pub mod order;
 pub(crate) mod overlay;
 mod overwrite;
 mod owners;
 mod remove;
 mod replace;
+mod spares;
 mod staging;
 mod target;
 mod temporary;
@@ -255,6 +261,10 @@ impl Files for Linux {
             self.label(path);
         }
         Ok(written)
+    }
+
+    fn expect_writes(&self, writes: Vec<Option<ExpectedWrite>>) {
+        spares::expect(writes);
     }
 
     fn unpack(&mut self, archive: Archive<'_>, how: &Unpack<'_>) -> Result<Option<String>> {

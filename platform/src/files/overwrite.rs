@@ -15,7 +15,7 @@ use nix::fcntl::OFlag;
 use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::unfinished::{self, Version};
-use super::{MAX_KEPT, contents, kind, too_large};
+use super::{MAX_KEPT, contents, kind, order, too_large};
 use crate::os::errno::{fault, io_fault, is_missing, refusal};
 use crate::{Linux, limited};
 
@@ -112,6 +112,8 @@ pub(super) fn read_all(content: &mut dyn Read, path: &str) -> Result<Vec<u8>> {
 /// next one, so that a power cut never exposes content to the wrong users.
 fn put(machine: &Linux, target: &Target<'_>, mut file: &File, version: &Version) -> Result<()> {
     let fail = |error: std::io::Error| io_fault("write", target.path, &error);
+    // No journal orders data that is written in place.
+    order::barrier()?;
     let inode = Inode::open(target, file);
     let set = |goal: Rights| -> Result<()> {
         if inode.rights()? != goal {

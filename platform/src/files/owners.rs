@@ -102,6 +102,7 @@ impl<'a> Differing<'a> {
         after: &dyn Fn(&Entry<'_>) -> Result<()>,
         sync: bool,
     ) -> Result<Sample> {
+        super::order::before_change_in(self.tree.top.as_fd())?;
         let linked = self.each(&mut |entry| {
             if !is_due(&entry.status) {
                 return Ok(());

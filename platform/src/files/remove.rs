@@ -109,7 +109,7 @@ pub(super) fn has_cause(error: &Error, cause: Cause) -> bool {
 
 fn unlink(target: &Target<'_>, how: UnlinkatFlags, sync: bool) -> Result<()> {
     match unlinkat(&target.directory, target.name, how) {
-        Ok(()) if sync => target.flush(),
+        Ok(()) if sync => target.commit(),
         Ok(()) | Err(Errno::ENOENT) => Ok(()),
         Err(errno) => Err(fault("remove", target.path, errno)),
     }

@@ -16,11 +16,11 @@ use rustix::fs::RenameFlags;
 use super::attributes::{Inode, Rights};
 use super::target::Target;
 use super::temporary::{self, Temporary};
-use super::{MAX_KEPT, contents, extended, kind, overwrite, remove, unfinished};
+use super::{MAX_KEPT, contents, extended, kind, order, overwrite, remove, spares, unfinished};
 use crate::open::open_regular;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::newer::renameat_with;
-use crate::os::wide::fstat;
+use crate::os::wide::{FileStat, fstat};
 use crate::source::copy;
 use crate::{Linux, root};
 
@@ -32,6 +32,13 @@ pub(super) enum NewContent<'a> {
     Given(Content<'a>),
     /// Content that a journal has saved.
     Saved(Box<dyn Read>),
+}
+
+/// Where new content waits to take its place.
+enum Filled<'a> {
+    Temporary(Temporary<'a>),
+    /// The file must be overwritten.
+    Memory(Vec<u8>),
 }
 
 /// Whether to apply a file's setuid and setgid bits and capabilities. They are withheld until the
@@ -56,28 +63,17 @@ pub(super) fn file(
         return Err(fault("write", target.path, Errno::EISDIR));
     }
     let is_regular = old.is_some_and(|old| kind(&old) == FileKind::Regular);
-    let mut content = match content {
-        NewContent::Given(content) => open_content(machine, target, content, old.is_some())?,
-        NewContent::Saved(content) => content,
+    let spare = match content {
+        NewContent::Given(content) if check.is_none() => spares::take(machine, target, content),
+        NewContent::Given(_) | NewContent::Saved(_) => None,
     };
-    let mut temporary = match Temporary::file(target) {
-        Ok(temporary) => temporary,
-        // No temporary file can be created, so overwrite in place. This works for kernel files, and
-        // for a file mounted in a read-only directory.
-        Err(errno) if is_regular && (errno == Errno::EROFS || target.is_of_kernel()) => {
-            if check.is_some() {
-                let text =
-                    "no temporary file can be created in its directory to check the new content";
-                return Err(refusal("write", target.path, Cause::ReadOnly, text));
-            }
-            let new = overwrite::read_all(&mut content, target.path)?;
-            drop(content);
-            return overwrite::file(machine, target, new, wanted);
-        }
-        Err(errno) => return Err(fault("create a file beside", target.path, errno)),
+    let mut temporary = match spare.map(|spare| Temporary::link(target, spare)) {
+        Some(Ok(temporary)) => temporary,
+        Some(Err(_)) | None => match fill(machine, target, content, old, check.is_some())? {
+            Filled::Temporary(temporary) => temporary,
+            Filled::Memory(new) => return overwrite::file(machine, target, new, wanted),
+        },
     };
-    copy(&mut content, &temporary.file, target.path)?;
-    drop(content);
     if let Some(check) = check {
         temporary
             .reopen_for_reading()
@@ -100,7 +96,9 @@ pub(super) fn file(
         wanted,
         Privileges::Granted,
     )?;
-    flush(machine, &temporary.file, target)?;
+    if machine.sync {
+        order::store_data(&temporary.file, target.path, File::sync_all)?;
+    }
     let (directory, name) = (&target.directory, temporary.name.as_str());
     match renameat(directory, name, directory, target.name) {
         Ok(()) => temporary.keep(),
@@ -118,9 +116,39 @@ pub(super) fn file(
         Err(errno) => return Err(fault("rename into", target.path, errno)),
     }
     if machine.sync {
-        target.flush()?;
+        target.commit()?;
     }
     Ok(Written::Atomically)
+}
+
+/// Writes the new content into a temporary file. `old` is what is at the target.
+fn fill<'a>(
+    machine: &Linux,
+    target: &'a Target<'_>,
+    content: NewContent<'_>,
+    old: Option<FileStat>,
+    has_check: bool,
+) -> Result<Filled<'a>> {
+    let mut content = match content {
+        NewContent::Given(content) => open_content(machine, target, content, old.is_some())?,
+        NewContent::Saved(content) => content,
+    };
+    let is_regular = old.is_some_and(|old| kind(&old) == FileKind::Regular);
+    match Temporary::file(target) {
+        Ok(temporary) => copy(machine, &mut content, &temporary.file, target.path)
+            .map(|()| Filled::Temporary(temporary)),
+        // No temporary file can be created, so overwrite in place. This works for kernel files, and
+        // for a file mounted in a read-only directory.
+        Err(errno) if is_regular && (errno == Errno::EROFS || target.is_of_kernel()) => {
+            if has_check {
+                let text =
+                    "no temporary file can be created in its directory to check the new content";
+                return Err(refusal("write", target.path, Cause::ReadOnly, text));
+            }
+            overwrite::read_all(&mut content, target.path).map(Filled::Memory)
+        }
+        Err(errno) => Err(fault("create a file beside", target.path, errno)),
+    }
 }
 
 /// Downloads into an unlinked file, so that nothing is left of it, however the run ends.
@@ -133,7 +161,7 @@ pub(super) fn nameless(
     let temporary = Temporary::file(target)
         .map_err(|errno| fault("create a file beside", target.path, errno))?;
     let mut file = remove_name(machine, target, temporary)?;
-    copy(&mut content, &file, target.path)?;
+    copy(machine, &mut content, &file, target.path)?;
     file.rewind()
         .map_err(|error| io_fault("read", target.path, &error))?;
     Ok(file)
@@ -143,7 +171,7 @@ pub(super) fn nameless(
 fn remove_name(machine: &Linux, target: &Target<'_>, temporary: Temporary<'_>) -> Result<File> {
     let file = temporary.remove()?;
     if machine.sync {
-        target.flush()?;
+        target.commit()?;
     }
     Ok(file)
 }
@@ -187,7 +215,7 @@ pub(super) fn directory(machine: &Linux, target: &Target<'_>, wanted: &Attribute
     renamed.map_err(fail)?;
     temporary.keep();
     if machine.sync {
-        target.flush()?;
+        target.commit()?;
     }
     Ok(())
 }
@@ -233,7 +261,11 @@ fn exchange(machine: &Linux, target: &Target<'_>, wanted: &Attributes) -> Result
         Err(errno) => return Err(fail(errno)),
     }
     temporary.keep();
-    if machine.sync { target.flush() } else { Ok(()) }
+    if machine.sync {
+        target.commit()
+    } else {
+        Ok(())
+    }
 }
 
 /// Puts a symlink at a target, in place of anything but a directory.
@@ -261,7 +293,11 @@ fn try_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<()> {
     let name = temporary::symlink(target, to).map_err(fail)?;
     // Flush the directory, since a symlink cannot be flushed itself. Otherwise a power cut could
     // lose both the old file and the new symlink.
-    let flushed = if machine.sync { target.flush() } else { Ok(()) };
+    let flushed = if machine.sync {
+        target.commit()
+    } else {
+        Ok(())
+    };
     let renamed = flushed
         .and_then(|()| renameat(directory, name.as_str(), directory, target.name).map_err(fail));
     if let Err(error) = renamed {
@@ -270,7 +306,7 @@ fn try_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<()> {
         return Err(error);
     }
     if machine.sync {
-        target.flush()?;
+        target.commit()?;
     }
     Ok(())
 }
@@ -292,7 +328,7 @@ pub(super) fn complete_directory<'a>(
         Privileges::Granted,
     )?;
     if machine.sync {
-        target.flush_open(&temporary.file)?;
+        target.commit_open(&temporary.file)?;
     }
     Ok(temporary)
 }
@@ -372,8 +408,12 @@ fn has_attribute(file: Option<impl AsFd>, wanted: &[u8], path: &str) -> Result<b
     Ok(all.iter().any(|(name, _)| name == wanted))
 }
 
-fn copy(from: &mut dyn Read, to: &File, path: &str) -> Result<()> {
-    copy_through(&mut vec![0; 64 * 1024], from, to, path)
+fn copy(machine: &Linux, from: &mut dyn Read, to: &File, path: &str) -> Result<()> {
+    // Take the buffer instead of borrowing it, since a download may use the machine meanwhile.
+    let mut buffer = std::mem::take(&mut *machine.scratch.borrow_mut());
+    let copied = copy_through(&mut buffer, from, to, path);
+    machine.scratch.0.replace(buffer);
+    copied
 }
 
 /// Writes the new content of `path` to a file, one buffer at a time.
@@ -393,14 +433,6 @@ pub(super) fn copy_through(
             Err(error) => return Err(io_fault("read the new content of", path, &error)),
         }
     }
-}
-
-fn flush(machine: &Linux, file: &File, target: &Target<'_>) -> Result<()> {
-    if !machine.sync {
-        return Ok(());
-    }
-    file.sync_all()
-        .map_err(|error| io_fault("fsync", target.path, &error))
 }
 
 const ACCESS_LIST: &[u8] = b"system.posix_acl_access";

@@ -173,7 +173,7 @@ fn clean_up(
     temporary.remove_all()?;
     // Without the flush, a power cut could bring the directory back after its record is gone.
     if machine.sync {
-        target.flush()?;
+        target.commit()?;
     }
     change.finish(machine)
 }

@@ -13,7 +13,7 @@ use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
 
 use super::attributes::may_be_fat;
-use super::kind;
+use super::{kind, order};
 use crate::open::{open_directory, open_regular_in, split};
 use crate::os::errno::fault;
 use crate::os::wide::{FileStat, fstatfs, lstatat, openat};
@@ -26,15 +26,17 @@ pub(super) struct Target<'a> {
 }
 
 impl<'a> Target<'a> {
-    /// Opens the directory of a path.
+    /// Opens the directory of a path, after flushing the changes on any other file system.
     pub(super) fn of(path: &'a str) -> Result<Self> {
         let (parent, name) = split(path);
         if matches!(name, "" | "." | "..") {
             let text = format!("{path} is not the path of a file in a directory");
             return Err(Error::invalid(text));
         }
+        let directory = open_directory(parent)?;
+        order::before_change_in(directory.as_fd())?;
         Ok(Self {
-            directory: open_directory(parent)?,
+            directory,
             name,
             path,
         })
@@ -85,6 +87,23 @@ impl<'a> Target<'a> {
     pub(super) fn is_of_kernel(&self) -> bool {
         const PROC_AND_SYS: [u32; 2] = [0x9fa0, 0x6265_6572];
         fstatfs(self.directory.as_fd()).is_ok_and(|answer| PROC_AND_SYS.contains(&answer.magic))
+    }
+
+    /// As [`Target::flush`], right after a change of the directory's names. The flush may be
+    /// postponed: see [`order`].
+    pub(super) fn commit(&self) -> Result<()> {
+        if order::postpone(self.directory.as_fd(), self.path)? {
+            return Ok(());
+        }
+        self.flush()
+    }
+
+    /// As [`Target::commit`], for an open file or directory.
+    pub(super) fn commit_open(&self, changed: impl AsFd) -> Result<()> {
+        if order::postpone(changed.as_fd(), self.path)? {
+            return Ok(());
+        }
+        self.flush_open(changed)
     }
 
     /// Flushes the directory of the target, so that a change of its names survives a power cut.

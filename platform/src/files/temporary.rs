@@ -9,15 +9,16 @@ use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
 use nix::errno::Errno;
-use nix::fcntl::OFlag;
+use nix::fcntl::{AT_FDCWD, AtFlags, OFlag};
 use nix::sys::stat::{Mode, mkdirat};
-use nix::unistd::{UnlinkatFlags, symlinkat, unlinkat};
+use nix::unistd::{UnlinkatFlags, linkat, symlinkat, unlinkat};
 use rustix::fs::{FlockOperation, flock};
 
+use super::attributes::descriptor_path;
 use super::remove;
 use super::target::Target;
 use crate::os::errno::{fault, io_fault};
-use crate::os::wide::{FileStat, fstat, openat};
+use crate::os::wide::{FileStat, fstat, openat, touch};
 
 /// A temporary file or directory, removed again unless it is kept.
 pub(super) struct Temporary<'a> {
@@ -37,6 +38,22 @@ impl<'a> Temporary<'a> {
             let descriptor = openat(&target.directory, name, flags, mode)?;
             Self::lock(target, name, descriptor, UnlinkatFlags::NoRemoveDir)
         })
+    }
+
+    /// Gives a name to a file that has none, as if it were written now.
+    pub(super) fn link(target: &'a Target<'_>, nameless: OwnedFd) -> nix::Result<Self> {
+        let (from, follow) = (
+            descriptor_path(nameless.as_fd()),
+            AtFlags::AT_SYMLINK_FOLLOW,
+        );
+        let mut temporary = with_unused_name(target.name, |name| {
+            let descriptor = nameless.try_clone().map_err(|_| Errno::EMFILE)?;
+            linkat(AT_FDCWD, from.as_str(), &target.directory, name, follow)?;
+            Self::lock(target, name, descriptor, UnlinkatFlags::NoRemoveDir)
+        })?;
+        // Programs that watch the directory must see the file closed under its final name.
+        temporary.reopen(OFlag::O_RDWR)?;
+        touch(&temporary.file).map(|()| temporary)
     }
 
     /// Makes an empty directory that only this user can enter.
@@ -77,8 +94,12 @@ impl<'a> Temporary<'a> {
     /// Reopens the file read-only, because the kernel refuses to execute a file that is open for
     /// writing.
     pub(super) fn reopen_for_reading(&mut self) -> nix::Result<()> {
-        let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
-        let reader = openat(
+        self.reopen(OFlag::O_RDONLY)
+    }
+
+    fn reopen(&mut self, access: OFlag) -> nix::Result<()> {
+        let flags = access | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
+        let again = openat(
             &self.target.directory,
             self.name.as_str(),
             flags,
@@ -87,15 +108,15 @@ impl<'a> Temporary<'a> {
         // Check that it is the same file: the owner of the directory may have put another file
         // there.
         let identity = |status: FileStat| (status.st_dev, status.st_ino);
-        if identity(fstat(&reader)?) != identity(fstat(&self.file)?) {
+        if identity(fstat(&again)?) != identity(fstat(&self.file)?) {
             return Err(Errno::ESTALE);
         }
         // Both descriptors share the lock for a moment, so that the file stays marked as in use.
-        for file in [self.file.as_fd(), reader.as_fd()] {
+        for file in [self.file.as_fd(), again.as_fd()] {
             // Ignore errors: not every file system supports locks.
             let _ = flock(file, FlockOperation::NonBlockingLockShared);
         }
-        self.file = reader.into();
+        self.file = again.into();
         Ok(())
     }
 

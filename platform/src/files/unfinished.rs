@@ -8,7 +8,7 @@ use ccm_core::{Error, Result};
 
 use super::attributes::Rights;
 use super::target::Target;
-use super::{MAX_KEPT, overwrite, remove};
+use super::{MAX_KEPT, order, overwrite, remove};
 use crate::open::open_directory;
 use crate::os::errno::is_missing;
 use crate::os::wide::statfs;
@@ -56,7 +56,7 @@ pub(super) fn begin(machine: &mut Linux, path: &str, versions: &[Version]) -> Re
         }
     }
     match state::write(RECORD, &to_bytes(path, versions), machine) {
-        Ok(()) => Ok(Begun { is_recorded: true }),
+        Ok(()) => order::before_change_at(path).map(|()| Begun { is_recorded: true }),
         Err(error) if is_read_only(&error) => Ok(Begun { is_recorded: false }),
         Err(error) => {
             // The record exists if only its flush has failed. The first error is reported.

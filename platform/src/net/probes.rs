@@ -68,6 +68,7 @@ impl Probes for Linux {
 
     #[cfg(feature = "http")]
     fn request(&self, request: &HttpRequest<'_>) -> Result<HttpAnswer> {
+        crate::order::barrier()?;
         let send = crate::net::http::prepare(request)?;
         self.in_time("request", request.address, request.timeout, send)
     }

@@ -38,7 +38,7 @@ use nix::sys::statfs::Statfs;
 use nix::sys::statvfs::FsFlags;
 use rustix::fs::{Dir, DirEntry};
 
-pub(crate) use calls::{now, set_modified, statvfs};
+pub(crate) use calls::{now, set_modified, statvfs, touch};
 
 /// The status of a file. The fields are those of `stat(2)`.
 #[derive(Clone, Copy)]
@@ -295,6 +295,11 @@ mod calls {
         futimens(file, &TimeSpec::UTIME_OMIT, &modified)
     }
 
+    /// Gives a file the times that a write would give it now.
+    pub(crate) fn touch(file: &File) -> Result<()> {
+        futimens(file, &TimeSpec::UTIME_NOW, &TimeSpec::UTIME_NOW)
+    }
+
     /// The wall-clock time.
     pub(crate) fn now() -> Timestamp {
         let time = clock_gettime(ClockId::CLOCK_REALTIME).unwrap_or(TimeSpec::new(0, 0));
@@ -344,6 +349,19 @@ mod calls {
                 tv_sec: time.seconds,
                 tv_nsec: time.nanos as _,
             },
+        };
+        fs::futimens(file, &times).map_err(errno)
+    }
+
+    /// Gives a file the times that a write would give it now.
+    pub(crate) fn touch(file: &File) -> Result<()> {
+        let now = Timespec {
+            tv_sec: 0,
+            tv_nsec: fs::UTIME_NOW,
+        };
+        let times = Timestamps {
+            last_access: now,
+            last_modification: now,
         };
         fs::futimens(file, &times).map_err(errno)
     }

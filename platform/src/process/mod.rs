@@ -21,7 +21,7 @@ use crate::root::resolver::Cover;
 use crate::supervisor::restart;
 use crate::watcher::RunningCommand;
 use crate::writable::remount;
-use crate::{Linux, environment, facts, root};
+use crate::{Linux, environment, facts, order, root};
 #[cfg(feature = "ssh")]
 pub(crate) use family::tree_of;
 pub(crate) use family::{descendants, groups_from, remember_children};
@@ -147,6 +147,7 @@ impl Linux {
             .user
             .map(|uid| Identity::of(uid, self))
             .transpose()?;
+        order::before_command()?;
         let started = start::start(&program, command, identity.as_ref())?;
         self.report_command(Some(RunningCommand {
             group: started.family.group(),

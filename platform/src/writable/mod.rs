@@ -230,7 +230,7 @@ fn is_read_only(info: &Info<'_>) -> bool {
     !is_kernel && (info.entry.options.starts_with("ro") || is_disk_read_only(info))
 }
 
-fn mount_table() -> String {
+pub(crate) fn mount_table() -> String {
     let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
     String::from_utf8_lossy(&table).into_owned()
 }

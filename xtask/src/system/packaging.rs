@@ -15,7 +15,13 @@ use crate::support::{isolation, passed, shell};
 
 pub const NEEDS: &[&str] = &[isolation::NEED, "netns"];
 
-const LIBRARIES: [&str; 4] = ["ccm-core", "ccm-parser", "ccm-platform", "ccm-nats"];
+const LIBRARIES: [&str; 5] = [
+    "ccm-core",
+    "ccm-parser",
+    "ccm-platform",
+    "ccm-nats",
+    "ccm-write-out",
+];
 const PAGE: &str = "docs/project/packaging.md";
 
 /// The documents that the page installs, and a part of each.

@@ -14,6 +14,7 @@ use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
 use ccm_platform::journal::{Run, State, boot_script, etc, remove_leftovers};
+use ccm_platform::order::Deferral;
 use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{Verdict, Watcher};
 
@@ -217,7 +218,7 @@ fn carry_out(
     // Only restore the network of an open run: once a run is kept, its snapshot is out of date.
     let is_open = cause != RollbackCause::Later || record.was_rejected_while_open();
     let is_on_trial = is_open && !has_rebooted && !host.is_offline();
-    let mut undone = Undone::default();
+    let (mut undone, deferral) = (Undone::default(), Deferral::for_undo());
     if boot_script::has_finished(record.run) {
         // Restart nothing: the services have started with the old files, perhaps weeks ago.
     } else if extent == Extent::All {
@@ -240,6 +241,10 @@ fn carry_out(
         record.changes.undo_files(&mut restore, &mut host);
         has_failed = true;
         let error = Error::invalid(given_up("only files were restored"));
+        undone.errors.push(error);
+    }
+    if let Err(error) = deferral.end() {
+        has_failed = true;
         undone.errors.push(error);
     }
     if cause == RollbackCause::Stopped && undone.needs_reboot {

@@ -5,17 +5,15 @@
 use std::os::fd::AsFd;
 
 use ccm_core::host::{Operation, PathChange};
-use nix::sys::sysinfo::sysinfo;
-use rustix::fs::ioctl_getflags;
 
 use super::{Branch, Group};
 use crate::Linux;
-use crate::files::extended::{Attribute, Holder};
+use crate::files::ahead::{Inherited, MANY, Room};
 use crate::files::overlay::{self, OVERLAY};
-use crate::files::remove::{self, Mount};
+use crate::files::remove;
 use crate::files::target::Target;
 use crate::open::split;
-use crate::os::wide::{FileSystem, descriptor_limit, fstat, fstatfs};
+use crate::os::wide::{FileSystem, descriptor_limit, fstatfs};
 use crate::writable::remount;
 
 /// Whether there are enough changes for groups, and enough descriptors.
@@ -34,12 +32,14 @@ pub(super) fn first_group<'a>(machine: &Linux, changes: &'a [PathChange]) -> Opt
         (magic, is_recent) if FILE_SYSTEMS.contains(&magic) => is_recent,
         _ => return None,
     };
-    let inherited = Inherited::at(&first)?;
+    let inherited = Inherited::of(&first.directory, first.path)?;
     let mut left = fitting(changes, &system);
     let (mut branches, mut count, mut checked) = (Vec::new(), 0, split(first.path).0);
     while let Some((top, rest)) = left.split_first() {
         let (directory, _) = split(&top.path);
-        let is_alike = |target| Inherited::at(&target).as_ref() == Some(&inherited);
+        let is_alike = |target: Target<'_>| {
+            Inherited::of(&target.directory, target.path).as_ref() == Some(&inherited)
+        };
         if (directory != checked && !open(machine, &top.path).is_some_and(is_alike))
             || is_on_other_mount(machine, top)
         {
@@ -83,18 +83,9 @@ fn is_on_other_mount(machine: &Linux, change: &PathChange) -> bool {
             && remove::is_mount_point(&change.path).unwrap_or(true))
 }
 
-/// The first changes that can be staged together. They leave most of the free space to the journal
-/// and to other programs, and most of the memory too, since a file system may be in RAM.
+/// The first changes that can be staged together.
 fn fitting<'a>(changes: &'a [PathChange], system: &FileSystem) -> &'a [PathChange] {
-    let free = system.blocks_available.saturating_mul(system.block_size);
-    let memory = sysinfo().map_or(0, |info| info.ram_total());
-    let room = MOST_BYTES.min(free / 4).min(memory / 32);
-    // Some file systems have no fixed number of inodes, and report none.
-    let inodes = if system.files == 0 {
-        u64::MAX
-    } else {
-        system.files_free / 4
-    };
+    let room = Room::on(system);
     let mut needed = 0_u64;
     let fits = |change: &&PathChange| {
         needed = needed.saturating_add(match change.operation {
@@ -102,61 +93,18 @@ fn fitting<'a>(changes: &'a [PathChange], system: &FileSystem) -> &'a [PathChang
             Operation::MakeDirectory | Operation::Link(_) => system.block_size,
             Operation::SetAttributes | Operation::Remove | Operation::RemoveTree => 0,
         });
-        needed <= room
+        needed <= room.bytes
     };
-    let most = LARGEST.min(inodes) as usize;
+    let most = LARGEST.min(room.inodes) as usize;
     &changes[..changes.iter().take(most).take_while(fits).count()]
 }
 
-/// What a new file can inherit from its directory. A group is staged in one directory, so all its
-/// directories must agree in this.
-#[derive(PartialEq, Eq)]
-struct Inherited {
-    mount: Mount,
-    /// Differs between the subvolumes of btrfs.
-    device: u64,
-    gid: u32,
-    is_setgid: bool,
-    flags: u32,
-    /// Includes the default ACL and the SELinux label.
-    extended: Vec<Attribute>,
-}
-
-impl Inherited {
-    /// Examines the directory of a target. `None` if a user's directory has a default ACL, which a
-    /// new file keeps or loses depending on its owner.
-    fn at(target: &Target<'_>) -> Option<Self> {
-        let directory = &target.directory;
-        let status = fstat(directory).ok()?;
-        let extended = Holder::Open(directory.as_fd()).read(target.path).ok()?;
-        let is_default_acl = |(name, _): &Attribute| name == b"system.posix_acl_default";
-        if status.st_uid != 0 && extended.iter().any(is_default_acl) {
-            return None;
-        }
-        Some(Self {
-            mount: remove::status(directory, c".").ok()?.1,
-            device: status.st_dev,
-            gid: status.st_gid,
-            is_setgid: status.st_mode & 0o2000 != 0,
-            flags: ioctl_getflags(directory).map_or(0, |flags| flags.bits() & !LAYOUT_FLAGS),
-            extended,
-        })
-    }
-}
-
-/// Whether the kernel is at least Linux 5.8, whose `syncfs` reports failed writes.
-/// Fewer changes are flushed singly, because `syncfs` also waits for other programs.
-const MANY: usize = 16;
 /// A group of fewer changes would save no flushes.
 const SMALLEST: usize = 5;
 /// The maximum number of changes in a group.
 const LARGEST: u64 = 1024;
-/// The maximum size of the staged files.
-const MOST_BYTES: u64 = 32 << 20;
 /// The lowest limit of open files with which a staging directory is used.
 const DESCRIPTORS: u64 = 32;
-/// The flags of `lsattr` that only say how a directory is stored: indexed, in extents, inline.
-const LAYOUT_FLAGS: u32 = 0x1000 | 0x8_0000 | 0x1000_0000;
 /// The file systems on which `syncfs` can replace `fsync`: ext2 to ext4, XFS, btrfs, F2FS, UBIFS
 /// and tmpfs. FAT needs its flushes in order, and FUSE may ignore the call. JFFS2 renames in two
 /// steps, so after a power cut a staged folder can have both names.

@@ -2,6 +2,7 @@
 //! space that an undo needs.
 
 use std::fs::{DirBuilder, File, OpenOptions};
+use std::os::fd::AsFd;
 use std::os::unix::fs::DirBuilderExt;
 
 use ccm_core::host::Files;
@@ -20,8 +21,8 @@ use super::runs::{Run, State, directory};
 use super::version::{self, Detail, not_text};
 use super::writer::Prepare;
 use crate::Linux;
-use crate::files::remove;
 use crate::files::target::Target;
+use crate::files::{order, remove};
 use crate::open::split;
 use crate::os::errno::io_fault;
 use crate::watcher::Progress;
@@ -215,6 +216,7 @@ impl JournalFile {
 
     /// Writes a record with `reserve` bytes of space after it, and then its `task` for a boot.
     fn write(&mut self, record: Record, reserve: u64, task: Option<Task>) -> Result<()> {
+        order::before_change_in(self.file.as_fd())?;
         let length = self.length.saturating_add(record.size());
         let has_content = record.length > 0;
         let written = match self.allocate(length.saturating_add(reserve)) {
@@ -254,8 +256,12 @@ impl JournalFile {
     pub(super) fn flush(&mut self, sync: bool) -> Result<()> {
         if sync && !self.is_flushed {
             let path = self.run.path()?;
-            let flushed = self.file.sync_data();
-            flushed.map_err(|error| io_fault("fsync", path, &error))?;
+            if order::store_data(&self.file, &path, File::sync_data)?
+                && !order::postpone(self.file.as_fd(), &path)?
+            {
+                let flushed = self.file.sync_data();
+                flushed.map_err(|error| io_fault("fsync", path, &error))?;
+            }
             self.is_flushed = true;
         }
         Ok(())
@@ -292,7 +298,7 @@ fn create_locked(path: &str, start: &[u8], machine: &mut Linux) -> Result<File> 
     // Create the directory without a temporary name, which nothing would remove after a power cut.
     let made = DirBuilder::new().mode(0o700).create(directory()?);
     if made.is_ok() && machine.sync {
-        Target::of(&directory()?)?.flush()?;
+        Target::of(&directory()?)?.commit()?;
     }
     machine.write_state(path, start)?;
     let file = OpenOptions::new().append(true).open(path);

@@ -7,7 +7,7 @@ use super::file::JournalFile;
 use super::owners;
 use super::version::{self, Detail};
 use crate::files::owners::Differing;
-use crate::files::temporary;
+use crate::files::{order, temporary};
 use crate::open::split;
 use crate::writable::remount;
 use crate::{Linux, state, trusted};
@@ -26,7 +26,8 @@ impl Linux {
     fn saving_as(&self, path: &str, shown: &str, save: &Save<'_>) -> Result<()> {
         self.appending(path, shown, &|file, path| {
             save(file, path)?;
-            file.flush(self.sync)
+            file.flush(self.sync)?;
+            order::before_change_at(path)
         })
     }
 

@@ -1,4 +1,4 @@
-//! Fills the journal of the current run. A record is on the disk before its change is made.
+//! Fills the journal of the current run. A record reaches the disk before its change does.
 //!
 //! The [`Writer`] follows the resources, and creates the journal for the first change. `save`
 //! decides what a change of a file saves, and `file` writes the records.

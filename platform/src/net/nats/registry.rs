@@ -130,6 +130,7 @@ impl Registry<'_> {
     /// # Errors
     /// If no server answers. With [`Delivery::Confirmed`] also if the stream does not store it.
     pub fn publish(&self, entry: &Entry, delivery: Delivery) -> Result<()> {
+        crate::order::barrier()?;
         let (subject, body) = (entry.subject(), entry.json()?);
         if delivery == Delivery::Unconfirmed {
             return self.ask(|client, deadline| {

@@ -172,6 +172,7 @@ impl Files for Preview<'_> {
         fn masked_bits(&self, path: &str) -> Result<u32>;
         fn modeless(&self, path: &str) -> Option<Modeless>;
         fn umask(&self) -> u32;
+        fn expect_writes(&self, writes: Vec<Option<crate::host::ExpectedWrite>>);
         fn disks(&self) -> Option<&dyn Disks>;
         fn journal(&self) -> Option<Rc<dyn Journal>>;
     }
