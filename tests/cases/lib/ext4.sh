@@ -36,3 +36,19 @@ killed() {
     { strace -f -o calls.txt -e trace=$calls -e inject=$calls:signal=KILL:when="$1" ccm apply "${@:2}"; } >out.txt 2>&1
     grep -q 'killed by SIGKILL' calls.txt || fail "the run was not killed: $(tail -1 out.txt)"
 }
+# measured COMMAND...: the command must succeed. Sets $flushes, $writes and $kib from the counters of `card`.
+measured() {
+    local stat before after; stat=/sys/dev/block/$(mountpoint -d /disks/card)/stat
+    sync -f /srv; read -ra before <"$stat"; ends 0 "$@"; sync -f /srv; read -ra after <"$stat"
+    writes=$((after[4] - before[4])) kib=$(((after[6] - before[6]) / 2)) flushes=$((after[15] - before[15]))
+    echo "$flushes flushes, $writes writes, $kib KiB"
+}
+# at_most FLUSHES KIB: the limits for the latest `measured`.
+at_most() { [ "$flushes" -le "$1" ] && [ "$kib" -le "$2" ] || fail "$flushes flushes and $kib KiB, not at most $1 and $2"; }
+# flushes_each_file [OPTION OF STRACE...]: a run that creates 20 files in /srv must flush each of them, and its directory.
+flushes_each_file() {
+    need strace
+    rm -f /srv/f*; files 20 new | manifest
+    ends 0 strace -f -o calls.txt -e trace=fsync,fdatasync,sync_file_range "$@" ccm apply m.yaml; has_files 20 new
+    [ "$(grep -c 'sync(' calls.txt)" -ge 40 ] || fail "only $(grep -c 'sync(' calls.txt) flushes"
+}
