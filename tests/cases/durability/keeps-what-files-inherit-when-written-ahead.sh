@@ -22,4 +22,3 @@ site /srv/ahead "$(seq 20000)"; ends 0 strace -o calls.txt -e trace=linkat ccm a
 diff <(shown /srv/singly) <(shown /srv/ahead) || fail "the files differ"
 has_text /srv/ahead/before source; has_text /srv/ahead/after edited
 [ ! /srv/ahead/copy -nt /srv/ahead/last ] || fail "the last file is older than the one before it"
-stable
