@@ -1,4 +1,5 @@
-//! What the documents refer to exists: files, headings, flags, properties.
+//! What the documents refer to exists: files, headings, flags, properties. Their sizes are the
+//! recorded ones.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -177,4 +178,64 @@ fn the_resource_in_the_table_for_users_of_puppet_is_valid() {
     folder.file("m.yaml", format!("ccm:\n resources:\n - {resource}\n"));
     let ended = ccm(&folder, &["apply", "--render", "m.yaml"]);
     assert_eq!(ended.code, 0, "{}", ended.stderr);
+}
+
+/// The targets in the table of `docs/project/footprint.md`, with their names there.
+const TARGETS_OF_THE_TABLE: [(&str, &str); 3] = [
+    ("x86_64-unknown-linux-musl", "x86_64"),
+    (ARMV7, "ARMv7"),
+    ("mipsel-unknown-linux-musl", "MIPS"),
+];
+const ARMV7: &str = "armv7-unknown-linux-musleabihf";
+
+/// A number with commas between its thousands. The `-` of a missing size gives empty text.
+fn with_commas(digits: &str) -> String {
+    let groups = digits.trim_matches('-').as_bytes().rchunks(3).rev();
+    Vec::from_iter(groups.map(String::from_utf8_lossy)).join(",")
+}
+
+fn megabytes(bytes: &str) -> String {
+    let bytes: f64 = bytes.replace(',', "").parse().unwrap();
+    format!("{:.1} MB", bytes / 1e6)
+}
+
+#[test]
+fn the_sizes_in_the_pages_are_the_recorded_ones() {
+    let read = |path| fs::read_to_string(root().join(path)).unwrap();
+    let (record, footprint) = (read("cross/sizes.tsv"), "docs/project/footprint.md");
+    let recorded = |edition: &str, target: &str| {
+        let start = format!("{edition}\t{target}\t");
+        let sizes = record.lines().find_map(|line| line.strip_prefix(&start));
+        sizes.and_then(|sizes| sizes.split_once('\t')).unwrap()
+    };
+
+    let mut wanted = Vec::new();
+    for (target, name) in TARGETS_OF_THE_TABLE {
+        for edition in ["ccm", "ccm-mini"] {
+            let (bytes, flash) = recorded(edition, target);
+            let (bytes, flash) = (with_commas(bytes), with_commas(flash));
+            let row = format!("| `{edition}` | {name} | {bytes} | {flash} |");
+            wanted.push((footprint, row.replace("  ", " ")));
+        }
+    }
+    // The build for one site is not recorded, so the README follows the page.
+    let page = read(footprint);
+    let for_one_site = between(&page, "\n| ARMv7 | ", " |").next().unwrap();
+    let headline = format!(
+        "On ARMv7, ccm takes {}, or {} if built for one site",
+        megabytes(recorded("ccm", ARMV7).0),
+        megabytes(for_one_site)
+    );
+    wanted.push(("README.md", headline));
+
+    wanted.retain(|(path, text)| !read(path).contains(text));
+    let changes = wanted
+        .iter()
+        .map(|(path, text)| format!("\n  in {path}, write: {text}"));
+    assert!(
+        wanted.is_empty(),
+        "the pages differ from cross/sizes.tsv:{}\n\
+         `cargo xtask dist` prints the sizes after xz, for the table's last column.",
+        String::from_iter(changes)
+    );
 }
