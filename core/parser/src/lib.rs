@@ -1,10 +1,9 @@
 //! A YAML 1.2 parser that turns a text into a sequence of events, each with its position.
 //!
-//! Parsing YAML is most of the work in a run that changes nothing, and `granit-parser` 2.2 was too
-//! slow and too large. Its fastest build took 146 KB of code and 84 million instructions for 10,001
-//! lines, more than the budget for both parsing and lowering them. A 75 KB build took 264 million.
-//! That parser passes all 402 cases of the official test suite. The tests compare its events,
-//! positions and errors with ours on all our test vectors, and on random mutations of them.
+//! Parsing YAML is most of the work in a run that changes nothing, so ccm has its own parser:
+//! `docs/project/dependencies.md` compares its speed and size with those of `granit-parser`. That
+//! parser passes the official test suite. The tests compare its events, positions and errors with
+//! ours on all our test vectors, and on random mutations of them.
 //!
 //! The parser reads the bytes once. It keeps open lists and mappings in a list of frames with a
 //! maximum depth, and does not use recursion. An event has no text of its own. It refers to a range
