@@ -25,9 +25,9 @@ properties! {
     ///
     /// ## The child manifest
     ///
-    /// The name is a source as for `ccm apply`, relative to this manifest. The child's `data`
-    /// declares its parameters. The child inherits `fail_on_error`, unless it sets that key
-    /// itself. See also docs/reference/roles.md.
+    /// The name is a source as for `ccm apply`, relative to this manifest. The child declares its
+    /// parameters in its `data`. It inherits `fail_on_error`, unless it sets that key itself. See
+    /// also docs/reference/roles.md.
     pub(crate) struct Apply {
         /// always present
         ensure: Ensure = Ensure::Present,

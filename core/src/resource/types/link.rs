@@ -38,8 +38,8 @@ properties! {
     ///
     /// ## Who owns a created symlink
     ///
-    /// A new link, and the directories that `parents` creates, belong to the caller, or to the user in
-    /// whose home below /home they lie.
+    /// A new link, and the directories that `parents` creates, get the same owner as a new
+    /// `file`.
     ///
     /// ## Limits
     ///

@@ -52,34 +52,33 @@ properties! {
     ///             creates: /opt/app-1.2/bin/app
     /// ```
     ///
-    /// ## Paths
-    ///
-    /// The name is the path where the download is stored. Its files go into `extract_parent`.
-    ///
     /// ## Formats
     ///
-    /// ccm can unzip a file or extract a tarball. It recognises both by content, and the
-    /// compressions gzip, xz, zstd and bzip2. `ccm-mini` lacks the last two. A single file such
-    /// as `tool.gz` is unpacked as `tool`.
+    /// ccm stores the download at the resource's name. It can unzip a file or extract a tarball,
+    /// and recognises both by content. It reads gzip, xz, zstd and bzip2; `ccm-mini` lacks the
+    /// last two. A single file such as `tool.gz` is unpacked as `tool`.
     ///
     /// ## Upgrades
     ///
-    /// The archive is unpacked again when `creates` is missing, when `checksum` changes, or
-    /// when another archive has replaced its program. Without a `checksum`, ccm compares the
-    /// address, or the content of a local file. No old file is removed, and existing
-    /// directories keep their owner and mode.
+    /// The archive is unpacked again in these cases:
     ///
-    /// With `cleanup`, put the version into `creates`. Otherwise only ccm's state records which
-    /// version is unpacked, and an A/B update can lose that state.
+    /// - The path in `creates` is missing. Without `creates`, all unpacked files must be missing.
+    /// - `checksum` has changed. Without one, ccm compares the address, or a local file's
+    ///   content.
+    /// - Another archive has replaced its program.
     ///
-    /// Without `creates`, a stored archive is unpacked again if none of its files exists.
+    /// No old file is removed, and existing directories keep their owner and mode.
+    ///
+    /// With `cleanup`, put the version into `creates`. Otherwise only ccm's state has the
+    /// version, and an A/B update can lose that state.
     ///
     /// ## A new owner
     ///
-    /// If you change `owner` or `group`, the unpacked files that had the old one get the new
-    /// one. A directory of root stays root's if it has other files too, or belongs to the
-    /// system. After `cleanup`, ccm no longer knows the files, so the resource fails until a
-    /// `file` with `recurse` has changed them.
+    /// If you change `owner` or `group`, the unpacked files that had the old one get the new one.
+    /// A directory of root stays root's if it has other files too, or belongs to the system.
+    ///
+    /// After `cleanup`, ccm no longer knows the files, so a new owner fails. Change them with a
+    /// `file` that has `recurse`.
     ///
     /// ## Limits
     ///

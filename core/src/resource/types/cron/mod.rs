@@ -60,27 +60,26 @@ properties! {
     ///
     /// ## Where the job goes
     ///
-    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. If that file
-    /// has other lines, they stay, and the job is marked with `# ccm NAME`.
+    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. A name has only
+    /// letters, digits, `_` and `-`. If the file has other lines, they stay, and the job is
+    /// marked with `# ccm NAME`.
     ///
-    /// If /etc/cron.d/NAME has only one line, ccm takes that line for the job. Before it
-    /// replaces a command that it has not written, it saves the file in /var/lib/ccm/backups,
-    /// and warns.
+    /// ccm takes over an existing job in two cases:
     ///
-    /// A name has only letters, digits, `_` and `-`.
+    /// - It is the only line of /etc/cron.d/NAME. Before ccm replaces a command that it has not
+    ///   written, it warns, and saves the file in /var/lib/ccm/backups.
+    /// - With BusyBox, it has the same schedule and command.
     ///
-    /// With BusyBox, a line with the same schedule and command becomes the job. ccm edits no
-    /// other crontab: it warns if one has the same job.
-    ///
-    /// If the command has a secret, a file that all users could read gets the mode 0600.
+    /// ccm edits no other crontab, but warns if one has the same job. If the command has a
+    /// secret, a file that all users could read gets the mode 0600.
     ///
     /// ccm does not start the daemon. On OpenWrt, add a `service` for cron after the first job.
     ///
     /// ## Programs
     ///
-    /// Except with BusyBox, cron searches only /usr/bin and /bin. If a word of the command names a
-    /// program of /usr/sbin, /sbin, /usr/local/bin or /usr/local/sbin instead, the job's line adds
-    /// these folders to `PATH`. A `PATH` above the job in its file stays as it is.
+    /// cron searches only /usr/bin and /bin, except with BusyBox. So if the command names a
+    /// program of /usr/sbin, /sbin, /usr/local/bin or /usr/local/sbin, ccm adds these folders to
+    /// `PATH` in the job's line. A `PATH` above the job in its file stays as it is.
     ///
     /// ## Limits
     ///

@@ -62,22 +62,21 @@ properties! {
     /// ## Shell scripts and environment
     ///
     /// The command runs without a shell. Pipes, redirections, `*` and `$NAME` need
-    /// `provider: shell`. That shell is /bin/sh, so use `bash -c` for the syntax of bash.
-    /// Without a shell, an operator such as `&&` is an error, so quote one that is an argument.
+    /// `provider: shell`. That shell is /bin/sh, so use `bash -c` for the syntax of bash. Without
+    /// a shell, an operator such as `&&` is an error, unless you quote it.
     ///
     /// A command is a template, so write a literal `${HOME}` as `{{ "${HOME}" }}`.
     ///
-    /// The command does not inherit your environment. It gets `HOME`, `USER`, `LOGNAME`, a
-    /// standard `PATH` with /usr/local last, and the locale `C`. Without a shell or `path`, the
-    /// program itself is searched in ccm's own `PATH`, and then in the
+    /// The command inherits ccm's umask, but not its environment. It gets `HOME`, `USER`,
+    /// `LOGNAME`, a standard `PATH` with /usr/local last, and the locale `C`. For another locale,
+    /// set `LANG` or `LC_*` in `environment`.
+    ///
+    /// Without a shell or `path`, ccm looks for the program in its own `PATH`, and then in the
     /// [usual directories](environment.md).
     ///
-    /// For another locale, set `LANG` or a variable `LC_*` in `environment`. The command inherits
-    /// the umask of ccm.
-    ///
-    /// To run a command as another user, set `user`. A user other than root also gets
-    /// `XDG_RUNTIME_DIR` if /run/user/UID exists. So `systemctl --user` works while that user
-    /// is logged in, or after `loginctl enable-linger NAME` and `systemctl start user@UID`.
+    /// With a `user` other than root, the command also gets `XDG_RUNTIME_DIR` if /run/user/UID
+    /// exists. So `systemctl --user` works while that user is logged in, or after
+    /// `loginctl enable-linger NAME` and `systemctl start user@UID`.
     ///
     /// ## Working directory
     ///
@@ -93,22 +92,22 @@ properties! {
     ///
     /// ## The path in `creates`
     ///
-    /// `purge` spares an absolute `creates`. Since the command does not run again, `purge` also
-    /// spares the paths that it names, and what differs from `creates` only by its extension, such
-    /// as `id.pub` beside `id`. Name its other files in `keep`.
+    /// `purge` spares what a command with an absolute `creates` has made, since it does not run
+    /// again. That covers `creates`, its siblings with another extension, such as `id.pub` beside
+    /// `id`, and the paths in the command. Name its other files in `keep`.
     ///
-    /// A later subscription to the path in `creates` follows the command.
+    /// A `file` without content could create that path empty, and so keep the command from
+    /// running. So ccm skips such a `file` if the command has failed, was skipped for its
+    /// `require`, or was not selected.
     ///
-    /// If the command fails, is skipped for its `require`, or is not selected, a `file` without
-    /// content is skipped rather than create that path empty. If such a `file` comes first, or a
-    /// guard holds the command back, the empty file satisfies `creates`. ccm warns if its `mode` is
-    /// private.
+    /// The empty file is still created if its `file` comes before the command, or if a guard
+    /// holds the command back. ccm then warns if its `mode` is private.
     ///
     /// ## Output
     ///
-    /// On a running machine, ccm shows the output of a command only if it fails, or with `logoutput`.
-    /// Give that property to update-initramfs and grub-install, which warn of a broken boot and
-    /// still succeed.
+    /// On a running machine, ccm shows the output of a command only if it fails, or with
+    /// `logoutput`. Give that property to update-initramfs and grub-install, which warn of a
+    /// broken boot and still succeed.
     ///
     /// If the command leaves a process in the background, ccm starts a `cat` that discards that
     /// process's output.
@@ -123,16 +122,10 @@ properties! {
     /// Guards and the commands of an undo run once. In a trial, all attempts together must fit
     /// into its time limit.
     ///
-    /// ## Reboots
+    /// ## Reboots and undo
     ///
-    /// With `reboots: true`, a pending command [stops the run](../reboots.md), and runs last. ccm
-    /// exits 8 until the machine has booted.
-    ///
-    /// ## Undo
-    ///
-    /// An undo runs the command in `undo`. If the `exec` ran as a refresh, the undo then runs
-    /// the refresh again, with the old files. `undo: "true"`, the command that does nothing,
-    /// also prevents that refresh.
+    /// `reboots: true` [stops the run](../reboots.md) at a pending command. An undo
+    /// [runs the command in `undo`](../undo.md#give-a-command-an-undo).
     ///
     /// ## Limits
     ///

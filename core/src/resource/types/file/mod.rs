@@ -98,68 +98,76 @@ properties! {
     /// `content: "{{ template('motd.templ') }}"`. For `into`, `validate` and downloads, see
     /// docs/reference/editing.md.
     ///
-    /// To copy a source that has a merge conflict or code such as `{{ Data.port }}`, add
-    /// `template: false`. A copied directory is searched only for merge conflicts.
+    /// ccm refuses a source with a merge conflict, or with code such as `{{ Data.port }}`, unless
+    /// you add `template: false`. In a copied directory, it looks only for merge conflicts.
     ///
-    /// If the path is a link to a file that differs, a new file replaces the link, with a
-    /// warning. A copy with `recurse` does so even if the content is equal. With
-    /// `follow: true`, the link stays. `ccm status file` describes the link's target, whose
-    /// path it shows as `symlink`.
+    /// If the path is a symlink to a file that differs, a new file replaces the link, with a
+    /// warning. A copy with `recurse` replaces it even if the content is equal. With
+    /// `follow: true`, the link stays. `ccm status file` describes the link's target, and shows
+    /// its path as `symlink`.
     ///
     /// ccm refuses to write a file that git-crypt has locked, or a pointer of Git LFS. To copy such
     /// a file on purpose, give its `checksum`.
     ///
     /// ## File permissions and owner (chmod)
     ///
-    /// An `owner`, `group` or `mode` that you leave out stays as it is, but a new owner or
-    /// group clears setuid or setgid. A new file belongs to the caller, or to the user in whose
-    /// home below /home it lies. It has the mode 0644, unless it is private.
+    /// An `owner`, `group` or `mode` that you leave out stays as it is. A new owner or group
+    /// clears setuid and setgid.
     ///
-    /// `parents` gives new parent directories the `owner` and `group` too. Their mode is 0755.
-    /// A directory's `mode` reduces that, so a private directory gets private parents. Existing
-    /// parents do not change.
+    /// A new file belongs to the user who runs ccm. In a home such as /home/ann, it belongs to
+    /// ann instead. It has the mode 0644, unless it is private.
     ///
-    /// A new directory without `mode` inherits setgid, as with mkdir.
+    /// The directories that `parents` creates get the same `owner` and `group`, and the mode
+    /// 0755. A directory's own `mode` limits that, so a private directory gets private parents.
+    /// Existing parents do not change. A new directory without `mode` inherits setgid, as with
+    /// mkdir.
     ///
-    /// In a copied directory, executable files get x where `mode` has r. Without `mode`, the
-    /// copy keeps the modes of the source, but an existing private path stays private. An
-    /// existing sticky directory, such as /tmp, keeps its mode unless its source is sticky too.
+    /// In a copied directory, `mode` applies to all files, and executable ones also get x where
+    /// it has r. Without `mode`, the copy keeps the modes of the source, with two exceptions:
+    ///
+    /// - An existing private path stays private.
+    /// - An existing sticky directory, such as /tmp, keeps its mode, unless its source is sticky
+    ///   too.
     ///
     /// ## Private files
     ///
-    /// These rules hold without `mode`, and for `line` and `scaffold` too:
+    /// ccm keeps secrets out of files that everybody can read. These rules hold for `file`,
+    /// `line` and `scaffold`, unless you give a `mode`:
     ///
-    /// - A new file whose template reads a value of `secrets`, of `kvGet` or of an encrypted
-    ///   `--hiera` gets 0600, or 0640 with `group`. If a daemon of another user reads the file,
-    ///   give it that `group` or `owner`.
-    /// - Public are: whether a secret is set or empty, as in `Data.token != ""`, its keys,
-    ///   booleans, and numbers below four digits. `control` and commands are not followed.
-    /// - A secret is not written into an existing file that everybody can read: the resource
-    ///   fails until a `file` gives that path a `mode`. If that `file` has failed or is left out,
-    ///   the path must have the mode already. If the file has the value already, ccm warns.
-    /// - That file is closed instead if a `file` or `line` of the same run has created it, or if
-    ///   a later `file` would close it.
-    /// - These rules do not apply to `uci`, on FAT, or below a directory that other users
-    ///   cannot enter, unless a `file` opens that directory for all.
-    /// - If fewer users may read a source or template than its manifest, the new file gets that
-    ///   source's mode. A file that `file()` reads is a source too, also through `each` or the
-    ///   `data` of a role. A file of /sys or /proc counts only in `content`, as its only call.
-    /// - A private source outside the site, such as a key of the machine, is not written into a
-    ///   file that everybody can read, like a secret.
-    /// - A file that replaces a symlink is as private as the target of that symlink.
+    /// - A new file gets 0600, or 0640 with `group`, if its template reads a value of `secrets`,
+    ///   `kvGet` or an encrypted `--hiera`. If a daemon of another user reads the file, name that
+    ///   `group` or `owner`.
+    /// - Writing a secret into an existing file that everybody can read fails, unless a `file`
+    ///   gives that path a `mode`. If that `file` fails or is left out, the path must have the
+    ///   mode already. If the secret is there already, ccm only warns.
+    /// - ccm makes that file private instead if a `file` or `line` of this run has created it, or
+    ///   if a later `file` would make it private.
+    /// - A private source outside the site, such as a key of the machine, is refused like a
+    ///   secret.
+    /// - If fewer users may read a source or template than its manifest, a new file gets the
+    ///   source's mode. What `file()` reads is a source too, also through `each` or a role's
+    ///   `data`. A file of /sys or /proc counts only as the only call in `content`.
+    /// - A file that replaces a symlink is as private as the link's target.
+    ///
+    /// A secret's keys are public, and so is whether it is set or empty. So are booleans, and
+    /// numbers with fewer than four digits. ccm does not trace a secret through `control` or
+    /// commands.
+    ///
+    /// The rules do not apply to `uci`, or on FAT. Nor do they apply below a private directory,
+    /// unless a `file` opens it for all.
     ///
     /// ## Delete unmanaged files
     ///
-    /// With `recurse`, `purge` needs a `source`. Without both, it removes only the files and
-    /// symlinks directly in the directory, and never enters or removes a subdirectory.
+    /// To purge a whole tree, give `purge` both `recurse` and a `source`. With neither, it
+    /// removes only the files and symlinks directly in the directory.
     ///
-    /// `purge` spares what any resource of the run writes, such as the keys of a `user`, and the
-    /// absolute `creates` of an `exec`, with the paths that such a command names. Name other
-    /// files of commands and packages in `keep`.
+    /// `purge` spares what any resource of the run writes, such as the keys of a `user` or the
+    /// absolute `creates` of an `exec`. Name other files of commands and packages in `keep`. A
+    /// directory into which an `archive` is unpacked needs `keep` too.
     ///
-    /// Nothing is removed after a resource has failed, or while a child manifest is unknown:
-    /// see docs/reference/roles.md. Where an `archive` is unpacked, `purge` only works with
-    /// `keep`. It refuses to empty the copy of a git submodule that is not checked out.
+    /// `purge` removes nothing after a failure, or while a role cannot be read: see
+    /// docs/reference/roles.md. It also refuses to empty the copy of a git submodule that is not
+    /// checked out.
     ///
     /// ## Limits
     ///

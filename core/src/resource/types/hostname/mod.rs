@@ -49,10 +49,10 @@ properties! {
     ///
     /// ## What keeps the old name
     ///
-    /// After the change, `host.info.hostname` and `host.info.fqdn` have the new name only in
-    /// properties that are evaluated when their resource runs, such as `content` and `command`.
-    /// Conditions, levels, data and other properties get the old name, with a warning. For
-    /// those, keep the new name in `Data`.
+    /// In the run that changes the name, the facts `host.info.hostname` and `host.info.fqdn` have
+    /// two values. Properties that are evaluated when their resource runs, such as `content`, get
+    /// the new name. Conditions, levels, data and other properties get the old one, with a
+    /// warning. For those, keep the new name in `Data`.
     ///
     /// On OpenWrt, dnsmasq answers for the old name until it is reloaded, so let it subscribe.
     pub(crate) struct Hostname {

@@ -65,8 +65,8 @@ properties! {
     /// `after` only places a new line. It does not limit the search, so `pattern` also matches
     /// above it, as in another section.
     ///
-    /// If `pattern` matches both above and below the line of `before`, or sshd's first `Match`,
-    /// ccm changes the match above. See also docs/reference/editing.md.
+    /// If `pattern` matches on both sides of the line that `before` names, ccm changes the upper
+    /// match. The same holds for sshd's first `Match`. See also docs/reference/editing.md.
     pub(crate) struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,

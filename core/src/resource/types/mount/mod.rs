@@ -60,14 +60,15 @@ properties! {
     /// disk also goes into `/etc/config/fstab`, which needs the package block-mount. Other file
     /// systems go into `/etc/rc.local` there.
     ///
-    /// An existing entry keeps the fields that you omit; write `options: defaults` to reset them.
-    /// If `device` or `fstype` names another file system, the entry keeps only `pass` and the
-    /// options that every file system knows, such as `nofail` and `noatime`. ccm can tell that a
-    /// label and a path mean the same disk only while that disk is attached.
+    /// An existing entry keeps the fields that you omit. `options` replaces the old options, so
+    /// `options: defaults` resets them.
     ///
-    /// `options` replaces the old options. If you omit `device`, options that say what is
-    /// mounted stay, such as `subvol` and `bind`. `ro` for `/` then takes effect only at the
-    /// next boot.
+    /// If `device` or `fstype` names another file system, the entry keeps only `pass` and general
+    /// options such as `nofail` and `noatime`. A label and a path count as the same disk only
+    /// while that disk is attached.
+    ///
+    /// If you omit `device`, the options that choose what is mounted stay, such as `subvol` and
+    /// `bind`. In that case, `ro` for `/` takes effect only at the next boot.
     ///
     /// ## Format a disk
     ///

@@ -99,41 +99,39 @@ properties! {
     ///
     /// ## Uninstall or install a package
     ///
-    /// Before an installation, ccm fetches the package lists when they are missing or older
-    /// than the sources, or when a package cannot be found. It waits 60 seconds for the
-    /// manager's locks.
+    /// ccm waits up to 60 seconds for the package manager's locks. With apt and apk, `purged`
+    /// also removes configuration files.
     ///
     /// Consecutive packages share one transaction. So if one fails, later packages may change
     /// even with `fail_on_error`.
     ///
-    /// ccm refuses a change that would remove a package that the manifest wants. The packages of
-    /// later roles are not protected. With apt and apk, `purged` also removes configuration files.
+    /// ccm refuses a change that would also remove one of these packages:
     ///
-    /// ccm also refuses to remove a manually installed package along with another one, such as a
-    /// program with its library. To allow that, declare it `absent` too. Metapackages may go, and
-    /// so may packages that conflict with a wanted one. ccm warns of each such removal.
+    /// - A package that the manifest wants. The packages of later roles are not protected.
+    /// - A manually installed package, such as a program whose library you remove. To allow that,
+    ///   declare it `absent` too. A metapackage, or one that conflicts with a wanted package, is
+    ///   removed with a warning.
     ///
-    /// On OpenWrt, to replace `dnsmasq` by `dnsmasq-full`, list the removal first. ccm
-    /// downloads the replacement beforehand, if both names start with the same word. If the
-    /// download fails, ccm keeps a package that the uplink or login may need, such as
-    /// `dnsmasq`.
+    /// On OpenWrt, to replace `dnsmasq` by `dnsmasq-full`, list the removal first. If both names
+    /// start with the same word, ccm downloads the replacement before the removal. If that
+    /// download fails, it keeps a package that the uplink or login may need.
     ///
     /// ## Update the package lists
     ///
-    /// ccm runs `apt update` and the like by itself. Without `refresh`, `latest` fetches lists
-    /// that are older than 24 hours; dnf does that as it is configured. Lists whose date is
-    /// over an hour in the future always count as old.
+    /// Before an installation, ccm runs `apt update` or the like if the lists are missing, are
+    /// older than the sources, or lack the package.
     ///
-    /// ccm tries that daily fetch once in 24 hours, and again after a boot. If it fails, ccm
-    /// only warns. ccm skips it with `source`, in a trial, or on a read-only root without
-    /// `--remount`.
+    /// Without `refresh`, `latest` also fetches lists that are older than 24 hours, or dated over
+    /// an hour in the future. dnf follows its own settings instead. ccm tries this daily fetch
+    /// once in 24 hours and after each boot, and only warns if it fails. It skips the fetch with
+    /// `source`, in a trial, and on a read-only root without `--remount`.
     ///
     /// ## Warnings of packages
     ///
-    /// A package may warn that the machine will not boot, and still succeed. So each line of
-    /// the manager's output with the word `warning:` or `error:`, in any letter case, becomes a
-    /// warning. ccm shows up to 20 for a resource, without the secrets that it knows, such as
-    /// answers of type `password`. The warnings of a transaction appear at its first package.
+    /// A package may warn that the machine will not boot, and still succeed. So ccm shows each
+    /// line of the manager's output with `warning:` or `error:`, in any letter case. It shows up
+    /// to 20 for a resource, and hides known secrets, such as answers of type `password`. The
+    /// warnings of a transaction appear at its first package.
     ///
     /// ## Upgrade everything
     ///
@@ -153,9 +151,9 @@ properties! {
     ///
     /// ## Pin a version
     ///
-    /// To pin a package, give its version as `ensure`. `hold: true` stops the system's
-    /// upgrades, but not `ensure`. If `hold` is omitted, ccm respects an existing hold, except
-    /// with apk. dnf 4 needs its versionlock plugin.
+    /// To pin a package, give its version as `ensure`. `hold: true` keeps the system's upgrades
+    /// away, but `ensure` can still change the version. Without `hold`, ccm respects an existing
+    /// hold, except with apk. dnf 4 needs its versionlock plugin for holds.
     ///
     /// ## Tagged repositories
     ///
@@ -164,17 +162,16 @@ properties! {
     ///
     /// ## Install a file
     ///
-    /// With `source`, `present` means the file's version, and `latest` also accepts a newer
-    /// version. The file needs no signature. If a mirror has the same version, ccm installs the
-    /// file, unless that version was installed before the run.
+    /// `source` installs a package file, which needs no signature. `present` then means the
+    /// file's version, and `latest` also accepts a newer one. If a mirror has the same version,
+    /// ccm takes the file, unless that version was installed before the run.
     ///
     /// Dependencies come from the mirror, and so do recommended packages if there is a network.
-    /// List files that need each other consecutively.
+    /// List files that need each other consecutively. For apk, list the dependencies of an
+    /// unsigned file before it.
     ///
-    /// For apk, list the dependencies of an unsigned file before it.
-    ///
-    /// Later upgrades treat such a package differently. apk keeps it, unless it has `latest` or
-    /// `hold: false`. apt may replace it by the mirror's build, unless it has `hold: true`.
+    /// In a later upgrade, apt may replace the package by the mirror's build, unless it has
+    /// `hold: true`. apk keeps it, unless it has `latest` or `hold: false`.
     ///
     /// ## Answer questions
     ///
@@ -182,8 +179,8 @@ properties! {
     /// text, a number, a boolean or a list. If the answers of an installed package differ, ccm
     /// reconfigures it. That may reset its data, so ccm refuses it for slapd.
     ///
-    /// A package deletes a password from debconf after use. If ccm has not configured the
-    /// package before, it assumes that the password is right, and warns once.
+    /// A package deletes a password from debconf after use, so ccm cannot compare it. If ccm has
+    /// not configured the package before, it assumes that the password is right, and warns once.
     ///
     /// ## Limits
     ///

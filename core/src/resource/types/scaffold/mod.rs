@@ -68,13 +68,13 @@ properties! {
     /// not. Secrets make it private, as with `file`. To choose a mode, write
     /// `post: [{"*.conf": "chmod 640 {}"}]`.
     ///
-    /// `post` works on a copy with the mode that the file has, or would get. The file gets the
-    /// mode that the commands leave. They run again if that mode changes later.
+    /// The commands of `post` work on a copy, which starts with the file's mode. The file gets
+    /// the mode that they leave. They run again if that mode changes later.
     ///
-    /// - If a command replaces the copy and leaves the mode of any new file, such as 0644, the
-    ///   copy gets its mode back. So write `chmod 644` as a command of its own.
-    /// - If a secret would stay readable for all, the commands run a second time, on a closed copy.
-    ///   The resource fails unless they open that copy. A dry run does not predict this.
+    /// - A command such as `sed -i` may replace the copy by a file with the default mode. ccm
+    ///   then restores the copy's mode, so write `chmod 644` as a command of its own.
+    /// - If everybody could then read a secret, the commands run again on a private copy. The
+    ///   resource fails unless they open that copy too. A dry run does not predict this.
     ///
     /// ## Limits
     ///

@@ -82,9 +82,11 @@ properties! {
     /// ## Start, stop, enable or disable a service
     ///
     /// Without `ensure`, the service is `running`, unless it has `enable: false` or `mask: true`.
+    /// To only enable it, write `ensure: unmanaged`. `subscribe` then restarts it only if it
+    /// runs.
     ///
-    /// With systemd, `enable: true` needs an `[Install]` section in a unit of your own, unless
-    /// another unit wants or triggers it. Otherwise a service that should run fails.
+    /// With systemd, `enable: true` needs an `[Install]` section in your own unit, unless another
+    /// unit wants or triggers it.
     ///
     /// ## Init systems
     ///
@@ -92,38 +94,38 @@ properties! {
     /// `procd`, `runit`, or `sysv` for SysV and BusyBox. OpenRC enables a service in its former
     /// runlevels, or else usually in `default`.
     ///
-    /// With `sysv`, ccm [reads the script](../project/targets.md#init-scripts) to learn whether it
-    /// has the action `status`. If ccm is wrong, set `has_status`.
+    /// With `sysv`, ccm [reads the script](../project/targets.md#init-scripts) to learn whether
+    /// it has the action `status`. `has_status` overrules that.
     ///
     /// ## Restart and reload
     ///
     /// A change in `subscribe` restarts the service. `on_change: reload` needs a unit or script
-    /// that can reload; runit sends HUP. If a run fails before the restart, the next run does
-    /// the restart.
+    /// that can reload; runit sends HUP. A restart that a failed run has missed follows in the
+    /// next run.
     ///
-    /// Subscribe to the service's unit and drop-ins too, since a running process keeps the old
-    /// ones. Their change restarts the service even with `on_change: reload`, unless it has no
-    /// main process, like a firewall. Without that subscription, ccm only warns. It runs
-    /// `systemctl daemon-reload` by itself. An init script gets neither this restart nor the
-    /// warning. A reload does not read an `EnvironmentFile` again, so a service that subscribes
-    /// to one needs `on_change: restart`.
+    /// Also subscribe to the service's unit and drop-ins, or ccm warns that the process keeps the
+    /// old ones. ccm runs `systemctl daemon-reload` by itself. A changed unit restarts the
+    /// service even with `on_change: reload`, unless it has no main process, like a firewall.
+    /// None of this applies to init scripts.
     ///
-    /// On OpenWrt, ccm restarts two services where a reload would keep old settings: `dnsmasq`
-    /// after any change but that of a file in /etc/config, and `firewall` once a set has lost an
-    /// entry or an included file of nftables has changed.
+    /// A reload does not read an `EnvironmentFile` again, so use `on_change: restart` for one.
     ///
-    /// While `ssh.socket` is active, any refresh of `ssh` restarts the socket and the service.
-    /// ccm then also starts the units that were running and depend on either, such as a tunnel.
+    /// On OpenWrt, some reloads would keep old settings, so ccm restarts these services instead:
     ///
-    /// To only enable a service, write `ensure: unmanaged`. `subscribe` then restarts it only
-    /// if it runs. The service that runs ccm is restarted or stopped after the run.
+    /// - `dnsmasq`, after any change outside /etc/config;
+    /// - `firewall`, if a set has lost an entry, or an included file of nftables has changed.
+    ///
+    /// While `ssh.socket` is active, a refresh of `ssh` restarts both the socket and the service.
+    /// That stops the units that depend on them, such as a tunnel, so ccm starts those again.
+    ///
+    /// The service that runs ccm is restarted or stopped after the run.
     ///
     /// ## Failures
     ///
-    /// A failed service shows up to 20 lines that its daemon has logged, from systemd's journal
-    /// or OpenWrt's `logread`. Other init systems show the script's output. A failed health check
-    /// shows the same. Secrets are hidden. So is the content of a private file that the service
-    /// subscribes to or requires.
+    /// If a service or its health check fails, ccm shows up to 20 lines of the daemon's log, from
+    /// systemd's journal or OpenWrt's `logread`. With other init systems, it shows the script's
+    /// output. It hides secrets, and the content of private files that the service subscribes to
+    /// or requires.
     ///
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.
@@ -131,7 +133,7 @@ properties! {
     /// If an init script starts its daemon before the old process has ended, ccm waits for that
     /// end, and starts the daemon again.
     ///
-    /// On OpenWrt, a valid reload can end a daemon once. ccm then waits for procd to start it
+    /// On OpenWrt, even a valid reload can end a daemon. So ccm waits for procd to start it
     /// again, and fails only if it dies a second time.
     ///
     /// OpenWrt's `firewall` fails if `fw4 check` refuses its rules, since the next boot would
@@ -139,20 +141,20 @@ properties! {
     ///
     /// ## Jobs that end
     ///
-    /// A job, such as a unit with `Type=oneshot` or a script that leaves no process, runs once
-    /// after each boot, and again by `subscribe`.
+    /// A *job* is a service that ends by itself, such as a unit with `Type=oneshot` or a script
+    /// that leaves no process. It runs once after each boot, and again by `subscribe`.
     ///
-    /// Some jobs look like dead daemons and need `ensure: unmanaged`: units that end without
-    /// `Type=oneshot`, units that `ExecCondition` skips, and SysV jobs that have the name of an
-    /// installed program, except tools such as iptables and sysctl. `subscribe` still restarts
-    /// such a script if it is enabled.
+    /// These jobs look like dead daemons, so give them `ensure: unmanaged`:
+    ///
+    /// - units that end without `Type=oneshot`, or that `ExecCondition` skips;
+    /// - SysV jobs named like an installed program, other than tools such as iptables and sysctl.
+    ///   `subscribe` still restarts them if they are enabled.
     ///
     /// ## During the boot
     ///
-    /// While OpenWrt or BusyBox boots, ccm does not start, stop or check a service that the
-    /// boot has yet to reach. The process `ccm-after-boot` catches up afterwards, and reports
-    /// failures to the system log. With systemd, a unit that is ordered after ccm's own starts
-    /// after the run.
+    /// While OpenWrt or BusyBox boots, ccm leaves a service alone until the boot has reached it.
+    /// The process `ccm-after-boot` starts, stops or checks it later, and reports failures to the
+    /// system log. With systemd, a unit that is ordered after ccm's own starts after the run.
     ///
     /// ## Limits
     ///

@@ -34,9 +34,8 @@ properties! {
     ///
     /// ## Conflicting files
     ///
-    /// If the boot reads a later file in `/etc` that sets another value, ccm comments that line
-    /// out. If the later file is a package's, ccm also writes the parameter to a file that is
-    /// read last.
+    /// At boot, a later file may override the value. If that file is in `/etc`, ccm comments its
+    /// line out. If it is a package's, ccm also writes the parameter to a file that is read last.
     ///
     /// ## Limits
     ///

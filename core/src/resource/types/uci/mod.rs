@@ -72,9 +72,9 @@ properties! {
     /// ccm writes the files in `/etc/config`, so no commit is needed. Let a `service` subscribe
     /// to the change, as in `subscribe: ["uci#dhcp.*"]`, or use `ccm ensure uci --reload`.
     ///
-    /// A reload of `network` does not reach WireGuard's peers. So ccm ends such a run with
-    /// `ifup`, which interrupts the tunnel briefly. An interface with `auto 0` or `disabled`
-    /// stays down.
+    /// A reload of `network` does not reach WireGuard's peers. So if they have changed, ccm ends
+    /// the run with `ifup`, which interrupts the tunnel briefly. An interface with `auto 0` or
+    /// `disabled` stays down.
     ///
     /// ## Name a section
     ///
@@ -95,8 +95,8 @@ properties! {
     ///
     /// ## Order
     ///
-    /// New sections, such as firewall rules, get the order of the manifest. Existing sections
-    /// are not moved, so ccm reports another order of the firewall's rules as `rule-order`.
+    /// New sections, such as firewall rules, get the order of the manifest. Existing sections are
+    /// not moved. If firewall rules are in another order, ccm reports the slip `rule-order`.
     ///
     /// ## Purge
     ///

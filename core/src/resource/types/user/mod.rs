@@ -77,36 +77,38 @@ properties! {
     ///
     /// ## Add or remove a user
     ///
-    /// A new user gets its number, password ages, home mode and subordinate ids as
-    /// /etc/login.defs says; without `HOME_MODE` there, the mode is 0700.
-    /// `absent` also removes the user's crontab, but only warns of processes.
+    /// /etc/login.defs decides a new user's number, password ages and subordinate ids. Its
+    /// `HOME_MODE` is the mode of the new home, by default 0700.
     ///
-    /// Without `uid`, a new user whose home exists in /home gets the number of that home's
-    /// owner, if it is free. Other new users get no number that owns an entry of /home, or that
-    /// still has processes of a user whom this run has removed.
+    /// `absent` removes the account and its crontab. If the user still has processes, they go on,
+    /// and ccm warns.
     ///
-    /// A removed user's files elsewhere keep the old number, which a new user may get. So give
-    /// `uid` to an account whose files outside its home must survive a new installation.
+    /// Without `uid`, a new user gets the number that owns its existing home in /home, if that
+    /// number is free. No other new user gets a number that owns something in /home. Nor does it
+    /// get that of a user whom this run has removed, while that user has processes.
+    ///
+    /// Files outside /home do not protect their number. So give `uid` to an account whose files
+    /// there must survive a new installation.
     ///
     /// An existing home keeps its owner, and ccm warns if the new user cannot write there. The
-    /// exception is a `/home/NAME` that this run has created as the parent of another path.
+    /// user does get a `/home/NAME` that this run has created as the parent of another path.
     ///
-    /// A new `uid` clears the setuid bits of the files in the home, as chown does. A new `group`,
-    /// or a new `gid` of that group, leaves the group of the files alone.
+    /// A new `uid` clears the setuid bits of the files in the home, as chown does. The files keep
+    /// their group if `group` or its `gid` changes.
     ///
     /// A locked account stays locked with a new `password`, and ccm warns. `locked: false`
     /// unlocks it.
     ///
     /// ## Directory services
     ///
-    /// `user` and `group` manage only local accounts. If /etc/nsswitch.conf names another source,
-    /// such as LDAP or sssd, ccm asks `getent` for the names and new numbers that the files lack.
-    /// Such a name works as an `owner` or `group`, and as the `user` of a command or job. To add
-    /// such a user to a local group, list it in the group's `members`.
+    /// `user` and `group` manage only local accounts. To know those of a directory such as LDAP
+    /// or sssd, ccm asks `getent`, if /etc/nsswitch.conf names such a source. Their names work as
+    /// an `owner` or `group`, and as the `user` of a command or job. To add such a user to a
+    /// local group, list it in the group's `members`.
     ///
-    /// A new account gets no number of the directory, and fails if the directory has its name.
-    /// The account of a running unit with `DynamicUser=` only reserves its number.
-    /// With `--root`, or if `getent` fails or takes 10 seconds, only the files count.
+    /// A new account avoids the directory's numbers, and fails if the directory has its name. For
+    /// a running unit with `DynamicUser=`, only the number is reserved. With `--root`, or if
+    /// `getent` fails or takes 10 seconds, only the local files count.
     ///
     /// ## SSH keys
     ///
@@ -114,9 +116,9 @@ properties! {
     /// /etc/dropbear/authorized_keys. ccm corrects an owner or mode that would make SSH ignore
     /// the file. If the home directory is the cause, the resource fails.
     ///
-    /// An sshd without PAM refuses keys if the password starts with `!`, as after `useradd` or with
-    /// `locked: true`. Give such an account `locked: false`; `password: "*"` closes only the
-    /// password.
+    /// A password that starts with `!` is locked, as after `useradd` or with `locked: true`. An
+    /// sshd without PAM then refuses keys too. To allow only keys, write `locked: false` and
+    /// `password: "*"`.
     ///
     /// ## Lock-outs
     ///
@@ -130,16 +132,17 @@ properties! {
     ///   It is enough if a later resource writes it, or installs a package of that name.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
     ///
-    /// For the account that `--host` logs in as, the resource then fails. It does not fail for
-    /// keys, shell or lock if an earlier resource gives another account a key. For a lock or a
-    /// missing `authorized_keys`, a later resource counts too.
+    /// ccm warns of these changes, except for a lock. The resource fails instead in two cases:
     ///
-    /// In any run, the resource also fails if it closes the machine's last way in over ssh.
-    /// Another way is a password that the server accepts, a key that an account has or gets in
-    /// this run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not
-    /// count, nor does the `userdbctl` command that systemd sets by itself.
-    /// Images, and machines without OpenSSH or Dropbear, are exempt. Where the resource
-    /// does not fail, ccm warns of all these changes but the lock.
+    /// - `--host` logs in as this account. It is excused for keys, shell or lock if an earlier
+    ///   resource gives another account a key. For a lock or a missing `authorized_keys`, a later
+    ///   resource counts too.
+    /// - The change closes the machine's last way in over ssh. Images, and machines without
+    ///   OpenSSH or Dropbear, are exempt.
+    ///
+    /// A way in is a password that the server accepts, a key that an account has or gets in this
+    /// run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not count,
+    /// nor does systemd's own `userdbctl` command.
     ///
     /// To close a login on purpose, write a literal `authorized_keys: []` with `only_keys: true`, a
     /// `nologin` shell, or `ensure: absent`.
