@@ -109,8 +109,8 @@ properties! {
     /// `logoutput`. Give that property to update-initramfs and grub-install, which warn of a
     /// broken boot and still succeed.
     ///
-    /// If the command leaves a process in the background, ccm starts a `cat` that discards that
-    /// process's output.
+    /// A command may leave a process in the background. So that it can go on writing, ccm starts
+    /// a `cat` that discards its output.
     ///
     /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a
     /// warning, as [for packages](package.md#warnings-of-packages).

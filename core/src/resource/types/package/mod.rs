@@ -139,9 +139,10 @@ properties! {
     /// changed stay. ccm refuses this with opkg, and on OpenWrt also with apk: use sysupgrade
     /// there.
     ///
-    /// If no source at all can be reached and nothing is upgraded, the resource fails.
+    /// The resource fails if no source of packages can be reached and nothing is upgraded.
     ///
-    /// If your site itself carries the repository, write `refresh: 0s`.
+    /// If your site itself carries the repository, write `refresh: 0s`, so that each run reads
+    /// its new lists.
     ///
     /// ccm skips an upgrade that would change a held or pinned package, or contradict another
     /// `package` resource. With apk, the resource fails instead.

@@ -64,9 +64,9 @@ properties! {
     ///
     /// ## Modes
     ///
-    /// A new file has the mode 0644, or 0755 if its template is executable and the manifest is
-    /// not. Secrets make it private, as with `file`. To choose a mode, write
-    /// `post: [{"*.conf": "chmod 640 {}"}]`.
+    /// A new file has the mode 0644. It gets 0755 if its template is executable, unless the
+    /// manifest is executable too. Secrets make it private, as with `file`. To choose a mode,
+    /// write `post: [{"*.conf": "chmod 640 {}"}]`.
     ///
     /// The commands of `post` work on a copy, which starts with the file's mode. The file gets
     /// the mode that they leave. They run again if that mode changes later.

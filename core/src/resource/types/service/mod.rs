@@ -95,7 +95,7 @@ properties! {
     /// runlevels, or else usually in `default`.
     ///
     /// With `sysv`, ccm [reads the script](../project/targets.md#init-scripts) to learn whether
-    /// it has the action `status`. `has_status` overrules that.
+    /// it has the action `status`. If that guess is wrong, set `has_status`.
     ///
     /// ## Restart and reload
     ///
@@ -130,8 +130,8 @@ properties! {
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
     /// hold back later resources, add a health check and `require` the service.
     ///
-    /// If an init script starts its daemon before the old process has ended, ccm waits for that
-    /// end, and starts the daemon again.
+    /// An init script may start the new daemon while the old one still runs. ccm then waits for
+    /// the old one to end, and starts the daemon again.
     ///
     /// On OpenWrt, even a valid reload can end a daemon. So ccm waits for procd to start it
     /// again, and fails only if it dies a second time.
