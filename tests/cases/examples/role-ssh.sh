@@ -21,7 +21,7 @@ within 5 by_password ops || fail "locked out by default: $(cat ssh.txt)"
 has 'x11forwarding no'; has 'allowtcpforwarding no'
 sshd -T | grep -i '^macs' | grep -qE 'sha1|umac-64' && fail "weak MACs stay"
 
-site ssh "{ssh_admin: ops, ssh_key: '$(cut -c1-60 key.pub)'}"; refuses 4 'not a public key'
+site ssh "{ssh_admin: ops, ssh_key: '$(cut -c1-60 key.pub)'}"; refuses 1 'is cut off'
 has 'passwordauthentication yes'
 site ssh '{ssh_key: id_ed25519.pub}'; refuses 4 'm.yaml:3'
 
