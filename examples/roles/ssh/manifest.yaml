@@ -50,16 +50,11 @@ ccm:
         only_keys: "{{ Data.ssh_only_keys }}"
 
     - file:
-        # `sshd -t` needs this directory, which the first start of the server creates.
-        - /run/sshd:
-            ensure: directory
-
         # sshd takes the first value of a setting, so this comes before files such as 50-cloud-init.conf.
         - /etc/ssh/sshd_config.d/00-hardening.conf:
             ensure: present
             mode: "0644"
             content: "{{ jet('hardening.conf.jet') }}"
-            validate: sshd -t -f %
 
     # The sshd_config of a machine that was upgraded from an old release does not read the directory.
     - line:
@@ -67,7 +62,6 @@ ccm:
         path: /etc/ssh/sshd_config
         line: Include /etc/ssh/sshd_config.d/*.conf
         before: "^[A-Za-z]"
-        validate: sshd -t -f %
 
     # A reload checks the whole configuration first, and keeps open sessions.
     - service:

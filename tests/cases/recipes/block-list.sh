@@ -18,6 +18,6 @@ watch; /etc/init.d/S80dnsmasq start
 follow; holds is_blocked
 echo '<html>' >>/run/outside/srv/main/block.list
 refuses 4 'bad option' m.yaml
-has_text /srv/block.list address=/ads.example/0.0.0.0; holds is_blocked
+has_text /etc/dnsmasq.d/block.conf address=/ads.example/0.0.0.0; holds is_blocked
 /etc/init.d/S80dnsmasq stop
-changed_only 'added /var/lib/ccm*' 'added /srv/block.list' 'added /etc/dnsmasq.d/block.conf'
+changed_only 'added /var/lib/ccm*' 'added /etc/dnsmasq.d/block.conf'

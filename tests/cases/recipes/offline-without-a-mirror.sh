@@ -4,7 +4,7 @@
 . "$LIB/recipes.sh"
 used_machine; unplug
 
-recipe offline Downloads
+recipe offline 'Archives without a network'
 echo program >app; tar -czf app.tgz app
 manifest <<<"- archive: [/srv/app.tgz: {$(quoted url), checksum: $(sha256sum <app.tgz | cut -c -64), extract_parent: /srv/app, creates: /srv/app/app, $FILE}]"
 sed -i 's/, mode: "0644"//' m.yaml

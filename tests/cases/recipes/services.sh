@@ -42,22 +42,23 @@ follow
 holds within 10 offers publickey
 power_off; changed_only "$PENDING" 'added /etc/ssh/sshd_config.d/10-site.conf'
 
-# An upgrade has kept the sshd_config of a release without drop-ins. The run fails until the user does what the page says.
+# An upgrade has kept the sshd_config of a release without drop-ins. The run fails until the user does what the message says.
 recipe cookbook 'Change sshd safely'
 printf '%s\n' 'PasswordAuthentication yes' 'KbdInteractiveAuthentication no' >/etc/ssh/sshd_config
 running ssh
-refuses 4 'health check' m.yaml
-sed -i "1i $(quoted Include)" /etc/ssh/sshd_config; quietly systemctl restart ssh
+refuses 4 'add an `Include` at the top' m.yaml
+include='Include /etc/ssh/sshd_config.d/*.conf'
+sed -i "1i $include" /etc/ssh/sshd_config; quietly systemctl restart ssh
 follow
 holds within 10 offers publickey
 power_off; changed_only "$PENDING" 'added /etc/ssh/sshd_config.d/10-site.conf' 'content /etc/ssh/sshd_config'
 
 # An earlier drop-in wins, so no run may succeed.
 recipe cookbook 'Change sshd safely'
-sed -i "1i $(quoted Include)" /etc/ssh/sshd_config
+sed -i "1i $include" /etc/ssh/sshd_config
 echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/00-provider.conf
 running ssh
-for _ in first second; do refuses 4 'health check' m.yaml; done
+for _ in first second; do refuses 4 00-provider.conf m.yaml; done
 power_off; changed_only "$PENDING" 'added /etc/ssh/sshd_config.d/10-site.conf'
 
 site() { echo "server { listen 127.0.0.1:$1; return 200 $2; }"; }
@@ -65,7 +66,7 @@ serves() { [ "$(curl -s --noproxy '*' "http://127.0.0.1:$1/")" = "$2" ]; }
 site 8001 old >/etc/nginx/conf.d/shop.conf; site 8002 wiki >/etc/nginx/conf.d/wiki.conf
 NGINX_FILES=('@(added|content) /var/log/nginx/*' 'added /var/lib/nginx/*')
 
-recipe cookbook 'Reload a service when its files change'
+recipe cookbook 'Reload a service when its files change (handlers)'
 manifest <<END
 - file: [/etc/nginx/conf.d/shop.conf: {ensure: present, content: "$(site 8001 new)\n"}]
 - service: [nginx: {$(quoted on_change:), $(quoted subscribe:)}]
