@@ -1,5 +1,5 @@
 # The user follows docs/guide.md from its first step to its last, on a machine without chrony. db1 has a real sshd, and chrony is Debian's.
-# Right: each command prints what the page shows, chronyd follows the server of the page's file, and the undo restores /etc/motd.
+# Right: each command prints what the page shows, chronyd follows the server of the page's file, and the undo restores /etc/welcome.
 # Tier: slow
 . "$LIB/recipes.sh"
 . "$LIB/transcript.sh"
@@ -25,7 +25,7 @@ deb main chrony "$(dpkg-query -W -f '${Version}' chrony)"; publish main
 DEBIAN_FRONTEND=noninteractive quietly dpkg --purge chrony
 rm -rf /etc/apt/sources.list.d/* /var/lib/apt/lists/*; echo 'deb [trusted=yes] copy:/srv/main ./' >/etc/apt/sources.list
 # The machine has SysV init, whose scripts start the real daemons.
-install /dev/null /etc/init.d/rcS; mkfifo /run/initctl; rm -f /usr/sbin/policy-rc.d /etc/motd
+install /dev/null /etc/init.d/rcS; mkfifo /run/initctl; rm -f /usr/sbin/policy-rc.d
 hostname web1
 SETUP='cp -a /etc /run/etc; mount --bind /run/etc /etc' target db1 2201
 
@@ -52,15 +52,15 @@ mkdir work; cd work || exit
 
 step 1; prints_as_shown
 step 2; prints_as_shown
-has_text /etc/motd 'web1: ask ops@example.org'
+has_text /etc/welcome 'web1: ask ops@example.org'
 
 step 3; to_db1=$(sed -n 's/^\$ //p' written.txt)
 ends 0 eval "$to_db1"
-has_text <(on db1 cat /etc/motd) 'db1: ask ops@example.org'
+has_text <(on db1 cat /etc/welcome) 'db1: ask ops@example.org'
 
 step 4; prints_as_shown
 ends 0 eval "$to_db1"
-has_text <(on db1 cat /etc/motd) 'db1: ask databases@example.org'
+has_text <(on db1 cat /etc/welcome) 'db1: ask databases@example.org'
 
 step 5; apply=$(quoted 'ccm apply')
 block 'yaml not run' <page.txt >resources.yaml
@@ -85,12 +85,12 @@ refuses 4 package#chronyy failing.yaml
 [ ! -e /srv/next ] || fail "fail_on_error does not stop the run"
 
 step 7; mapfile -t commands < <(block sh <page.txt)
-ends 0 eval "${commands[0]}"; has_text /etc/motd 'web1: ask berlin@example.org'
-ends 0 eval "${commands[1]}"; has_text /etc/motd 'web1: ask ops@example.org'
+ends 0 eval "${commands[0]}"; has_text /etc/welcome 'web1: ask berlin@example.org'
+ends 0 eval "${commands[1]}"; has_text /etc/welcome 'web1: ask ops@example.org'
 
 step 8
 ends 0 eval "$(quoted 'ccm capture -o')"
-rm /etc/motd; applies first; has_text /etc/motd 'web1: ask ops@example.org'; stable first
+rm /etc/welcome; applies first; has_text /etc/welcome 'web1: ask ops@example.org'; stable first
 cp -r "/checkout/$(quoted examples/)" repository
 ends 0 env -C repository ccm mesh check
 [ "$(grep -c '^## ' "$PAGES/guide.md")" = "$last" ] || fail "the guide has a step that this case does not follow"
