@@ -25,9 +25,10 @@ properties! {
     ///
     /// ## The child manifest
     ///
-    /// The name is a source as for `ccm apply`, relative to this manifest. The child declares its
-    /// parameters in its `data`. It inherits `fail_on_error`, unless it sets that key itself. See
-    /// also docs/reference/roles.md.
+    /// The name is anything that `ccm apply` takes, such as a folder or an address. A path is
+    /// relative to this manifest. The child manifest declares its parameters in its `data`. It
+    /// inherits `fail_on_error`, unless it sets that key itself. See also
+    /// docs/reference/roles.md.
     pub(crate) struct Apply {
         /// always present
         ensure: Ensure = Ensure::Present,

@@ -62,23 +62,24 @@ properties! {
     ///
     /// The archive is unpacked again in these cases:
     ///
-    /// - The path in `creates` is missing. Without `creates`, all unpacked files must be missing.
-    /// - `checksum` has changed. Without one, ccm compares the address, or a local file's
-    ///   content.
+    /// - The path in `creates` is missing.
+    /// - There is no `creates`, and none of the archive's files exists.
+    /// - `checksum` has changed.
+    /// - There is no `checksum`, and the address or the local file has changed.
     /// - Another archive has replaced its program.
     ///
     /// No old file is removed, and existing directories keep their owner and mode.
     ///
-    /// With `cleanup`, put the version into `creates`. Otherwise only ccm's state has the
-    /// version, and an A/B update can lose that state.
+    /// If `cleanup` removes the archive, let `creates` name a path with the version. Otherwise
+    /// only ccm's state knows the version, and an A/B update can lose that state.
     ///
     /// ## A new owner
     ///
     /// If you change `owner` or `group`, the unpacked files that had the old one get the new one.
     /// A directory of root stays root's if it has other files too, or belongs to the system.
     ///
-    /// After `cleanup`, ccm no longer knows the files, so a new owner fails. Change them with a
-    /// `file` that has `recurse`.
+    /// After `cleanup`, ccm no longer knows the files, so changing `owner` fails. First give them
+    /// the new owner, with a `file` that has `recurse`.
     ///
     /// ## Limits
     ///

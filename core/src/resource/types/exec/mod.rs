@@ -92,9 +92,9 @@ properties! {
     ///
     /// ## The path in `creates`
     ///
-    /// `purge` spares what a command with an absolute `creates` has made, since it does not run
-    /// again. That covers `creates`, its siblings with another extension, such as `id.pub` beside
-    /// `id`, and the paths in the command. Name its other files in `keep`.
+    /// A command with `creates` does not run again, so a `purge` must not remove its files. If
+    /// `creates` is absolute, `purge` spares that path, the paths in the command, and names with
+    /// another extension, such as `id.pub` beside `id`. List the command's other files in `keep`.
     ///
     /// A `file` without content could create that path empty, and so keep the command from
     /// running. So ccm skips such a `file` if the command has failed, was skipped for its

@@ -138,20 +138,21 @@ properties! {
     ///   `kvGet` or an encrypted `--hiera`. If a daemon of another user reads the file, name that
     ///   `group` or `owner`.
     /// - Writing a secret into an existing file that everybody can read fails, unless a `file`
-    ///   gives that path a `mode`. If that `file` fails or is left out, the path must have the
-    ///   mode already. If the secret is there already, ccm only warns.
+    ///   gives that path a `mode`. A `file` that fails or is left out counts only if the path has
+    ///   its mode. A secret that is in the file already gets just a warning.
     /// - ccm makes that file private instead if a `file` or `line` of this run has created it, or
     ///   if a later `file` would make it private.
     /// - A private source outside the site, such as a key of the machine, is refused like a
     ///   secret.
     /// - If fewer users may read a source or template than its manifest, a new file gets the
     ///   source's mode. What `file()` reads is a source too, also through `each` or a role's
-    ///   `data`. A file of /sys or /proc counts only as the only call in `content`.
+    ///   `data`. A file of /sys or /proc counts only if its `file()` is the only call in
+    ///   `content`.
     /// - A file that replaces a symlink is as private as the link's target.
     ///
-    /// A secret's keys are public, and so is whether it is set or empty. So are booleans, and
-    /// numbers with fewer than four digits. ccm does not trace a secret through `control` or
-    /// commands.
+    /// A file stays public if its template only reads the keys of the secrets, or tests whether
+    /// one is set or empty. Booleans, and numbers with fewer than four digits, are not secrets.
+    /// ccm does not trace a secret through `control` or commands.
     ///
     /// The rules do not apply to `uci`, or on FAT. Nor do they apply below a private directory,
     /// unless a `file` opens it for all.

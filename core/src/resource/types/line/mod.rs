@@ -60,7 +60,8 @@ properties! {
     ///
     /// ## Which line changes
     ///
-    /// If no line matches, the line is added. Comments start with `#`, `;`, `//` or `-- `.
+    /// If no line matches, the line is added. For `matches: active`, a comment is a line that
+    /// starts with `#`, `;`, `//` or `-- `.
     ///
     /// `after` only places a new line. It does not limit the search, so `pattern` also matches
     /// above it, as in another section.

@@ -67,8 +67,9 @@ properties! {
     /// options such as `nofail` and `noatime`. A label and a path count as the same disk only
     /// while that disk is attached.
     ///
-    /// If you omit `device`, the options that choose what is mounted stay, such as `subvol` and
-    /// `bind`. In that case, `ro` for `/` takes effect only at the next boot.
+    /// To change only the options, omit `device`. Those that choose what is mounted then stay,
+    /// such as `subvol` and `bind`. Without `device`, `ro` for `/` takes effect only at the next
+    /// boot.
     ///
     /// ## Format a disk
     ///

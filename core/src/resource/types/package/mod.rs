@@ -171,8 +171,8 @@ properties! {
     /// List files that need each other consecutively. For apk, list the dependencies of an
     /// unsigned file before it.
     ///
-    /// In a later upgrade, apt may replace the package by the mirror's build, unless it has
-    /// `hold: true`. apk keeps it, unless it has `latest` or `hold: false`.
+    /// A later upgrade may replace the file's package by the mirror's build. With apt,
+    /// `hold: true` prevents that. With apk, it happens only with `latest` or `hold: false`.
     ///
     /// ## Answer questions
     ///

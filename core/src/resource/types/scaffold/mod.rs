@@ -68,8 +68,9 @@ properties! {
     /// manifest is executable too. Secrets make it private, as with `file`. To choose a mode,
     /// write `post: [{"*.conf": "chmod 640 {}"}]`.
     ///
-    /// The commands of `post` work on a copy, which starts with the file's mode. The file gets
-    /// the mode that they leave. They run again if that mode changes later.
+    /// The commands of `post` change a temporary copy of each rendered file. That copy starts
+    /// with the file's mode, and the file gets the mode that the commands leave. If somebody
+    /// changes the file's mode later, they run again.
     ///
     /// - A command such as `sed -i` may replace the copy by a file with the default mode. ccm
     ///   then restores the copy's mode, so write `chmod 644` as a command of its own.

@@ -87,11 +87,12 @@ properties! {
     /// number is free. No other new user gets a number that owns something in /home. Nor does it
     /// get that of a user whom this run has removed, while that user has processes.
     ///
-    /// Files outside /home do not protect their number. So give `uid` to an account whose files
-    /// there must survive a new installation.
+    /// A removed user's files outside /home keep their number, which a new user may get. So give
+    /// `uid` to an account whose files must survive a new installation.
     ///
-    /// An existing home keeps its owner, and ccm warns if the new user cannot write there. The
-    /// user does get a `/home/NAME` that this run has created as the parent of another path.
+    /// An existing home keeps its owner, and ccm warns if the new user cannot write there. If
+    /// this run has just created `/home/NAME` as the parent of another path, the new user becomes
+    /// its owner.
     ///
     /// A new `uid` clears the setuid bits of the files in the home, as chown does. The files keep
     /// their group if `group` or its `gid` changes.
@@ -134,9 +135,9 @@ properties! {
     ///
     /// ccm warns of these changes, except for a lock. The resource fails instead in two cases:
     ///
-    /// - `--host` logs in as this account. It is excused for keys, shell or lock if an earlier
-    ///   resource gives another account a key. For a lock or a missing `authorized_keys`, a later
-    ///   resource counts too.
+    /// - `--host` logs in as this account. But ccm allows a change of its keys, shell or lock if
+    ///   an earlier resource gives another account a key. For a lock or a missing
+    ///   `authorized_keys`, that resource may also come later.
     /// - The change closes the machine's last way in over ssh. Images, and machines without
     ///   OpenSSH or Dropbear, are exempt.
     ///
