@@ -64,17 +64,18 @@ properties! {
     ///
     /// ## Modes
     ///
-    /// A new file has the mode 0644, or 0755 if its template is executable and the manifest is
-    /// not. Secrets make it private, as with `file`. To choose a mode, write
-    /// `post: [{"*.conf": "chmod 640 {}"}]`.
+    /// A new file has the mode 0644. It gets 0755 if its template is executable, unless the
+    /// manifest is executable too. Secrets make it private, as with `file`. To choose a mode,
+    /// write `post: [{"*.conf": "chmod 640 {}"}]`.
     ///
-    /// `post` works on a copy with the mode that the file has, or would get. The file gets the
-    /// mode that the commands leave. They run again if that mode changes later.
+    /// The commands of `post` change a temporary copy of each rendered file. That copy starts
+    /// with the file's mode, and the file gets the mode that the commands leave. If somebody
+    /// changes the file's mode later, they run again.
     ///
-    /// - If a command replaces the copy and leaves the mode of any new file, such as 0644, the
-    ///   copy gets its mode back. So write `chmod 644` as a command of its own.
-    /// - If a secret would stay readable for all, the commands run a second time, on a closed copy.
-    ///   The resource fails unless they open that copy. A dry run does not predict this.
+    /// - A command such as `sed -i` may replace the copy by a file with the default mode. ccm
+    ///   then restores the copy's mode, so write `chmod 644` as a command of its own.
+    /// - If everybody could then read a secret, the commands run again on a private copy. The
+    ///   resource fails unless they open that copy too. A dry run does not predict this.
     ///
     /// ## Limits
     ///
