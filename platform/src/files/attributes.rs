@@ -310,10 +310,8 @@ impl<'a> Inode<'a> {
         if !matches!(kind(&now), FileKind::Regular | FileKind::Directory) {
             return Ok(());
         }
-        // A fast commit of ext4 leaves out directories, so a later file could overtake their mode.
-        let keeps_order = kind(&now) == FileKind::Regular && Rights::of(&now) != old;
         match self.open_again() {
-            Ok(file) if keeps_order => self.target.commit_open(file),
+            Ok(file) if Rights::of(&now) != old => self.target.commit_open(file),
             Ok(file) => self.target.flush_open(file),
             // Skip the flush if this user may change the file but not read it.
             Err(_) => Ok(()),

@@ -291,10 +291,9 @@ fn try_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<()> {
     }
     let directory = &target.directory;
     let name = temporary::symlink(target, to).map_err(fail)?;
-    // Flush the directory, since a symlink cannot be flushed itself. Otherwise a power cut could
-    // lose both the old file and the new symlink.
+    // Without the flush, a power cut could lose both the old file and the new symlink.
     let flushed = if machine.sync {
-        target.commit()
+        target.commit_symlink_in(directory)
     } else {
         Ok(())
     };

@@ -93,7 +93,7 @@ pub(super) fn directory_by_link(machine: &mut Linux, path: &str, to: &str) -> Re
         let tree = new_tree(temporary).map_err(fail)?;
         symlinkat(to, &tree, name).map_err(fail)?;
         if machine.sync {
-            target.flush_open(&tree)?;
+            target.commit_symlink_in(&tree)?;
             target.flush_open(&temporary.file)?;
         }
         let how = RenameFlags::EXCHANGE;

@@ -98,6 +98,17 @@ impl<'a> Target<'a> {
         self.flush()
     }
 
+    /// As [`Target::commit_open`], for a directory in which a symlink was just created.
+    pub(super) fn commit_symlink_in(&self, directory: impl AsFd) -> Result<()> {
+        // A symlink cannot be flushed itself, and only a journal stores it with its directory.
+        if order::deferring_device(directory.as_fd()).is_none()
+            && order::may_lack_journal(split(self.path).0)
+        {
+            nix::unistd::syncfs(&directory).map_err(|errno| fault("syncfs", self.path, errno))?;
+        }
+        self.commit_open(directory)
+    }
+
     /// As [`Target::commit`], for an open file or directory.
     pub(super) fn commit_open(&self, changed: impl AsFd) -> Result<()> {
         if order::postpone(changed.as_fd(), self.path)? {

@@ -28,6 +28,8 @@ use crate::open::split;
 use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{fstat, stat};
 
+pub(super) use file_systems::may_lack_journal;
+
 /// The time in which this thread postpones flushes.
 #[must_use]
 pub struct Deferral(());
