@@ -6,13 +6,14 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::hash::{Hash, Hasher};
 
 use sha2::{Digest, Sha256};
+use siphasher::sip::SipHasher13;
 
 use super::undo::Stored;
 use super::{Fields, Planned, Purpose, Ready, Type};
 use crate::text::secret::Secrets;
-use crate::text::sha256;
 use crate::value::Value;
 use crate::value::json::{self, JsonStyle};
 
@@ -38,13 +39,7 @@ impl Identity {
         let is_whole_file = kind.is_file && get(&fields, "into").is_none();
         let mut values = Vec::from([(*common.name).into(), (*common.ensure).into()]);
         values.extend(flatten(fields));
-        // A copy of a large content as JSON would double the memory of the run.
-        for value in &mut values {
-            if let Some(text) = value.as_text().filter(|text| text.len() > 4096) {
-                *value = Value::list([sha256(text.as_bytes()).into()].into());
-            }
-        }
-        let all = hash(&values);
+        let all = quick_hash(&values);
         Self {
             attempt: all,
             whole_file: is_whole_file.then_some(all),
@@ -111,7 +106,7 @@ impl Planned {
         let values: Vec<_> = flatten(self.own.shown(Purpose::Render))
             .chain(entry)
             .collect();
-        format!("{:x}", hash(&values))
+        format!("{:x}", quick_hash(&values))
     }
 
     /// A digest of the command's properties and its `each` item. The item's key or index is left
@@ -182,7 +177,24 @@ pub(crate) fn short_digest(values: &[Value]) -> String {
     format!("{:x}", hash(values) >> 40)
 }
 
-/// A hash that is never 0.
+/// A hash that is never 0, and that may differ between releases and processors. Do not store it.
+fn quick_hash(values: &[Value]) -> u64 {
+    let mut hasher = SipHasher13::new();
+    for value in values {
+        match value {
+            Value::Text(text) => (0_u8, text).hash(&mut hasher),
+            Value::Bool(flag) => (1_u8, flag).hash(&mut hasher),
+            // JSON makes values equal that are written alike, such as 3 and 3.0.
+            Value::Null | Value::Int(_) | Value::Float(_) | Value::List(_) | Value::Map(_) => {
+                let text = json::to_string(value, JsonStyle::COMPACT).unwrap_or_default();
+                (2_u8, text).hash(&mut hasher);
+            }
+        }
+    }
+    hasher.finish().max(1)
+}
+
+/// A hash that is never 0. State files contain parts of it, so it must not change.
 fn hash(values: &[Value]) -> u64 {
     let text = json::to_string(values, JsonStyle::COMPACT).unwrap_or_default();
     let digest = Sha256::digest(text);
@@ -191,3 +203,35 @@ fn hash(values: &[Value]) -> u64 {
 
 /// The properties that say what a command does, and are not secret.
 const COMMAND: [&str; 2] = ["command", "cwd"];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn values(text: &str) -> Vec<Value> {
+        json::parse(text).unwrap().as_list().unwrap().into()
+    }
+
+    #[test]
+    fn the_quick_hash_tells_types_and_boundaries_apart() {
+        let lists = [
+            r#"["ab", "c"]"#,
+            r#"["a", "bc"]"#,
+            r#"["1"]"#,
+            "[1]",
+            "[true]",
+            "[[1]]",
+            r#"[{"a": 1}]"#,
+            r#"[{"a": 2}]"#,
+        ];
+        let hashes = lists.map(|list| quick_hash(&values(list)));
+        for (at, hash) in hashes.iter().enumerate() {
+            assert!(!hashes[..at].contains(hash), "{}", lists[at]);
+        }
+    }
+
+    #[test]
+    fn the_stored_digest_is_that_of_earlier_releases() {
+        assert_eq!(short_digest(&values(r#"["command", "true"]"#)), "4dadc6");
+    }
+}
