@@ -73,15 +73,15 @@ impl Edit<'_> {
         if found.is_empty() && equal.is_empty() && !self.backrefs {
             return Ok([(self.new_place(file), Patch::InsertBefore(wanted.into()))].into());
         }
+        let chosen = self.choose(found, &equal, file);
+        let pattern = self.pattern.filter(|_| self.backrefs && !chosen.is_empty());
+        let expanded = pattern.map(|pattern| backrefs::expand_all(wanted, pattern, &chosen, file));
+        let expanded = expanded.transpose()?;
         let mut patches = Vec::new();
-        for at in self.choose(found, &equal, file) {
-            let old = lines::content(file.get(at));
-            let new = match self.pattern.filter(|_| self.backrefs) {
-                Some(pattern) => backrefs::expand(wanted, pattern, old)?,
-                None => wanted.into(),
-            };
-            if new.as_bytes() != old {
-                patches.push((at, Patch::Replace(new)));
+        for (index, &at) in chosen.iter().enumerate() {
+            let new = expanded.as_ref().map_or(wanted, |all| &all.new[index]);
+            if new.as_bytes() != lines::content(file.get(at)) {
+                patches.push((at, Patch::Replace(new.into())));
             }
         }
         Ok(patches)
@@ -388,6 +388,24 @@ mod tests {
         };
         assert_eq!(changed(&quiet(&once), "ro wait\n"), "ro wait a\\1\n");
         assert!(quiet(&always).apply(b"ro\n").is_err());
+    }
+
+    #[test]
+    fn groups_are_filled_in_anew_for_another_edit_or_content() {
+        let pattern = Pattern::new("^a(.)$").unwrap();
+        let mut file = Lines::of(&b"a1\n".to_vec().into(), 0);
+        let new = |line, file: &Lines| {
+            let edit = Edit {
+                pattern: Some(&pattern),
+                backrefs: true,
+                ..edit(line)
+            };
+            edit.preview(file).unwrap().1
+        };
+        assert_eq!(new(r"b\1", &file), b"b1\n");
+        assert_eq!(new(r"c\1", &file), b"c1\n");
+        file.replace(0, "a2");
+        assert_eq!(new(r"c\1", &file), b"c2\n");
     }
 
     #[test]

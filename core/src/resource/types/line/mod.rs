@@ -185,7 +185,7 @@ impl Resource for Line {
     }
 
     fn carry_out(&self, cx: &Context<'_, Self>, _: &Ensure, host: &mut dyn Host) -> Result<Done> {
-        self.check_preconditions(cx, &self.ensure, host)?;
+        self.require_writable(cx, host)?;
         let (file, edit) = (self.file(cx, host)?, self.edit_in(cx)?);
         if !file.exists {
             cx.cache.run.early_homes.note(&file.path, false, host);
@@ -215,27 +215,13 @@ impl Resource for Line {
         _: &Ensure,
         host: &dyn Host,
     ) -> Result<()> {
-        let path = self.path(cx);
-        let (file, edit) = (TextFile::at(path, host)?, self.edit_in(cx)?);
-        if !file.exists {
-            if !self.create {
-                let text = format!("file {path} does not exist: `create: true` creates it");
-                return Err(Error::invalid(text).lacking(LackKind::Path, path));
-            }
-            // The directory is not created, since its owner and mode are not known here.
-            let directory = path::parent(&file.path);
-            if host.stat_target(&directory)?.is_none() {
-                let text = format!("directory {directory} does not exist");
-                return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
-            }
-        }
-        self.privacy.require_closable(path, cx.cache, host)?;
+        self.require_writable(cx, host)?;
+        let edit = self.edit_in(cx)?;
         if edit.backrefs {
+            let file = TextFile::at(self.path(cx), host)?;
             edit.tried(&*file.document(cx.cache, host)?)?;
         }
-        self.validate
-            .as_ref()
-            .map_or(Ok(()), |validate| validate.require_program(host))
+        Ok(())
     }
 
     fn difference(
@@ -466,6 +452,29 @@ impl Interaction for Line {
 impl Line {
     fn path<'a>(&'a self, cx: &Context<'a, Self>) -> &'a str {
         self.path.as_deref().unwrap_or(&cx.common.name)
+    }
+
+    /// Checks all that a change needs, except for the edit itself.
+    fn require_writable(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<()> {
+        let path = self.path(cx);
+        let file = TextFile::at(path, host)?;
+        self.edit_in(cx)?;
+        if !file.exists {
+            if !self.create {
+                let text = format!("file {path} does not exist: `create: true` creates it");
+                return Err(Error::invalid(text).lacking(LackKind::Path, path));
+            }
+            // The directory is not created, since its owner and mode are not known here.
+            let directory = path::parent(&file.path);
+            if host.stat_target(&directory)?.is_none() {
+                let text = format!("directory {directory} does not exist");
+                return Err(Error::invalid(text).lacking(LackKind::Path, &directory));
+            }
+        }
+        self.privacy.require_closable(path, cx.cache, host)?;
+        self.validate
+            .as_ref()
+            .map_or(Ok(()), |validate| validate.require_program(host))
     }
 
     /// The file, with the attributes that it gets if it is new or must be closed.

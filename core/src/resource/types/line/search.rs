@@ -3,9 +3,11 @@
 //! When many resources search one file, it gets an index.
 
 use alloc::boxed::Box;
+use alloc::rc::Rc;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 
+use super::backrefs::Expanded;
 use super::index::{Index, Query};
 use crate::error::Result;
 use crate::resource::system::document::{Bytes, Document};
@@ -20,6 +22,8 @@ pub(super) struct Lines {
     pub(super) lines: Pieces,
     /// The last pattern with all its matches, since one resource asks several times.
     matched: RefCell<Option<(Pattern, Vec<usize>)>>,
+    /// The last result of `backrefs`, for the same reason.
+    pub(super) expanded: RefCell<Option<Rc<Expanded>>>,
     searches: Cell<usize>,
     index: OnceCell<Index>,
     /// The cached OpenSSH blocks, parsed for an unknown program, the server and the client.
@@ -49,6 +53,7 @@ impl Lines {
         Self {
             lines: Pieces::of_lines(file, skipped),
             matched: RefCell::default(),
+            expanded: RefCell::default(),
             searches: Cell::new(0),
             index: OnceCell::new(),
             blocks: Default::default(),
@@ -174,11 +179,13 @@ impl Lines {
             follow(&mut self.blocks, at, self.lines.get(at), b"");
         }
         self.matched.take();
+        self.expanded.take();
         self.lines.remove(numbers);
     }
 
     fn note_new(&mut self, at: usize, old: &[u8]) {
         self.matched.take();
+        self.expanded.take();
         follow(&mut self.blocks, at, old, self.lines.get(at));
         if let Some(index) = self.index.get_mut() {
             add(index, &self.lines, at);
