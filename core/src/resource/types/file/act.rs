@@ -222,12 +222,12 @@ pub(super) fn prepare(
         let text = format!("directory {parent} does not exist: `parents: true` creates it");
         return Err(Error::invalid(text).lacking(LackKind::Path, parent));
     }
-    let is_local = |source: &&Source<_>| source.address().is_none() && !wanted.is_tree();
-    if let Some(source) = wanted.source.as_ref().filter(is_local) {
+    if let Some(source) = wanted.local_file() {
         source_size(&source.0, host)?;
-        if let Some(checksum) = &wanted.checksum {
-            source.require_checksum(checksum, host)?;
-        }
+    }
+    // The copy verifies the checksum itself, but only after the backup and the parents are made.
+    if wanted.backup || !missing.is_empty() {
+        wanted.require_checksum(host)?;
     }
     if let Some(validate) = &wanted.validate {
         validate.require_program(host)?;
@@ -235,21 +235,24 @@ pub(super) fn prepare(
     Ok(attributes)
 }
 
-/// Asks the server for the source, so that a dry run reports one that does not exist.
+/// Examines the source for a dry run. A real run finds the same errors while it copies.
 ///
 /// # Errors
-/// The server does not have it.
-pub(super) fn find_download(
+/// The server does not have the source, or a local source has another checksum.
+pub(super) fn check_source(
     wanted: &File,
     path: &str,
     action: &Action,
     host: &dyn Host,
 ) -> Result<()> {
+    if !matches!(action, Action::Write { .. }) {
+        return Ok(());
+    }
     match wanted.source.as_ref().and_then(Source::address) {
-        Some(address) if matches!(action, Action::Write { .. }) => host
+        Some(address) => host
             .is_current(path, address, &wanted.request_headers())
             .map(drop),
-        _ => Ok(()),
+        None => wanted.require_checksum(host),
     }
 }
 
@@ -271,7 +274,9 @@ fn write(
         (None, Some(source)) => source.content(wanted, &headers, path, host),
         (None, None) => Content::Bytes(&[]),
     };
-    host.write_checked(path, content, attributes, check)
+    let written = host.write_checked(path, content, attributes, check);
+    // Report a wrong checksum as a dry run does, and not as a failure to write.
+    written.or_else(|error| wanted.require_checksum(host).and(Err(error)))
 }
 
 /// Changes a part of the file. The rest is read when the file is written, so that a change made

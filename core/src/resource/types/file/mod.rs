@@ -360,7 +360,7 @@ impl Resource for File {
                 .require_no_failure(&common.name, host)?;
         }
         act::prepare(self, &common.name, action, cx.cache, host)?;
-        act::find_download(self, &common.name, action, host)
+        act::check_source(self, &common.name, action, host)
     }
 
     fn difference(

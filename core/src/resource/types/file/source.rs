@@ -72,19 +72,28 @@ impl Source<Text> {
             limit: download::limit(&self.0, wanted.max_size.as_ref(), path, host),
         })
     }
-
-    /// Fails if a local source does not match the expected checksum.
-    pub(super) fn require_checksum(&self, wanted: &Digest, host: &dyn Host) -> Result<()> {
-        let (found, wanted) = (host.digest(&self.0)?, wanted.as_str());
-        if found == wanted {
-            return Ok(());
-        }
-        let text = format!("the checksum of {} is {found}, not {wanted}", self.0);
-        Err(Error::invalid(text).about("checksum"))
-    }
 }
 
 impl File {
+    /// The source, if it is a single file of this machine.
+    pub(super) fn local_file(&self) -> Option<&Source<Text>> {
+        let source = self.source.as_ref();
+        source.filter(|source| source.address().is_none() && !self.is_tree())
+    }
+
+    /// Fails if a local source does not match `checksum`.
+    pub(super) fn require_checksum(&self, host: &dyn Host) -> Result<()> {
+        let (Some(Source(source)), Some(wanted)) = (self.local_file(), &self.checksum) else {
+            return Ok(());
+        };
+        let (found, wanted) = (host.digest(source)?, wanted.as_str());
+        if found == wanted {
+            return Ok(());
+        }
+        let text = format!("the checksum of {source} is {found}, not {wanted}");
+        Err(Error::invalid(text).about("checksum"))
+    }
+
     /// Drops the slips of a content that is not written, such as a token for the first run.
     pub(super) fn excuse_unwritten(&self, common: &Common, env: &Env<'_>) {
         let slips = &env.world().slips;
