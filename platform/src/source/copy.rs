@@ -271,6 +271,10 @@ impl Read for Copying<'_> {
                 format!("{name} is larger than {limit} bytes: free some space, or set `max_size`");
             return Err(std::io::Error::other(Error::limit(text)));
         }
+        // The digest of a local file without a checksum has no use.
+        if self.wanted.digest.is_none() && !self.input.is_download() {
+            return Ok(count);
+        }
         self.sum.update(&out[..count]);
         if count > 0 || out.is_empty() {
             return Ok(count);

@@ -8,6 +8,7 @@
 use alloc::string::String;
 use core::cell::Cell;
 
+use super::record::Release;
 use super::{Archive, Digest, Step, read, record};
 use crate::error::Result;
 use crate::host::{
@@ -16,7 +17,7 @@ use crate::host::{
 use crate::resource::property::Mode;
 use crate::resource::system::owner::Inherited;
 use crate::resource::system::{download, owner, paths};
-use crate::resource::{Done, RunCache};
+use crate::resource::{Context, Done, RunCache};
 use crate::text::address::is_remote;
 
 impl Archive {
@@ -27,14 +28,30 @@ impl Archive {
         })
     }
 
+    /// Carries out [`Step::Download`] and [`Step::Extract`]. Returns the main unpacked file.
+    pub(super) fn install(
+        &self,
+        cx: &Context<'_, Self>,
+        steps: &[Step],
+        release: &Release,
+        host: &mut dyn Host,
+        done: &mut Done,
+    ) -> Result<Option<String>> {
+        let (path, is_download) = (&*cx.common.name, steps.contains(&Step::Download));
+        if is_download && !self.is_downloaded(path, cx.cache, host)? {
+            return self.download(path, steps, release, host, done);
+        }
+        record::begin(self, path, release, host);
+        let main = self.unpack(path, Source::File(path), host)?;
+        if is_download {
+            host.set_attributes(path, &self.attributes(host)?)?;
+        }
+        Ok(main)
+    }
+
     /// Whether only `creates` is missing, and the archive is still that of the server. A wrong
     /// `creates` would otherwise cause a download in each run.
-    pub(super) fn is_downloaded(
-        &self,
-        path: &str,
-        cache: &RunCache,
-        host: &dyn Host,
-    ) -> Result<bool> {
+    fn is_downloaded(&self, path: &str, cache: &RunCache, host: &dyn Host) -> Result<bool> {
         let url = self.url.as_str();
         let may_ask = self.checksum.is_none() && !self.cleanup && is_remote(url);
         let Some(creates) = self.creates.as_deref().filter(|_| may_ask) else {
@@ -50,10 +67,11 @@ impl Archive {
 
     /// Downloads the archive, and unpacks it if `extract_parent` is set. Returns the main unpacked
     /// file: the file in `creates`, or else the largest executable.
-    pub(super) fn download(
+    fn download(
         &self,
         path: &str,
         steps: &[Step],
+        release: &Release,
         host: &mut dyn Host,
         done: &mut Done,
     ) -> Result<Option<String>> {
@@ -65,7 +83,7 @@ impl Archive {
             limit: download::limit(self.url.as_str(), self.max_size.as_ref(), path, host),
         };
         if steps.contains(&Step::CleanUp) {
-            record::begin(self, path, host);
+            record::begin(self, path, release, host);
             let beside = path;
             return self.unpack(path, Source::Download { download, beside }, host);
         }
@@ -74,7 +92,7 @@ impl Archive {
             main.set(self.unpack(path, Source::File(new), host)?);
             // The in-progress marker is not needed earlier: a run that is killed before the archive
             // is renamed into place is retried anyway.
-            record::begin(self, path, host);
+            record::begin(self, path, release, host);
             Ok(())
         };
         let mut attributes = self.attributes(host)?;
@@ -88,7 +106,7 @@ impl Archive {
         Ok(main.take())
     }
 
-    pub(super) fn unpack(
+    fn unpack(
         &self,
         path: &str,
         archive: Source<'_>,

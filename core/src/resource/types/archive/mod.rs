@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::error::{Error, LackKind, Result};
-use crate::host::{Archive as Source, FileKind, Files, Host, Stat};
+use crate::host::{FileKind, Files, Host, Stat};
 use crate::render::Env;
 use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
@@ -37,6 +37,7 @@ mod record;
 use crate::resource::system::download::Digest;
 use brought::Need;
 pub(crate) use read::ArchiveUrl;
+use record::Release;
 
 properties! {
     /// Downloads an archive and unpacks it.
@@ -162,43 +163,11 @@ impl Resource for Archive {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let path = &*cx.common.name;
-        let found = host.stat(path)?;
-        let is_file = matches!(&found, Some(found) if found.kind == FileKind::Regular);
-        let digest = match &self.checksum {
-            Some(_) if is_file && self.ensure == Ensure::Present => Some(host.digest(path)?),
-            _ => None,
-        };
-        let creates = self.creates.as_deref().map(|path| host.stat_target(path));
-        let id = |name: &Option<Text>, find: &dyn Fn(&str) -> Result<Option<u32>>| {
-            let name = name.as_deref().filter(|_| self.ensure == Ensure::Present);
-            name.map_or(Ok(None), find)
-        };
-        let parent = self
-            .extract_parent
-            .as_deref()
-            .map(|path| host.stat_target(path));
-        let has_no_directory = matches!(parent.transpose()?, Some(None));
-        let is_right = digest.as_deref() == self.checksum.as_ref().map(Digest::as_str);
-        let need = if self.ensure == Ensure::Present && is_file && is_right && !has_no_directory {
-            brought::need(self, path, cx.cache, host)?
-        } else {
-            Need::Nothing
-        };
-        Ok(State {
-            need,
-            is_outdated: self.ensure == Ensure::Present
-                && (record::is_outdated(self, path, cx.cache, host)?
-                    || brought::is_other_release(self, path, cx.cache, host)?),
-            has_no_directory,
-            found,
-            digest,
-            is_created: creates.transpose()?.map(|created| created.is_some()),
-            ids: (
-                id(&self.owner, &|name| host.user(name))?,
-                id(&self.group, &|name| host.group(name))?,
-            ),
-        })
+        let (path, mut seen) = (&*cx.common.name, self.observe_files(cx, host)?);
+        seen.is_outdated = self.ensure == Ensure::Present
+            && (record::is_outdated(self, path, cx.cache, host)?
+                || brought::is_other_release(self, path, cx.cache, host)?);
+        Ok(seen)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Vec<Step>> {
@@ -225,7 +194,6 @@ impl Resource for Archive {
     ) -> Result<Done> {
         let path = &*cx.common.name;
         let mut done = Done::default();
-        let mut main = None;
         if self.ensure == Ensure::Present {
             // The stored archive shows the old owner, so it changes last.
             if steps == &[Step::SetAttributes] || record::exists(path, cx.cache, host)? {
@@ -235,28 +203,21 @@ impl Resource for Archive {
                 (cx.cache.run.early_homes).note(new, self.owner.is_some(), host);
             }
         }
-        for step in steps {
-            match step {
-                Step::Remove | Step::CleanUp => host.remove(path)?,
-                Step::Download if self.is_downloaded(path, cx.cache, host)? => {
-                    record::begin(self, path, host);
-                    main = self.unpack(path, Source::File(path), host)?;
-                    host.set_attributes(path, &self.attributes(host)?)?;
-                }
-                Step::Download => main = self.download(path, steps, host, &mut done)?,
-                // The download step has already unpacked the archive.
-                Step::Extract if steps.contains(&Step::Download) => {}
-                Step::Extract => {
-                    record::begin(self, path, host);
-                    main = self.unpack(path, Source::File(path), host)?;
-                }
-                Step::SetAttributes => {
-                    done.had_no_effect = !host.set_attributes(path, &self.attributes(host)?)?;
-                }
-            }
-        }
         let is_new = steps.contains(&Step::Download) || steps.contains(&Step::Extract);
-        if is_new && let Err(error) = record::finish(self, path, main.as_deref(), host) {
+        let release = is_new.then(|| Release::of(self, host));
+        let main = match &release {
+            Some(release) => self.install(cx, steps, release, host, &mut done)?,
+            None => None,
+        };
+        if steps.contains(&Step::SetAttributes) {
+            done.had_no_effect = !host.set_attributes(path, &self.attributes(host)?)?;
+        }
+        if steps.contains(&Step::Remove) || steps.contains(&Step::CleanUp) {
+            host.remove(path)?;
+        }
+        if let Some(release) = release
+            && let Err(error) = record::finish(self, path, release, main.as_deref(), host)
+        {
             done.warnings
                 .push(format!("a change of `url` may go unnoticed: {error}"));
         }
@@ -265,10 +226,7 @@ impl Resource for Archive {
 
     fn verify(&self, cx: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
         // Ignore an outdated record: a failure to write it was already reported as a warning.
-        let seen = State {
-            is_outdated: false,
-            ..self.observe(cx, host)?
-        };
+        let seen = self.observe_files(cx, host)?;
         match (self.creates.as_deref(), seen.is_created) {
             (Some(creates), Some(false)) if self.ensure == Ensure::Present => {
                 Err(Error::invalid(format!(
@@ -496,6 +454,45 @@ impl Step {
 }
 
 impl Archive {
+    /// The state without [`State::is_outdated`], for which a local source would be read.
+    fn observe_files(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
+        let path = &*cx.common.name;
+        let found = host.stat(path)?;
+        let is_file = matches!(&found, Some(found) if found.kind == FileKind::Regular);
+        let digest = match &self.checksum {
+            Some(_) if is_file && self.ensure == Ensure::Present => Some(host.digest(path)?),
+            _ => None,
+        };
+        let creates = self.creates.as_deref().map(|path| host.stat_target(path));
+        let id = |name: &Option<Text>, find: &dyn Fn(&str) -> Result<Option<u32>>| {
+            let name = name.as_deref().filter(|_| self.ensure == Ensure::Present);
+            name.map_or(Ok(None), find)
+        };
+        let parent = self
+            .extract_parent
+            .as_deref()
+            .map(|path| host.stat_target(path));
+        let has_no_directory = matches!(parent.transpose()?, Some(None));
+        let is_right = digest.as_deref() == self.checksum.as_ref().map(Digest::as_str);
+        let need = if self.ensure == Ensure::Present && is_file && is_right && !has_no_directory {
+            brought::need(self, path, cx.cache, host)?
+        } else {
+            Need::Nothing
+        };
+        Ok(State {
+            need,
+            is_outdated: false,
+            has_no_directory,
+            found,
+            digest,
+            is_created: creates.transpose()?.map(|created| created.is_some()),
+            ids: (
+                id(&self.owner, &|name| host.user(name))?,
+                id(&self.group, &|name| host.group(name))?,
+            ),
+        })
+    }
+
     /// The steps that are needed to download and unpack the archive.
     fn steps(&self, seen: &State) -> Vec<Step> {
         let archive = seen

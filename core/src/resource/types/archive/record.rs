@@ -65,6 +65,25 @@ impl<'a> Record<'a> {
     }
 }
 
+/// The result of [`wanted_digest`] before an archive is fetched, so that it is computed only once.
+pub(super) struct Release(Result<Option<String>>);
+
+impl Release {
+    pub(super) fn of(wanted: &Archive, host: &dyn Host) -> Self {
+        Self(wanted_digest(wanted, host))
+    }
+
+    /// The content of the in-progress marker. It identifies the release, so that a failed download
+    /// does not make the previous release look incomplete.
+    fn identity(&self, wanted: &Archive) -> String {
+        match &self.0 {
+            Ok(Some(digest)) => digest.clone(),
+            // Ignore an unreadable source here; the download reports the error.
+            Ok(None) | Err(_) => address_hash(wanted),
+        }
+    }
+}
+
 /// The line of the latest record for each key.
 #[derive(Default)]
 struct Latest {
@@ -109,7 +128,7 @@ pub(super) fn is_outdated(
     // Ignore permission errors: an unreadable state directory belongs to another user, so it cannot
     // hold this user's in-progress marker.
     let mark = unless_refused(host.read_unfollowed(&mark, LARGEST))?;
-    if mark.is_some_and(|mark| mark == identity(wanted, host).as_bytes()) {
+    if mark.is_some_and(|mark| mark == Release::of(wanted, host).identity(wanted).as_bytes()) {
         return Ok(true);
     }
     let records = unless_refused(cache.parsed(&file, host, &Latest::parse))?.unwrap_or_default();
@@ -184,9 +203,9 @@ fn latest_place(name: &str, cache: &RunCache, host: &dyn Host) -> Result<Option<
 }
 
 /// Writes an in-progress marker, so that the work is retried if ccm is killed before [`finish`].
-pub(super) fn begin(wanted: &Archive, name: &str, host: &mut dyn Host) {
+pub(super) fn begin(wanted: &Archive, name: &str, release: &Release, host: &mut dyn Host) {
     if let Some(mark) = mark(name, host) {
-        let identity = identity(wanted, host);
+        let identity = release.identity(wanted);
         // Ignore the error, so that a read-only state directory does not prevent the download.
         // `finish` reports it.
         let _ = host.write_state(&mark, identity.as_bytes());
@@ -200,18 +219,25 @@ pub(super) fn begin(wanted: &Archive, name: &str, host: &mut dyn Host) {
 pub(super) fn finish(
     wanted: &Archive,
     name: &str,
+    release: Release,
     main: Option<&str>,
     host: &mut dyn Host,
 ) -> Result<()> {
-    add(wanted, name, main, host)?;
+    add(wanted, name, release, main, host)?;
     mark(name, host).map_or(Ok(()), |mark| host.remove(&mark))
 }
 
-fn add(wanted: &Archive, name: &str, main: Option<&str>, host: &mut dyn Host) -> Result<()> {
+fn add(
+    wanted: &Archive,
+    name: &str,
+    release: Release,
+    main: Option<&str>,
+    host: &mut dyn Host,
+) -> Result<()> {
     let Some(file) = file(host).filter(|_| !name.contains(['\n', '\r'])) else {
         return Ok(());
     };
-    let digest = match wanted_digest(wanted, host)? {
+    let digest = match release.0? {
         Some(digest) => digest,
         None if wanted.cleanup => String::new(),
         None => host.digest(name)?,
@@ -240,14 +266,6 @@ fn file(host: &dyn Host) -> Option<String> {
 
 fn mark(name: &str, host: &dyn Host) -> Option<String> {
     Some(format!("{}.{}", file(host)?, hash(name)))
-}
-
-/// The content of the in-progress marker. It identifies the release, so that a failed download does
-/// not make the previous release look incomplete.
-fn identity(wanted: &Archive, host: &dyn Host) -> String {
-    // Ignore an unreadable source here; the download reports the error.
-    let digest = wanted_digest(wanted, host).unwrap_or(None);
-    digest.unwrap_or_else(|| address_hash(wanted))
 }
 
 /// The text of all records.
