@@ -104,14 +104,14 @@ impl Undo {
             reject(run, &record.reason().unwrap_or(Reason::Requested))?;
         }
         // Close the journal, which would prevent the disk from being remounted read-only.
-        drop(record);
+        let checked = record.close();
         Watcher::end_command_of(run, host);
         // Retry if the run's state changes concurrently: the watcher may start the undo, or the
         // trial may be confirmed.
         while let Some(run) = Run::find(number).filter(|run| run.state != State::Undone)
             && !reject(run, &Reason::Requested)?
         {}
-        let is_complete = back::roll_back(number, RollbackCause::Later, console)?;
+        let is_complete = back::roll_back(number, RollbackCause::Later, checked, console)?;
         if let Some(record) = Record::unreported() {
             // If this fails, the next call reports the undo again.
             let _ = record.set_reported();

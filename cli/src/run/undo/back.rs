@@ -13,7 +13,7 @@ use ccm_core::resource::service::Hook;
 use ccm_core::resource::service::boot;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Run, State, boot_script, etc, remove_leftovers};
+use ccm_platform::journal::{Checked, Run, State, boot_script, etc, remove_leftovers};
 use ccm_platform::remote::boot_copy;
 use ccm_platform::watcher::{Verdict, Watcher};
 
@@ -55,14 +55,19 @@ pub(crate) enum RollbackCause {
 }
 
 /// Undoes a run that is marked for undo. Returns whether everything was restored.
-pub(crate) fn roll_back(number: u64, cause: RollbackCause, console: &Console) -> Result<bool> {
+pub(crate) fn roll_back(
+    number: u64,
+    cause: RollbackCause,
+    checked: Checked,
+    console: &Console,
+) -> Result<bool> {
     let run = find(number)?;
     require_for_undo(run)?;
     // Declare `_disks` before `_claim`, so that it is dropped later: a disk cannot be remounted
     // read-only while a replaced file is still open.
     let _disks = (run.state == State::Undoing).then(|| Disks::for_state(console));
     let _claim = run.claim();
-    let is_complete = roll_back_claimed(number, cause, console);
+    let is_complete = roll_back_claimed(number, cause, checked, console);
     hand_over(console);
     is_complete
 }
@@ -75,11 +80,12 @@ fn find(number: u64) -> Result<Run> {
 pub(super) fn roll_back_claimed(
     number: u64,
     cause: RollbackCause,
+    checked: Checked,
     console: &Console,
 ) -> Result<bool> {
     let mut run = find(number)?;
     panic::set_outlook(Outlook::Undoing(number));
-    let record = Record::read(run).and_then(|it| complete(it, cause, console));
+    let record = Record::read_after(run, checked).and_then(|it| complete(it, cause, console));
     let open = record.as_ref().ok().filter(|_| run.state == State::Undoing);
     let mut disks = open.map(|it| Disks::for_undo(it, true, console));
     if run.state == State::Undoing {
@@ -429,7 +435,7 @@ pub(crate) fn watch(number: u64, is_at_boot: bool, host: &Linux, console: &Conso
     } else {
         RollbackCause::Watched
     };
-    roll_back(number, cause, console).map(|_| boot_copy::remove())
+    roll_back(number, cause, Checked::default(), console).map(|_| boot_copy::remove())
 }
 
 fn is_stopped(host: &Linux) -> bool {

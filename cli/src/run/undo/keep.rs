@@ -9,7 +9,7 @@ use ccm_core::host::{Accounts, Processes};
 use ccm_core::remote::Message;
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Run, State, etc, reserve};
+use ccm_platform::journal::{Checked, Run, State, etc, reserve};
 use ccm_platform::lock::RunLock;
 use ccm_platform::remote::received;
 use ccm_platform::watcher::{self, Progress, Watcher};
@@ -169,7 +169,8 @@ impl Setup<'_> {
         {
             let run = Run::all().unwrap_or_default().pop();
             let run = run.filter(|it| it.state == State::Running);
-            let record = run.and_then(|it| Record::read(it).ok());
+            let record =
+                run.and_then(|run| Record::read_after(run, self.host.checked_journal()).ok());
             open_journal.unread = session.unread(record.as_ref().map(|it| &it.changes), &self.host);
             open_journal.has_reboot = session.has_reboot();
             if let Some(record) = record {
@@ -243,10 +244,13 @@ impl Setup<'_> {
 
     fn decide(&mut self, open_journal: &OpenJournal, summary: &Summary) -> Result<()> {
         let policy = open_journal.policy;
+        let checked = self.host.checked_journal();
         let (writer, console) = (self.host.take_journal(), self.console);
         let (time, stop) = (self.options.undo.confirm_within, self.host.stop_requested());
         let run = writer.as_ref().and_then(|writer| writer.run());
-        let record = run.map(Record::read).transpose()?;
+        let record = run
+            .map(|run| Record::read_after(run, checked))
+            .transpose()?;
         if time.is_some()
             && record
                 .as_ref()
@@ -288,7 +292,12 @@ impl Setup<'_> {
             .send(Message::Undone(reason.as_str().as_bytes()));
         // Keep the journal locked during the undo, so that the watcher does not take over: it does
         // not know which values are secret.
-        let result = back::roll_back_claimed(run.number, RollbackCause::AtOnce, console);
+        let result = back::roll_back_claimed(
+            run.number,
+            RollbackCause::AtOnce,
+            Checked::default(),
+            console,
+        );
         drop(writer);
         result.map(drop)
     }

@@ -9,7 +9,7 @@ use ccm_core::text::secret::{Secrets, hide_credentials};
 use ccm_core::text::time::Timestamp;
 use ccm_core::value::{Map, Value};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Contents, Run, State, boot_script};
+use ccm_platform::journal::{Checked, Contents, Run, State, boot_script};
 use ccm_platform::login::Login;
 use ccm_platform::remote::received;
 use ccm_platform::supervisor;
@@ -134,9 +134,14 @@ pub(super) fn boot_id() -> String {
 
 impl Record {
     /// Reads a run's journal, retrying if the run's state has changed since it was looked up.
-    pub(crate) fn read(mut run: Run) -> Result<Self> {
+    pub(crate) fn read(run: Run) -> Result<Self> {
+        Self::read_after(run, Checked::default())
+    }
+
+    /// As [`Record::read`], for a journal that this process has written or read before.
+    pub(super) fn read_after(mut run: Run, mut checked: Checked) -> Result<Self> {
         let contents = loop {
-            match run.read() {
+            match run.read(std::mem::take(&mut checked)) {
                 Ok(contents) => break contents,
                 Err(error) => run = Run::find(run.number).filter(|it| *it != run).ok_or(error)?,
             }
@@ -147,6 +152,11 @@ impl Record {
             contents,
             is_completed: false,
         })
+    }
+
+    /// Closes the journal, and frees its entries.
+    pub(crate) fn close(self) -> Checked {
+        self.contents.close()
     }
 
     /// Adds to the journal how the run has left the machine.
@@ -176,7 +186,7 @@ impl Record {
     pub(super) fn changed_sites(&self) -> Option<String> {
         // No other run starts while this one is open.
         let if_unknown = !self.was_rejected_while_open();
-        let changed = |path: &String| self.contents.changed_since(if_unknown).contains(&&**path);
+        let changed = |path: &String| self.contents.has_path_changed(path, if_unknown);
         retire::record_path(&Linux::new()).filter(changed)
     }
 

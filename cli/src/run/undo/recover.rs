@@ -6,7 +6,7 @@ use ccm_core::engine::undo::{OpenRun, Phase, Recovery};
 use ccm_core::error::{Cause, Kind};
 use ccm_core::{Error, Result};
 use ccm_platform::Linux;
-use ccm_platform::journal::{Run, State, boot_script};
+use ccm_platform::journal::{Checked, Run, State, boot_script};
 use ccm_platform::lock::{self, RunLock};
 use ccm_platform::watcher::Watcher;
 use ccm_platform::writable::remount;
@@ -91,7 +91,7 @@ fn close(mut run: Run, console: &Console) -> Result<()> {
         } else {
             RollbackCause::Later
         };
-        back::roll_back(number, cause, console)?;
+        back::roll_back(number, cause, Checked::default(), console)?;
     }
     Ok(())
 }

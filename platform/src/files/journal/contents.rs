@@ -9,11 +9,12 @@ use ccm_core::engine::undo::{Changes, Stored, is_for_login};
 use ccm_core::value::{NameMap, Value};
 
 use super::boot_script;
+use super::checked::Checked;
 use super::etc::in_use::InUse;
 use super::format::{Loaded, Place, Records};
 use super::owners;
 use super::seal::Seal;
-use super::version::{self, Detail};
+use super::version::Detail;
 use crate::os::errno::io_fault;
 use crate::read_up_to;
 
@@ -24,6 +25,7 @@ pub(super) const REWRITTEN: &str = "rewritten";
 pub struct Contents {
     file: File,
     records: Records,
+    checked: Checked,
     /// The index of the first entry for each path. Few undos need it.
     first: OnceCell<NameMap<usize>>,
     pub(super) seal: Seal,
@@ -42,6 +44,7 @@ pub(super) struct Saved<'a> {
     /// The entry without its path.
     pub(super) entry: Stored<'a>,
     pub(super) place: Place,
+    pub(super) checked: &'a Checked,
 }
 
 impl Saved<'_> {
@@ -54,16 +57,20 @@ impl Saved<'_> {
             Detail::Attributes
         };
         let place = self.place;
-        version::matches(self.path, detail, Some(place.length), &place.fingerprint)
+        self.checked
+            .matches(self.path, detail, Some(place.length), &place.fingerprint)
     }
 }
 
 impl Contents {
-    pub(super) fn read(file: File, path: &str) -> Result<Self> {
-        let records = Records::read(&file).map_err(|error| io_fault("read", path, &error))?;
+    pub(super) fn read(file: File, path: &str, mut checked: Checked) -> Result<Self> {
+        let records = Records::read(&file, checked.prefix);
+        let records = records.map_err(|error| io_fault("read", path, &error))?;
+        checked.prefix = records.verified();
         let mut contents = Self {
             file,
             records,
+            checked,
             first: OnceCell::new(),
             seal: Seal::default(),
             of_commands: NameMap::default(),
@@ -90,6 +97,12 @@ impl Contents {
             }
         }
         Ok(contents)
+    }
+
+    /// Closes the journal. [`super::Run::read`] takes the result.
+    #[must_use]
+    pub fn close(self) -> Checked {
+        self.checked
     }
 
     /// All entries. The first is the header; those of saved paths have the key `path`.
@@ -162,6 +175,7 @@ impl Contents {
             kind: entry.text("kind")?,
             entry,
             place,
+            checked: &self.checked,
         })
     }
 
@@ -185,15 +199,23 @@ impl Contents {
     /// and `if_unknown` decides whether such paths are listed.
     #[must_use]
     pub fn changed_since(&self, if_unknown: bool) -> Vec<&str> {
-        let differs = |(at, saved): (usize, Saved<'_>)| {
-            !self.seal.matches(at, saved.path).unwrap_or(!if_unknown) && !saved.is_as_before()
-        };
-        let all = (0..self.count()).filter_map(|at| Some((at, self.saved(at)?)));
-        let all =
-            all.filter(|(_, saved)| !matches!(saved.kind, "kernel" | "trigger" | owners::KIND));
-        all.filter(|it| !super::etc::is_account_backup(it.1.path) && differs(*it))
-            .map(|(_, it)| it.path)
-            .collect()
+        let changed = (0..self.count()).filter(|at| self.has_changed(*at, if_unknown));
+        changed.filter_map(|at| self.path(at)).collect()
+    }
+
+    /// Whether [`Contents::changed_since`] lists this path.
+    #[must_use]
+    pub fn has_path_changed(&self, path: &str, if_unknown: bool) -> bool {
+        (0..self.count()).any(|at| self.path(at) == Some(path) && self.has_changed(at, if_unknown))
+    }
+
+    fn has_changed(&self, at: usize, if_unknown: bool) -> bool {
+        self.saved(at).is_some_and(|saved| {
+            !matches!(saved.kind, "kernel" | "trigger" | owners::KIND)
+                && !super::etc::is_account_backup(saved.path)
+                && !self.seal.matches(at, saved).unwrap_or(!if_unknown)
+                && !saved.is_as_before()
+        })
     }
 
     /// The content saved in entry `at`, if it is a regular file of at most `limit` bytes.

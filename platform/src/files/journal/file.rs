@@ -12,7 +12,7 @@ use rustix::io::Errno;
 
 use super::boot_script::{self, Task};
 use super::contents::REWRITTEN;
-use super::format::{self, Record};
+use super::format::{self, Fingerprint, Prefix, Record};
 use super::limits::{Limits, Quota};
 use super::memory::Memory;
 use super::reserve;
@@ -33,6 +33,8 @@ pub(super) struct JournalFile {
     pub(super) progress: Option<Progress>,
     file: File,
     length: u64,
+    /// The digest of the latest record.
+    last: Fingerprint,
     quota: Quota,
     older: OlderRuns,
     /// What was saved of each path, by [`key_of`].
@@ -86,6 +88,7 @@ impl JournalFile {
                 run,
                 file,
                 length: start.len() as u64,
+                last: Fingerprint::default(),
                 quota: Quota::new(limits, &directory()?, space),
                 older,
                 saved: PathMap::default(),
@@ -102,6 +105,14 @@ impl JournalFile {
             let _ = run.remove();
             error.doing("starting the journal")
         })
+    }
+
+    /// The records that were written so far.
+    pub(super) fn written(&self) -> Prefix {
+        Prefix {
+            end: self.length,
+            last: self.last,
+        }
     }
 
     /// Checks that all paths fit before saving any. A refused save then neither fills the journal
@@ -230,6 +241,7 @@ impl JournalFile {
             Ok(digest) => digest,
             Err(error) => return Err(io_fault("write", self.run.path()?, &error)),
         };
+        self.last = digest;
         let Some(task) = task else { return Ok(()) };
         // The task points into the journal, so the record must be on the disk first.
         self.is_flushed = false;

@@ -13,6 +13,7 @@
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::os::unix::fs::FileExt;
 
 use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
@@ -133,6 +134,23 @@ pub(super) struct Loaded {
     pub(super) place: Place,
 }
 
+/// The start of a journal, which this process has written or verified.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Prefix {
+    pub(super) end: u64,
+    /// The digest of the record before `end`.
+    pub(super) last: Fingerprint,
+}
+
+impl Prefix {
+    /// Whether a journal still has this start. An undo replaces the journal.
+    fn is_in(self, file: &File) -> bool {
+        let mut found = Fingerprint::default();
+        let at = self.end.checked_sub(found.len() as u64);
+        at.is_some_and(|at| file.read_exact_at(&mut found, at).is_ok()) && found == self.last
+    }
+}
+
 /// The records of a journal.
 #[derive(Default)]
 pub(super) struct Records {
@@ -142,22 +160,44 @@ pub(super) struct Records {
     pub(super) end: u64,
     /// Whether a record before `end` is corrupt.
     pub(super) is_damaged: bool,
+    /// The offset of the record before `end`.
+    last_start: u64,
 }
 
 impl Records {
-    pub(super) fn read(file: &File) -> io::Result<Self> {
-        Self::scan(file, true)
+    /// Reads all entries. The contents in the `verified` start are not read.
+    pub(super) fn read(file: &File, verified: Prefix) -> io::Result<Self> {
+        let trusted = if verified.is_in(file) {
+            verified.end
+        } else {
+            0
+        };
+        Self::scan(file, trusted, true)
     }
 
-    /// Finds [`Records::end`] without loading all entries.
+    /// Finds [`Records::end`]. Only the last record is verified, unless it is torn.
     pub(super) fn end_of(file: &File) -> io::Result<u64> {
-        Ok(Self::scan(file, false)?.end)
+        let last_start = Self::scan(file, u64::MAX, false)?.last_start;
+        match Self::scan(file, last_start, false)?.end {
+            end if end > last_start => Ok(end),
+            _ => Ok(Self::scan(file, 0, false)?.end),
+        }
     }
 
-    fn scan(mut file: &File, keeps_entries: bool) -> io::Result<Self> {
+    /// The start of the journal that need not be verified again.
+    pub(super) fn verified(&self) -> Prefix {
+        let last = self.all.iter().next_back().filter(|_| !self.is_damaged);
+        last.map_or_else(Prefix::default, |record| Prefix {
+            end: self.end,
+            last: record.place.fingerprint,
+        })
+    }
+
+    /// Walks through the records. Those that end at or before `trusted` count as intact.
+    fn scan(file: &File, trusted: u64, keeps_entries: bool) -> io::Result<Self> {
         let size = file.metadata()?.len();
-        // Each further type of reader would add a kilobyte of code.
-        let mut from = io::BufReader::new(&mut file as &mut dyn Read);
+        let mut from = io::BufReader::new(file);
+        from.rewind()?;
         let mut bytes = Vec::new();
         read_up_to(MAGIC.len() as u64, &mut from, &mut bytes)?;
         if bytes != MAGIC {
@@ -175,24 +215,29 @@ impl Records {
             }
             bytes.clear();
             read_up_to(entry_length, &mut from, &mut bytes)?;
-            let fingerprint = copy(&bytes, &mut from, length, &mut io::sink())?;
-            let mut stored = [0; 32];
-            from.read_exact(&mut stored)?;
             let next = at + FRAME + entry_length + length;
-            let text = String::from_utf8_lossy(&bytes).into_owned();
-            if stored == fingerprint
-                && let Ok(entry) = json::read(&Source::internal(text))
-            {
+            let computed = if next <= trusted {
+                from.seek_relative(length.cast_signed())?;
+                None
+            } else {
+                Some(copy(&bytes, &mut from, length, &mut io::sink())?)
+            };
+            let mut fingerprint = Fingerprint::default();
+            from.read_exact(&mut fingerprint)?;
+            let mut is_intact = computed.is_none_or(|computed| computed == fingerprint);
+            if is_intact && keeps_entries {
+                let place = Place {
+                    start: at + 16 + entry_length,
+                    length,
+                    fingerprint,
+                };
+                let text = String::from_utf8_lossy(&bytes).into_owned();
+                let entry = json::read(&Source::internal(text));
+                is_intact = entry.map(|entry| records.add(entry, place)).is_ok();
+            }
+            if is_intact {
                 records.is_damaged |= at != records.end;
-                if keeps_entries {
-                    let place = Place {
-                        start: at + 16 + entry_length,
-                        length,
-                        fingerprint,
-                    };
-                    records.add(entry, place);
-                }
-                records.end = next;
+                (records.last_start, records.end) = (at, next);
             }
             at = next;
         }
@@ -247,9 +292,48 @@ mod tests {
     }
 
     fn read(bytes: &[u8]) -> io::Result<Records> {
+        Records::read(&file(bytes), Prefix::default())
+    }
+
+    fn file(bytes: &[u8]) -> File {
         let folder = Folder::new();
-        folder.file("journal", bytes);
-        Records::read(&File::open(folder.path("journal")).unwrap())
+        File::open(folder.file("journal", bytes)).unwrap()
+    }
+
+    /// A journal of one saved file, and the offset of a byte of its content.
+    fn with_content(text: &str) -> (Vec<u8>, usize) {
+        let mut bytes = MAGIC.to_vec();
+        let record = Record::with_bytes(&"file".into(), text.repeat(20_000).into());
+        record.write(&mut bytes).unwrap();
+        (bytes, 10_000)
+    }
+
+    #[test]
+    fn only_the_records_after_the_verified_start_are_verified() {
+        let (mut bytes, inside) = with_content("a");
+        let verified = read(&bytes).unwrap().verified();
+        bytes.extend_from_within(MAGIC.len()..);
+        let count = |bytes: &[u8]| Records::read(&file(bytes), verified).unwrap().all.len();
+        bytes[inside] ^= 1;
+        assert_eq!(count(&bytes), 2);
+        bytes[verified.end as usize + inside] ^= 1;
+        assert_eq!(count(&bytes), 1);
+    }
+
+    #[test]
+    fn a_journal_that_was_replaced_is_verified_again() {
+        let verified = read(&with_content("a").0).unwrap().verified();
+        let (mut other, inside) = with_content("b");
+        other[inside] ^= 1;
+        assert_eq!(Records::read(&file(&other), verified).unwrap().all.len(), 0);
+    }
+
+    #[test]
+    fn the_end_comes_before_several_torn_records() {
+        let (mut bytes, inside) = with_content("a");
+        bytes[inside] ^= 1;
+        bytes.extend_from_within(MAGIC.len()..);
+        assert_eq!(Records::end_of(&file(&bytes)).unwrap(), MAGIC.len() as u64);
     }
 
     #[test]
@@ -261,6 +345,7 @@ mod tests {
             for torn in [&whole[..length], &zeros] {
                 let records = read(torn).unwrap();
                 assert_eq!(entries_of(&records), entries[..1]);
+                assert_eq!(Records::end_of(&file(torn)).unwrap(), records.end);
                 assert_eq!(
                     (records.end, records.is_damaged),
                     (first.len() as u64, false)
@@ -276,6 +361,7 @@ mod tests {
         let records = read(&bytes).unwrap();
         assert_eq!(entries_of(&records), [Value::from("two")]);
         assert!(records.is_damaged);
+        assert_eq!(records.verified().end, 0);
     }
 
     #[test]

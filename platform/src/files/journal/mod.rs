@@ -11,10 +11,12 @@
 //! restores the owners of a whole tree. `memory` limits the number of paths. `etc` saves what the
 //! commands of a trial change. `reserve` keeps space for an undo on flash.
 //! `boot_script` restores files without ccm. `seal` notices the edits after a run.
+//! `checked` avoids hashing anything twice.
 //!
 //! [`Linux`]: crate::Linux
 
 pub mod boot_script;
+mod checked;
 mod contents;
 pub mod etc;
 mod file;
@@ -30,6 +32,7 @@ mod seal;
 mod version;
 mod writer;
 
+pub use checked::Checked;
 pub use contents::Contents;
 pub use limits::Limits;
 pub(crate) use runs::directory;

@@ -43,7 +43,7 @@ impl Contents {
             return Ok(None);
         };
         if matches!(saved.kind, "kernel" | "trigger") {
-            let is_from_run = !has_rebooted || self.seal.matches(at, saved.path) == Some(true);
+            let is_from_run = !has_rebooted || self.seal.matches(at, saved) == Some(true);
             if saved.kind == "kernel" && is_from_run && !saved.is_as_before() {
                 self.set_in_kernel(saved, machine)?;
             }

@@ -10,6 +10,7 @@ use ccm_core::{Error, Result};
 use rustix::fs::{FlockOperation, flock};
 
 use super::boot_script;
+use super::checked::Checked;
 use super::contents::Contents;
 use super::format::{self, Record, Records};
 use super::reserve;
@@ -224,12 +225,12 @@ impl Run {
         Ok(Claim(file))
     }
 
-    /// Reads the journal.
+    /// Reads the journal, and verifies what is not `checked` yet.
     ///
     /// # Errors
     /// When the journal cannot be read, or has another format.
-    pub fn read(self) -> Result<Contents> {
-        let mut contents = Contents::read(self.open()?, &self.path()?)?;
+    pub fn read(self, checked: Checked) -> Result<Contents> {
+        let mut contents = Contents::read(self.open()?, &self.path()?, checked)?;
         contents.has_script_run = boot_script::has_run(self);
         Ok(contents)
     }

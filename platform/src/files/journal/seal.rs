@@ -9,7 +9,7 @@ use std::os::unix::fs::MetadataExt;
 use ccm_core::engine::undo::Stored;
 use ccm_core::value::{Map, PathSet};
 
-use super::contents::Contents;
+use super::contents::{Contents, Saved};
 use super::format::{Fingerprint, Record};
 use super::version::{self, Detail};
 
@@ -61,15 +61,16 @@ impl Seal {
         Record::with_bytes(&entry.into(), self.fingerprints)
     }
 
-    /// Whether `path`, of the entry `at`, is as the run has left it; `None` if that is unknown.
+    /// Whether the path of the entry `at` is as the run has left it; `None` if that is unknown.
     ///
     /// The content counts even if the run has only changed the mode, because the old mode could
     /// expose what was added under a stricter mode.
-    pub(super) fn matches(&self, at: usize, path: &str) -> Option<bool> {
+    pub(super) fn matches(&self, at: usize, saved: Saved<'_>) -> Option<bool> {
+        let Saved { path, checked, .. } = saved;
         let left = self.fingerprints.chunks(FINGERPRINT).nth(at)?;
         Some(match self.length(at) {
-            Some(UNREAD) => version::matches(path, Detail::SizeAndTime, None, left),
-            length => version::matches(path, Detail::All, length, left),
+            Some(UNREAD) => checked.matches(path, Detail::SizeAndTime, None, left),
+            length => checked.matches(path, Detail::All, length, left),
         })
     }
 

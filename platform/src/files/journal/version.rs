@@ -148,15 +148,7 @@ pub(super) fn fingerprint(path: &str, detail: Detail) -> (u64, Fingerprint) {
     found.unwrap_or_default()
 }
 
-/// Whether a real path has this fingerprint. Content of another `length` is not read.
-pub(super) fn matches(path: &str, detail: Detail, length: Option<u64>, expected: &[u8]) -> bool {
-    let Ok((record, _)) = describe(path, detail) else {
-        return expected == Fingerprint::default();
-    };
-    length.is_none_or(|length| length == record.length) && expected == digest(record)
-}
-
-fn digest(record: Record) -> Fingerprint {
+pub(super) fn digest(record: Record) -> Fingerprint {
     record.write(&mut std::io::sink()).unwrap_or_default()
 }
 

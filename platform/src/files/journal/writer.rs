@@ -11,6 +11,7 @@ use ccm_core::host::Journal;
 use ccm_core::value::Value;
 use ccm_core::{Error, Result};
 
+use super::checked::Checked;
 use super::etc::{Commands, Records};
 use super::file::JournalFile;
 use super::format::Record;
@@ -68,6 +69,18 @@ impl Linux {
     /// alive until the result is dropped.
     pub fn take_journal(&mut self) -> Option<Rc<Writer>> {
         self.journal.take()
+    }
+
+    /// The records of the current run, for [`Run::read`]. They were hashed as they were written.
+    #[must_use]
+    pub fn checked_journal(&self) -> Checked {
+        let written = |writer: &Writer| writer.read(|file| Some(file.written()));
+        Checked::of(
+            self.journal
+                .as_deref()
+                .and_then(written)
+                .unwrap_or_default(),
+        )
     }
 
     /// Tells the watcher of a trial which command runs; `None` when it has ended.

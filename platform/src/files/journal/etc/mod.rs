@@ -23,6 +23,7 @@ use nix::unistd::geteuid;
 
 use self::copy::{Difference, EtcCopy};
 use self::in_use::InUse;
+use super::checked::Checked;
 use super::format::{self, Record};
 use super::{Contents, Run, Writer, owners};
 use crate::files::remove;
@@ -199,7 +200,7 @@ fn restore(copy: &mut EtcCopy, stays: bool) -> Result<Vec<Value>> {
         write(records, &mut file)?;
         file.rewind().map(|()| file)
     });
-    let contents = Contents::read(journal.map_err(fault)?, &name)?;
+    let contents = Contents::read(journal.map_err(fault)?, &name, Checked::default())?;
     let mut files = Linux::new();
     let mut restore = |at| contents.restore(at, false, &mut files).map(drop);
     let machine = &mut Handles(&mut Linux::new(), &mut restore);
