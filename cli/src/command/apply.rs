@@ -187,7 +187,8 @@ impl Request {
             ..self.options
         };
         let mut setup = Setup::new(options, console)?;
-        let loader = Loader::new(guard).choosing(self.chosen);
+        let mut loader = Loader::new(guard).choosing(self.chosen);
+        loader.skips_revision = self.report_to.is_none();
         let mut revision = None;
         let result = admitted.and_then(|()| {
             if !self.render {

@@ -43,6 +43,8 @@ pub(crate) struct Loader {
     sealed: RefCell<Vec<String>>,
     /// The value of `--manifest`.
     chosen: Option<String>,
+    /// Whether nothing asks for the revision of the top manifest.
+    pub(crate) skips_revision: bool,
     /// The archive from which `--manifest` has chosen, or whose generated manifest has handed over.
     repository: RefCell<Option<Repository>>,
     /// The modules of a machine that also has its own manifest.
@@ -282,7 +284,11 @@ impl Loader {
         let chosen = self.chosen.as_deref().filter(|_| is_named);
         let mut loaded = read(console, &reference, || {
             if is_named {
-                source::load_named(host, &reference, &trust, chosen)
+                let options = source::LoadOptions {
+                    chosen,
+                    skips_revision: self.skips_revision,
+                };
+                source::load_named(host, &reference, &trust, options)
             } else {
                 source::load(host, &reference, &trust)
             }

@@ -278,30 +278,38 @@ impl Drop for Input<'_> {
 /// Passes bytes on and computes their SHA-256.
 pub(super) struct Summed<R> {
     inner: R,
-    sum: Sha256,
+    /// `None` if no digest is needed.
+    sum: Option<Sha256>,
 }
 
 impl<R: Read> Summed<R> {
     pub(super) fn new(inner: R) -> Self {
         Self {
             inner,
-            sum: Sha256::new(),
+            sum: Some(Sha256::new()),
         }
     }
 
+    /// Only passes the bytes on.
+    pub(super) fn skip_digest(&mut self) {
+        self.sum = None;
+    }
+
     /// Reads what is left, up to a limit, and returns the digest of everything in lower-case hex.
-    pub(super) fn finish(mut self, limit: u64) -> Result<String> {
+    pub(super) fn finish(mut self, limit: u64) -> Result<Option<String>> {
         if std::io::copy(&mut (&mut self).take(limit), &mut std::io::sink())? == limit {
             return Err(Error::other("too much data follows the end of the archive"));
         }
-        Ok(hex(&self.sum.finalize()))
+        Ok(self.sum.map(|sum| hex(&sum.finalize())))
     }
 }
 
 impl<R: Read> Read for Summed<R> {
     fn read(&mut self, out: &mut [u8]) -> Result<usize> {
         let count = self.inner.read(out)?;
-        self.sum.update(&out[..count]);
+        if let Some(sum) = &mut self.sum {
+            sum.update(&out[..count]);
+        }
         Ok(count)
     }
 }

@@ -58,7 +58,18 @@ pub struct Loaded {
     /// Name, version and key of a signed bundle.
     pub seal: Option<Seal>,
     /// SHA-256 of the tarball or bundle, in lower-case hex: of the very bytes that were unpacked.
+    /// But see [`LoadOptions::skips_revision`].
     pub digest: Option<String>,
+}
+
+/// How a source on the command line is loaded.
+#[derive(Debug, Default, Clone, Copy)]
+pub struct LoadOptions<'a> {
+    /// The value of `--manifest`: a path inside a tarball.
+    pub chosen: Option<&'a str>,
+    /// Whether a bundle gets [`Seal::digest`] as its [`Loaded::digest`], which saves hashing its
+    /// files a second time. Such a digest is not the revision that a server knows.
+    pub skips_revision: bool,
 }
 
 /// The metadata of a server's response.
@@ -81,12 +92,11 @@ pub const LARGEST: u64 = 32 << 20;
 /// source is something else.
 pub fn load(machine: &Linux, source: &str, trust: &Trust) -> Result<Loaded> {
     let mut input = Input::open(machine, &manifest_of(source)?)?;
-    load_input(machine, &mut input, trust, None).map_err(Error::bad_content)
+    load_input(machine, &mut input, trust, LoadOptions::default()).map_err(Error::bad_content)
 }
 
 /// As [`load`], for a source that the user has named on the command line. With `--root`, the path
 /// is resolved on the running machine, and not below the root.
-/// `chosen` is the value of `--manifest`: a path inside a tarball.
 ///
 /// # Errors
 /// As [`load`].
@@ -94,10 +104,10 @@ pub fn load_named(
     machine: &Linux,
     source: &str,
     trust: &Trust,
-    chosen: Option<&str>,
+    options: LoadOptions<'_>,
 ) -> Result<Loaded> {
     let mut input = root::outside(|| Input::open(machine, &manifest_of(source)?))?;
-    let mut loaded = load_input(machine, &mut input, trust, chosen)?;
+    let mut loaded = load_input(machine, &mut input, trust, options)?;
     if loaded.unpacked.is_none() && loaded.folder != ccm_core::text::address::NO_DIRECTORY {
         loaded.folder = root::share_directory(&loaded.folder)?;
     }
@@ -108,11 +118,11 @@ fn load_input(
     machine: &Linux,
     input: &mut Input<'_>,
     trust: &Trust,
-    chosen: Option<&str>,
+    options: LoadOptions<'_>,
 ) -> Result<Loaded> {
     let mut head = Vec::with_capacity(BLOCK);
     read_up_to(BLOCK as u64, input, &mut head).map_err(|error| input.fault(&error))?;
-    load_rest(machine, input, head, trust, chosen)
+    load_rest(machine, input, head, trust, options)
 }
 
 /// Loads a manifest of which at least the first block has been read already.
@@ -121,7 +131,7 @@ fn load_rest(
     input: &mut Input<'_>,
     head: Vec<u8>,
     trust: &Trust,
-    chosen: Option<&str>,
+    options: LoadOptions<'_>,
 ) -> Result<Loaded> {
     if let Some((_, kind)) = UNSUPPORTED
         .iter()
@@ -140,7 +150,7 @@ fn load_rest(
         )));
     }
     // Only the signer chooses the manifest of a bundle.
-    if chosen.is_some() && matches!(format, Format::Text | Format::Bundle) {
+    if options.chosen.is_some() && matches!(format, Format::Text | Format::Bundle) {
         return Err(Error::invalid(format!(
             "--manifest is only for a tarball, and {} is a manifest or a signed bundle",
             input.name
@@ -162,6 +172,9 @@ fn load_rest(
         Unpacked::expecting(file_size.or(input.size()).unwrap_or(0))?
     };
     let mut whole = Summed::new(Cursor::new(head).chain(&mut *input));
+    if format == Format::Bundle && options.skips_revision {
+        whole.skip_digest();
+    }
     let mut reader = Reader::new(&mut whole);
     let mut seal = None;
     let unpacked = match format {
@@ -183,14 +196,14 @@ fn load_rest(
     let digest = digest.map_err(|error| input.fault(&error))?;
     tree.finish(machine)
         .map_err(|error| error.doing(format!("unpacking {path}")))?;
-    let loaded = manifest(machine, &path, tree, chosen)?;
+    let loaded = manifest(machine, &path, tree, options.chosen)?;
     // A bundle has only files that its author's folder had.
     if let (None, Some(tree)) = (&seal, &loaded.unpacked) {
         tree.drop_apple_metadata(machine, &loaded.text)?;
     }
     Ok(Loaded {
+        digest: digest.or_else(|| Some(seal.as_ref()?.digest.clone())),
         seal,
-        digest: Some(digest),
         ..loaded
     })
 }

@@ -8,7 +8,7 @@ use ccm_core::agent::fleet::revision;
 
 use super::address::Address;
 use super::input::{Input, Summed};
-use super::{Loaded, load_rest};
+use super::{LoadOptions, Loaded, load_rest};
 use crate::bundle::Trust;
 use crate::os::errno::is_missing;
 use crate::unpack::Limits;
@@ -77,7 +77,7 @@ fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Resu
         // The source is too large for memory. Only hash it, and download it again if it has
         // changed.
         let sum = Summed::new(Cursor::new(head).chain(&mut input)).finish(limit);
-        return if Some(sum.map_err(|error| input.fault(&error))?) == known.digest {
+        return if sum.map_err(|error| input.fault(&error))? == known.digest {
             Ok(same(input.answer.version.take()))
         } else {
             offer(machine, source, &Revision::default(), trust)
@@ -86,7 +86,7 @@ fn offer(machine: &Linux, source: &str, known: &Revision, trust: &Trust) -> Resu
     if digest.is_some() && digest == known.digest {
         return Ok(same(input.answer.version.take()));
     }
-    let content = match load_rest(machine, &mut input, head, trust, None) {
+    let content = match load_rest(machine, &mut input, head, trust, LoadOptions::default()) {
         Ok(loaded) => {
             let sum = || revision(loaded.text.as_bytes());
             digest = Some(loaded.digest.clone().unwrap_or_else(sum));
