@@ -78,7 +78,11 @@ impl<'a> Reporter<'a> {
             Err(error) => return problem::warn(self.console, &error),
         };
         let mut line = String::with_capacity(text.len() + 1);
-        for letter in text.chars() {
+        // Most lines are printable ASCII, which is much quicker to test by bytes.
+        let plain = text.bytes().position(|byte| !matches!(byte, b' '..=b'~'));
+        let (start, rest) = text.split_at(plain.unwrap_or(text.len()));
+        line += start;
+        for letter in rest.chars() {
             if letter.is_control() {
                 line += &format!("\\u{:04x}", u32::from(letter));
             } else {

@@ -92,6 +92,9 @@ fn log(
     began: Instant,
     result: std::result::Result<String, String>,
 ) {
+    if !console.shows(level) {
+        return;
+    }
     let mut private = console.private.secrets();
     if console.private.is_cut_in(path) {
         private.add_all(&[path]);

@@ -12,6 +12,8 @@ use crate::console::problem;
 /// File systems that are writable until this value is dropped.
 pub(crate) struct Disks<'a> {
     writable: Writable,
+    /// One handle for all paths, since each new one reads the table of mounts.
+    host: Linux,
     console: &'a Console,
 }
 
@@ -33,7 +35,11 @@ impl<'a> Disks<'a> {
     /// Like [`for_journals`], but warns on drop if the file system cannot be remounted read-only.
     pub(super) fn for_state(console: &'a Console) -> Self {
         let writable = for_journals();
-        Self { writable, console }
+        Self {
+            writable,
+            host: Linux::new(),
+            console,
+        }
     }
 
     /// Makes the journals and the hook of a trial writable.
@@ -94,13 +100,12 @@ impl<'a> Disks<'a> {
         paths: impl Iterator<Item = (&'p str, Option<usize>)>,
         record: Option<&Record>,
     ) {
-        let host = Linux::new();
         for (path, at) in paths {
             let is_needed = || {
                 !at.zip(record)
                     .is_some_and(|(at, it)| it.contents.is_as_before(at))
             };
-            if let Err(error) = self.writable.add(path, &is_needed, &host) {
+            if let Err(error) = self.writable.add(path, &is_needed, &self.host) {
                 problem::warn(self.console, &error.doing(MAKING_WRITABLE));
             }
         }
