@@ -249,7 +249,8 @@ fn visit_all(
     std::thread::scope(|scope| {
         for job in 0..sender.settings.jobs.min(machines.len()) {
             let (events, next) = (events.clone(), &next);
-            let started = std::thread::Builder::new().spawn_scoped(scope, move || {
+            // A boxed closure shares the code of `spawn` with all other threads.
+            let work: Box<dyn FnOnce() + Send> = Box::new(move || {
                 while sender.signals() == 0
                     && let at = next.fetch_add(1, SeqCst)
                     && let Some(machine) = machines.get(at)
@@ -258,6 +259,7 @@ fn visit_all(
                     tell(Event::End(visit::run(machine, sender, &tell)));
                 }
             });
+            let started = std::thread::Builder::new().spawn_scoped(scope, work);
             if let (0, Err(error)) = (job, started) {
                 return Err(Error::invalid(format!("cannot start a thread: {error}")));
             }

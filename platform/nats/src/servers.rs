@@ -4,6 +4,7 @@
 //! `jetstream::leader` decides when a server is replaced.
 
 use std::net::{IpAddr, SocketAddr};
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -12,7 +13,7 @@ use crate::connection::Connection;
 use crate::deadline::{Deadline, Steps};
 use crate::error::{Error, Result};
 use crate::options::Options;
-use crate::transport::resolve;
+use crate::transport::{resolve, spawn};
 
 /// What earlier connections have shown about the servers.
 #[derive(Default)]
@@ -292,7 +293,9 @@ pub(crate) fn resolve_all(
     like: SocketAddr,
     deadline: Deadline,
 ) -> Option<Vec<ServerAddress>> {
-    let lookup = thread::Builder::new().spawn(move || {
+    let found = Arc::new(Mutex::new(Vec::new()));
+    let shared = Arc::clone(&found);
+    let work = move || {
         let mut all = Vec::new();
         for server in servers {
             for address in resolve(&server.host, server.port).unwrap_or_default() {
@@ -301,11 +304,14 @@ pub(crate) fn resolve_all(
                 }
             }
         }
-        all
-    });
-    let lookup = lookup.ok()?;
+        if let Ok(mut found) = shared.lock() {
+            *found = all;
+        }
+    };
+    let lookup = spawn("resolve", Box::new(work)).ok()?;
     while !lookup.is_finished() {
         thread::sleep(deadline.remaining()?.min(Duration::from_millis(1)));
     }
-    lookup.join().ok()
+    lookup.join().ok()?;
+    Arc::into_inner(found)?.into_inner().ok()
 }

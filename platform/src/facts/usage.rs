@@ -1,7 +1,6 @@
 //! Gathers disk usage. An unresponsive file system does not block the others.
 
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use ccm_core::text::mount_table::is_remote;
@@ -9,6 +8,7 @@ use ccm_core::value::{Member, Value};
 
 use super::partition::Mount;
 use super::{int, percent, record};
+use crate::os::thread;
 use crate::os::wide::{FileSystem, statfs};
 
 pub(super) const USAGE: &[Member] = &[
@@ -70,10 +70,7 @@ fn ask(paths: Arc<[String]>, from: usize, answers: Arc<Answers>) -> bool {
             answers.give(number, statfs(path.as_str()).ok());
         }
     };
-    thread::Builder::new()
-        .stack_size(64 * 1024)
-        .spawn(work)
-        .is_ok()
+    thread::detach("statfs", Box::new(work)).is_ok()
 }
 
 impl Answers {

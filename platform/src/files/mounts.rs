@@ -22,6 +22,7 @@ use nix::poll::{PollFd, PollFlags};
 use crate::Linux;
 use crate::os::errno::{fault, io_fault, refusal};
 use crate::os::signals::Woken;
+use crate::os::thread;
 use crate::os::wide::statfs;
 
 /// Tracks the mounts that can hang, and the results of probing them.
@@ -106,9 +107,7 @@ fn ask(mount: &str) -> std::io::Result<PipeReader> {
         let _ = statfs(mount.as_str());
         drop(writer);
     };
-    std::thread::Builder::new()
-        .stack_size(64 * 1024)
-        .spawn(work)?;
+    thread::detach("statfs", Box::new(work))?;
     Ok(reader)
 }
 

@@ -6,17 +6,17 @@
 use std::fs::File;
 use std::io::{ErrorKind, Write};
 use std::sync::{Arc, OnceLock};
-use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use ccm_core::{Error, Result};
 
 use crate::os::errno::{fault, io_fault};
+use crate::os::thread::Worker;
 use crate::source::Answer;
 
 /// A download under way.
 pub(crate) struct Download {
-    worker: JoinHandle<Result<Answer>>,
+    worker: Worker<Result<Answer>>,
     size: Arc<OnceLock<u64>>,
 }
 
@@ -82,9 +82,7 @@ impl Download {
             start: Instant::now(),
             received: 0,
         };
-        let worker = std::thread::Builder::new()
-            .name("download".to_owned())
-            .spawn(move || transfer(pipe))
+        let worker = Worker::start("download", move || transfer(pipe))
             .map_err(|error| io_fault("start", "a thread", &error))?;
         Ok((File::from(reader), Self { worker, size }))
     }
@@ -101,7 +99,7 @@ impl Download {
     pub(crate) fn finish(self) -> Result<Answer> {
         self.worker
             .join()
-            .unwrap_or_else(|_| Err(Error::invalid("the download ended unexpectedly")))
+            .unwrap_or_else(|| Err(Error::invalid("the download ended unexpectedly")))
     }
 }
 

@@ -17,6 +17,7 @@ use nix::sys::socket::{self, AddressFamily, SockFlag, SockType, SockaddrStorage}
 
 use crate::os::errno::{io_fault, refusal};
 use crate::os::signals::Woken;
+use crate::os::thread::Worker;
 use crate::{Linux, facts};
 
 impl Probes for Linux {
@@ -117,8 +118,7 @@ impl Linux {
         let fail = |error: IoError| io_fault(operation, object, &error);
         // The pipe is closed when the thread ends, which wakes this one.
         let (end, held) = pipe().map_err(fail)?;
-        let worker = std::thread::Builder::new().name("question".to_owned());
-        let worker = worker.spawn(move || {
+        let worker = Worker::start("question", move || {
             // The thread holds its end of the pipe until the work is done.
             let _held = held;
             work()
@@ -132,8 +132,8 @@ impl Linux {
             .map_err(|errno| fail(errno.into()))?
         {
             Woken::Ready => match worker.join() {
-                Ok(result) => result.map_err(fail),
-                Err(_) => Err(no_answer(operation, object)),
+                Some(result) => result.map_err(fail),
+                None => Err(no_answer(operation, object)),
             },
             Woken::TimedOut => {
                 let text = format!("no answer within {timeout:?}");

@@ -1,5 +1,5 @@
 //! Thin layers over the kernel: error numbers, newer system calls, large files and late dates,
-//! netlink, signals, streams, clocks and the system log.
+//! netlink, signals, streams, threads, clocks and the system log.
 
 pub(crate) mod clock;
 pub mod entropy;
@@ -12,4 +12,5 @@ pub mod stream;
 pub(crate) mod syslog;
 #[cfg_attr(not(feature = "ssh"), allow(unreachable_pub))]
 pub(crate) mod terminal;
+pub(crate) mod thread;
 pub(crate) mod wide;

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use ccm_core::{Error, Result};
 
 use crate::os::errno::io_fault;
+use crate::os::thread;
 
 /// A TCP or Unix socket that accepts HTTP requests.
 pub struct Listener {
@@ -137,9 +138,8 @@ impl Asked {
             // Ignore errors: they affect only this client.
             let _ = serve(&mut *stream, path, &text);
         };
-        let thread = std::thread::Builder::new().stack_size(64 << 10);
         // If no thread can be started, the client gets no answer.
-        let _ = thread.name("answer".to_owned()).spawn(answer);
+        let _ = thread::detach("answer", Box::new(answer));
     }
 }
 
