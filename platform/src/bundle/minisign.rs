@@ -8,7 +8,8 @@
 use base64ct::{Base64, Encoding};
 use blake2::{Blake2b256, Blake2b512, Digest};
 use ccm_core::{Error, Result};
-use ed25519_compact as ed25519;
+
+use super::ed25519;
 
 /// The id of a pair of keys, chosen at random when the pair is created.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,7 +32,8 @@ pub struct PublicKey {
 /// A key that creates signatures.
 pub struct SecretKey {
     id: KeyId,
-    pair: ed25519::KeyPair,
+    seed: ed25519::Seed,
+    public: ed25519::PublicKey,
 }
 
 /// The content of a signature file.
@@ -59,20 +61,19 @@ impl PublicKey {
         let bytes: [u8; 42] =
             decoded(text).ok_or_else(|| Error::invalid("is not a minisign public key"))?;
         let (kind, id, key) = (&bytes[..2], &bytes[2..10], &bytes[10..]);
-        let key = ed25519::PublicKey::from_slice(key)
-            .ok()
-            .filter(|_| kind == PLAIN);
-        let key = key.ok_or_else(|| Error::invalid("is not an Ed25519 key"))?;
+        if kind != PLAIN {
+            return Err(Error::invalid("is not an Ed25519 key"));
+        }
         Ok(Self {
             id: KeyId(array(id)),
-            key,
+            key: array(key),
         })
     }
 
     /// The content of the key file.
     #[must_use]
     pub(crate) fn text(&self) -> String {
-        let bytes = [PLAIN, &self.id.0, &*self.key].concat();
+        let bytes = [PLAIN, &self.id.0, &self.key].concat();
         format!(
             "untrusted comment: minisign public key {}\n{}\n",
             self.id,
@@ -87,7 +88,9 @@ impl SecretKey {
     pub(crate) fn new(seed: [u8; 32], id: [u8; 8]) -> Self {
         Self {
             id: KeyId(id),
-            pair: ed25519::KeyPair::from_seed(ed25519::Seed::new(seed)),
+            seed,
+            // Random bytes are never all zero.
+            public: ed25519::public_key(&seed).unwrap_or_default(),
         }
     }
 
@@ -106,13 +109,14 @@ impl SecretKey {
                 "is encrypted: create a key without a password, with `ccm bundle keygen` or `minisign -G -W`",
             ));
         }
-        let pair = ed25519::KeyPair::from_seed(ed25519::Seed::new(array(&bytes[62..94])));
-        if pair.pk[..] != bytes[94..126] {
+        let (seed, public) = (array(&bytes[62..94]), array(&bytes[94..126]));
+        if ed25519::public_key(&seed) != Some(public) {
             return Err(Error::invalid("is a damaged secret key"));
         }
         Ok(Self {
             id: KeyId(array(&bytes[54..62])),
-            pair,
+            seed,
+            public,
         })
     }
 
@@ -122,7 +126,8 @@ impl SecretKey {
         let sum = Blake2b256::new()
             .chain_update(PLAIN)
             .chain_update(self.id.0)
-            .chain_update(*self.pair.sk)
+            .chain_update(self.seed)
+            .chain_update(self.public)
             .finalize();
         // Without a password, the key derivation function, its salt and its limits are zero.
         let bytes = [
@@ -131,7 +136,8 @@ impl SecretKey {
             b"B2",
             &[0; 48],
             &self.id.0,
-            &*self.pair.sk,
+            &self.seed,
+            &self.public,
             &sum,
         ]
         .concat();
@@ -146,23 +152,25 @@ impl SecretKey {
     pub fn public(&self) -> PublicKey {
         PublicKey {
             id: self.id,
-            key: self.pair.pk,
+            key: self.public,
         }
     }
 
     /// Signs a message. Returns the content of the signature file.
     pub(super) fn sign(&self, message: &[u8], comment: &str) -> String {
-        let signature = self.pair.sk.sign(Blake2b512::digest(message), None);
-        let global = self
-            .pair
-            .sk
-            .sign([&*signature, comment.as_bytes()].concat(), None);
-        let bytes = [HASHED, &self.id.0, &*signature].concat();
+        let signature = self.sign_bytes(&Blake2b512::digest(message));
+        let global = self.sign_bytes(&[&signature, comment.as_bytes()].concat());
+        let bytes = [HASHED, &self.id.0, &signature].concat();
         format!(
             "untrusted comment: signature from minisign secret key\n{}\ntrusted comment: {comment}\n{}\n",
             Base64::encode_string(&bytes),
-            Base64::encode_string(&*global)
+            Base64::encode_string(&global)
         )
+    }
+
+    fn sign_bytes(&self, bytes: &[u8]) -> ed25519::Signature {
+        // Signing only fails for a seed of zeros, which `parse` refuses.
+        ed25519::sign(&self.seed, bytes).unwrap_or([0; 64])
     }
 }
 
@@ -186,23 +194,21 @@ impl Signature {
         end.then(|| Self {
             hashed,
             id: KeyId(array(&bytes[2..10])),
-            signature: ed25519::Signature::new(array(&bytes[10..])),
+            signature: array(&bytes[10..]),
             comment,
-            global: ed25519::Signature::new(global),
+            global,
         })
     }
 
     /// Whether the key signed this message and the trusted comment.
     pub(super) fn is_of(&self, message: &[u8], key: &PublicKey) -> bool {
         let of_message = if self.hashed {
-            key.key.verify(Blake2b512::digest(message), &self.signature)
+            ed25519::verify(&key.key, &Blake2b512::digest(message), &self.signature)
         } else {
-            key.key.verify(message, &self.signature)
+            ed25519::verify(&key.key, message, &self.signature)
         };
-        let with_comment = [&*self.signature, self.comment.as_bytes()].concat();
-        self.id == key.id
-            && of_message.is_ok()
-            && key.key.verify(with_comment, &self.global).is_ok()
+        let with_comment = [&self.signature, self.comment.as_bytes()].concat();
+        self.id == key.id && of_message && ed25519::verify(&key.key, &with_comment, &self.global)
     }
 }
 
@@ -255,6 +261,11 @@ mod tests {
     }
 
     #[test]
+    fn a_secret_key_of_zeros_is_refused() {
+        assert!(SecretKey::parse(&key(0).text()).is_err());
+    }
+
+    #[test]
     fn a_signature_belongs_to_its_message_key_and_comment() {
         let text = key(1).sign(b"message", "version 7");
         let signature = Signature::parse(&text).unwrap();
@@ -268,12 +279,12 @@ mod tests {
     #[test]
     fn signatures_of_older_minisign_versions_are_read_too() {
         let secret = key(3);
-        let signature = secret.pair.sk.sign(b"message", None);
-        let global = secret.pair.sk.sign([&*signature, &b"c"[..]].concat(), None);
+        let signature = secret.sign_bytes(b"message");
+        let global = secret.sign_bytes(&[&signature, &b"c"[..]].concat());
         let text = format!(
             "untrusted comment: x\n{}\ntrusted comment: c\n{}\n",
-            Base64::encode_string(&[PLAIN, &secret.id.0, &*signature].concat()),
-            Base64::encode_string(&*global)
+            Base64::encode_string(&[PLAIN, &secret.id.0, &signature].concat()),
+            Base64::encode_string(&global)
         );
         assert!(
             Signature::parse(&text)

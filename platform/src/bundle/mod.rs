@@ -8,6 +8,7 @@
 
 mod contents;
 mod create;
+mod ed25519;
 mod headers;
 mod ignore;
 mod index;

@@ -4,13 +4,13 @@ use std::fmt;
 
 use base32ct::{Base32UpperUnpadded, Encoding as _};
 use base64ct::{Base64Url, Encoding};
-use ed25519_compact::KeyPair;
+use ring::signature::{Ed25519KeyPair, KeyPair};
 
 use crate::error::{Error, Result};
 
 /// A user's private key (NKey seed), written as `SU…`.
 #[derive(Clone)]
-pub struct Seed(KeyPair);
+pub struct Seed([u8; 32]);
 
 /// Prefixes of encoded keys. In base32 they are the letters S and U.
 const SEED: u8 = 18 << 3;
@@ -19,7 +19,7 @@ const USER: u8 = 20 << 3;
 impl Seed {
     /// A seed made of these random bytes.
     pub fn from_bytes(bytes: [u8; 32]) -> Self {
-        Seed(KeyPair::from_seed(ed25519_compact::Seed::new(bytes)))
+        Seed(bytes)
     }
 
     /// Reads a seed, or the text of a file that has it in a line of its own. Seeds of accounts and
@@ -46,20 +46,28 @@ impl Seed {
     /// The seed as text.
     pub fn text(&self) -> String {
         let mut bytes = vec![SEED | USER >> 5, USER << 3];
-        bytes.extend_from_slice(self.0.sk.seed().as_ref());
+        bytes.extend_from_slice(&self.0);
         encode(bytes)
     }
 
     /// The public key: `U…`.
     pub fn public_key(&self) -> String {
         let mut bytes = vec![USER];
-        bytes.extend_from_slice(self.0.pk.as_ref());
+        if let Some(pair) = self.pair() {
+            bytes.extend_from_slice(pair.public_key().as_ref());
+        }
         encode(bytes)
     }
 
     pub(super) fn sign(&self, nonce: &str) -> String {
-        let padded = Base64Url::encode_string(self.0.sk.sign(nonce, None).as_ref());
+        let signature = self.pair().map(|pair| pair.sign(nonce.as_bytes()));
+        let padded = Base64Url::encode_string(signature.as_ref().map_or(&[], AsRef::as_ref));
         padded.trim_end_matches('=').to_owned()
+    }
+
+    /// Never `None`: ring only refuses a seed of another length.
+    fn pair(&self) -> Option<Ed25519KeyPair> {
+        Ed25519KeyPair::from_seed_unchecked(&self.0).ok()
     }
 }
 
@@ -105,6 +113,17 @@ mod tests {
         let file = format!("# the key of this host\n{}\n", seed.text());
         assert_eq!(Seed::parse(&file)?.public_key(), seed.public_key());
         Ok(())
+    }
+
+    #[test]
+    fn keys_and_signatures_are_those_of_ed25519_compact() {
+        for bytes in [[1; 32], [7; 32], [255; 32]] {
+            let other = ed25519_compact::KeyPair::from_seed(ed25519_compact::Seed::new(bytes));
+            let seed = Seed::from_bytes(bytes);
+            assert_eq!(seed.public_key(), encode([&[USER], &other.pk[..]].concat()));
+            let signature = Base64Url::encode_string(&*other.sk.sign("nonce", None));
+            assert_eq!(seed.sign("nonce") + "==", signature);
+        }
     }
 
     #[test]
