@@ -8,7 +8,6 @@
 //! runs again too, as it was evaluated in its first turn.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::ControlFlow;
@@ -98,8 +97,8 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
 }
 
 struct Pass<'a, 's> {
-    /// The [`address`] of each subscriber that has missed a change.
-    due: BTreeSet<usize>,
+    /// The [`address`] of each subscriber that has missed a change, sorted.
+    due: Vec<usize>,
     /// Whether each service was running before the second turns.
     were_running: NameMap<bool>,
     /// Whether a subscriber has had its second turn.
@@ -116,7 +115,7 @@ impl Pass<'_, '_> {
             Turn::Role(role) => self.role(*role),
             Turn::Subscriber(index, first) => match plan.resources.get(index) {
                 Some(resource)
-                    if self.due.contains(&address(resource))
+                    if self.due.binary_search(&address(resource)).is_ok()
                         || retire::is_late(&first, self.stage.session) =>
                 {
                     self.stage.session.follow_subscriptions(resource, index);

@@ -53,7 +53,7 @@ use crate::resource::Ready;
 use crate::resource::retire::{Entry, MESH, Origin, Site, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
 use crate::roster::is_of_mesh;
-use crate::value::NameSet;
+use crate::value::{NameMap, NameSet};
 
 /// The state of a run that retires.
 #[derive(Debug)]
@@ -78,7 +78,7 @@ pub(super) struct Retiring {
     /// Whether the latest `apply` has begun its manifest.
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
-    origins: BTreeMap<String, Origin>,
+    origins: NameMap<Option<Origin>>,
     /// Why a digest of the current resource could not be taken.
     unreadable: Option<Error>,
     /// The retirements of the current phase.
@@ -142,7 +142,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         has_failure: false,
         has_changed_block: false,
         has_role_run: false,
-        origins: BTreeMap::new(),
+        origins: NameMap::default(),
         unreadable: None,
         running: Vec::new(),
         indices: BTreeMap::new(),

@@ -6,7 +6,7 @@
 //! change to a name that the subscriber has already seen. A dry run leaves nothing pending, so there
 //! such names are watched here too.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -38,7 +38,8 @@ pub(super) struct LateChanges {
     /// The indices of the changes that a subscription to a name handles.
     by_name: NameMap<Vec<Range<usize>>>,
     /// The event up to which a second turn has handled the changes, by the subscriber's [`address`].
-    handled: BTreeMap<usize, EventId>,
+    /// With `u64` as the key, the history has the same kind of tree.
+    handled: BTreeMap<u64, EventId>,
 }
 
 #[derive(Debug)]
@@ -198,8 +199,8 @@ impl Session {
         }
     }
 
-    /// Returns the [`address`] of each subscriber that needs a second turn.
-    pub(in crate::engine) fn begin_second_turns(&mut self) -> BTreeSet<usize> {
+    /// Returns the [`address`] of each subscriber that needs a second turn, sorted.
+    pub(in crate::engine) fn begin_second_turns(&mut self) -> Vec<usize> {
         let late = &mut self.late;
         // The second turn of one subscriber does not excuse the others.
         late.by_name = NameMap::default();
@@ -207,12 +208,14 @@ impl Session {
         let missed = missed.map(|at| &late.subscribers[*at]);
         let all = missed.chain(self.pending.late_subscribers());
         let due = all.filter(|subscriber| is_caught_up(subscriber));
-        due.map(address).collect()
+        let mut due: Vec<usize> = due.map(address).collect();
+        due.sort_unstable();
+        due
     }
 
     /// Notes that a subscriber has handled all changes before the event `id`.
     pub(in crate::engine) fn catch_up(&mut self, subscriber: &Planned, id: EventId) {
-        self.late.handled.insert(address(subscriber), id);
+        self.late.handled.insert(address(subscriber) as u64, id);
     }
 
     /// Lets the latest refresh of an equal subscriber count for this one, which has run as `ready`.
@@ -236,7 +239,7 @@ impl Session {
             event, missed_by, ..
         } in &mut late.changes
         {
-            let handled = |at: usize| late.handled.get(&address(&late.subscribers[at]));
+            let handled = |at: usize| late.handled.get(&(address(&late.subscribers[at]) as u64));
             missed_by.retain(|at| handled(*at).is_none_or(|id| *id < *event));
         }
         let mut is_left: Vec<bool> = late.subscribers.iter().map(|_| false).collect();

@@ -14,10 +14,9 @@ mod unselected;
 mod unwritten;
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::rc::Rc;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 use core::time::Duration;
@@ -98,8 +97,8 @@ pub struct Session {
     pub(super) turns: Vec<Turn>,
     edits: edits::Edits,
     exceptions: edits::Exceptions,
-    /// The titles of the resources whose files could not be written, by their events.
-    unwritten: BTreeMap<EventId, String>,
+    /// The titles of the resources whose files could not be written, by the ids of their events.
+    unwritten: NameMap<String>,
     /// The commands that have failed to create a path, by that path without symlinks.
     unmade: NameMap<Reference>,
     /// The paths that the resources so far may edit.
@@ -363,7 +362,7 @@ impl Session {
         self.note_saved_edits(record, event, is_dry);
         if resource::unwritten::is_in_event(event, files) {
             let title = format!("{}#{}", record.kind, record.name);
-            self.unwritten.insert(record.id, title);
+            self.unwritten.insert(record.id.to_string().into(), title);
         }
         let properties = event.get("properties").map(Stored::new);
         if let (Some(properties), None) = (properties, event.flag("health_check_only")) {

@@ -1,6 +1,7 @@
 //! Lists and removes the objects in a bucket.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
@@ -72,9 +73,9 @@ impl Client {
         &mut self,
         bucket: &str,
         info: &[u8],
-        mut chunks: BTreeSet<String>,
+        mut chunks: BTreeSet<Arc<str>>,
         deadline: Deadline,
-    ) -> Result<BTreeSet<String>> {
+    ) -> Result<BTreeSet<Arc<str>>> {
         let replicas = Group::of(info).unwrap_or_default().replicas;
         if !replicas.iter().all(|replica| replica.current) {
             return Ok(BTreeSet::new());
@@ -87,7 +88,7 @@ impl Client {
             }
             for message in list(self, &stream_of(bucket), &filter, deadline)? {
                 match ObjectInfo::from_message(&message) {
-                    Ok(object) => drop(chunks.remove(&format!("$O.{bucket}.C.{}", object.nuid))),
+                    Ok(object) => drop(chunks.remove(&*format!("$O.{bucket}.C.{}", object.nuid))),
                     Err(_) => chunks.clear(),
                 }
             }
