@@ -9,7 +9,8 @@ use crate::Outcome;
 
 const COUNT: usize = 10_000;
 
-/// Measures converged runs of both manifests, which manage the same files.
+/// Measures converged runs of both manifests, which manage the same files. `each` evaluates two
+/// expressions for each file, and the written resources none.
 pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     let files = folder.join("each");
     fs::create_dir_all(&files)?;
@@ -45,6 +46,6 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     show("each, 10,000 entries: converged", each);
     show("10,000 written: converged", written);
     let ratio = each.cpu.div_duration_f64(written.cpu);
-    println!("  {ratio:.2} times the CPU of the written resources (promised: 1)");
+    println!("  {ratio:.2} times the CPU of the written resources (promised: 1.3)");
     Ok(())
 }

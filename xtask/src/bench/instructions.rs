@@ -17,7 +17,7 @@ pub const COUNTER: [&str; 4] = [
 ];
 
 /// Counts a run of the 1,000 files, which have converged before, dry runs of new files, and runs
-/// with built values.
+/// with built values. The counts include the check before the run.
 pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     if !shell::have("valgrind") {
         println!("instructions: left out, needs valgrind");
@@ -25,14 +25,14 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
     }
     let millions = converged(ccm, &folder.join("1000.yaml"))?;
     println!("  1,000 converged: {millions:.1} M instructions (promised: 72)");
-    for (name, manifest) in [
-        ("from a jet list", jet_list(folder)?),
-        ("in 20 roles", roles(folder)?),
+    for (name, manifest, goal) in [
+        ("from a jet list", jet_list(folder)?, 83),
+        ("in 20 roles", roles(folder)?, 89),
     ] {
         // The first run converges.
         shell::output(Command::new(ccm).arg("apply").arg(&manifest))?;
         let millions = converged(ccm, &manifest)?;
-        println!("  {name}: {millions:.1} M instructions (promised: 83)");
+        println!("  {name}: {millions:.1} M instructions (promised: {goal})");
     }
     let (plain, strict) = (folder.join("1000.yaml"), folder.join("strict.yaml"));
     let text = std::fs::read_to_string(plain)?;

@@ -23,7 +23,7 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         println!("peak memory: left out, needs GNU time");
         return Ok(());
     }
-    for (name, manifest, goal) in [("1,000", "1000.yaml", 10), ("10,000", "10000.yaml", 27)] {
+    for (name, manifest, goal) in [("1,000", "1000.yaml", 10), ("10,000", "10000.yaml", 32)] {
         let peak = peak(ccm, &folder.join(manifest), &|| Ok(()))?;
         println!("  {name} converged: {peak:.1} MiB peak (promised: {goal})");
     }

@@ -12,7 +12,9 @@ use super::{measure, show, watch};
 use crate::Outcome;
 use crate::support::shell;
 
-/// All roles use the same alias and the same name for their command.
+/// All roles use the same alias and the same name for their command. So the record of the
+/// alias's pending change grows with each role. A command might rewrite a later role, so the run
+/// also reads the later roles again after the check.
 const ROLE: &str = r#"data: {path: "", port: 80}
 ccm:
   resources:

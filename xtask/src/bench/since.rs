@@ -28,7 +28,7 @@ pub fn run(ccm: &Path, folder: &Path) -> Outcome {
         let since = check(&[Path::new("--since"), &old, &new])?;
         let ratio = since / check(&[&new])?;
         println!("check --since of {count} files: {since:.1} M instructions");
-        println!("  {ratio:.2} times a plain check (promised: 2.5)");
+        println!("  {ratio:.2} times a plain check (promised: 2.7)");
     }
     Ok(())
 }

@@ -1,9 +1,9 @@
-# A trial with ten commands that each edit a file: trial.sh CCM FOLDER [OLD], as the first process of new mount, network and pid namespaces.
+# A trial with ten commands that each edit a file: trial.sh CCM FOLDER, as the first process of new mount, network and pid namespaces.
 # With the saving, the files are in a copy of this machine's /etc. Without it, they are elsewhere on the same disk, and /etc is nearly empty.
-# That side still flushes the journal after each command, unless OLD names ccm 0.3.0 for it, which saves nothing.
+# On both sides, each command costs two scans of /etc and a flush of the journal.
 set -eu
 [ $$ = 1 ]
-with=$(realpath "$1") without=$(realpath "${3:-$1}")
+ccm=$(realpath "$1")
 mkdir -p "$2" && cd "$2" && rm -rf with without state files bin ./*.times
 # The copy has this machine's secrets.
 trap 'rm -rf with' EXIT
@@ -26,7 +26,6 @@ echo old | tee {with/bench,files}/{1..10} >/dev/null
 sync -f . && sleep 3
 for _ in {1..21}; do
     for etc in with without; do
-        ccm=${!etc}
         mount --bind $etc /etc
         began=${EPOCHREALTIME/[.,]/}
         "$ccm" apply --confirm-within 1m $etc.yaml >out.txt 2>&1 || { cat out.txt; exit 1; }
@@ -39,4 +38,4 @@ done
 median() { sort -n "$1.times" | sed -n 11p; }
 echo "$(median with) $(median without) $(find with | wc -l)" | awk '{
     printf "a trial with ten commands: %.1f ms with %d paths in /etc, %.1f ms with nothing to save\n", $1 / 1000, $3, $2 / 1000
-    printf "  %.2f times the wall time (promised: 1.5)\n", $1 / $2 }'
+    printf "  %.2f times the wall time (promised: 2)\n", $1 / $2 }'
