@@ -97,14 +97,16 @@ systems:
                            the tests of other processors, with qemu's user emulation
 
 benchmarks:
-  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --capture | --transfers [--old BIN]] [--ccm BIN]
+  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --first-run | --capture | --transfers [--old BIN]] [--ccm BIN]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;
                            --host, beside plain logins; mesh publish of 50 and 500 machines;
                            local tarballs of 30 and 300 MiB; the wear of a copied directory, beside rsync;
+                           flushes, bytes and time of a first run, beside CFEngine and rsync;
                            the upload of ccm and a large object, beside the last release
   compare [--ccm BIN] [--reference BIN]
-                           the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed
+                           the same job with ccm, a shell script, and CFEngine, Puppet and Ansible if installed;
+                           also records the figures of `bench --first-run`
   fleet [--agents N | --faults [--seconds N] [--seed N] | --idle [--seconds N] | --far] [--ccm BIN]
                            a thousand agents and one server: the time until all of them follow a change; or
                            agents, the server and the disk fail at random moments;

@@ -4,6 +4,8 @@
 //!
 //! The job is a hundred small files with owner and mode: once when none of them exists, and once
 //! when all are as wanted. To add a tool, add an entry to [`tools`].
+//!
+//! The task also records in `docs/pictures/first-run.tsv` what a [`first_run`] costs a disk.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,7 +15,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, anyhow, bail, ensure};
 
 use crate::Outcome;
-use crate::bench::{self, Figure};
+use crate::bench::{self, Figure, first_run};
 use crate::support::shell;
 
 const FILES: usize = 100;
@@ -26,6 +28,9 @@ const PATIENCE: Duration = Duration::from_secs(10);
 
 /// The file with the figures, from the root of the project.
 pub const RECORD: &str = "docs/pictures/compare.tsv";
+
+/// The file with the figures of [`first_run`], from the root of the project.
+const FIRST_RUN_RECORD: &str = "docs/pictures/first-run.tsv";
 
 /// The two runs of the job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -118,7 +123,16 @@ pub fn run(Flags { ccm, reference }: Flags) -> Outcome {
         }
     }
     print!("{record}");
-    let path = shell::root().join(RECORD);
+    save(RECORD, &record)?;
+    if let Some(table) = first_run::measure(&ccm)? {
+        table.print();
+        save(FIRST_RUN_RECORD, &table.tsv())?;
+    }
+    Ok(())
+}
+
+fn save(name: &str, record: &str) -> Outcome {
+    let path = shell::root().join(name);
     fs::write(&path, record).with_context(|| path.display().to_string())
 }
 

@@ -9,6 +9,7 @@ pub mod compare;
 mod copy;
 mod each;
 mod entries;
+mod first_run;
 pub mod fleet;
 mod instructions;
 pub mod linear;
@@ -75,6 +76,8 @@ pub struct Flags {
     #[argh(switch)]
     copy: bool,
     #[argh(switch)]
+    first_run: bool,
+    #[argh(switch)]
     capture: bool,
     #[argh(switch)]
     transfers: bool,
@@ -98,12 +101,13 @@ pub fn run(flags: Flags) -> Outcome {
         flags.publish,
         flags.tarball,
         flags.copy,
+        flags.first_run,
         flags.capture,
         flags.transfers,
     ];
     ensure!(
         kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
-        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy, --capture and --transfers cannot be used together"
+        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy, --first-run, --capture and --transfers cannot be used together"
     );
     match flags {
         Flags { count: true, .. } => count(),
@@ -114,6 +118,9 @@ pub fn run(flags: Flags) -> Outcome {
         Flags { publish: true, .. } => publish::run(&ccm()?),
         Flags { tarball: true, .. } => tarball::run(&ccm()?),
         Flags { copy: true, .. } => copy::run(&ccm()?),
+        Flags {
+            first_run: true, ..
+        } => first_run::run(&ccm()?),
         Flags { capture: true, .. } => capture::run(&ccm()?),
         Flags {
             transfers: true, ..
@@ -158,7 +165,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     let (many, _) = files(&ccm, &floor, &folder, 10_000)?;
     let of = |a: Figure, b: Figure| a.cpu.as_secs_f64() / b.cpu.as_secs_f64();
     println!(
-        "  1,000 converged: {:.2} times the floor's CPU (promised: 2.6; the goal is 2)",
+        "  1,000 converged: {:.2} times the floor's CPU",
         of(thousand, floor_thousand)
     );
     println!(
@@ -190,7 +197,8 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
         "languages",
     ]))?;
     tarball::run(&ccm)?;
-    attacks()
+    attacks()?;
+    first_run::run(&ccm)
 }
 
 /// Checks the instructions of the attacks in `tests/bounds`, with a build like the released ones.
@@ -259,6 +267,9 @@ pub fn release() -> Result<PathBuf> {
 
 /// Measures `n` files: created first, then applied again and again. Returns the figures of `ccm`
 /// and of the C program.
+///
+/// A converged file costs four system calls. They take most of the C program's time, but only a
+/// quarter of ccm's.
 fn files(ccm: &Path, floor: &Path, folder: &Path, n: usize) -> Result<(Figure, Figure)> {
     let (uid, gid) = (
         nix::unistd::getuid().as_raw(),
