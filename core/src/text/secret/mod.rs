@@ -14,8 +14,10 @@ use core::fmt;
 use super::shell;
 
 mod table;
+mod tables;
 
 use table::Table;
+use tables::Tables;
 
 /// Shown in place of a secret.
 pub const REDACTED: &str = "REDACTED";
@@ -25,7 +27,7 @@ pub(crate) const SHORTEST: usize = 4;
 
 /// Texts that must not be shown. Clones share them.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct Secrets(Option<Arc<Table>>);
+pub struct Secrets(Option<Arc<Tables>>);
 
 /// Passes texts to its argument.
 type Give<'a> = dyn FnMut(&mut dyn FnMut(&str)) + 'a;
@@ -75,19 +77,30 @@ impl Secrets {
                 text.lines().map(str::trim).for_each(&mut add);
             }
         });
-        if let Some(new) = new {
-            self.extend(new);
+        if let Some(mut new) = new {
+            new.sort();
+            self.push(new.into());
         }
     }
 
     /// Adds all secrets of `other`. This is free if `other` is a clone of `self`.
     pub(crate) fn merge(&mut self, other: &Self) {
-        match (&self.0, &other.0) {
-            (Some(own), Some(new)) if !Arc::ptr_eq(own, new) && !new.includes(own) => {
-                self.extend(Table::clone(new));
-            }
-            (_, Some(_)) => self.clone_from(other),
-            (_, None) => {}
+        let (Some(own), Some(new)) = (&self.0, &other.0) else {
+            self.0 = self.0.take().or_else(|| other.0.clone());
+            return;
+        };
+        if Arc::ptr_eq(own, new) {
+            return;
+        }
+        // Only the smaller set is searched for, and the tables of the larger one stay shared.
+        let (smaller, larger) = if own.len() <= new.len() {
+            (own.clone(), new.clone())
+        } else {
+            (new.clone(), own.clone())
+        };
+        self.0 = Some(larger.clone());
+        for table in larger.lacking(&smaller) {
+            self.push(table.clone());
         }
     }
 
@@ -110,10 +123,8 @@ impl Secrets {
         self.0.as_ref()?.longest_at(bytes)
     }
 
-    fn extend(&mut self, mut new: Table) {
-        self.0.iter().for_each(|old| new.append(old));
-        new.sort();
-        self.0 = Some(new.into());
+    fn push(&mut self, sorted: Arc<Table>) {
+        Arc::make_mut(self.0.get_or_insert_default()).push(sorted);
     }
 
     pub(crate) fn has(&self, text: &str) -> bool {
@@ -168,21 +179,21 @@ impl Secrets {
     /// rest may be the start of a secret that is still incomplete.
     fn copy(&self, bytes: &[u8], end: End, shown: &mut Vec<u8>) -> usize {
         let mut at = 0;
-        while let Some(table) = &self.0
-            && let Some(plain) = table.next_start(&bytes[at..])
+        while let Some(tables) = &self.0
+            && let Some(plain) = tables.next_start(&bytes[at..])
         {
             shown.extend_from_slice(&bytes[at..at + plain]);
             at += plain;
             let rest = &bytes[at..];
             match end {
-                End::Later if table.may_grow(rest) => return at,
-                End::Sudden if rest.len() >= SHORTEST && table.is_cut(rest) => {
+                End::Later if tables.may_grow(rest) => return at,
+                End::Sudden if rest.len() >= SHORTEST && tables.is_cut(rest) => {
                     shown.extend_from_slice(REDACTED.as_bytes());
                     return bytes.len();
                 }
                 _ => {}
             }
-            if let Some(length) = table.longest_at(rest) {
+            if let Some(length) = tables.longest_at(rest) {
                 shown.extend_from_slice(REDACTED.as_bytes());
                 at += length;
             } else {
@@ -207,7 +218,7 @@ enum End {
 /// Prints only the number of secrets, never their values.
 impl fmt::Debug for Secrets {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} secrets", self.0.as_deref().map_or(0, Table::len))
+        write!(f, "{} secrets", self.0.as_deref().map_or(0, Tables::len))
     }
 }
 
@@ -423,6 +434,16 @@ mod tests {
                 .is_empty()
         );
         assert_eq!(filter.finish(), b"REDACTED\nexpired\n");
+    }
+
+    #[test]
+    fn a_merge_has_the_secrets_of_both_sides_and_changes_no_clone() {
+        let (few, many) = (secrets(&["lone"]), secrets(&["first", "second", "third"]));
+        for (mut own, other) in [(few.clone(), &many), (many.clone(), &few)] {
+            own.merge(other);
+            assert_eq!(own, secrets(&["third", "lone", "second", "first"]));
+        }
+        assert!(!few.has("first") && !many.has("lone"));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The sorted texts of [`super::Secrets`], and the search for them at one position.
+//! A sorted table of texts of [`super::Secrets`], and the search for them at one position.
 //!
 //! A key of 3 KB has about ten encoded forms. So a long text is kept only as its start, length and
 //! hash.
@@ -12,13 +12,16 @@ const START: usize = 128;
 const LONG: usize = 2 * START;
 
 /// Texts of at least two bytes. They can be searched once they are sorted.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone)]
 pub(super) struct Table {
     short: Vec<Arc<str>>,
     long: Vec<Long>,
-    /// For each first byte, a bit for each second byte, modulo 32.
-    pairs: [u32; 256],
+    pairs: Pairs,
 }
+
+/// The first two bytes of texts: for each first byte, a bit for each second byte, modulo 32.
+#[derive(Clone)]
+pub(super) struct Pairs([u32; 256]);
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Long {
@@ -28,11 +31,11 @@ struct Long {
 }
 
 impl Table {
-    pub(super) const fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self {
             short: Vec::new(),
             long: Vec::new(),
-            pairs: [0; 256],
+            pairs: Pairs::default(),
         }
     }
 
@@ -40,9 +43,13 @@ impl Table {
         self.short.len() + self.long.len()
     }
 
+    pub(super) fn pairs(&self) -> &Pairs {
+        &self.pairs
+    }
+
     pub(super) fn push(&mut self, text: &str) {
         let bytes = text.as_bytes();
-        self.pairs[usize::from(bytes[0])] |= 1 << (bytes[1] % 32);
+        self.pairs.0[usize::from(bytes[0])] |= 1 << (bytes[1] % 32);
         if bytes.len() <= LONG {
             return self.short.push(text.into());
         }
@@ -56,9 +63,7 @@ impl Table {
     pub(super) fn append(&mut self, other: &Self) {
         self.short.extend_from_slice(&other.short);
         self.long.extend_from_slice(&other.long);
-        for (own, other) in self.pairs.iter_mut().zip(other.pairs) {
-            *own |= other;
-        }
+        self.pairs.append(&other.pairs);
     }
 
     pub(super) fn sort(&mut self) {
@@ -69,22 +74,11 @@ impl Table {
         self.long.dedup();
     }
 
-    pub(super) fn includes(&self, other: &Self) -> bool {
-        let has_short = |text| self.short.binary_search(text).is_ok();
-        let has_long = |text| self.long.binary_search(text).is_ok();
-        other.short.iter().all(has_short) && other.long.iter().all(has_long)
-    }
-
-    /// The first offset at which a text may begin. That includes the last byte.
-    pub(super) fn next_start(&self, bytes: &[u8]) -> Option<usize> {
-        let mut seconds = 0_u32;
-        let is_second = |byte: &u8| {
-            let is_known = seconds >> (byte % 32) & 1 == 1;
-            seconds = self.pairs[usize::from(*byte)];
-            is_known
-        };
-        let second = bytes.iter().position(is_second);
-        second.unwrap_or(bytes.len()).checked_sub(1)
+    /// Whether each text is also in one of `others`.
+    pub(super) fn is_within(&self, others: &[Arc<Self>]) -> bool {
+        let has_short = |text| (others.iter()).any(|other| other.short.binary_search(text).is_ok());
+        let has_long = |text| (others.iter()).any(|other| other.long.binary_search(text).is_ok());
+        self.short.iter().all(has_short) && self.long.iter().all(has_long)
     }
 
     /// The length of the longest text that is a prefix of `bytes`.
@@ -135,6 +129,32 @@ impl Table {
         let start = &bytes[..bytes.len().min(START)];
         let rest = &self.long[self.long.partition_point(|it| *it.start < *start)..];
         &rest[..rest.partition_point(|it| it.start.starts_with(start))]
+    }
+}
+
+impl Pairs {
+    pub(super) fn append(&mut self, other: &Self) {
+        for (own, other) in self.0.iter_mut().zip(&other.0) {
+            *own |= other;
+        }
+    }
+
+    /// The first offset at which a text may begin. That includes the last byte.
+    pub(super) fn next_start(&self, bytes: &[u8]) -> Option<usize> {
+        let mut seconds = 0_u32;
+        let is_second = |byte: &u8| {
+            let is_known = seconds >> (byte % 32) & 1 == 1;
+            seconds = self.0[usize::from(*byte)];
+            is_known
+        };
+        let second = bytes.iter().position(is_second);
+        second.unwrap_or(bytes.len()).checked_sub(1)
+    }
+}
+
+impl Default for Pairs {
+    fn default() -> Self {
+        Self([0; 256])
     }
 }
 
