@@ -1,6 +1,7 @@
 # A first run unpacks a local tarball of 2 MB that has no `checksum`.
 # Right: its content is hashed once, and a later run still notices a new release.
-. "$DATA/lib.sh"
+# Tier: slow
+. "$LIB/instructions.sh"
 one_hash; mkdir small large; echo x >small/data; blob large/data
 for name in small large; do
     tar -cf $name.tar -C $name data

@@ -1,6 +1,7 @@
 # A bundle with a file of 2 MB is applied.
 # Right: its content is hashed once, and a changed byte is still refused.
-. "$DATA/lib.sh"
+# Tier: slow
+. "$LIB/instructions.sh"
 one_hash; ends 0 ccm bundle keygen -s site.key -p site.pub
 mkdir small large; echo x >small/data; blob large/data
 for name in small large; do

@@ -1,6 +1,7 @@
 # A run with a journal replaces a program of 2 MB.
 # Right: it hashes the old and the new content once each, and an undo still notices an edit.
-. "$DATA/lib.sh"
+# Tier: slow
+. "$LIB/instructions.sh"
 one_hash; echo 1 >/srv/small; blob /srv/large
 for name in small large; do
     tr 1 2 </srv/$name >$name; echo "- file: [/srv/$name: {source: $name}]" | manifest $name.yaml
