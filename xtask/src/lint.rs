@@ -1,7 +1,7 @@
 //! `cargo xtask lint`: formatting, structure, the scripts of cases, clippy for both editions,
 //! documentation, and `core` without std.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{anyhow, ensure};
@@ -14,7 +14,7 @@ const BARE: &str = "x86_64-unknown-none";
 
 /// The checkers of Python, and the library whose types mypy needs for the translator of Jinja.
 const PYTHON_PACKAGES: &[(&str, &str)] =
-    &[("ruff", "0.17.8"), ("mypy", "2.5.0"), ("Jinja2", "3.1.6")];
+    &[("ruff", "0.17.9"), ("mypy", "2.5.0"), ("Jinja2", "3.1.6")];
 
 pub fn run() -> Outcome {
     shell::run(shell::cargo().args(["fmt", "--all", "--check"]))?;
@@ -106,12 +106,15 @@ fn python() -> Outcome {
     ruff(&["check", "--select=F"], "tests/cases")?;
     ruff(&["check"], "examples/from-ansible")?;
     ruff(&["format", "--check"], "examples/from-ansible")?;
-    let mut scripts = shell::files(&shell::root().join("examples/roles"), "py")?;
-    scripts.push(shell::root().join("examples/from-ansible/j2jet.py"));
-    let mut mypy = Command::new(&python);
-    mypy.args(["-m", "mypy", "--strict", "--cache-dir=/dev/null"]);
-    // The examples run with the Python of a distribution, such as that of ufw.
-    shell::run(mypy.arg("--python-version=3.10").args(scripts))
+    let mypy = |version: &str, scripts: &[PathBuf]| {
+        let mut command = Command::new(&python);
+        command.args(["-m", "mypy", "--strict", "--cache-dir=/dev/null"]);
+        shell::run(command.args(["--python-version", version]).args(scripts))
+    };
+    let examples = shell::root().join("examples");
+    mypy("3.15", &[examples.join("from-ansible/j2jet.py")])?;
+    // The scripts of roles run with the Python of a target, such as that of ufw.
+    mypy("3.10", &shell::files(&examples.join("roles"), "py")?)
 }
 
 /// A task of cargo in the profile of xtask itself, whose macros are compiled already.

@@ -1,6 +1,5 @@
 # The source of a copy does not have its `checksum`.
 # Right: a run and a dry run give the same message, and leave no file, folder or backup.
-# Tier: slow
 echo new >image; echo old >/srv/image
 sum=$(echo other | sha256sum | head -c 64)
 message="checksum of /case/image is $(sha256sum <image | head -c 64), not $sum"
