@@ -165,7 +165,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     let (many, _) = files(&ccm, &floor, &folder, 10_000)?;
     let of = |a: Figure, b: Figure| a.cpu.as_secs_f64() / b.cpu.as_secs_f64();
     println!(
-        "  1,000 converged: {:.2} times the floor's CPU",
+        "  1,000 converged: {:.2} times the floor's CPU (the goal is 2)",
         of(thousand, floor_thousand)
     );
     println!(

@@ -44,6 +44,8 @@ pub(super) struct JournalFile {
     of_commands: NameMap<bool>,
     /// The space that an undo needs to write the saved files again.
     reserve: u64,
+    /// The offset up to which the file has its space.
+    allocated: u64,
     memory: Memory,
     /// Whether records are only measured, not written: see [`JournalFile::save_if_all_fit`].
     is_measuring: bool,
@@ -95,6 +97,7 @@ impl JournalFile {
                 saved: PathMap::default(),
                 of_commands: NameMap::default(),
                 reserve: SPARE,
+                allocated: 0,
                 memory: Memory::default(),
                 is_measuring: false,
                 is_flushed: true,
@@ -252,17 +255,23 @@ impl JournalFile {
     }
 
     /// Removes what a failed write has left. Errors are ignored, so that the first one is reported.
-    fn cut_partial_record(&self) {
+    fn cut_partial_record(&mut self) {
         let _ = self.file.set_len(self.length);
         // Truncating freed the reserved space, so reserve it again.
+        self.allocated = 0;
         let _ = self.allocate(self.length.saturating_add(self.reserve));
     }
 
     /// Reserves space beyond the end of the file, so that an undo also works if the disk fills up.
     /// [`Run::turn`] frees it. Some file systems cannot do this, and get a [`reserve`].
-    fn allocate(&self, end: u64) -> rustix::io::Result<()> {
-        let more = end.saturating_sub(self.length);
-        fallocate(&self.file, FallocateFlags::KEEP_SIZE, self.length, more)
+    fn allocate(&mut self, end: u64) -> rustix::io::Result<()> {
+        // Ask only for the new part, since the kernel walks all extents of the range.
+        let start = self.allocated.max(self.length);
+        if end > start {
+            fallocate(&self.file, FallocateFlags::KEEP_SIZE, start, end - start)?;
+            self.allocated = end;
+        }
+        Ok(())
     }
 
     pub(super) fn flush(&mut self, sync: bool) -> Result<()> {
