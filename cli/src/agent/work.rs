@@ -355,6 +355,7 @@ impl Worker<'_> {
             .as_ref()
             .map_or(Checks::Strict, |_| Checks::None);
         let (summary, has_checks) = setup.observe(&loaded, &loader, checks, &mut recorder)?;
+        recorder.reporter.add_failure(setup.flush_failure.take());
         self.has_retired = recorder.has_retired;
         let awaits_reboot = setup.awaited_reboot();
         self.loader = awaits_reboot.is_some().then_some(loader);

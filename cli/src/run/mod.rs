@@ -92,6 +92,8 @@ pub(crate) struct Setup<'a> {
     pub(crate) trial: Option<u64>,
     /// The number of the run, if it was undone at its end.
     pub(crate) undone: Option<u64>,
+    /// Why the changes of the run may not be on the disk, without private values.
+    pub(crate) flush_failure: Option<String>,
     /// Set if the run has stopped for a reboot.
     reboot: Option<reboot::Due>,
 }
@@ -128,6 +130,7 @@ impl<'a> Setup<'a> {
             open_journal: None,
             trial: None,
             undone: None,
+            flush_failure: None,
             reboot: None,
         };
         setup.check_undo().map(|()| setup)
@@ -325,6 +328,7 @@ impl<'a> Setup<'a> {
         let mut reporter = Reporter::new(self.console);
         reporter.open(loaded.source.name(), &plan, run.mode);
         let (summary, reboot) = self.perform_in_order(&plan, &run, loader, session, &mut reporter);
+        reporter.add_failure(self.flush_failure.take());
         let is_finished = summary.errors == 0 && reboot.is_none();
         if let Some(message) = plan.post_message.as_ref().filter(|_| is_finished) {
             self.console.remark(&format!("{message}\n"));
@@ -558,7 +562,9 @@ impl<'a> Setup<'a> {
     ) -> (Summary, Option<Reboot>) {
         let deferral = (self.options.sync && run.mode.changes()).then(Deferral::for_run);
         let (mut summary, reboot) = self.perform(plan, run, loader, session, observer);
-        if let Some(Err(error)) = deferral.map(Deferral::end) {
+        let failure = deferral.and_then(|deferral| deferral.end().err());
+        self.flush_failure = failure.as_ref().map(|it| self.console.private.message(it));
+        if let Some(error) = failure {
             problem::report(self.console, Level::Error, &error);
             summary.failed += 1;
             summary.errors += 1;

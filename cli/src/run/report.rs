@@ -93,6 +93,16 @@ impl<'a> Reporter<'a> {
         self.console.out.flush();
     }
 
+    /// Records a failure that belongs to no resource.
+    pub(crate) fn add_failure(&mut self, failure: Option<String>) {
+        if let Some(failure) = failure {
+            if self.failures.is_empty() {
+                self.console.out.send_summary(&failure);
+            }
+            self.failures.insert(0, failure);
+        }
+    }
+
     /// Records that the most recently started resource has finished.
     pub(crate) fn end(&mut self, event: &Event) {
         super::fleet::note_failure(&mut self.failures, event);

@@ -13,24 +13,34 @@ use crate::host::ExpectedWrite;
 #[cold]
 pub(super) fn announce(plan: &Plan, kept: Vec<Option<Kept>>, stage: &Stage<'_>) {
     let mut writes = Vec::new();
-    list(plan, kept, stage.session.index, &mut writes);
+    if !stage.session.selection.is_partial() {
+        list(plan, kept, stage.session.index, &mut writes);
+    }
+    if stage.session.stops_at_failure() {
+        mark_uncertain(&mut writes);
+    }
     stage.host.expect_writes(writes);
 }
 
 /// The nesting limit of `apply` bounds the recursion.
 fn list(plan: &Plan, kept: Vec<Option<Kept>>, first: usize, to: &mut Vec<Option<ExpectedWrite>>) {
+    let start = to.len();
     for (resource, kept) in plan.resources.iter().zip(kept).skip(first) {
-        let (ready, child) = kept.map_or((None, None), |kept| (kept.ready, kept.child));
-        let interaction = &resource.kind.interaction;
-        if let Some(child) = child {
-            list(&child.0, child.0.kept.take(), 0, to);
-        } else if !interaction.is_file {
-            to.push(None);
-        } else if let Some(ready) = ready
-            && let Some(content) = (interaction.expected_content)(&ready)
-        {
-            let path = ready.common.name.clone();
-            to.push(Some(ExpectedWrite { path, content }));
+        match kept.map_or((None, None), |kept| (kept.ready, kept.child)) {
+            (_, Some(child)) if resource.common.require.is_empty() => {
+                list(&child.0, child.0.kept.take(), 0, to);
+            }
+            (Some(ready), _) => (resource.kind.interaction.expect)(&ready, to),
+            (None, _) => to.push(None),
         }
+    }
+    if plan.fail_on_error {
+        mark_uncertain(&mut to[start..]);
+    }
+}
+
+fn mark_uncertain(writes: &mut [Option<ExpectedWrite>]) {
+    for write in writes.iter_mut().flatten() {
+        write.may_be_left_out = true;
     }
 }

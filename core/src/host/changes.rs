@@ -49,6 +49,10 @@ pub struct ExpectedWrite {
     pub path: Text,
     /// Its new content.
     pub content: ExpectedContent,
+    /// Whether it is known that not everybody may read the content.
+    pub is_private: bool,
+    /// Whether the run may end at a failure before this write.
+    pub may_be_left_out: bool,
 }
 
 /// The content of an [`ExpectedWrite`].

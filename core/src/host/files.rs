@@ -193,7 +193,7 @@ pub trait Files {
     }
 
     /// Announces the writes that will probably follow, in their order, so that the host can prepare
-    /// many at once. A `None` marks where a command may start. Nothing changes, and a wrong guess
+    /// many at once. A `None` marks any other work, such as a command or a download. Nothing changes, and a wrong guess
     /// costs only time.
     #[doc(hidden)]
     fn expect_writes(&self, _writes: Vec<Option<ExpectedWrite>>) {}

@@ -12,7 +12,7 @@ use super::system::sweep::Sweep;
 use super::things::{Detail, Things};
 use super::{Common, Context, DesiredState, Planned, Ready, Resource, RunCache, Writes};
 use crate::error::{Error, Result};
-use crate::host::{ExpectedContent, Files, Host, Timestamp};
+use crate::host::{ExpectedWrite, Files, Host, Timestamp};
 use crate::value::Text;
 
 /// The questions that a resource answers for other resources and for the checks.
@@ -87,9 +87,10 @@ pub(crate) trait Interaction: Resource {
         None
     }
 
-    /// The content of the file that the resource names, if that is known without the machine.
-    fn expected_content(&self) -> Option<ExpectedContent> {
-        None
+    /// Adds the file that the resource will probably write. `None` stands for any other work that
+    /// may need room or start a command.
+    fn expect(&self, _common: &Common, to: &mut Vec<Option<ExpectedWrite>>) {
+        to.push(None);
     }
 
     /// A file that the resource is known to unpack.
@@ -248,7 +249,7 @@ pub(crate) struct InteractionTable {
     pub(crate) is_destructive: fn(&Ready) -> bool,
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
     pub(crate) sweeps_nothing: fn(&Ready, &RunCache, &dyn Host) -> bool,
-    pub(crate) expected_content: fn(&Ready) -> Option<ExpectedContent>,
+    pub(crate) expect: fn(&Ready, &mut Vec<Option<ExpectedWrite>>),
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
@@ -292,7 +293,11 @@ impl InteractionTable {
                 let own = resource.own::<R>();
                 own.is_some_and(|own| own.sweeps_nothing(&resource.common, cache, host))
             },
-            expected_content: |resource| resource.own::<R>()?.expected_content(),
+            expect: |resource, to| {
+                if let Some(own) = resource.own::<R>() {
+                    own.expect(&resource.common, to);
+                }
+            },
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
             effects: |resource, change, to| {
                 if let Some(own) = resource.own::<R>() {
@@ -328,7 +333,7 @@ impl InteractionTable {
             is_destructive: |_| false,
             declared_user: |_| None,
             sweeps_nothing: |_, _, _| false,
-            expected_content: |_| None,
+            expect: |_, _| {},
             unpacked_file: |_| None,
             effects: |_, _, _| {},
             copied_directory: |_| None,

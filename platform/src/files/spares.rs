@@ -9,7 +9,6 @@ use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{Read, Seek};
 use std::os::fd::{AsFd, OwnedFd};
-use std::rc::Rc;
 
 use ccm_core::host::{Content, ExpectedContent, ExpectedWrite, FileKind, Files};
 use ccm_core::value::{NameMap, Text};
@@ -19,10 +18,11 @@ use nix::sys::stat::Mode;
 use super::ahead::{Inherited, MANY, Room};
 use super::replace::copy_through;
 use super::target::Target;
+use super::temporary::Temporary;
 use super::{kind, order};
 use crate::Linux;
 use crate::open::{open_directory, open_examined, split};
-use crate::os::wide::{descriptor_limit, fstat, fstatfs, lstat, openat, stat};
+use crate::os::wide::{descriptor_limit, fstatfs, lstat, openat, stat};
 
 #[derive(Default)]
 struct Spares {
@@ -32,21 +32,31 @@ struct Spares {
     positions: NameMap<usize>,
     /// In the order of their turns.
     written: VecDeque<Spare>,
+    /// What they have inherited from the directory in which they were created.
+    inherited: Option<Inherited>,
 }
 
 struct Spare {
     write: ExpectedWrite,
     file: OwnedFd,
-    /// Of the directory in which the file was created.
-    inherited: Rc<Inherited>,
 }
 
-/// The directory of an expected file, or its nearest parent that exists.
-struct Place {
-    /// The path of the directory that the file will be in.
-    wanted: Text,
-    directory: OwnedFd,
-    inherited: Rc<Inherited>,
+/// The spares that are made together, beside the first of their files.
+struct Batch<'a> {
+    machine: &'a Linux,
+    device: u64,
+    /// Of the first file's directory. The directories of all other files must agree with it.
+    inherited: &'a Inherited,
+    /// The latest directory that has agreed, and whether it exists.
+    checked: Option<(Text, bool)>,
+}
+
+/// What a [`Batch`] does with an expected write.
+enum Choice {
+    Write,
+    Skip,
+    /// The batch ends before it.
+    End,
 }
 
 thread_local! {
@@ -76,13 +86,12 @@ pub(super) fn forget() {
 pub(super) fn take(machine: &Linux, target: &Target<'_>, content: Content<'_>) -> Option<OwnedFd> {
     let device = order::deferring_device(target.directory.as_fd())?;
     let mut spares = SPARES.take()?;
-    let spare = spares.take(machine, target, device);
+    let spare = spares.take(machine, target, device).filter(|spare| {
+        spare.has(content, machine)
+            && Inherited::of(&target.directory, target.path) == spares.inherited
+    });
     SPARES.set(Some(spares));
-    let is_alike = |spare: &Spare| {
-        Inherited::of(&target.directory, target.path).as_ref() == Some(&spare.inherited)
-    };
-    let spare = spare.filter(|spare| spare.has(content, machine) && is_alike(spare))?;
-    Some(spare.file)
+    Some(spare?.file)
 }
 
 impl Spares {
@@ -97,7 +106,14 @@ impl Spares {
         let series = self.expected.get_mut(*self.positions.get(target.path)?..)?;
         if series.first().is_some_and(Option::is_some) {
             self.written.clear();
-            self.written = write_ahead(series, machine, target, device)?;
+            self.inherited = Inherited::of(&target.directory, target.path);
+            let batch = Batch {
+                machine,
+                device,
+                inherited: self.inherited.as_ref()?,
+                checked: None,
+            };
+            self.written = batch.write(series, target)?;
         }
         let is_own = |spare: &Spare| *spare.write.path == *target.path;
         // The turns of the spares before this one are over.
@@ -108,90 +124,109 @@ impl Spares {
     }
 }
 
-/// Takes the first writes of a series, and makes spares for those that will change a file.
-fn write_ahead(
-    series: &mut [Option<ExpectedWrite>],
-    machine: &Linux,
-    first: &Target<'_>,
-    device: u64,
-) -> Option<VecDeque<Spare>> {
-    let room = Room::on(&fstatfs(first.directory.as_fd()).ok()?);
-    let most = MOST
-        .min(descriptor_limit().ok()?.saturating_sub(OTHER_DESCRIPTORS))
-        .min(room.inodes)
-        .min(room.bytes / LARGEST);
-    let mut due = Vec::new();
-    for write in series.iter_mut().map_while(Option::take) {
-        if will_change(&write, machine, device) {
-            due.push(write);
+impl Batch<'_> {
+    /// Takes the first writes of a series, and makes spares for those that will change a file.
+    fn write(
+        mut self,
+        series: &mut [Option<ExpectedWrite>],
+        first: &Target<'_>,
+    ) -> Option<VecDeque<Spare>> {
+        let room = Room::on(&fstatfs(first.directory.as_fd()).ok()?);
+        let descriptors = descriptor_limit().ok()?.saturating_sub(OTHER_DESCRIPTORS);
+        let most = MOST
+            .min(descriptors)
+            .min(room.inodes)
+            .min(room.bytes / LARGEST);
+        let mut due = Vec::new();
+        for slot in series {
+            match slot.as_ref().map(|write| self.choose(write)) {
+                Some(Choice::Write) if (due.len() as u64) < most => due.extend(slot.take()),
+                Some(Choice::Skip) => *slot = None,
+                Some(Choice::Write | Choice::End) | None => break,
+            }
         }
-        if due.len() as u64 >= most {
-            break;
-        }
-    }
-    if due.len() < MANY {
-        return None;
-    }
-    let (mut written, mut place) = (VecDeque::new(), None);
-    for write in due {
-        let wanted = split(&write.path).0;
-        place.take_if(|place: &mut Place| *place.wanted != *wanted);
-        place = place.or_else(|| Place::of(&write.path, device));
-        if let Some(spare) = place
-            .as_ref()
-            .and_then(|place| Spare::create(write, place, machine))
-        {
-            written.push_back(spare);
-        }
-    }
-    // Ignore an error: at its turn, each spare reports its own failed writes.
-    let _ = nix::unistd::syncfs(&first.directory);
-    Some(written)
-}
-
-/// Whether a write is small, and its file is missing or has other content.
-fn will_change(write: &ExpectedWrite, machine: &Linux, device: u64) -> bool {
-    let size = match &write.content {
-        ExpectedContent::Text(text) => text.len() as u64,
-        ExpectedContent::CopyOf(source) if machine.reach_target(source).is_err() => return false,
-        ExpectedContent::CopyOf(source) => stat(source).map_or(0, |source| source.st_size),
-    };
-    if !(1..=LARGEST).contains(&size) || machine.reach(&write.path).is_err() {
-        return false;
-    }
-    let Ok(old) = lstat(&write.path) else {
-        return true;
-    };
-    let is_same = || match &write.content {
-        ExpectedContent::Text(text) => machine.holds(&write.path, text.as_bytes()),
-        ExpectedContent::CopyOf(source) => machine.same(&write.path, source),
-    };
-    let is_plain = kind(&old) == FileKind::Regular && old.st_dev == device;
-    is_plain && (old.st_size != size || matches!(is_same(), Ok(false)))
-}
-
-impl Place {
-    fn of(path: &str, device: u64) -> Option<Self> {
-        let wanted = split(path).0;
-        let mut ancestors = std::path::Path::new(wanted).ancestors();
-        let nearest = ancestors.find(|ancestor| ancestor.exists())?.to_str()?;
-        let directory = open_directory(nearest).ok()?;
-        if fstat(&directory).ok()?.st_dev != device {
+        if due.len() < MANY {
             return None;
         }
-        let inherited = Inherited::of(&directory, path)?.into();
-        Some(Self {
-            wanted: wanted.into(),
-            directory,
-            inherited,
-        })
+        // In a directory of their own, the spares cause no events for a program that watches.
+        let hidden = Temporary::directory(first).ok()?;
+        let create = |write| Spare::create(write, &hidden.file, self.machine);
+        let written = due.into_iter().map_while(create).collect();
+        drop(hidden);
+        // Ignore an error: at its turn, each spare reports its own failed writes.
+        let _ = nix::unistd::syncfs(&first.directory);
+        Some(written)
+    }
+
+    fn choose(&mut self, write: &ExpectedWrite) -> Choice {
+        let Some((size, is_private)) = self.measure(write) else {
+            return Choice::End;
+        };
+        let Some(has_directory) = self.examine_directory(&write.path) else {
+            return Choice::End;
+        };
+        if size > LARGEST {
+            return Choice::End;
+        }
+        // A dropped spare stays readable in the free blocks. A missing directory may belong on a
+        // disk that is not mounted, such as an encrypted one.
+        let may_leak = is_private && (write.may_be_left_out || !has_directory);
+        if size > 0 && !may_leak && self.will_change(write, size) {
+            Choice::Write
+        } else {
+            Choice::Skip
+        }
+    }
+
+    /// The size of a write, and whether it is private.
+    fn measure(&self, write: &ExpectedWrite) -> Option<(u64, bool)> {
+        self.machine.reach(&write.path).ok()?;
+        match &write.content {
+            ExpectedContent::Text(text) => Some((text.len() as u64, write.is_private)),
+            ExpectedContent::CopyOf(source) => {
+                self.machine.reach_target(source).ok()?;
+                let source = stat(source).ok()?;
+                Some((
+                    source.st_size,
+                    write.is_private || source.st_mode & 0o004 == 0,
+                ))
+            }
+        }
+    }
+
+    /// Whether the directory of a path exists. `None` if a spare cannot be used in it, or in its
+    /// nearest parent that exists.
+    fn examine_directory(&mut self, path: &str) -> Option<bool> {
+        let wanted = split(path).0;
+        self.checked.take_if(|(checked, _)| **checked != *wanted);
+        if self.checked.is_none() {
+            let mut ancestors = std::path::Path::new(wanted).ancestors();
+            let nearest = ancestors.find(|ancestor| ancestor.exists())?.to_str()?;
+            let inherited = Inherited::of(&open_directory(nearest).ok()?, path)?;
+            self.checked =
+                (inherited == *self.inherited).then(|| (wanted.into(), nearest == wanted));
+        }
+        self.checked.as_ref().map(|(_, exists)| *exists)
+    }
+
+    /// Whether a file is missing, or has other content than the `size` bytes of a write.
+    fn will_change(&self, write: &ExpectedWrite, size: u64) -> bool {
+        let Ok(old) = lstat(&write.path) else {
+            return true;
+        };
+        let is_same = || match &write.content {
+            ExpectedContent::Text(text) => self.machine.holds(&write.path, text.as_bytes()),
+            ExpectedContent::CopyOf(source) => self.machine.same(&write.path, source),
+        };
+        let is_plain = kind(&old) == FileKind::Regular && old.st_dev == self.device;
+        is_plain && (old.st_size != size || matches!(is_same(), Ok(false)))
     }
 }
 
 impl Spare {
-    fn create(write: ExpectedWrite, place: &Place, machine: &Linux) -> Option<Self> {
+    fn create(write: ExpectedWrite, directory: &File, machine: &Linux) -> Option<Self> {
         let flags = OFlag::O_TMPFILE | OFlag::O_RDWR | OFlag::O_CLOEXEC;
-        let file = openat(&place.directory, ".", flags, Mode::S_IRUSR | Mode::S_IWUSR);
+        let file = openat(directory, ".", flags, Mode::S_IRUSR | Mode::S_IWUSR);
         let mut file = File::from(file.ok()?);
         let content: &mut dyn Read = match &write.content {
             ExpectedContent::Text(text) => &mut text.as_bytes(),
@@ -210,7 +245,6 @@ impl Spare {
         Some(Self {
             write,
             file: file.into(),
-            inherited: place.inherited.clone(),
         })
     }
 

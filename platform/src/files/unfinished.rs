@@ -104,6 +104,7 @@ impl Linux {
     /// # Errors
     /// If the cleanup fails. The next run tries again.
     pub fn recover(&mut self) -> Result<()> {
+        order::flush_after_kill();
         let Some((path, versions)) = load()? else {
             return Ok(());
         };

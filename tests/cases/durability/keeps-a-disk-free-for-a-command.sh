@@ -1,13 +1,8 @@
-# Of 40 files on a disk, the last 20 are skipped, since a resource that they require fails. A command then unmounts the disk.
-# Right: ccm has nothing open there, and leaves no trace of the skipped files.
+# Of 40 files on a disk, the last 20 fail, since their folder is missing. A command then unmounts the disk.
+# Right: ccm has nothing open there, and leaves no trace of the failed files.
 . "$LIB/ext4.sh"
 disk data
-{
-    files 20 new /disks/data/f
-    echo '- file: [/disks/data/none/file: {content: text}]'
-    for n in {1..20}; do echo "- file: [/disks/data/skipped$n: {content: text, require: ['file#/disks/data/none/file']}]"; done
-    echo '- exec: [/bin/umount /disks/data: {}]'
-} | manifest
+{ files 20 new /disks/data/f; files 20 new /disks/data/none/f; echo '- exec: [/bin/umount /disks/data: {}]'; } | manifest
 ends 4 ccm apply m.yaml
 ! mountpoint -q /disks/data || fail "the disk is still mounted: $(grep umount out.txt)"
 quietly mount -o loop data.img /disks/data; has_files 20 new /disks/data/f

@@ -204,6 +204,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("mosquitto", ForSlowCases("mosquitto")),
     ("unbound", ForSlowCases("unbound")),
     ("doas", ForSlowCases("opendoas")),
+    ("inotifywait", ForSlowCases("inotify-tools")),
     ("mkfs.btrfs", ForSlowCases("btrfs-progs")),
     ("mkfs.vfat", ForSlowCases("dosfstools")),
     ("mkfs.xfs", ForSlowCases("xfsprogs")),

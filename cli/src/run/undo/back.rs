@@ -196,6 +196,7 @@ fn carry_out(
     }
     panic::panic_for_tests("undo");
     let has_rebooted = has_rebooted(record, cause);
+    let deferral = Deferral::for_undo();
     let (mut files, mut host, displaced) = prepare(record, cause, console);
     let (mut has_failed, mut warnings) = (false, Vec::new());
     let sites = (cause == RollbackCause::Later)
@@ -224,7 +225,7 @@ fn carry_out(
     // Only restore the network of an open run: once a run is kept, its snapshot is out of date.
     let is_open = cause != RollbackCause::Later || record.was_rejected_while_open();
     let is_on_trial = is_open && !has_rebooted && !host.is_offline();
-    let (mut undone, deferral) = (Undone::default(), Deferral::for_undo());
+    let mut undone = Undone::default();
     if boot_script::has_finished(record.run) {
         // Restart nothing: the services have started with the old files, perhaps weeks ago.
     } else if extent == Extent::All {

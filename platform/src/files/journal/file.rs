@@ -25,6 +25,7 @@ use crate::files::target::Target;
 use crate::files::{order, remove};
 use crate::open::split;
 use crate::os::errno::io_fault;
+use crate::os::wide::touch;
 use crate::watcher::Progress;
 
 /// The file of the current run's journal.
@@ -277,8 +278,9 @@ impl JournalFile {
     pub(super) fn flush(&mut self, sync: bool) -> Result<()> {
         if sync && !self.is_flushed {
             let path = self.run.path()?;
+            // A commit may have come since the last record, so change the inode once more.
             if order::store_data(&self.file, &path, File::sync_data)?
-                && !order::postpone(self.file.as_fd(), &path)?
+                && !(touch(&self.file).is_ok() && order::postpone(self.file.as_fd(), &path)?)
             {
                 let flushed = self.file.sync_data();
                 flushed.map_err(|error| io_fault("fsync", path, &error))?;

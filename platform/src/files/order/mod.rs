@@ -14,6 +14,7 @@
 //! once. The state belongs to the thread, since a run writes through many handles to the machine.
 
 mod file_systems;
+mod mark;
 
 use std::cell::RefCell;
 use std::fs::File;
@@ -29,6 +30,7 @@ use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{fstat, stat};
 
 pub(super) use file_systems::may_lack_journal;
+pub(super) use mark::flush_after_kill;
 
 /// The time in which this thread postpones flushes.
 #[must_use]
@@ -169,6 +171,9 @@ pub(super) fn postpone(changed: BorrowedFd<'_>, path: &str) -> Result<bool> {
         let Ok(descriptor) = changed.try_clone_to_owned() else {
             return false;
         };
+        if state.latest.is_none() {
+            mark::set();
+        }
         state.latest = Some(Change {
             descriptor,
             device,
@@ -194,11 +199,14 @@ fn is_refusal(error: &std::io::Error) -> bool {
 
 impl State {
     fn barrier(&mut self) -> Result<()> {
-        if let Some(latest) = self.latest.take()
-            && let Err(errno) = nix::unistd::fsync(&latest.descriptor)
-        {
-            let error = fault("fsync", latest.path, errno);
-            self.failure.get_or_insert(error.doing(FAILED));
+        if let Some(latest) = self.latest.take() {
+            match nix::unistd::fsync(&latest.descriptor) {
+                Ok(()) => mark::clear(),
+                Err(errno) => {
+                    let error = fault("fsync", latest.path, errno);
+                    self.failure.get_or_insert(error.doing(FAILED));
+                }
+            }
         }
         match &self.failure {
             Some(error) if !self.survives_failure => Err(error.copy()),

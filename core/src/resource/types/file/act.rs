@@ -8,7 +8,9 @@ use super::look::source_size;
 use super::shared::SharedFile;
 use super::{Action, Change, Ensure, File, Source, caused_by, owners, settings, tree};
 use crate::error::{Cause, Error, LackKind, Result};
-use crate::host::{Attributes, Check, Content, FileKind, Host, Written};
+use crate::host::{
+    Attributes, Check, Content, ExpectedContent, ExpectedWrite, FileKind, Host, Written,
+};
 use crate::resource::property::RawText;
 use crate::resource::system::default_validate::Target;
 use crate::resource::system::diff::{Difference, FileChange, Side};
@@ -254,6 +256,27 @@ pub(super) fn check_source(
             .map(drop),
         None => wanted.require_checksum(host),
     }
+}
+
+/// The write that the resource will make if its file differs, if that is known without the machine.
+pub(super) fn expected(wanted: &File, common: &Common) -> Option<ExpectedWrite> {
+    let is_whole = wanted.ensure == Ensure::Present && wanted.into.is_none() && wanted.replace;
+    let has_extras =
+        wanted.follow || wanted.backup || wanted.validate.is_some() || wanted.checksum.is_some();
+    // An unmet `require`, such as a failed mount, must keep the content off the disk.
+    if !is_whole || has_extras || !common.require.is_empty() {
+        return None;
+    }
+    let content = match &wanted.content {
+        Some(RawText(content)) => ExpectedContent::Text(content.clone()),
+        None => ExpectedContent::CopyOf(wanted.local_file()?.0.clone()),
+    };
+    Some(ExpectedWrite {
+        path: common.name.clone(),
+        content,
+        is_private: wanted.privacy.is_secret || (wanted.mode.is_some() && wanted.is_private()),
+        may_be_left_out: false,
+    })
 }
 
 fn write(

@@ -22,7 +22,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::error::{Error, Result};
-use crate::host::{ExpectedContent, FileKind, Files, Host};
+use crate::host::{ExpectedWrite, FileKind, Files, Host};
 use crate::render::{Env, Field};
 use crate::resource::effects::{Effects, Foreseen, Freedom};
 use crate::resource::interaction::Interaction;
@@ -473,17 +473,9 @@ impl Interaction for File {
         self.purge
     }
 
-    fn expected_content(&self) -> Option<ExpectedContent> {
-        let is_whole = self.ensure == Ensure::Present && self.into.is_none() && self.replace;
-        if !is_whole || self.follow || self.validate.is_some() || self.checksum.is_some() {
-            return None;
-        }
-        match (&self.content, &self.source) {
-            (Some(RawText(content)), _) => Some(ExpectedContent::Text(content.clone())),
-            (None, Some(source)) if source.address().is_none() => {
-                Some(ExpectedContent::CopyOf(source.0.clone()))
-            }
-            (None, _) => None,
+    fn expect(&self, common: &Common, to: &mut Vec<Option<ExpectedWrite>>) {
+        if self.manages_content() || self.backup {
+            to.push(act::expected(self, common));
         }
     }
 
