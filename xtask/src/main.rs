@@ -50,8 +50,10 @@ every day:
   vectors [DIR]            test vectors (default tests/vectors)
   slips [SITE] [--ccm BIN] [--strict] [--filter RE] [-v]
                            plants one slip of the author at a time in a correct site; none may pass silently
-  powercut [--ccm BIN] [--quick] [CASE]…
+  powercut [--ccm BIN] [--quick] [--way flushed|ordered] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
+  powercut-blocks [--ccm BIN] [--on FILE-SYSTEM]… [--story run|trial|undo]… [--fault NAME|none]… [--cuts N] [--seed S]
+                           records the block writes of ext4, XFS and btrfs, and mounts what a power cut leaves of them
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
                            damaged input, a million of each kind; 2,000 seeds of `combinations` and `archives`
   reference                writes docs/reference and docs/schemas
@@ -168,6 +170,7 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "packages" => system::packages::run(flags::read(rest)?),
         "packaging" => flags::none(rest).and_then(|()| system::packaging::run()),
         "powercut" => powercut::run(flags::read(rest)?),
+        "powercut-blocks" => powercut::blocks::run(flags::read(rest)?),
         "pictures" => docs::pictures::run(flags::read(rest)?),
         "reboot" => system::reboot::run(flags::read(rest)?),
         "reduced" => system::reduced::run(flags::read(rest)?),

@@ -42,15 +42,17 @@ pub enum Writes {
 impl Case {
     /// The manifest.
     pub fn site(&self) -> String {
-        let resources = self
-            .manifest
-            .lines()
-            .map(|line| format!("    - {}\n", line.trim()));
-        format!("ccm:\n  resources:\n{}", resources.collect::<String>())
+        manifest(self.manifest.lines())
     }
 }
 
-const APPLY: &str = "ccm apply --no-report --no-read-env /etc/site.yaml";
+/// A manifest with these resources.
+pub fn manifest<'a>(resources: impl Iterator<Item = &'a str>) -> String {
+    let lines = resources.map(|resource| format!("    - {}\n", resource.trim()));
+    format!("ccm:\n  resources:\n{}", lines.collect::<String>())
+}
+
+pub const APPLY: &str = "ccm apply --no-report --no-read-env /etc/site.yaml";
 
 const BUNDLE: &str = "mkdir /srv/site; echo 'ccm: {resources: [{exec: {name: /bin/true}}]}' >/srv/site/manifest.yaml
     ccm bundle keygen -s /srv/secret -p /srv/public; ccm bundle create /srv/site -o /srv/site.ccm --key /srv/secret --counter 1";
@@ -206,6 +208,18 @@ pub const CASES: &[Case] = &[
         manifest: "file: {name: /srv/a, ensure: present, owner: daemon, group: daemon, mode: '0640', content: new}
                    file: {name: /srv/b, ensure: absent}
                    file: {name: /srv/c, ensure: present, owner: daemon, group: daemon, mode: '0640', content: new}",
+        ..FILE
+    },
+    // Enough files in a row for ccm to write them ahead, as unnamed files.
+    Case {
+        name: "spares",
+        before: &["echo old | tee /srv/c >/srv/q"],
+        manifest: "file: [/srv/a: {content: a}, /srv/b: {content: b}, /srv/c: {content: c}, /srv/d: {content: d}]
+                   file: [/srv/e: {content: e}, /srv/f: {content: f}, /srv/g: {content: g}, /srv/h: {content: h}]
+                   file: [/srv/i: {content: i}, /srv/j: {content: j}, /srv/k: {content: k}, /srv/l: {content: l}]
+                   file: [/srv/m: {content: m}, /srv/n: {content: n}, /srv/o: {content: o}, /srv/p: {content: p}]
+                   file: [/srv/q: {content: q}, /srv/r: {content: r, owner: daemon, mode: '0600'}]",
+        is_slow: true,
         ..FILE
     },
     Case {

@@ -276,7 +276,7 @@ impl Disk {
     /// A name of an inode, for people.
     pub fn name(&self, number: Number) -> &str {
         self.holder(number)
-            .map_or("a removed file", |(_, name)| name)
+            .map_or("an unnamed file", |(_, name)| name)
     }
 
     /// Makes a change, unless the inode that it is about was never written.

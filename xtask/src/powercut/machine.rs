@@ -1,8 +1,8 @@
 //! A machine in miniature to run `ccm` on: its own root directory, mounts and host name, which end
 //! with the thread that made them.
 //!
-//! Its disk is a file system in memory. Programs come from the bare system; `/run` and
-//! `/tmp` are file systems of their own, which a power cut empties.
+//! Its disk is in memory: see [`Medium`]. Programs come from the bare system; `/run` and `/tmp` are
+//! file systems of their own, which a power cut empties.
 
 use std::cell::Cell;
 use std::fs::{self, DirBuilder, Permissions};
@@ -17,6 +17,8 @@ use nix::sched::{CloneFlags, unshare};
 use nix::unistd::{gethostname, sethostname};
 
 use super::disk::{Disk, empty};
+use super::survival::FileSystem;
+use super::volume::{EXT4, Mounted};
 use crate::Outcome;
 use crate::support::isolation;
 
@@ -31,27 +33,87 @@ pub struct Machine {
     root: PathBuf,
     /// A file that is mounted over itself.
     mounted: Cell<Option<&'static str>>,
+    medium: Medium,
+    /// The mount of a real file system that the machine has made.
+    volume: Option<Mounted>,
+}
+
+/// The file system of a machine's disk, which decides how ccm protects its changes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Medium {
+    /// An overlay on tmpfs, where ccm flushes each change.
+    Memory,
+    /// ext4 with a journal, where ccm relies on the order of changes.
+    Ext4,
 }
 
 impl Machine {
     /// Sets the machine up for the calling thread, below an empty directory. Only root may.
-    pub fn new(root: PathBuf, ccm: &Path) -> Result<Self> {
+    pub fn new(root: PathBuf, ccm: &Path, medium: Medium) -> Result<Self> {
         unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS | CloneFlags::CLONE_NEWNET)
             .context("no mount namespace of its own")?;
-        let mounted = Cell::new(None);
-        let machine = Self { root, mounted };
+        let mut machine = Self::at(root, medium);
         machine
             .mount_all(ccm)
             .with_context(|| format!("cannot set up {}", machine.root.display()))?;
         Ok(machine)
     }
 
-    fn mount_all(&self, ccm: &Path) -> Outcome {
+    fn at(root: PathBuf, medium: Medium) -> Self {
+        Self {
+            root,
+            mounted: Cell::new(None),
+            medium,
+            volume: None,
+        }
+    }
+
+    /// The models of file systems on which a run of this machine must be safe.
+    pub fn models(&self) -> &'static [FileSystem] {
+        match self.medium {
+            Medium::Memory => &[FileSystem::Journal, FileSystem::Unordered],
+            Medium::Ext4 => &[FileSystem::Journal],
+        }
+    }
+
+    /// Makes a second machine from the disk that is mounted at `root`, and all other file systems of
+    /// this one.
+    pub fn lend_to(&self, root: &Path) -> Result<Self> {
+        let other = Self::at(root.to_owned(), self.medium);
+        for name in self.mount_points()? {
+            let (from, to) = (self.path(&name), other.path(&name));
+            match (to.exists(), from.is_dir()) {
+                (true, _) => {}
+                (false, true) => fs::create_dir(&to)?,
+                (false, false) => fs::write(&to, "")?,
+            }
+            bind(&from, &to)?;
+        }
+        Ok(other)
+    }
+
+    /// The paths at which other file systems are mounted on the disk.
+    pub fn mount_points(&self) -> Result<Vec<String>> {
+        let device = fs::metadata(&self.root)?.dev();
+        let mut paths = vec!["ccm/ccm".to_owned()];
+        for entry in fs::read_dir(&self.root)? {
+            let entry = entry?;
+            if entry.file_type()?.is_dir() && entry.metadata()?.dev() != device {
+                paths.push(entry.file_name().to_string_lossy().into_owned());
+            }
+        }
+        Ok(paths)
+    }
+
+    fn mount_all(&mut self, ccm: &Path) -> Outcome {
         fs::create_dir_all(&self.root)?;
         let private = MsFlags::MS_REC | MsFlags::MS_PRIVATE;
         mount(None::<&str>, "/", None::<&str>, private, None::<&str>)?;
         memory(&self.root)?;
-        self.hide_memory()?;
+        match self.medium {
+            Medium::Memory => self.hide_memory()?,
+            Medium::Ext4 => self.mount_ext4()?,
+        }
         for name in VOLATILE {
             fs::create_dir(self.path(name))?;
             memory(&self.path(name))?;
@@ -74,7 +136,7 @@ impl Machine {
         self.write("etc/group", "root:x:0:\ndaemon:x:1:\n")
     }
 
-    /// Adds the programs of the bare system, `/dev` and `/proc`.
+    /// Adds the programs of the bare system, `/dev`, `/proc` and `/sys`.
     fn mount_system(&self) -> Outcome {
         let layer = isolation::bare_layer("powercut")?;
         for name in PROGRAMS.iter().chain(&["dev", "proc"]) {
@@ -90,7 +152,17 @@ impl Machine {
                 bind(&own, &self.path(name))?;
             }
         }
-        Ok(())
+        let (kind, path) = (Some("sysfs"), self.path("sys"));
+        fs::create_dir(&path)?;
+        Ok(mount(kind, &path, kind, MsFlags::MS_RDONLY, None::<&str>)?)
+    }
+
+    /// Puts ext4 over the disk, which then holds only its image.
+    fn mount_ext4(&mut self) -> Outcome {
+        let image = self.path("image");
+        EXT4.create(&image)?;
+        self.volume = Some(EXT4.mount(&image, &self.root)?);
+        Ok(fs::remove_dir(self.path("lost+found"))?)
     }
 
     /// Puts an overlay over the disk, since ccm refuses a trial whose journal would be in RAM.
@@ -103,7 +175,7 @@ impl Machine {
         overlay(&self.root, &options.join(","))
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub fn path(&self, name: &str) -> PathBuf {
         self.root.join(name.trim_start_matches('/'))
     }
 
@@ -126,16 +198,22 @@ impl Machine {
             // A process that another thread is starting can still have our descriptor of the file.
             umount2(&self.path(path), MntFlags::MNT_DETACH)?;
         }
-        for name in VOLATILE {
-            let path = self.path(name);
-            empty(&path, fs::metadata(&path)?.dev())?;
-        }
+        self.empty_memory()?;
         disk.write(&self.root)?;
         let name = fs::read_to_string(self.path("etc/hostname")).unwrap_or_default();
         sethostname(name.trim())?;
         if let Some(path) = mount_point {
             bind(&self.path(path), &self.path(path))?;
             self.mounted.set(mount_point);
+        }
+        Ok(())
+    }
+
+    /// Empties the file systems that end with the power.
+    pub fn empty_memory(&self) -> io::Result<()> {
+        for name in VOLATILE {
+            let path = self.path(name);
+            empty(&path, fs::metadata(&path)?.dev())?;
         }
         Ok(())
     }
@@ -214,7 +292,7 @@ pub fn said(output: &Output) -> String {
 }
 
 /// Mounts an empty file system.
-fn memory(path: &Path) -> io::Result<()> {
+pub fn memory(path: &Path) -> io::Result<()> {
     mount(
         Some("none"),
         path,
@@ -230,7 +308,7 @@ fn overlay(path: &Path, options: &str) -> io::Result<()> {
     Ok(mount(kind, path, kind, MsFlags::empty(), Some(options))?)
 }
 
-fn bind(from: &Path, to: &Path) -> io::Result<()> {
+pub fn bind(from: &Path, to: &Path) -> io::Result<()> {
     let flags = MsFlags::MS_BIND | MsFlags::MS_REC;
     Ok(mount(Some(from), to, None::<&str>, flags, None::<&str>)?)
 }

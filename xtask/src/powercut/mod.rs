@@ -9,7 +9,8 @@
 //! * the call fails, with each error that it may have;
 //! * the run is killed.
 //!
-//! Trials and undos promise more, and are in [`undo`].
+//! Each case is played in both [`WAYS`] in which ccm protects its changes. Trials and undos promise
+//! more, and are in [`undo`]. The models of file systems are checked against real ones by [`blocks`].
 //!
 //! # Adding a case
 //!
@@ -31,6 +32,7 @@
 //! `writes: Writes::Nothing`. `cargo xtask powercut NAME` plays one case. What does not hold yet is
 //! in `tests/known/powercut.txt`.
 
+pub mod blocks;
 mod cases;
 mod disk;
 mod machine;
@@ -41,20 +43,22 @@ mod recording;
 mod survival;
 mod trace;
 mod undo;
+mod volume;
+mod workers;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::Mutex;
 
-use anyhow::{Context, Result, anyhow, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
 use cases::{CASES, Case};
 use disk::Disk;
-use machine::Machine;
+use machine::{Machine, Medium};
 use play::{Depth, Event, Report, play};
+use recording::Entry;
 
 use crate::Outcome;
-use crate::support::{flags, passed, shell};
+use crate::support::{flags, left_out, passed, shell};
 
 #[derive(argh::FromArgs)]
 pub struct Flags {
@@ -62,11 +66,28 @@ pub struct Flags {
     ccm: Option<PathBuf>,
     #[argh(switch)]
     quick: bool,
+    #[argh(option)]
+    way: Vec<String>,
     #[argh(positional)]
     cases: Vec<String>,
 }
 
-pub fn run(Flags { ccm, quick, cases }: Flags) -> Outcome {
+/// The name of a way, and a disk on which ccm takes it.
+type Way = (&'static str, Medium);
+
+const WAYS: &[Way] = &[("flushed", Medium::Memory), ("ordered", Medium::Ext4)];
+
+const EXT4_NEEDS: &[&str] = &["loop-device", "mkfs.ext4"];
+
+pub fn run(
+    Flags {
+        ccm,
+        quick,
+        way,
+        cases,
+    }: Flags,
+) -> Outcome {
+    let ways = flags::choose(WAYS, |(name, _)| name, &way)?;
     let depth = if quick { Depth::Quick } else { Depth::Full };
     let is_wanted = |case: &&Case| !(quick && case.is_slow && cases.is_empty());
     let all: Vec<&Case> = undo::CASES.iter().chain(CASES).filter(is_wanted).collect();
@@ -78,7 +99,13 @@ pub fn run(Flags { ccm, quick, cases }: Flags) -> Outcome {
         "needs strace: apt-get install strace"
     );
     every_type_has_a_case(&ccm)?;
-    play_all(&ccm, &cases, depth)
+    let mut outcome = Ok(());
+    for way @ (_, medium) in ways {
+        if *medium == Medium::Memory || left_out::can_run("power cuts on ext4", EXT4_NEEDS) {
+            outcome = outcome.and(play_all(&ccm, way, &cases, depth));
+        }
+    }
+    outcome
 }
 
 /// Asks the program for its types of resources: each has a page of the reference with its name as
@@ -109,61 +136,63 @@ fn every_type_has_a_case(ccm: &Path) -> Outcome {
 }
 
 /// Plays cases, as many at a time as there are processors.
-fn play_all(ccm: &Path, cases: &[&Case], depth: Depth) -> Outcome {
-    let (queue, gaps) = (Mutex::new(cases.iter()), known_gaps()?);
-    let work = |number: usize| -> Result<usize> {
-        let machine = Machine::new(shell::target().join(format!("powercut/{number}")), ccm)?;
+fn play_all(ccm: &Path, &(way, medium): &Way, cases: &[&Case], depth: Depth) -> Outcome {
+    let gaps = known_gaps()?;
+    let failed = workers::share(cases, |folder, queue| {
+        let machine = Machine::new(folder.to_owned(), ccm, medium)?;
         let base = machine.disk()?;
         finds_missing_flushes(&machine, &base)?;
+        takes_the_way(&machine, &base, medium)?;
         let mut failed = 0;
-        loop {
-            let next = queue
-                .lock()
-                .map_err(|_| anyhow!("a worker panicked"))?
-                .next();
-            let Some(case) = next else {
-                return Ok(failed);
-            };
+        while let Some(case) = queue.take() {
             let report = play(&machine, &base, case, "", depth);
             let problems = problems(case, &report, &gaps, depth);
             failed += usize::from(!problems.is_empty());
             if depth == Depth::Full || !problems.is_empty() {
-                show(case, &report, &problems);
+                show(case, way, &report, &problems);
             }
         }
-    };
-    let workers = std::thread::available_parallelism().map_or(1, usize::from);
-    let failed: usize = std::thread::scope(|scope| {
-        let start = |number| {
-            scope.spawn({
-                let work = &work;
-                move || work(number)
-            })
-        };
-        let workers: Vec<_> = (0..workers).map(start).collect();
-        let ended = workers.into_iter().map(|worker| worker.join());
-        ended
-            .map(|failed| failed.map_err(|_| anyhow!("a worker panicked"))?)
-            .sum::<Result<_, _>>()
+        Ok(failed)
     })?;
     if failed == 0 {
         passed::add(cases.len());
-        println!("powercut: {} cases hold", cases.len());
+        println!("powercut: {} cases hold in the {way} way", cases.len());
         Ok(())
     } else {
-        bail!("{failed} of {} cases do not hold", cases.len())
+        bail!(
+            "{failed} of {} cases do not hold in the {way} way",
+            cases.len()
+        )
     }
 }
 
 /// A run that flushes nothing must be found broken, or else the replay would show nothing.
 fn finds_missing_flushes(machine: &Machine, base: &Disk) -> Outcome {
-    let case = CASES.iter().find(|case| case.name == "replace");
-    let case = case.context("the case `replace` is missing")?;
-    let report = play(machine, base, case, " --no-sync", Depth::Quick);
+    let report = play(machine, base, simplest_case()?, " --no-sync", Depth::Quick);
     match report.broken(Event::Cut).is_empty() {
         true => bail!("a run with --no-sync passes, so the replay finds nothing"),
         false => Ok(()),
     }
+}
+
+/// ccm must write out data on ext4 and nowhere else, or else one way would not be tried.
+fn takes_the_way(machine: &Machine, base: &Disk, medium: Medium) -> Outcome {
+    let case = simplest_case()?;
+    let start = play::prepare(machine, base, case)?;
+    let log = play::record(machine, &start, case.run)?.log;
+    match (
+        log.iter().any(|entry| matches!(entry, Entry::WriteOut(_))),
+        medium,
+    ) {
+        (true, Medium::Memory) => bail!("ccm takes the ordered way on an overlay"),
+        (false, Medium::Ext4) => bail!("ccm does not take the ordered way on ext4"),
+        (false, Medium::Memory) | (true, Medium::Ext4) => Ok(()),
+    }
+}
+
+fn simplest_case() -> Result<&'static Case> {
+    let case = CASES.iter().find(|case| case.name == "replace");
+    case.context("the case `replace` is missing")
 }
 
 /// Lines of a case, the event that breaks it, and the reason.
@@ -190,14 +219,14 @@ fn problems(case: &Case, report: &Report, gaps: &str, depth: Depth) -> Vec<Strin
     problems
 }
 
-fn show(case: &Case, report: &Report, problems: &[String]) {
+fn show(case: &Case, way: &str, report: &Report, problems: &[String]) {
     let verdict = if problems.is_empty() {
         "holds"
     } else {
         "BROKEN"
     };
     println!(
-        "{:<20} {:>5} cuts {:>5} states {:>5} runs  {verdict}",
+        "{:<20} {way} {:>5} cuts {:>5} states {:>5} runs  {verdict}",
         case.name, report.cuts, report.states, report.runs
     );
     for problem in problems {

@@ -13,7 +13,7 @@ use super::disk::{Disk, Inode, Listing};
 use super::machine::{Machine, said};
 use super::promise::{Promise, differing, shown};
 use super::recording::{Entry, Point, Recording};
-use super::survival::{FileSystem, Kept, replay};
+use super::survival::{Kept, replay};
 use super::{trace, undo};
 use crate::Outcome;
 
@@ -68,6 +68,8 @@ fn errors(call: &str) -> &'static [&'static str] {
         "open" | "openat" | "openat2" => &["EIO", "EINTR", "EMFILE", "ENOSPC", "EROFS"],
         "read" => &["EIO", "EINTR"],
         "write" | "pwrite64" | "fsync" | "fdatasync" => &["EIO", "EINTR", "ENOSPC"],
+        "sync_file_range" => &["EIO", "EINTR", "EINVAL", "ENOSPC", "ENOSYS"],
+        "linkat" => &["EIO", "ENOENT", "ENOSPC", "EPERM"],
         "rename" | "renameat" | "renameat2" => &["EIO", "EBUSY", "ENOSPC", "EROFS"],
         "mkdir" | "mkdirat" | "symlink" | "symlinkat" => &["EIO", "ENOSPC", "EROFS"],
         "rmdir" | "unlink" | "unlinkat" => &["EIO", "EBUSY", "EROFS"],
@@ -207,6 +209,7 @@ impl<'a> Run<'a> {
 
     fn interrupt(&self, depth: Depth, report: &mut Report) -> Outcome {
         let survivors = self.cut_power(report);
+        self.cut_after_barriers(report);
         if depth == Depth::Quick || self.case.writes != Writes::Files {
             return Ok(());
         }
@@ -236,11 +239,13 @@ impl<'a> Run<'a> {
         let log = &self.recording.log;
         let mut disks = BTreeMap::new();
         report.cuts = self.recording.cuts();
-        for system in [FileSystem::Journal, FileSystem::Unordered] {
+        for system in self.machine.models() {
             let mut seen = HashSet::new();
             for cut in 0..=log.len() {
                 for kept in system.survivors(&log[..cut]) {
-                    let survived: Vec<usize> = (0..cut).filter(|at| kept[*at]).collect();
+                    let survived: Vec<usize> = (0..cut)
+                        .filter(|at| kept[*at] && log[*at].is_change())
+                        .collect();
                     if !seen.insert(survived) {
                         continue;
                     }
@@ -259,6 +264,25 @@ impl<'a> Run<'a> {
             report.states += seen.len();
         }
         disks.into_values().collect()
+    }
+
+    /// Cuts the power as each command starts, and at the end. No change so far may be lost then.
+    fn cut_after_barriers(&self, report: &mut Report) {
+        let Recording { log, starts, .. } = &self.recording;
+        let commands = starts.iter().map(|cut| (*cut, "a command starts"));
+        for (cut, moment) in commands.chain([(log.len(), "the run ends")]) {
+            let log = &log[..cut];
+            let made = replay(&self.start, log, &vec![true; cut]).listing();
+            for system in self.machine.models() {
+                for kept in system.survivors(log) {
+                    let found = replay(&self.start, log, &kept).listing();
+                    for path in differing(&made, &found).filter(|path| undo::is_in_use(path)) {
+                        let what = format!("{path} is not on the disk when {moment}");
+                        report.add(Event::Cut, what, &format!("{system}, {}", lost(log, &kept)));
+                    }
+                }
+            }
+        }
     }
 
     /// Makes a system call fail.
@@ -352,7 +376,7 @@ impl<'a> Run<'a> {
             Some(problems) => problems,
             None => {
                 report.runs += 1;
-                let problems = self.run_again()?;
+                let problems = run_again(self.machine, &self.line, &self.promise.after)?;
                 self.finished.borrow_mut().insert(state, problems.clone());
                 problems
             }
@@ -367,28 +391,28 @@ impl<'a> Run<'a> {
         let disk = without_random_names(self.machine.disk()?.listing());
         Ok((disk, self.machine.volatile()?))
     }
+}
 
-    /// What is wrong after another run.
-    fn run_again(&self) -> Result<Vec<String>> {
-        let output = self.machine.run(&self.line)?;
-        if !output.status.success() {
-            return Ok(vec![format!("the next run fails: {}", said(&output))]);
-        }
-        let (after, found) = (&self.promise.after, self.machine.disk()?.listing());
-        let wrong = |path: &String| {
-            let what = match (path.rsplit_once('/'), after.get(path)) {
-                // The names of temporary files are random.
-                (Some((directory, _)), None) => format!("a file is left in {directory}"),
-                _ => format!("{path} is {}", shown(found.get(path))),
-            };
-            format!("after the next run {what}")
-        };
-        let mut problems: Vec<String> = differing(&found, after).map(wrong).collect();
-        if !self.machine.temporary().is_empty() {
-            problems.push("after the next run something is left in /tmp".to_owned());
-        }
-        Ok(problems)
+/// What is wrong after another run, which must leave the disk `after`.
+pub fn run_again(machine: &Machine, line: &str, after: &Listing) -> Result<Vec<String>> {
+    let output = machine.run(line)?;
+    if !output.status.success() {
+        return Ok(vec![format!("the next run fails: {}", said(&output))]);
     }
+    let found = machine.disk()?.listing();
+    let wrong = |path: &String| {
+        let what = match (path.rsplit_once('/'), after.get(path)) {
+            // The names of temporary files are random.
+            (Some((directory, _)), None) => format!("a file is left in {directory}"),
+            _ => format!("{path} is {}", shown(found.get(path))),
+        };
+        format!("after the next run {what}")
+    };
+    let mut problems: Vec<String> = differing(&found, after).map(wrong).collect();
+    if !machine.temporary().is_empty() {
+        problems.push("after the next run something is left in /tmp".to_owned());
+    }
+    Ok(problems)
 }
 
 /// A listing without the random parts of the names of temporary files.

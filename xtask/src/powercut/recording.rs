@@ -22,14 +22,20 @@ pub enum Entry {
     Change { text: String, edits: Vec<Edit> },
     /// Everything about this inode is on the disk when the call returns.
     Flush(Number),
+    /// The device has received the data of this file, but may hold it only in its cache.
+    WriteOut(Number),
 }
 
 impl Entry {
+    pub fn is_change(&self) -> bool {
+        matches!(self, Self::Change { .. })
+    }
+
     /// The parts of the disk that the entry changes.
     pub fn parts(&self) -> impl Iterator<Item = Part> + '_ {
         let edits = match self {
             Self::Change { edits, .. } => edits.as_slice(),
-            Self::Flush(_) => &[],
+            Self::Flush(_) | Self::WriteOut(_) => &[],
         };
         edits.iter().map(Edit::part)
     }
@@ -102,8 +108,7 @@ impl Recording {
             let newest = call.clone().newest();
             if is_ccm(call) && call.name != "close" && recording.concerns(process, &newest) {
                 let (name, count) = (call.name.clone(), *count);
-                let is_change = |entry: &&Entry| matches!(entry, Entry::Change { .. });
-                let changes = recording.log.iter().filter(is_change).count();
+                let changes = recording.cuts() - 1;
                 recording.points.push(Point {
                     name,
                     count,
@@ -119,8 +124,7 @@ impl Recording {
 
     /// The number of places at which a power cut differs: before the changes, and after each.
     pub fn cuts(&self) -> usize {
-        let is_change = |entry: &&Entry| matches!(entry, Entry::Change { .. });
-        self.log.iter().filter(is_change).count() + 1
+        self.log.iter().filter(|entry| entry.is_change()).count() + 1
     }
 
     /// Whether a call names something on the disk.
@@ -188,6 +192,13 @@ impl Recording {
                 let file = process.files.get(&call.number(0));
                 self.log.extend(file.map(|open| Entry::Flush(open.inode)));
             }
+            "sync_file_range" if is_whole_write_out(call) => {
+                let file = process.files.get(&call.number(0));
+                self.log
+                    .extend(file.map(|open| Entry::WriteOut(open.inode)));
+            }
+            // Without the wait, or for a part of the file, the call makes nothing safe.
+            "sync_file_range" => {}
             "syncfs" => self.log.extend(self.disk.numbers().map(Entry::Flush)),
             name if HARMLESS.contains(&name) || !self.concerns(process, call) => {}
             name => bail!("the system call {name} is not known to the replay"),
@@ -212,14 +223,20 @@ impl Recording {
         Some(number)
     }
 
+    fn create_unnamed(&mut self, inode: Inode) -> Number {
+        let (text, number) = ("create an unnamed file".to_owned(), self.disk.unused());
+        self.change(text, vec![Edit::Create(number, inode)]);
+        number
+    }
+
     fn open(&mut self, process: &mut Process, call: &Call) {
         let flags = call.word(2);
         let found = self.find(process, call, 1, !flags.contains("O_NOFOLLOW"));
+        let mode = call.number(3) as u32 & !process.mask;
+        let new = Inode::new(Content::File(Vec::new()), mode);
         let inode = match found.inode {
-            None if flags.contains("O_CREAT") => {
-                let mode = call.number(3) as u32 & !process.mask;
-                self.create(&found, Inode::new(Content::File(Vec::new()), mode))
-            }
+            None if flags.contains("O_CREAT") => self.create(&found, new),
+            Some(_) if flags.contains("O_TMPFILE") => Some(self.create_unnamed(new)),
             Some(inode) if flags.contains("O_TRUNC") => {
                 self.resize(inode, 0);
                 Some(inode)
@@ -329,6 +346,13 @@ impl Recording {
         let text = format!("{} {}", call.name, self.disk.name(number));
         self.change(text, edits);
     }
+}
+
+/// Whether a `sync_file_range` writes all of a file, and waits for that.
+fn is_whole_write_out(call: &Call) -> bool {
+    const ALL: &str =
+        "SYNC_FILE_RANGE_WAIT_BEFORE|SYNC_FILE_RANGE_WRITE|SYNC_FILE_RANGE_WAIT_AFTER";
+    call.arguments[1..] == ["0", "0", ALL]
 }
 
 /// A copy of a descriptor. The two share one position, which matters only to programs that write

@@ -3,9 +3,13 @@
 //! A file system writes changes later than a program makes them, and not always in their order.
 //! Only a flush makes them last. Two kinds of file systems are modelled:
 //!
-//! * with a journal (ext4, xfs, f2fs, btrfs): names and attributes reach the disk in their order,
-//!   the data of files at any time;
+//! * with a journal (ext4, XFS): names and attributes reach the disk in their order, the data of
+//!   files at any time. A commit first empties the device's cache, so data that was written out is
+//!   on the disk before any later name or attribute;
 //! * without one (vfat, ext2): nothing has an order but the changes of one and the same part.
+//!
+//! btrfs and f2fs are not of the first kind: they can recover a flushed file without earlier
+//! changes to others.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -79,29 +83,46 @@ fn lasting(log: &[Entry], with_journal: bool) -> Kept {
     lasting
 }
 
-/// The journal may end after any change that is not yet flushed. Up to there data may be missing:
-/// of no file, of one, of all.
+/// For each entry that writes data, the first change of names or attributes after its write-out.
+/// The journal cannot have that change without the data.
+fn followers(log: &[Entry]) -> Vec<Option<usize>> {
+    let mut followers = vec![None; log.len()];
+    let (mut next_change, mut of_file) = (None, BTreeMap::new());
+    for (at, entry) in log.iter().enumerate().rev() {
+        match entry {
+            Entry::WriteOut(number) => drop(of_file.insert(Part::Data(*number), next_change)),
+            Entry::Change { .. } if is_data(entry) => {
+                followers[at] = entry.parts().find_map(|part| *of_file.get(&part)?);
+            }
+            Entry::Change { .. } => next_change = Some(at),
+            Entry::Flush(_) => {}
+        }
+    }
+    followers
+}
+
+/// The journal may end after any change that is not yet flushed. Up to there data may be missing,
+/// unless it was written out: of no file, of one, of all.
 fn journal(log: &[Entry]) -> BTreeSet<Kept> {
-    let lasting = lasting(log, true);
-    let unflushed_files: BTreeSet<Part> = (0..log.len())
-        .filter(|at| is_data(&log[*at]) && !lasting[*at])
-        .flat_map(|at| log[at].parts())
-        .collect();
-    let all: Vec<Part> = unflushed_files.iter().copied().collect();
-    let missing = all.iter().map(std::slice::from_ref).chain([&[][..], &all]);
-    let missing: Vec<&[Part]> = missing.collect();
+    let (lasting, followers) = (lasting(log, true), followers(log));
     let first_end = (0..log.len())
         .rfind(|at| lasting[*at] && !is_data(&log[*at]))
         .map_or(0, |at| at + 1);
     let mut survivors = BTreeSet::new();
     for end in first_end..=log.len() {
-        for missing in &missing {
+        let is_safe = |at: usize| lasting[at] || followers[at].is_some_and(|change| change < end);
+        let unsafe_files: BTreeSet<Part> = (0..log.len())
+            .filter(|at| is_data(&log[*at]) && !is_safe(*at))
+            .flat_map(|at| log[at].parts())
+            .collect();
+        let all = Vec::from_iter(unsafe_files);
+        for missing in all.iter().map(std::slice::from_ref).chain([&[][..], &all]) {
             let kept = |at: usize| {
                 let written = match is_data(&log[at]) {
                     true => log[at].parts().all(|part| !missing.contains(&part)),
                     false => at < end,
                 };
-                lasting[at] || written
+                is_safe(at) || written
             };
             survivors.insert((0..log.len()).map(kept).collect());
         }
@@ -144,7 +165,7 @@ mod tests {
     use crate::powercut::disk::{Content, Inode, TOP};
 
     /// What may be under the name `a` when a new file is renamed into the place of an old one.
-    fn outcomes(system: FileSystem, flush_new_file: bool) -> BTreeSet<Option<Content>> {
+    fn outcomes(system: FileSystem, before_rename: Option<Entry>) -> BTreeSet<Option<Content>> {
         let name = |name: &str, inode| Edit::Name(TOP, name.to_owned(), inode);
         let change = |edits: Vec<Edit>| Entry::Change {
             text: String::new(),
@@ -159,7 +180,7 @@ mod tests {
             change(vec![Edit::Create(2, empty), name("b", Some(2))]),
             change(vec![Edit::Write(2, 0, b"new".to_vec())]),
         ];
-        log.extend(flush_new_file.then_some(Entry::Flush(2)));
+        log.extend(before_rename);
         log.push(change(vec![name("b", None), name("a", Some(2))]));
         let survivors = system.survivors(&log);
         let found = survivors
@@ -178,14 +199,24 @@ mod tests {
     fn a_file_that_is_flushed_before_its_rename_is_old_or_new() {
         for system in [FileSystem::Journal, FileSystem::Unordered] {
             let old_or_new = [Some(file("old")), Some(file("new"))];
-            assert_eq!(outcomes(system, true), old_or_new.into());
+            assert_eq!(outcomes(system, Some(Entry::Flush(2))), old_or_new.into());
         }
+    }
+
+    #[test]
+    fn a_write_out_replaces_the_flush_only_with_a_journal() {
+        let may_be_empty = |system, number| {
+            outcomes(system, Some(Entry::WriteOut(number))).contains(&Some(file("")))
+        };
+        assert!(!may_be_empty(FileSystem::Journal, 2));
+        assert!(may_be_empty(FileSystem::Journal, 1));
+        assert!(may_be_empty(FileSystem::Unordered, 2));
     }
 
     #[test]
     fn a_file_that_is_not_flushed_before_its_rename_may_be_empty() {
         for system in [FileSystem::Journal, FileSystem::Unordered] {
-            assert!(outcomes(system, false).contains(&Some(file(""))));
+            assert!(outcomes(system, None).contains(&Some(file(""))));
         }
     }
 }

@@ -17,7 +17,7 @@ use super::disk::{Content, Disk, Inode, Listing, TOP};
 use super::machine::{Machine, said};
 use super::play::{self, Event, Report, STATE};
 use super::promise::{differing, shown};
-use super::recording::{Entry, Recording};
+use super::recording::Recording;
 use super::survival::{FileSystem, replay};
 use crate::Outcome;
 
@@ -36,7 +36,7 @@ pub enum Story {
 
 /// How the machine must end up.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Goal {
+pub enum Goal {
     /// As before the run or as after it: the command that decides had begun and not ended.
     Either,
     Before,
@@ -44,18 +44,18 @@ enum Goal {
 }
 
 /// A disk that a power cut may leave.
-struct Survivor {
-    disk: Disk,
-    goal: Goal,
-    when: String,
+pub struct Survivor {
+    pub disk: Disk,
+    pub goal: Goal,
+    pub when: String,
     /// Whether the run had not yet begun to wait for its confirmation.
-    is_in_run: bool,
+    pub is_in_run: bool,
 }
 
 /// The machine without the run and with it.
-struct Versions {
-    before: Listing,
-    after: Listing,
+pub struct Versions {
+    pub before: Listing,
+    pub after: Listing,
 }
 
 /// Plays a case on a machine that has this disk at first.
@@ -89,7 +89,7 @@ pub fn play(
     // With `exit`, the shell stays the first process, and each command is its child.
     machine.write("run/story", &format!("{script}\nexit\n"))?;
     let recording = play::record(machine, &start, "sh -e /run/story")?;
-    for survivor in cut_power(&start, &recording, story, report) {
+    for survivor in cut_power(machine.models(), &start, &recording, story, report) {
         for problem in restart(machine, &survivor, &versions, story, report)? {
             report.add(Event::Cut, problem, &survivor.when);
         }
@@ -105,6 +105,7 @@ fn succeed(machine: &Machine, line: &str) -> Outcome {
 
 /// Cuts the power after each recorded call. Gives every disk that may be found then.
 fn cut_power(
+    models: &[FileSystem],
     start: &Disk,
     recording: &Recording,
     story: Story,
@@ -120,14 +121,13 @@ fn cut_power(
         Story::Confirm | Story::Reject | Story::Boot | Story::Undo => Goal::Before,
     };
     // A flush only rules disks out, which matters at the end alone.
-    let is_new =
-        |cut: &usize| *cut == 0 || *cut == log.len() || !matches!(log[cut - 1], Entry::Flush(_));
+    let is_new = |cut: &usize| *cut == 0 || *cut == log.len() || log[cut - 1].is_change();
     let (mut seen, mut survivors) = (HashSet::new(), BTreeMap::new());
     for cut in (0..=log.len()).filter(is_new) {
         let (log, goal) = (&log[..cut], goal(cut));
-        for system in [FileSystem::Journal, FileSystem::Unordered] {
+        for system in models {
             for kept in system.survivors(log) {
-                let is_made = |at: &usize| kept[*at] && !matches!(log[*at], Entry::Flush(_));
+                let is_made = |at: &usize| kept[*at] && log[*at].is_change();
                 if !seen.insert((Vec::from_iter((0..cut).filter(is_made)), goal as u8)) {
                     continue;
                 }
@@ -160,7 +160,7 @@ fn cut_power(
 }
 
 /// Starts the machine with a disk, and says what is wrong then.
-fn restart(
+pub fn restart(
     machine: &Machine,
     Survivor {
         disk,
@@ -195,9 +195,6 @@ fn restart(
     }
     let mut goal = *goal;
     if story != Story::Undo {
-        let is_in_use = |path: &str| {
-            !is_temporary(path) && !path.starts_with(STATE) && !path.starts_with(UNITS)
-        };
         let wrong = versions.compare(&machine.disk()?.listing(), &mut goal, &is_in_use);
         problems.extend(wrong.iter().map(|what| format!("after the boot {what}")));
     }
@@ -272,6 +269,11 @@ fn holds(file: &Inode, text: &str) -> bool {
     matches!(&file.content, Content::File(bytes) if String::from_utf8_lossy(bytes).contains(text))
 }
 
+/// Whether a path is for other programs: not a temporary file, ccm's state or the hook.
+pub fn is_in_use(path: &str) -> bool {
+    !is_temporary(path) && !path.starts_with(STATE) && !path.starts_with(UNITS)
+}
+
 fn is_temporary(path: &str) -> bool {
     path.split('/')
         .any(|name| name.starts_with('.') && name.ends_with(".ccm"))
@@ -294,7 +296,7 @@ const BOOT: &str = "/ccm/ccm undo --boot";
 /// A command that may change the machine, and writes nothing itself.
 const NEXT: &str = "ccm ensure --no-read-env exec /bin/true";
 
-const SYSTEMD: &str = "mkdir -p /etc/systemd/system; ln -s /bin/true /opt/bin/systemctl";
+pub const SYSTEMD: &str = "mkdir -p /etc/systemd/system; ln -s /bin/true /opt/bin/systemctl";
 
 const SMALL: Case = Case {
     before: &[SYSTEMD, "echo old >/srv/a; chown daemon /srv/a; chmod 600 /srv/a"],

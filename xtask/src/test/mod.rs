@@ -18,6 +18,7 @@ use anyhow::{Result, anyhow, ensure};
 
 use self::crates::Tier;
 use crate::bench::linear;
+use crate::powercut::blocks;
 use crate::support::flags::{choose, read};
 use crate::support::isolation::{self, Snapshot};
 use crate::support::{left_out, needs, passed, shell};
@@ -69,6 +70,7 @@ const SYSTEM: &[Part] = &[
     ("cases-forky", cases::NEEDS, || cases::run(read(&["--on", cases::LIKE_UBUNTU])?)),
     ("docker", cases::NEEDS, docker),
     ("powercut", REPLAY, || powercut::run(read(&[])?)),
+    ("powercut-blocks", blocks::NEEDS, || blocks::run(read(&[])?)),
     ("linear", &["valgrind"], linear::run),
     ("slips-strict", slips::NEEDS, || slips::run(read(&["--strict"])?)),
     ("judge", &[], || judge::run(read(&[])?)),
@@ -229,9 +231,9 @@ fn report(rows: &[Row], total: Duration) -> Outcome {
             failed.push(format!("{name} FAILED: {reason:#}"));
             "FAILED"
         });
-        println!("{name:<14}{:>5} s  {verdict}", time.as_secs());
+        println!("{name:<16}{:>5} s  {verdict}", time.as_secs());
     }
-    println!("{:<14}{:>5} s", "total", total.as_secs());
+    println!("{:<16}{:>5} s", "total", total.as_secs());
     ensure!(failed.is_empty(), "{}", failed.join("\n"));
     Ok(())
 }

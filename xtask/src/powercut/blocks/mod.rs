@@ -1,0 +1,153 @@
+//! `cargo xtask powercut-blocks`: power cuts below real file systems.
+//!
+//! The replay of system calls trusts a model of a file system. This one asks the kernel: ccm
+//! applies a [`site`] on a [`device`] that records block writes and flushes. Each cut makes an
+//! [`image`] from a part of them, which is mounted and given to the [`judge`].
+//!
+//! A row of the table is a file system, a [`story`] and a [`fault`]. A row without a fault must
+//! have no broken disk, and a row with one must have some.
+
+mod device;
+mod fault;
+mod history;
+mod image;
+mod judge;
+mod record;
+mod replay;
+mod site;
+mod story;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+
+use self::fault::{FAULTS, Fault};
+use self::judge::Judge;
+use self::replay::{Replay, Tally};
+use self::site::Site;
+use self::story::Story;
+use super::machine::{Machine, Medium, memory};
+use super::volume::{FORMATS, Format};
+use super::workers::{self, Queue};
+use crate::Outcome;
+use crate::support::{flags, passed, shell};
+
+#[derive(argh::FromArgs)]
+pub struct Flags {
+    #[argh(option)]
+    ccm: Option<PathBuf>,
+    #[argh(option)]
+    on: Vec<String>,
+    #[argh(option)]
+    story: Vec<String>,
+    #[argh(option)]
+    fault: Vec<String>,
+    #[argh(option, default = "60")]
+    cuts: usize,
+    #[argh(option, default = "1")]
+    seed: u64,
+}
+
+struct Row {
+    format: &'static Format,
+    story: Story,
+    fault: &'static Fault,
+}
+
+pub fn run(flags: Flags) -> Outcome {
+    let rows = rows(&flags)?;
+    ensure!(flags.cuts > 0, "--cuts must be at least 1");
+    ensure!(
+        !rows.is_empty(),
+        "no row has this combination of --on, --story and --fault"
+    );
+    let ccm = shell::ccm(flags.ccm.clone())?;
+    println!(
+        "{:<21}{:<6}{:<17} cuts states broken",
+        "file system", "story", "fault"
+    );
+    let failed = workers::share(&rows, |folder, queue| work(folder, queue, &ccm, &flags))?;
+    ensure!(failed == 0, "{failed} of {} rows fail", rows.len());
+    passed::add(rows.len());
+    Ok(())
+}
+
+/// The rows that the flags choose.
+fn rows(flags: &Flags) -> Result<Vec<Row>> {
+    let formats = flags::choose(FORMATS, |format| format.name, &flags.on)?;
+    let stories = flags::choose(Story::ALL, Story::name, &flags.story)?;
+    let mut rows = Vec::new();
+    for fault in flags::choose(FAULTS, |fault| fault.name, &flags.fault)? {
+        for &format in &formats {
+            rows.extend(stories.iter().map(|&&story| Row {
+                format,
+                story,
+                fault,
+            }));
+        }
+    }
+    rows.retain(|row| {
+        let Fault {
+            formats, stories, ..
+        } = row.fault;
+        row.must_hold() || (formats.contains(&row.format.name) && stories.contains(&row.story))
+    });
+    Ok(rows)
+}
+
+/// Plays rows until none is left. Gives the number of those that have failed.
+fn work(folder: &Path, queue: &Queue<Row>, ccm: &Path, flags: &Flags) -> Result<usize> {
+    let machine = Machine::new(folder.to_owned(), ccm, Medium::Memory)?;
+    let images = folder.with_extension("images");
+    fs::create_dir_all(&images)?;
+    memory(&images)?;
+    let judge = Judge::new(&machine, Site::mixed())?;
+    let mut failed = 0;
+    while let Some(row) = queue.take() {
+        let tally = Replay::new(row, &machine, &judge, &images)
+            .and_then(|replay| replay.play(flags.cuts, flags.seed))
+            .with_context(|| row.title())?;
+        failed += usize::from(tally.broken.is_empty() != row.must_hold());
+        print!("{}", row.report(&tally));
+    }
+    Ok(failed)
+}
+
+impl Row {
+    fn must_hold(&self) -> bool {
+        self.fault.name == fault::NONE.name
+    }
+
+    fn title(&self) -> String {
+        let (format, story, fault) = (self.format.name, self.story.name(), self.fault.name);
+        format!("{format:<21}{story:<6}{fault:<17}")
+    }
+
+    /// The line of the table, and examples of what is broken.
+    fn report(&self, tally: &Tally) -> String {
+        let (verdict, examples) = match (self.must_hold(), tally.broken.is_empty()) {
+            (true, true) => ("holds", 0),
+            (true, false) => ("BROKEN", 10),
+            (false, true) => ("NOT FOUND", 0),
+            (false, false) => ("found", 1),
+        };
+        let (cuts, states, broken) = (tally.cuts, tally.states, tally.broken.len());
+        let mut text = format!(
+            "{}{cuts:>5}{states:>7}{broken:>7}  {verdict}\n",
+            self.title()
+        );
+        for problem in tally.broken.iter().take(examples) {
+            text += &format!("    {}\n", problem.lines().next().unwrap_or_default());
+        }
+        if let Some(image) = &tally.image {
+            text += &format!("    the first of these disks is in {}\n", image.display());
+        }
+        text
+    }
+}
+
+#[rustfmt::skip]
+pub const NEEDS: &[&str] = &[
+    "root", "mounts", "overlay", "strace", "fuse", "loop-device", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs",
+];

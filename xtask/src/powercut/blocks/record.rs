@@ -1,0 +1,152 @@
+//! Runs a story on a real file system, and records what its disk receives.
+//!
+//! Meanwhile a neighbour flushes its own files, which commits the file system's journal at moments
+//! that ccm has not chosen.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::thread;
+use std::time::Duration;
+
+use anyhow::{Result, anyhow, ensure};
+
+use super::Row;
+use super::device::Device;
+use super::fault::Fault;
+use super::image::{Event, Image};
+use crate::Outcome;
+use crate::dice::Dice;
+use crate::powercut::disk::{Disk, Edit, TOP};
+use crate::powercut::machine::{Machine, bind, said};
+use crate::powercut::volume::Format;
+
+/// A real disk for a machine.
+pub struct Recorder<'a> {
+    machine: &'a Machine,
+    format: &'a Format,
+    /// A folder in memory, for images and mount points.
+    folder: PathBuf,
+    /// The disk before each recording.
+    pub start: Image,
+}
+
+impl<'a> Recorder<'a> {
+    /// Makes a file system with the files of a disk.
+    pub fn new(
+        machine: &'a Machine,
+        format: &'a Format,
+        folder: &Path,
+        disk: &Disk,
+    ) -> Result<Self> {
+        let (image, root) = (folder.join("image"), folder.join("root"));
+        format.create(&image)?;
+        let mounted = format.mount(&image, &root)?;
+        disk.write(&root)?;
+        fs::create_dir(root.join(NEIGHBOUR))?;
+        machine.lend_to(&root)?;
+        drop(mounted);
+        Ok(Self {
+            machine,
+            format,
+            folder: folder.to_owned(),
+            start: Image::load(&image)?,
+        })
+    }
+
+    /// Records the story of a row. The neighbour waits up to `pause` between its flushes; without
+    /// one it does nothing.
+    pub fn record(&self, row: &Row, pause: Option<Duration>, seed: u64) -> Result<Vec<Event>> {
+        let device = Device::start(self.start.clone(), &self.folder.join("device"), Dice(seed))?;
+        let root = self.folder.join("root");
+        let _mounted = self.format.mount_direct(&device.disk(), &root)?;
+        self.machine.empty_memory()?;
+        let machine = self.machine.lend_to(&root)?;
+        machine.write("run/story", &row.story.script(row.fault.flags))?;
+        machine.write(CONSOLE, "")?;
+        bind(&device.console(), &machine.path(CONSOLE))?;
+        row.fault.prepare(&machine)?;
+        let (folder, has_ended) = (root.join(NEIGHBOUR), AtomicBool::new(false));
+        thread::scope(|scope| {
+            let neighbour = scope.spawn(|| match pause {
+                Some(pause) => force_commits(&folder, pause, Dice(seed), &has_ended),
+                None => Ok(()),
+            });
+            let outcome = run_story(&machine, row.fault);
+            has_ended.store(true, Relaxed);
+            let flushed = neighbour.join();
+            flushed.map_err(|_| anyhow!("the neighbour has panicked"))??;
+            outcome
+        })?;
+        let log = device.take_log();
+        for result in row.story.results() {
+            let has_result =
+                |event: &Event| matches!(event, Event::Console(text) if text.contains(result));
+            ensure!(log.iter().any(has_result), "ccm has not printed {result:?}");
+        }
+        Ok(log)
+    }
+
+    /// The files that a boot finds in an image.
+    pub fn recover(&self, image: &Image) -> Result<Disk> {
+        let (file, root) = (self.folder.join("image"), self.folder.join("root"));
+        // The loop device of the previous image may still have the old file.
+        fs::remove_file(&file)?;
+        image.save(&file)?;
+        let _mounted = self.format.recover(&file, &root)?;
+        let mut disk = Disk::read(&root)?;
+        let foreign = [NEIGHBOUR, "lost+found"].map(String::from);
+        for path in self.machine.mount_points()?.into_iter().chain(foreign) {
+            let found = disk.walk(Some(TOP), &path, false);
+            if let Some(directory) = found.directory {
+                disk.edit(&Edit::Name(directory, found.name, None));
+            }
+        }
+        Ok(disk)
+    }
+}
+
+fn run_story(machine: &Machine, fault: &Fault) -> Outcome {
+    let line = "sh -e /run/story";
+    let output = match fault.strace(machine) {
+        Some(flags) => {
+            machine
+                .trace(line, &Vec::from_iter(flags.iter().map(String::as_str)))?
+                .0
+        }
+        None => machine.run_alone(line)?,
+    };
+    ensure!(
+        output.status.success(),
+        "the story fails: {}",
+        said(&output)
+    );
+    Ok(())
+}
+
+/// Flushes a new file or its folder again and again. Only the flush of a folder makes ext4 with
+/// `fast_commit` commit in full.
+fn force_commits(
+    folder: &Path,
+    pause: Duration,
+    mut dice: Dice,
+    has_ended: &AtomicBool,
+) -> io::Result<()> {
+    let path = folder.join("file");
+    while !has_ended.load(Relaxed) {
+        let mut file = File::create_new(&path)?;
+        file.write_all(b"text")?;
+        match dice.roll(2) {
+            0 => file.sync_all()?,
+            _ => File::open(folder)?.sync_all()?,
+        }
+        thread::sleep(pause * dice.roll(100) as u32 / 100);
+        fs::remove_file(&path)?;
+    }
+    Ok(())
+}
+
+/// The neighbour's folder.
+const NEIGHBOUR: &str = "neighbour";
+pub const CONSOLE: &str = "/run/console";
