@@ -1,30 +1,24 @@
 //! Ways to make ccm unsafe from outside. The replay must find each, or it would show nothing.
 //!
 //! ccm has no switch for most of them. So strace skips its system calls or changes their results,
-//! and mounts hide what the kernel says about the disk.
-
-use std::fs;
-use std::os::unix::fs::{MetadataExt, symlink};
-
-use nix::sys::stat::{major, minor};
+//! and a mount changes what the kernel says about the disk.
 
 use super::story::Story;
-use crate::Outcome;
-use crate::powercut::machine::{Machine, memory};
+use crate::powercut::machine::Machine;
 
 pub struct Fault {
     pub name: &'static str,
-    /// The file systems and stories in which it must be found.
+    /// The file systems and stories in which it is tried.
     pub formats: &'static [&'static str],
     pub stories: &'static [Story],
-    /// What is added to the call of ccm.
-    pub flags: &'static str,
+    /// The shell's words for `ccm apply`.
+    pub apply: &'static str,
     /// A system call, and what strace does to it.
     injection: Option<(&'static str, &'static str)>,
     /// The only file whose calls strace changes.
     only: Option<&'static str>,
-    /// Whether the disk seems to have the journal of ext4.
-    feigns_journal: bool,
+    /// Whether ccm must stay safe all the same.
+    pub is_harmless: bool,
 }
 
 impl Fault {
@@ -41,48 +35,47 @@ impl Fault {
         flags.extend(only.map(|path| format!("--trace-path={}", path.display())));
         Some(flags)
     }
-
-    /// Makes the mounts that the fault needs.
-    pub fn prepare(&self, machine: &Machine) -> Outcome {
-        if !self.feigns_journal {
-            return Ok(());
-        }
-        let (devices, journals) = (machine.path("sys/dev/block"), machine.path("proc/fs/jbd2"));
-        memory(&devices)?;
-        memory(&journals)?;
-        let device = fs::metadata(machine.path(""))?.dev();
-        let number = format!("{}:{}", major(device), minor(device));
-        symlink("../../block/disk", devices.join(number))?;
-        Ok(fs::create_dir(journals.join("disk-8"))?)
-    }
 }
 
-pub const NONE: Fault = Fault {
-    name: "none",
+const FAULT: Fault = Fault {
+    name: "",
     formats: &[],
     stories: &[Story::Run],
-    flags: "",
+    apply: "ccm apply",
     injection: None,
     only: None,
-    feigns_journal: false,
+    is_harmless: false,
 };
+
+/// The name of the rows without a fault.
+pub const NONE: &str = "none";
+
+/// Starts ccm with a table of mounts in which `/` has the device of its files. On btrfs they differ.
+const WITH_OWN_DEVICE: &str = r#"
+    sed "s| [0-9:]* / / | $(stat -c %Hd:%Ld /) / / |" /proc/self/mountinfo >/run/mounts
+    mount -n --bind /run/mounts /proc/$$/mountinfo
+    exec ccm apply"#;
 
 const SKIP: &str = "retval=0";
 
 pub const FAULTS: &[Fault] = &[
-    NONE,
+    Fault {
+        name: NONE,
+        is_harmless: true,
+        ..FAULT
+    },
     Fault {
         name: "no-sync",
         formats: &["ext4"],
-        flags: " --no-sync",
-        ..NONE
+        apply: "ccm apply --no-sync",
+        ..FAULT
     },
-    // The next four are found only if ccm takes the ordered way on these file systems.
+    // The next three are found only if ccm takes the ordered way on these file systems.
     Fault {
         name: "no-write-out",
         formats: &["ext4", "xfs"],
         injection: Some(("sync_file_range", SKIP)),
-        ..NONE
+        ..FAULT
     },
     Fault {
         name: "late-journal",
@@ -90,27 +83,29 @@ pub const FAULTS: &[Fault] = &[
         stories: &[Story::Trial],
         injection: Some(("sync_file_range", SKIP)),
         only: Some("var/lib/ccm/journal/1.running"),
-        ..NONE
+        ..FAULT
     },
     Fault {
         name: "no-barrier",
         stories: &[Story::Run, Story::Undo],
         formats: &["ext4", "xfs"],
         injection: Some(("fsync", SKIP)),
-        ..NONE
+        ..FAULT
     },
+    // A spare is also written out at its turn. This shows that the site gets spares at all.
     Fault {
         name: "unflushed-spares",
+        is_harmless: true,
         formats: &["ext4", "xfs"],
         injection: Some(("syncfs", SKIP)),
-        ..NONE
+        ..FAULT
     },
-    // The bytes are the magic number of ext4, in little-endian order.
+    // The bytes are the magic number of XFS, in little-endian order.
     Fault {
         name: "forced-order",
         formats: &["btrfs", "ext4-no-journal"],
-        injection: Some(("fstatfs", "poke_exit=@arg2=53ef0000")),
-        feigns_journal: true,
-        ..NONE
+        injection: Some(("fstatfs", "poke_exit=@arg2=42534658")),
+        apply: WITH_OWN_DEVICE,
+        ..FAULT
     },
 ];

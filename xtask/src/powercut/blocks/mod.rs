@@ -4,8 +4,8 @@
 //! applies a [`site`] on a [`device`] that records block writes and flushes. Each cut makes an
 //! [`image`] from a part of them, which is mounted and given to the [`judge`].
 //!
-//! A row of the table is a file system, a [`story`] and a [`fault`]. A row without a fault must
-//! have no broken disk, and a row with one must have some.
+//! A row of the table is a file system, a [`story`] and a [`fault`]. A row with a harmful fault
+//! must have broken disks, and any other row none.
 
 mod device;
 mod fault;
@@ -91,7 +91,8 @@ fn rows(flags: &Flags) -> Result<Vec<Row>> {
         let Fault {
             formats, stories, ..
         } = row.fault;
-        row.must_hold() || (formats.contains(&row.format.name) && stories.contains(&row.story))
+        row.fault.name == fault::NONE
+            || (formats.contains(&row.format.name) && stories.contains(&row.story))
     });
     Ok(rows)
 }
@@ -116,7 +117,7 @@ fn work(folder: &Path, queue: &Queue<Row>, ccm: &Path, flags: &Flags) -> Result<
 
 impl Row {
     fn must_hold(&self) -> bool {
-        self.fault.name == fault::NONE.name
+        self.fault.is_harmless
     }
 
     fn title(&self) -> String {

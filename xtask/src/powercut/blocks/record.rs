@@ -63,10 +63,9 @@ impl<'a> Recorder<'a> {
         let _mounted = self.format.mount_direct(&device.disk(), &root)?;
         self.machine.empty_memory()?;
         let machine = self.machine.lend_to(&root)?;
-        machine.write("run/story", &row.story.script(row.fault.flags))?;
+        machine.write("run/story", &row.story.script(row.fault.apply))?;
         machine.write(CONSOLE, "")?;
         bind(&device.console(), &machine.path(CONSOLE))?;
-        row.fault.prepare(&machine)?;
         let (folder, has_ended) = (root.join(NEIGHBOUR), AtomicBool::new(false));
         thread::scope(|scope| {
             let neighbour = scope.spawn(|| match pause {
@@ -109,19 +108,20 @@ impl<'a> Recorder<'a> {
 
 fn run_story(machine: &Machine, fault: &Fault) -> Outcome {
     let line = "sh -e /run/story";
-    let output = match fault.strace(machine) {
+    let (output, is_reached) = match fault.strace(machine) {
         Some(flags) => {
-            machine
-                .trace(line, &Vec::from_iter(flags.iter().map(String::as_str)))?
-                .0
+            let flags = Vec::from_iter(flags.iter().map(String::as_str));
+            let (output, trace) = machine.trace(line, &flags)?;
+            (output, trace.contains("(INJECTED"))
         }
-        None => machine.run_alone(line)?,
+        None => (machine.run_alone(line)?, true),
     };
     ensure!(
         output.status.success(),
         "the story fails: {}",
         said(&output)
     );
+    ensure!(is_reached, "ccm has not made the system call of this fault");
     Ok(())
 }
 

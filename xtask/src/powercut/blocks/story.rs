@@ -37,9 +37,9 @@ impl Story {
         }
     }
 
-    /// The shell script, which first writes to the console. The flags are added to `ccm apply`.
-    pub fn script(self, flags: &str) -> String {
-        let apply = format!("ccm apply --no-read-env /etc/site.yaml{flags}");
+    /// The shell script, which first writes to the console. `apply` is the call of ccm.
+    pub fn script(self, apply: &str) -> String {
+        let apply = format!("{apply} --no-read-env /etc/site.yaml");
         let commands = match self {
             Self::Run => apply,
             Self::Trial => format!("{apply} --confirm-within 1h\necho {CONFIRM}\nccm confirm"),
