@@ -81,15 +81,20 @@ impl Machine {
     pub fn lend_to(&self, root: &Path) -> Result<Self> {
         let other = Self::at(root.to_owned(), self.medium);
         for name in self.mount_points()? {
-            let (from, to) = (self.path(&name), other.path(&name));
-            match (to.exists(), from.is_dir()) {
-                (true, _) => {}
-                (false, true) => fs::create_dir(&to)?,
-                (false, false) => fs::write(&to, "")?,
-            }
-            bind(&from, &to)?;
+            bind(&self.path(&name), &other.path(&name))?;
         }
         Ok(other)
+    }
+
+    /// Creates on another disk the mount points that [`Machine::lend_to`] needs.
+    pub fn copy_mount_points(&self, root: &Path) -> Outcome {
+        for name in self.mount_points()? {
+            match self.path(&name).is_dir() {
+                true => fs::create_dir(root.join(name))?,
+                false => fs::write(root.join(name), "")?,
+            }
+        }
+        Ok(())
     }
 
     /// The paths at which other file systems are mounted on the disk.

@@ -6,8 +6,11 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::thread;
+use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
+use nix::errno::Errno;
 use nix::mount::{MntFlags, umount2};
 
 use crate::Outcome;
@@ -62,9 +65,23 @@ impl Format {
     }
 }
 
+impl Mounted {
+    /// Unmounts, and waits for that: XFS and btrfs cannot mount two copies of one image.
+    pub fn unmount(self) -> Outcome {
+        for _ in 0..1000 {
+            match umount2(&self.0, MntFlags::empty()) {
+                // A process that another thread is starting can still have our descriptors.
+                Err(Errno::EBUSY) => thread::sleep(Duration::from_millis(10)),
+                unmounted => return Ok(unmounted?),
+            }
+        }
+        bail!("{} stays busy", self.0.display())
+    }
+}
+
 impl Drop for Mounted {
     fn drop(&mut self) {
-        // This also takes the mounts below. If it fails, the end of the namespace unmounts them.
+        // This also takes the mounts below. It fails if the file system is unmounted already.
         let _ = umount2(&self.0, MntFlags::MNT_DETACH);
     }
 }

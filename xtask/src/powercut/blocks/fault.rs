@@ -13,29 +13,53 @@ pub struct Fault {
     pub stories: &'static [Story],
     /// The shell's words for `ccm apply`.
     pub apply: &'static str,
-    /// A system call, and what strace does to it.
-    injection: Option<(&'static str, &'static str)>,
-    /// The only file whose calls strace changes.
-    only: Option<&'static str>,
+    pub injection: Option<Injection>,
     /// Whether ccm must stay safe all the same.
     pub is_harmless: bool,
 }
 
-impl Fault {
-    /// The flags of strace, if the fault needs it.
-    pub fn strace(&self, machine: &Machine) -> Option<Vec<String>> {
-        let (call, how) = self.injection?;
-        let mut flags = vec![
-            "--follow-forks".to_owned(),
-            "--seccomp-bpf".to_owned(),
-            format!("--trace={call}"),
-            format!("--inject={call}:{how}"),
-        ];
-        let only = self.only.map(|path| machine.path(path));
-        flags.extend(only.map(|path| format!("--trace-path={}", path.display())));
-        Some(flags)
+/// A change that strace makes to system calls.
+#[derive(Clone, Copy)]
+pub struct Injection {
+    calls: &'static str,
+    effect: &'static str,
+    /// The only file whose calls are changed.
+    only: Option<&'static str>,
+}
+
+impl Injection {
+    const fn new(calls: &'static str, effect: &'static str) -> Self {
+        let only = None;
+        Self {
+            calls,
+            effect,
+            only,
+        }
+    }
+
+    /// The flags of strace, which then writes only the changed calls.
+    pub fn flags(self, machine: &Machine) -> Vec<String> {
+        let Self {
+            calls,
+            effect,
+            only,
+        } = self;
+        let mut flags =
+            Vec::from(["--follow-forks", "--seccomp-bpf", "--signal=none"].map(String::from));
+        flags.extend([
+            format!("--trace={calls}"),
+            format!("--inject={calls}:{effect}"),
+        ]);
+        flags.extend(only.map(|path| format!("--trace-path={}", machine.path(path).display())));
+        flags
     }
 }
+
+/// A pause after each change of a name or an attribute.
+pub const SLOW_MOTION: Injection = Injection::new(
+    "/^(rename|link|unlink|mkdir|symlink|fchmod|fchown)",
+    "delay_exit=2ms",
+);
 
 const FAULT: Fault = Fault {
     name: "",
@@ -43,7 +67,6 @@ const FAULT: Fault = Fault {
     stories: &[Story::Run],
     apply: "ccm apply",
     injection: None,
-    only: None,
     is_harmless: false,
 };
 
@@ -74,22 +97,24 @@ pub const FAULTS: &[Fault] = &[
     Fault {
         name: "no-write-out",
         formats: &["ext4", "xfs"],
-        injection: Some(("sync_file_range", SKIP)),
+        injection: Some(Injection::new("sync_file_range", SKIP)),
         ..FAULT
     },
     Fault {
         name: "late-journal",
         formats: &["ext4", "xfs"],
         stories: &[Story::Trial],
-        injection: Some(("sync_file_range", SKIP)),
-        only: Some("var/lib/ccm/journal/1.running"),
+        injection: Some(Injection {
+            only: Some("var/lib/ccm/journal/1.running"),
+            ..Injection::new("sync_file_range", SKIP)
+        }),
         ..FAULT
     },
     Fault {
         name: "no-barrier",
         stories: &[Story::Run, Story::Undo],
         formats: &["ext4", "xfs"],
-        injection: Some(("fsync", SKIP)),
+        injection: Some(Injection::new("fsync", SKIP)),
         ..FAULT
     },
     // A spare is also written out at its turn. This shows that the site gets spares at all.
@@ -97,14 +122,14 @@ pub const FAULTS: &[Fault] = &[
         name: "unflushed-spares",
         is_harmless: true,
         formats: &["ext4", "xfs"],
-        injection: Some(("syncfs", SKIP)),
+        injection: Some(Injection::new("syncfs", SKIP)),
         ..FAULT
     },
     // The bytes are the magic number of XFS, in little-endian order.
     Fault {
         name: "forced-order",
         formats: &["btrfs", "ext4-no-journal"],
-        injection: Some(("fstatfs", "poke_exit=@arg2=42534658")),
+        injection: Some(Injection::new("fstatfs", "poke_exit=@arg2=42534658")),
         apply: WITH_OWN_DEVICE,
         ..FAULT
     },

@@ -14,7 +14,7 @@ use anyhow::{Result, anyhow, ensure};
 
 use super::Row;
 use super::device::Device;
-use super::fault::Fault;
+use super::fault::{Fault, SLOW_MOTION};
 use super::image::{Event, Image};
 use crate::Outcome;
 use crate::dice::Dice;
@@ -32,6 +32,15 @@ pub struct Recorder<'a> {
     pub start: Image,
 }
 
+/// The speeds of ccm and its neighbour in one recording.
+#[derive(Clone, Copy)]
+pub struct Pace {
+    /// The longest pause between the neighbour's flushes. Without one, the neighbour does nothing.
+    pause: Option<Duration>,
+    /// Whether ccm waits after each change, so that a commit can come between any two.
+    is_slowed: bool,
+}
+
 impl<'a> Recorder<'a> {
     /// Makes a file system with the files of a disk.
     pub fn new(
@@ -45,8 +54,8 @@ impl<'a> Recorder<'a> {
         let mounted = format.mount(&image, &root)?;
         disk.write(&root)?;
         fs::create_dir(root.join(NEIGHBOUR))?;
-        machine.lend_to(&root)?;
-        drop(mounted);
+        machine.copy_mount_points(&root)?;
+        mounted.unmount()?;
         Ok(Self {
             machine,
             format,
@@ -55,9 +64,8 @@ impl<'a> Recorder<'a> {
         })
     }
 
-    /// Records the story of a row. The neighbour waits up to `pause` between its flushes; without
-    /// one it does nothing.
-    pub fn record(&self, row: &Row, pause: Option<Duration>, seed: u64) -> Result<Vec<Event>> {
+    /// Records the story of a row.
+    pub fn record(&self, row: &Row, pace: Pace, seed: u64) -> Result<Vec<Event>> {
         let device = Device::start(self.start.clone(), &self.folder.join("device"), Dice(seed))?;
         let root = self.folder.join("root");
         let _mounted = self.format.mount_direct(&device.disk(), &root)?;
@@ -68,11 +76,11 @@ impl<'a> Recorder<'a> {
         bind(&device.console(), &machine.path(CONSOLE))?;
         let (folder, has_ended) = (root.join(NEIGHBOUR), AtomicBool::new(false));
         thread::scope(|scope| {
-            let neighbour = scope.spawn(|| match pause {
+            let neighbour = scope.spawn(|| match pace.pause {
                 Some(pause) => force_commits(&folder, pause, Dice(seed), &has_ended),
                 None => Ok(()),
             });
-            let outcome = run_story(&machine, row.fault);
+            let outcome = run_story(&machine, row.fault, pace);
             has_ended.store(true, Relaxed);
             let flushed = neighbour.join();
             flushed.map_err(|_| anyhow!("the neighbour has panicked"))??;
@@ -93,8 +101,10 @@ impl<'a> Recorder<'a> {
         // The loop device of the previous image may still have the old file.
         fs::remove_file(&file)?;
         image.save(&file)?;
-        let _mounted = self.format.recover(&file, &root)?;
-        let mut disk = Disk::read(&root)?;
+        let mounted = self.format.recover(&file, &root)?;
+        let disk = Disk::read(&root);
+        mounted.unmount()?;
+        let mut disk = disk?;
         let foreign = [NEIGHBOUR, "lost+found"].map(String::from);
         for path in self.machine.mount_points()?.into_iter().chain(foreign) {
             let found = disk.walk(Some(TOP), &path, false);
@@ -106,13 +116,15 @@ impl<'a> Recorder<'a> {
     }
 }
 
-fn run_story(machine: &Machine, fault: &Fault) -> Outcome {
+fn run_story(machine: &Machine, fault: &Fault, pace: Pace) -> Outcome {
     let line = "sh -e /run/story";
-    let (output, is_reached) = match fault.strace(machine) {
-        Some(flags) => {
-            let flags = Vec::from_iter(flags.iter().map(String::as_str));
-            let (output, trace) = machine.trace(line, &flags)?;
-            (output, trace.contains("(INJECTED"))
+    let injection = fault.injection.or(pace.is_slowed.then_some(SLOW_MOTION));
+    let (output, is_reached) = match injection {
+        Some(injection) => {
+            let flags = injection.flags(machine);
+            let (output, trace) =
+                machine.trace(line, &Vec::from_iter(flags.iter().map(String::as_str)))?;
+            (output, !trace.is_empty())
         }
         None => (machine.run_alone(line)?, true),
     };
@@ -146,6 +158,16 @@ fn force_commits(
     }
     Ok(())
 }
+
+/// A busy neighbour shows a wrong order. A missing flush shows only without one, and a missing wait
+/// only at full speed.
+#[rustfmt::skip]
+pub const PACES: &[Pace] = &[
+    Pace { pause: Some(Duration::from_millis(1)), is_slowed: true },
+    Pace { pause: None, is_slowed: false },
+    Pace { pause: Some(Duration::from_millis(1)), is_slowed: false },
+    Pace { pause: Some(Duration::from_millis(10)), is_slowed: true },
+];
 
 /// The neighbour's folder.
 const NEIGHBOUR: &str = "neighbour";

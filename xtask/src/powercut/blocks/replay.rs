@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::Result;
 
 use super::Row;
 use super::image::{Cut, Event, Image};
 use super::judge::Judge;
-use super::record::Recorder;
+use super::record::{PACES, Recorder};
 use super::story::Demand;
 use crate::dice::Dice;
 use crate::powercut::disk::Inode;
@@ -59,14 +58,14 @@ impl<'a> Replay<'a> {
     /// Makes this number of cuts, and judges each.
     pub fn play(mut self, cuts: usize, seed: u64) -> Result<Tally> {
         let (mut tally, mut dice) = (Tally::default(), Dice(seed));
-        let share = cuts.div_ceil(PAUSES.len()).min(CUTS_OF_A_RECORDING);
-        for pause in PAUSES.iter().cycle() {
+        let share = cuts.div_ceil(PACES.len()).min(CUTS_OF_A_RECORDING);
+        for pace in PACES.iter().cycle() {
             let count = share.min(cuts - tally.cuts);
             if count == 0 {
                 break;
             }
             let seed = dice.roll(usize::MAX) as u64;
-            let log = self.recorder.record(self.row, *pause, seed)?;
+            let log = self.recorder.record(self.row, *pace, seed)?;
             for cut in self.choose(&log, count, &mut dice) {
                 let image = self.recorder.start.after(&log, cut, &mut dice);
                 let problems = self.problems(&image, self.demand(&log[..cut.at]))?;
@@ -134,13 +133,6 @@ impl<'a> Replay<'a> {
     }
 }
 
-/// The longest pause of the neighbour in each recording. A busy neighbour shows a wrong order. A
-/// missing flush shows only without one.
-const PAUSES: &[Option<Duration>] = &[
-    Some(Duration::from_millis(1)),
-    None,
-    Some(Duration::from_millis(10)),
-];
 const CUTS_OF_A_RECORDING: usize = 50;
 /// The chances that a block survives without a flush.
 const PERCENTS: &[usize] = &[10, 50, 50, 90, 100];
