@@ -22,7 +22,7 @@ use super::temporary::Temporary;
 use super::{kind, order};
 use crate::Linux;
 use crate::open::{open_directory, open_examined, split};
-use crate::os::wide::{descriptor_limit, fstatfs, lstat, openat, stat};
+use crate::os::wide::{FileStat, descriptor_limit, fstatfs, lstat, openat, stat};
 
 #[derive(Default)]
 struct Spares {
@@ -65,11 +65,11 @@ thread_local! {
 
 /// Replaces the list of expected writes.
 pub(super) fn expect(expected: Vec<Option<ExpectedWrite>>) {
-    let spares = Spares {
+    let has_any = expected.iter().any(Option::is_some);
+    SPARES.set(has_any.then(|| Spares {
         expected,
         ..Spares::default()
-    };
-    SPARES.set(Some(spares));
+    }));
 }
 
 /// Drops the spares that are written. The rest of their series may get new ones.
@@ -148,7 +148,7 @@ impl Batch<'_> {
         if due.len() < MANY {
             return None;
         }
-        // In a directory of their own, the spares cause no events for a program that watches.
+        // In a directory of their own, the spares cause no events in the files' directories.
         let hidden = Temporary::directory(first).ok()?;
         let create = |write| Spare::create(write, &hidden.file, self.machine);
         let written = due.into_iter().map_while(create).collect();
@@ -168,10 +168,12 @@ impl Batch<'_> {
         if size > LARGEST {
             return Choice::End;
         }
+        let old = lstat(&write.path).ok();
         // A dropped spare stays readable in the free blocks. A missing directory may belong on a
         // disk that is not mounted, such as an encrypted one.
+        let is_private = is_private || old.is_some_and(|old| old.st_mode & 0o004 == 0);
         let may_leak = is_private && (write.may_be_left_out || !has_directory);
-        if size > 0 && !may_leak && self.will_change(write, size) {
+        if size > 0 && !may_leak && old.is_none_or(|old| self.will_replace(&old, write, size)) {
             Choice::Write
         } else {
             Choice::Skip
@@ -209,16 +211,13 @@ impl Batch<'_> {
         self.checked.as_ref().map(|(_, exists)| *exists)
     }
 
-    /// Whether a file is missing, or has other content than the `size` bytes of a write.
-    fn will_change(&self, write: &ExpectedWrite, size: u64) -> bool {
-        let Ok(old) = lstat(&write.path) else {
-            return true;
-        };
+    /// Whether `old` is a plain file with other content than the `size` bytes of a write.
+    fn will_replace(&self, old: &FileStat, write: &ExpectedWrite, size: u64) -> bool {
         let is_same = || match &write.content {
             ExpectedContent::Text(text) => self.machine.holds(&write.path, text.as_bytes()),
             ExpectedContent::CopyOf(source) => self.machine.same(&write.path, source),
         };
-        let is_plain = kind(&old) == FileKind::Regular && old.st_dev == self.device;
+        let is_plain = kind(old) == FileKind::Regular && old.st_dev == self.device;
         is_plain && (old.st_size != size || matches!(is_same(), Ok(false)))
     }
 }

@@ -12,3 +12,5 @@ echo '- file: [/srv/vault/key: {source: key}]' | manifest role.yaml
 site "apply: [role.yaml: {require: ['exec#/bin/false']}]"; ends 4 ccm apply m.yaml; is_clean role
 rm /srv/f*; { files 20 new; echo "- file: [/srv/none/file: {content: text}, /srv/vault/key: {source: key, mode: '0600'}]"; } | manifest
 echo '  fail_on_error: true' >>m.yaml; ends 4 ccm apply m.yaml; is_clean fail_on_error
+rm /srv/f*; install -m 600 /dev/null /srv/vault/key; sed -i "s/source: key, mode: '0600'/content: only-for-this-test/" m.yaml
+ends 4 ccm apply m.yaml; is_clean 'a private file without mode'

@@ -72,7 +72,8 @@ fn has_one_device(device: u64) -> bool {
     })
 }
 
-fn number(device: u64) -> String {
+/// The number of a device as the kernel writes it, such as `8:1`.
+pub(super) fn number(device: u64) -> String {
     format!("{}:{}", major(device as _), minor(device as _))
 }
 

@@ -172,7 +172,7 @@ pub(super) fn postpone(changed: BorrowedFd<'_>, path: &str) -> Result<bool> {
             return false;
         };
         if state.latest.is_none() {
-            mark::set();
+            mark::set(device);
         }
         state.latest = Some(Change {
             descriptor,
