@@ -108,6 +108,10 @@ pub(super) fn has_cause(error: &Error, cause: Cause) -> bool {
 }
 
 fn unlink(target: &Target<'_>, how: UnlinkatFlags, sync: bool) -> Result<()> {
+    // Keep the inode in use until the flush. Without a journal, a power cut could otherwise leave
+    // the name with another program's new file.
+    let is_exposed = sync && super::order::may_lack_journal(target.directory.as_fd());
+    let _held = is_exposed.then(|| target.open(OFlag::O_PATH));
     match unlinkat(&target.directory, target.name, how) {
         Ok(()) if sync => target.commit(),
         Ok(()) | Err(Errno::ENOENT) => Ok(()),

@@ -15,7 +15,7 @@ use rustix::fs::RenameFlags;
 
 use super::attributes::{Inode, Rights};
 use super::target::Target;
-use super::temporary::{self, Temporary};
+use super::temporary::{self, SecondName, Temporary};
 use super::{MAX_KEPT, contents, extended, kind, order, overwrite, remove, spares, unfinished};
 use crate::open::open_regular;
 use crate::os::errno::{fault, io_fault, refusal};
@@ -100,6 +100,7 @@ pub(super) fn file(
         order::store_data(&temporary.file, target.path, File::sync_all)?;
     }
     let (directory, name) = (&target.directory, temporary.name.as_str());
+    let _old = (machine.sync && old.is_some()).then(|| SecondName::of(target));
     match renameat(directory, name, directory, target.name) {
         Ok(()) => temporary.keep(),
         // With `--not-booted`, such a file belongs to the build machine or to its container engine.
@@ -297,6 +298,7 @@ fn try_link(machine: &Linux, target: &Target<'_>, to: &str) -> Result<()> {
     } else {
         Ok(())
     };
+    let _old = machine.sync.then(|| SecondName::of(target));
     let renamed = flushed
         .and_then(|()| renameat(directory, name.as_str(), directory, target.name).map_err(fail));
     if let Err(error) = renamed {

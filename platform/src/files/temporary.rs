@@ -15,8 +15,8 @@ use nix::unistd::{UnlinkatFlags, linkat, symlinkat, unlinkat};
 use rustix::fs::{FlockOperation, flock};
 
 use super::attributes::descriptor_path;
-use super::remove;
 use super::target::Target;
+use super::{order, remove};
 use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{FileStat, fstat, openat, touch};
 
@@ -164,6 +164,40 @@ impl Drop for Temporary<'_> {
             let directory = self.target.directory.as_fd();
             // Ignore a failed removal: the operation that dropped this value reports its own error.
             let _ = unlinkat(directory, self.name.as_str(), how);
+        }
+    }
+}
+
+/// A second name for a file that is about to be replaced. It is removed when this value is dropped.
+///
+/// Without a journal, the freed inode could reach the disk before the directory that still names it.
+/// A power cut would then leave neither the old file nor the new one.
+pub(super) struct SecondName<'a> {
+    target: &'a Target<'a>,
+    name: String,
+}
+
+impl<'a> SecondName<'a> {
+    /// `None` if the file system needs no such name, or if the link fails, as for a missing file.
+    pub(super) fn of(target: &'a Target<'_>) -> Option<Self> {
+        if !order::may_lack_journal(target.directory.as_fd()) {
+            return None;
+        }
+        let directory = &target.directory;
+        let name = with_unused_name(target.name, |name| {
+            linkat(directory, target.name, directory, name, AtFlags::empty())
+                .map(|()| name.to_owned())
+        });
+        name.ok().map(|name| Self { target, name })
+    }
+}
+
+impl Drop for SecondName<'_> {
+    fn drop(&mut self) {
+        let (directory, how) = (&self.target.directory, UnlinkatFlags::NoRemoveDir);
+        // Ignore errors: the next write in this directory removes a name that stays.
+        if unlinkat(directory, self.name.as_str(), how).is_ok() {
+            let _ = self.target.flush();
         }
     }
 }

@@ -12,9 +12,8 @@ use std::path::Path;
 use ccm_core::text::mount_table::Info;
 use nix::sys::stat::{major, minor};
 
-use crate::files::overlay;
 use crate::os::kernel;
-use crate::os::wide::{fstatfs, stat, statfs};
+use crate::os::wide::{fstat, fstatfs, stat};
 use crate::writable::mount_table;
 
 /// Whether the file system of `place`, which is on `device`, is known to keep the order.
@@ -28,13 +27,11 @@ pub(super) fn keeps_order(place: BorrowedFd<'_>, device: u64) -> bool {
     is_listed && kernel::is_at_least([5, 2])
 }
 
-/// Whether a directory may be stored on an ext2 or ext4 without a journal.
-pub(in crate::files) fn may_lack_journal(directory: &str) -> bool {
-    let real = fs::canonicalize(directory).unwrap_or_default();
-    let upper = overlay::upper(&real);
-    let stored = upper.as_ref().map_or(directory, |upper| &upper.work);
-    statfs(stored).is_ok_and(|system| system.magic == EXT4)
-        && stat(stored).is_ok_and(|status| journaled_name(status.st_dev).is_none())
+/// Whether `place` may be on an ext2 or ext4 without a journal.
+pub(in crate::files) fn may_lack_journal(place: BorrowedFd<'_>) -> bool {
+    super::deferring_device(place).is_none()
+        && fstatfs(place).is_ok_and(|system| system.magic == EXT4)
+        && fstat(place).is_ok_and(|status| journaled_name(status.st_dev).is_none())
 }
 
 /// The kernel's name of a device, if it has an ext4 that is mounted with an internal journal.

@@ -90,7 +90,7 @@ impl Site {
         for number in 1..=48 {
             let content = format!("page {number}.").repeat(number * number % 97 + 1);
             self.add(format!(
-                "file: {{name: /srv/pages/{number}, content: {content}, group: daemon, mode: '0640'}}"
+                "file: {{name: /srv/pages/{number}, content: {content}, group: daemon, mode: '0664'}}"
             ));
         }
     }

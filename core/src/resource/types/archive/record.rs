@@ -237,7 +237,8 @@ fn add(
     let Some(file) = file(host).filter(|_| !name.contains(['\n', '\r'])) else {
         return Ok(());
     };
-    let digest = match release.0? {
+    // Try again after an error, since the source has been read successfully by now.
+    let digest = match release.0.or_else(|_| wanted_digest(wanted, host))? {
         Some(digest) => digest,
         None if wanted.cleanup => String::new(),
         None => host.digest(name)?,
