@@ -25,7 +25,7 @@ pub struct Format {
     /// The options of `mount`.
     options: &'static str,
     /// Whether a boot after a power cut runs `e2fsck`, because there is no journal.
-    needs_repair: bool,
+    pub needs_repair: bool,
 }
 
 /// A mounted file system, which is unmounted when this is dropped.

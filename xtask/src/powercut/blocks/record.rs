@@ -74,9 +74,12 @@ impl<'a> Recorder<'a> {
         machine.write("run/story", &row.story.script(row.fault.apply))?;
         machine.write(CONSOLE, "")?;
         bind(&device.console(), &machine.path(CONSOLE))?;
+        // Without a journal there is nothing to commit, and the neighbour's new file can take the
+        // place of any file that a program is removing.
+        let pause = pace.pause.filter(|_| !self.format.needs_repair);
         let (folder, has_ended) = (root.join(NEIGHBOUR), AtomicBool::new(false));
         thread::scope(|scope| {
-            let neighbour = scope.spawn(|| match pace.pause {
+            let neighbour = scope.spawn(|| match pause {
                 Some(pause) => force_commits(&folder, pause, Dice(seed), &has_ended),
                 None => Ok(()),
             });
@@ -105,7 +108,15 @@ impl<'a> Recorder<'a> {
         let disk = Disk::read(&root);
         mounted.unmount()?;
         let mut disk = disk?;
-        let foreign = [NEIGHBOUR, "lost+found"].map(String::from);
+        let mut foreign = Vec::from([NEIGHBOUR, "lost+found"].map(String::from));
+        if self.format.needs_repair {
+            // The second name of a replaced file stays until the next write in its folder.
+            foreign.extend(
+                disk.listing()
+                    .into_keys()
+                    .filter(|path| path.ends_with(".ccm")),
+            );
+        }
         for path in self.machine.mount_points()?.into_iter().chain(foreign) {
             let found = disk.walk(Some(TOP), &path, false);
             if let Some(directory) = found.directory {
