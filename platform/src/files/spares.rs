@@ -152,7 +152,7 @@ impl Batch<'_> {
         let hidden = Temporary::directory(first).ok()?;
         let create = |write| Spare::create(write, &hidden.file, self.machine);
         let written = due.into_iter().map_while(create).collect();
-        drop(hidden);
+        hidden.remove_all().ok()?;
         // Ignore an error: at its turn, each spare reports its own failed writes.
         let _ = nix::unistd::syncfs(&first.directory);
         Some(written)

@@ -3,14 +3,14 @@
 //! ext4 with a journal, and XFS, commit all names and attributes in one order, and each commit
 //! first empties the device's cache. So during a [`Deferral`]:
 //!
-//! - [`store_data`] only sends a file's data to the device. It is then safe whenever the rename is.
-//! - [`postpone`] only remembers the descriptor of the latest change.
+//! - `store_data` only sends a file's data to the device. It is then safe whenever the rename is.
+//! - `postpone` only remembers the descriptor of the latest change.
 //! - A [`barrier`] flushes that descriptor, which commits all earlier changes too.
 //!
 //! Whatever could outlast a lost change needs a barrier first: a command, a message to a server, a
 //! change on another file system, and data that is written in place.
 //!
-//! [`file_systems`] has the list. Everything else, and any code outside a deferral, flushes at
+//! `file_systems` has the list. Everything else, and any code outside a deferral, flushes at
 //! once. The state belongs to the thread, since a run writes through many handles to the machine.
 
 mod file_systems;
