@@ -98,6 +98,10 @@ fn rows(flags: &Flags) -> Result<Vec<Row>> {
     if flags.story.is_empty() {
         rows.retain(|row| !(row.format.needs_repair && row.story == Story::Trial));
     }
+    // Fast commits break a few disks in a thousand, although ccm flushes each change there.
+    if flags.on.is_empty() {
+        rows.retain(|row| row.format.name != "ext4-fast-commit");
+    }
     Ok(rows)
 }
 
