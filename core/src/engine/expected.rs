@@ -1,7 +1,7 @@
-//! Tells the host which files the rest of a run will probably write.
+//! Lists the files that the rest of a run will probably write. The host can write those together.
 //!
-//! After the first change, the results that the check has kept are no longer certain. They are
-//! still good guesses, from which the host can write many small files at once.
+//! The list comes from the resources that the check has evaluated before the run. A change can
+//! outdate them, so the host compares each file's content again at its turn.
 
 use alloc::vec::Vec;
 

@@ -34,7 +34,7 @@ impl<T: Send + 'static> Worker<T> {
     }
 }
 
-/// Starts a thread with a small stack, for which nobody waits.
+/// Starts a detached thread with a small stack.
 pub(crate) fn detach(name: &str, work: Box<dyn FnOnce() + Send>) -> io::Result<()> {
     let builder = Builder::new().name(name.to_owned()).stack_size(SMALL_STACK);
     spawn(builder, work).map(drop)

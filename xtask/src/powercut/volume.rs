@@ -24,7 +24,7 @@ pub struct Format {
     mebibytes: u64,
     /// The options of `mount`.
     options: &'static str,
-    /// Whether a boot after a power cut runs `e2fsck`, because there is no journal.
+    /// Whether the file system has no journal, and so needs `e2fsck` after a power cut.
     pub needs_repair: bool,
 }
 

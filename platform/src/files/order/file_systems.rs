@@ -1,7 +1,7 @@
 //! The file systems that commit all names and attributes in one order, after the data that their
 //! device has accepted.
 //!
-//! No manual promises that, so `cargo xtask powercut` must replay the block writes of each entry.
+//! No manual promises that, so `cargo xtask powercut-blocks` must test each one.
 //! The same way corrupts btrfs, and ext4 without a journal or with fast commits.
 
 use std::fs;

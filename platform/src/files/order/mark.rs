@@ -1,7 +1,7 @@
 //! Shows the next run that a killed one has left changes unflushed.
 //!
 //! That run finds those files as wanted, and would not flush them before its commands and its
-//! result. The mark is a file in RAM with the number of the device, since a boot settles the question.
+//! result. The mark is a file in `/run` that holds the number of the device.
 
 use std::fs;
 

@@ -139,8 +139,8 @@ pub(super) fn deferring_device(place: BorrowedFd<'_>) -> Option<u64> {
     with_state(None, &|state| state.ordered_device(place))
 }
 
-/// Makes the data of a file as safe as any later change. `flush` is the usual way to do that.
-/// Returns `true` if it was not needed.
+/// Makes sure that the data of a file reaches the disk before any later change. Returns `true` if
+/// the data was only written out, and `false` if `flush` was called.
 pub(super) fn store_data(
     file: &File,
     path: &str,
