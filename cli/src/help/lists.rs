@@ -157,6 +157,7 @@ const FILES: &[(&str, &str)] = &[
         "downloads with a wrong checksum; remove it to fetch them again at once",
     ),
     ("/run/ccm-trial*", UNTIL_BOOT),
+    ("/run/ccm-unflushed", UNTIL_BOOT),
     ("/run/ccm-writable", UNTIL_BOOT),
     ("/var/run/ccm-boot/", UNTIL_BOOT),
     ("/var/run/ccm-firewall", UNTIL_BOOT),
@@ -173,8 +174,7 @@ const FOR_BOOT: &str =
     "the ccm or the script with which the next boot undoes an open trial of `--host`";
 const RECORDS: &str = "what resources have done, or have left unfinished, for the next run";
 const READ_ONLY: &str = "the agent's cache, downloads' versions and pending refreshes, if the state directory is read-only";
-const UNTIL_BOOT: &str =
-    "the state of trials, remounts, services, the firewall and WireGuard, until the next boot";
+const UNTIL_BOOT: &str = "the state of trials, flushes, remounts, services, the firewall and WireGuard, until the next boot";
 const KEPT: &str = "what OpenWrt's `sysupgrade` keeps for ccm";
 
 /// Explains how the paths in [`FILES`] differ for users other than root.
@@ -224,10 +224,15 @@ pub(super) fn pages() -> [(&'static str, &'static str, String); 6] {
         list(&facts())
     );
     let files = format!("{FILES_OF_USERS}\n\n{}", list(&files()));
+    let environment = format!(
+        "A manifest reads any variable as [`Environ.NAME`](functions.md#expressions), and gives \
+         one to a command with [`environment`](exec.md). ccm itself reads these:\n\n{}",
+        list(&variables())
+    );
     [
         ("commands", "Commands", commands::page()),
         ("configuration", "Configuration keys", configuration()),
-        ("environment", "Environment variables", list(&variables())),
+        ("environment", "Environment variables", environment),
         ("exit-codes", "Exit codes", list(&exit_codes())),
         ("facts", "Facts", facts),
         ("files", "Files", files),
