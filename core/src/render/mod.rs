@@ -73,6 +73,7 @@ use crate::value::show::{append_bounded, reserve};
 use crate::value::{ChangedNumber, Value, refused_lookup};
 
 mod absent;
+mod checkout;
 mod ciphertext;
 mod commands;
 mod compile;

@@ -82,8 +82,12 @@ impl Env<'_> {
         // A value of `each` or of a role's data reaches its file in a later evaluation.
         let files = self.files.filter(|_| self.passes_on);
         let found = files.and_then(|files| files.stat_target(full).ok()?);
-        if found.is_some_and(|found| found.mode & 0o044 != 0o044) {
-            self.world.slips.secret_reads.note_file(full);
+        let slips = &self.world.slips;
+        if let Some(found) = found.filter(|found| found.mode & 0o044 != 0o044)
+            && !(self.machine)
+                .is_some_and(|host| slips.is_as_open_as_manifest(full, found.mode, host))
+        {
+            slips.secret_reads.note_file(full);
         }
     }
 

@@ -301,35 +301,16 @@ pub(crate) fn in_place_of_link(
 pub(crate) fn mode_of_manifest(cache: &RunCache, host: &dyn Host) -> u32 {
     let manifests = cache.run.manifests.borrow();
     let world = manifests.running.last().map(|manifest| &manifest.world);
-    let file = world.and_then(|world| world.slips.manifest.as_ref());
-    // In an archive, the name is like `site.tgz:manifest.yaml`.
-    let found = file.and_then(|(source, directory)| {
-        let name = path::name(source.name());
-        [name, name.rsplit(':').next()?].iter().find_map(|name| {
-            let found = host.stat_target(&path::join(&[directory, name])).ok()?;
-            found.filter(|found| found.kind == FileKind::Regular)
-        })
-    });
-    found.map_or_else(|| USUAL & !host.umask(), |found| found.mode)
+    let found = world.and_then(|world| world.slips.mode_of_manifest(host));
+    found.unwrap_or_else(|| USUAL & !host.umask())
 }
 
 /// Whether a file cannot have come with the checkout of a running manifest.
 fn is_far_from_site(file: &str, cache: &RunCache, host: &dyn Host) -> bool {
     let manifests = cache.run.manifests.borrow();
-    let files = manifests
-        .running
-        .iter()
-        .filter_map(|manifest| manifest.world.slips.manifest.as_ref());
-    let mut directories = files.map(|(_, directory)| &**directory).peekable();
-    let is_near = |directory: &str| {
-        if folder::is_in(file, directory) {
-            return true;
-        }
-        let directory = path::resolve(&host.working_directory().unwrap_or_default(), directory);
-        let above = path::parent(&directory);
-        folder::is_in(file, if above == "/" { &directory } else { &above })
-    };
-    path::is_absolute(file) && directories.peek().is_some() && !directories.any(is_near)
+    let all = manifests.running.iter();
+    let answers = all.filter_map(|manifest| manifest.world.slips.is_near_manifest(file, host));
+    answers.max() == Some(false)
 }
 
 /// Whether a running manifest has named the file, or a directory above it, by a path with `..`.

@@ -1,0 +1,38 @@
+//! Tells a private file from one that only has the umask of its manifest's checkout.
+
+use super::Slips;
+use crate::host::{FileKind, Host};
+use crate::text::{folder, path};
+
+impl Slips {
+    /// The mode of the manifest, if it is a file.
+    pub(crate) fn mode_of_manifest(&self, host: &dyn Host) -> Option<u32> {
+        let (source, directory) = self.manifest.as_ref()?;
+        // In an archive, the name is like `site.tgz:manifest.yaml`.
+        let name = path::name(source.name());
+        [name, name.rsplit(':').next()?].iter().find_map(|name| {
+            let found = host.stat_target(&path::join(&[directory, name])).ok()??;
+            (found.kind == FileKind::Regular).then_some(found.mode)
+        })
+    }
+
+    /// Whether a file may have come with the checkout of the manifest. `None` without a manifest.
+    pub(crate) fn is_near_manifest(&self, file: &str, host: &dyn Host) -> Option<bool> {
+        let (_, directory) = self.manifest.as_ref()?;
+        if !path::is_absolute(file) || folder::is_in(file, directory) {
+            return Some(true);
+        }
+        let directory = path::resolve(&host.working_directory().unwrap_or_default(), directory);
+        let above = path::parent(&directory);
+        Some(folder::is_in(
+            file,
+            if above == "/" { &directory } else { &above },
+        ))
+    }
+
+    /// Whether all who may read the manifest may read this file of its checkout, which has `mode`.
+    pub(super) fn is_as_open_as_manifest(&self, file: &str, mode: u32, host: &dyn Host) -> bool {
+        self.is_near_manifest(file, host) == Some(true)
+            && (self.mode_of_manifest(host)).is_some_and(|usual| usual & 0o044 & !mode == 0)
+    }
+}
