@@ -46,11 +46,11 @@ pub(super) fn joined_list(
     shared: Option<&Map>,
     manifest: &str,
 ) -> Option<Error> {
-    let joined =
-        |over: Option<&Map>, replacing: [Option<&Map>; 2]| common_list(defaults, over?, replacing);
+    // A caller that passes an empty list probably means to clear the default.
+    let of_caller = |given| common_list(defaults, given, [shared, None], 0);
     let (of_caller, replacing) = match call.lists {
         GivenLists::Join => return None,
-        GivenLists::Unsaid => (joined(inputs.given, [shared, None]), None),
+        GivenLists::Unsaid => (inputs.given.and_then(of_caller), None),
         GivenLists::Replace => (None, inputs.given),
     };
     let text = if let Some(key) = of_caller {
@@ -59,7 +59,12 @@ pub(super) fn joined_list(
              join` on the apply resource"
         )
     } else {
-        let key = joined(inputs.external()?.secrets(), [shared, replacing])?;
+        let key = common_list(
+            defaults,
+            inputs.external()?.secrets()?,
+            [shared, replacing],
+            1,
+        )?;
         let emptied = (key.rsplit('.')).fold("[]".into(), |inner: String, name| {
             format!("{{{name}: {inner}}}")
         });
@@ -75,18 +80,29 @@ pub(super) fn joined_list(
     )
 }
 
-/// Returns the key path of the first list in `over` that is also a non-empty list in `own`, and that
-/// no map of `replacing` has.
-fn common_list(own: &Map, over: &Map, replacing: [Option<&Map>; 2]) -> Option<String> {
+/// Returns the key path of the first list in `over` that has at least `fewest` items, is also a
+/// non-empty list in `own`, and is not replaced by a map of `replacing`.
+fn common_list(
+    own: &Map,
+    over: &Map,
+    replacing: [Option<&Map>; 2],
+    fewest: usize,
+) -> Option<String> {
     own.iter().find_map(|(key, own)| {
         let replacing = replacing.map(|map| map?.get(key));
+        let is_merged = |value: &&Value| value.as_map().is_some();
         match (own, over.get(key)?) {
-            (Value::List(own), Value::List(_)) if !own.is_empty() && replacing == [None; 2] => {
+            (Value::List(own), Value::List(over))
+                if !own.is_empty() && over.len() >= fewest && replacing == [None; 2] =>
+            {
                 Some(key.to_string())
             }
-            (Value::Map(own), Value::Map(over)) => {
-                let inner = common_list(own, over, replacing.map(|value| value?.as_map()))?;
-                Some(format!("{key}.{inner}"))
+            (Value::Map(own), Value::Map(over)) if replacing.iter().flatten().all(is_merged) => {
+                let replacing = replacing.map(|value| value?.as_map());
+                Some(format!(
+                    "{key}.{}",
+                    common_list(own, over, replacing, fewest)?
+                ))
             }
             _ => None,
         }

@@ -41,6 +41,15 @@ fn a_list_of_the_caller_replaces_a_shared_one() {
 }
 
 #[test]
+fn a_default_that_a_shared_null_has_dropped_joins_nothing() {
+    calling("data: {net: {allow: [b]}}", "[a]")
+        .setting("shared_data: [all.yaml]")
+        .file("all.yaml", "data: {net: null}")
+        .runs()
+        .has("/out", "b");
+}
+
+#[test]
 fn a_default_does_not_excuse_the_loss_of_a_shared_list() {
     let extending = |read: &str, shared: &str| {
         site(PRINTS)
