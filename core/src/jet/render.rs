@@ -261,7 +261,13 @@ impl<'t> Runtime<'t> {
             {
                 self.absent.assign(name, source, &value);
             }
-            self.end_action(Some(target), source);
+            // The result of a calculation is a new number, even if it equals an operand.
+            let is_calculated =
+                source.is_some_and(|source| matches!(source.kind, ExprKind::Binary(..)));
+            if is_calculated {
+                self.scope.functions.end_action(&[], "");
+            }
+            self.end_action(Some(target), source.filter(|_| !is_calculated));
             self.assign(set.declares, target, value)?;
         }
         Ok(())

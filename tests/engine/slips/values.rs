@@ -292,6 +292,7 @@ fn a_number_that_has_lost_digits_counts_in_a_variable() {
     jet("[[ range k, v := Data.env ]][[ k ]]=[[ v ]][[ end ]]").stops(DIGITS);
     jet("[[ v := Data.env.pin ]][[ v ]]").stops(DIGITS);
     jet("[[ range v, _ := Data.all ]][[ v ]][[ Data.env.pin > 0 ]][[ end ]]").warns(DIGITS);
+    jet("[[ v := Data.env.pin * 1 ]][[ v ]]").warns(DIGITS);
 }
 
 #[test]
