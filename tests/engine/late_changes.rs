@@ -1,7 +1,7 @@
 //! A change that comes after the subscriber whose wildcard matches it gives that subscriber a
 //! second turn.
 
-use ccm_core::engine::Mode;
+use ccm_core::engine::{Mode, Session};
 
 use crate::machine::{Case, machine};
 
@@ -80,6 +80,44 @@ fn changes_that_the_wildcard_does_not_mean_refresh_nothing() {
     ] {
         assert_eq!(second_turns("file#/d/*", rest), 0, "{rest}");
     }
+}
+
+/// The turns of `exec#reload` in a dry run and in a real run, if it lies between two resources.
+fn turns_between(first: &str, rest: &str) -> [usize; 2] {
+    let subscriber = reload("reload", "file#/d/a");
+    let site = format!("ccm: {{resources: [file: {{name: /d/a, {first}}}, {subscriber}, {rest}]}}");
+    let case = Case::new(&[("m.yaml", &site)]);
+    let mut host = machine().with_file("/d/a", "old\n");
+    [true, false].map(|noop| {
+        let mode = Mode {
+            noop,
+            ..Mode::default()
+        };
+        let mut session = Session::memory(&host).with_pending_refreshes("/state");
+        let (tally, told) = case.run_in(&mut session, mode, &mut host).unwrap();
+        assert_eq!(tally.failed, 0, "{:?}", told.notes);
+        let is_turn = |line: &&String| line.contains("exec#reload ");
+        told.lines.iter().filter(is_turn).count()
+    })
+}
+
+#[test]
+fn a_command_does_not_run_again_without_its_temporary_file() {
+    let removal = "file: {name: /d/a, ensure: absent}";
+    assert_eq!(turns_between("content: x", removal), [1, 1]);
+}
+
+#[test]
+fn a_second_block_gives_a_second_turn_unless_it_requires_the_subscriber() {
+    let first = "into: block, alias: one, content: x";
+    let block = |more| format!("file: {{name: /d/a, into: block, alias: two, content: y, {more}}}");
+    assert_eq!(turns_between(first, &block("")), [2, 2]);
+    assert_eq!(
+        turns_between(first, &block("require: ['exec#reload']")),
+        [1, 1]
+    );
+    let with_subscriber = [block(""), reload("later", "file#/d/a")].join(", ");
+    assert_eq!(turns_between(first, &with_subscriber), [2, 2]);
 }
 
 #[test]

@@ -148,6 +148,8 @@ pub(super) struct Change {
     is_origin: bool,
     /// Whether another resource has made the change, so that no history has it. See [`twins`].
     is_of_twin: bool,
+    /// The resource that has made the change, if it is declared under this name.
+    by: Option<Ready>,
     /// The subscriptions that were handled after the change.
     done: BTreeSet<Text>,
     /// The [`Subscriber::served_as`] of those subscriptions.
@@ -410,25 +412,25 @@ impl Pending {
     /// to that resource.
     pub(super) fn late_changes(&self) -> NameMap<Text> {
         let mut late = NameMap::default();
-        for (subscriber, name) in self.missed() {
+        for (subscriber, name, _) in self.missed() {
             late.insert(subscriber.name.clone(), name.clone());
         }
         late
     }
 
-    /// The subscribers of [`Pending::late_changes`].
-    pub(super) fn late_subscribers(&self) -> impl Iterator<Item = &Planned> {
-        self.missed().map(|(subscriber, _)| &subscriber.resource)
+    /// The subscribers of [`Pending::late_changes`], each with the resource of a change.
+    pub(super) fn late_subscribers(&self) -> impl Iterator<Item = (&Planned, Option<&Ready>)> {
+        (self.missed()).map(|(subscriber, _, change)| (&subscriber.resource, change.by.as_ref()))
     }
 
     /// Each subscriber that has run, with each name that has changed since.
-    fn missed(&self) -> impl Iterator<Item = (&Subscriber, &Text)> {
+    fn missed(&self) -> impl Iterator<Item = (&Subscriber, &Text, &Change)> {
         let served = self.subscribers.iter().filter(|it| it.served_as.is_some());
         served.flat_map(move |subscriber| {
             let followed = subscriber.followed.iter();
             followed.filter_map(move |(name, Followed { scope, .. })| {
                 let change = self.change(&scoped(&scope.route, name))?;
-                (!subscriber.has_handled(name, change)).then_some((subscriber, name))
+                (!subscriber.has_handled(name, change)).then_some((subscriber, name, change))
             })
         })
     }
@@ -460,7 +462,9 @@ impl Pending {
             for name in own {
                 for depth in 0..=origin {
                     let scope = self.open[depth].application.route.clone();
-                    self.add_change(&name, &scope, depth == origin);
+                    let is_own = origin + 1 == self.open.len();
+                    self.add_change(&name, &scope, depth == origin).by =
+                        is_own.then(|| resource.clone());
                     self.follow_earlier_name(&name, depth, number);
                 }
                 changing.push((name, self.open[origin].application.route.clone()));

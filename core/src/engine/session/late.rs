@@ -47,9 +47,10 @@ struct Wildcard {
     /// An index into `subscribers`.
     subscriber: usize,
     pattern: Reference,
-    /// The number of names at the start of the history that are not watched: those that the
-    /// subscriber has seen.
+    /// The number of names at the start of the history that the subscriber has seen.
     count: usize,
+    /// Whether those names are watched too, as in a dry run.
+    watches_seen: bool,
     is_dry: bool,
 }
 
@@ -60,6 +61,8 @@ struct Change {
     is_dry: bool,
     /// Indices into `subscribers`.
     missed_by: Vec<usize>,
+    /// Those of `missed_by` that had seen the name before. No later subscriber excuses them.
+    seen_by: Vec<usize>,
 }
 
 impl Session {
@@ -78,11 +81,8 @@ impl Session {
             let wildcard = Wildcard {
                 subscriber,
                 pattern: pattern.clone(),
-                count: if watches_seen {
-                    0
-                } else {
-                    self.history_at(depth).len()
-                },
+                count: self.history_at(depth).len(),
+                watches_seen,
                 is_dry,
             };
             add_once(&mut self.late.lengths, prefix.len());
@@ -115,7 +115,8 @@ impl Session {
                 let past = self.history_at(depth).named(name);
                 let index = past.map_or(usize::MAX, |past| past.index);
                 for wildcard in self.late.candidates(&self.journal_name(name, depth)) {
-                    if !wildcard.is_dry && wildcard.misses(name, index) {
+                    if !wildcard.is_dry && !wildcard.has_seen(name, index) && wildcard.matches(name)
+                    {
                         add_once(&mut missed_by, wildcard.subscriber);
                     }
                 }
@@ -147,15 +148,22 @@ impl Session {
             return;
         }
         let names = all_names(resource.kind, &resource.common, edits);
-        let (mut missed_by, mut keys) = (Vec::new(), Vec::new());
+        let (mut missed_by, mut seen_by, mut keys) = (Vec::new(), Vec::new(), Vec::new());
+        let is_removal = removes_path(resource.kind, &resource.common);
         for depth in 0..=self.depth() {
             for name in &names {
                 let past = self.history_at(depth).named(name);
                 if let Some(past) = past.filter(|past| past.change_since(None) == Some(event.id)) {
                     let key = self.journal_name(name, depth);
                     for wildcard in self.late.candidates(&key) {
-                        if wildcard.is_dry == event.noop && wildcard.misses(name, past.index) {
+                        if wildcard.is_dry != event.noop || !wildcard.matches(name) {
+                            continue;
+                        }
+                        if !wildcard.has_seen(name, past.index) {
                             add_once(&mut missed_by, wildcard.subscriber);
+                        } else if wildcard.watches_seen && !is_removal {
+                            add_once(&mut missed_by, wildcard.subscriber);
+                            add_once(&mut seen_by, wildcard.subscriber);
                         }
                     }
                     keys.push(key);
@@ -178,6 +186,7 @@ impl Session {
                 resource: resource.clone(),
                 is_dry: event.noop,
                 missed_by,
+                seen_by,
             });
         }
         for key in keys.iter().filter(|_| start < late.changes.len()) {
@@ -194,7 +203,8 @@ impl Session {
             let key = self.journal_name(name.as_str(), depth);
             let ranges = self.late.by_name.get_mut(&key).map(core::mem::take);
             for at in ranges.unwrap_or_default().into_iter().flatten() {
-                self.late.changes[at].missed_by.clear();
+                let change = &mut self.late.changes[at];
+                change.missed_by.retain(|at| change.seen_by.contains(at));
             }
         }
     }
@@ -206,7 +216,12 @@ impl Session {
         late.by_name = NameMap::default();
         let missed = late.changes.iter().flat_map(|change| &change.missed_by);
         let missed = missed.map(|at| &late.subscribers[*at]);
-        let all = missed.chain(self.pending.late_subscribers());
+        let repeated = self.pending.late_subscribers().filter(|(subscriber, by)| {
+            by.is_none_or(|by| {
+                !removes_path(by.kind, &by.common) && !depends_on(&by.common, subscriber)
+            })
+        });
+        let all = missed.chain(repeated.map(|(subscriber, _)| subscriber));
         let due = all.filter(|subscriber| is_caught_up(subscriber));
         let mut due: Vec<usize> = due.map(address).collect();
         due.sort_unstable();
@@ -315,12 +330,15 @@ impl LateChanges {
 }
 
 impl Wildcard {
-    /// Whether the wildcard would have followed `name`, which has this `index` in the history, if
-    /// that name had come earlier.
-    fn misses(&self, name: &str, index: usize) -> bool {
+    /// Whether `name`, which has this `index` in the history, came before the subscriber too.
+    fn has_seen(&self, name: &str, index: usize) -> bool {
+        index < self.count && !edits::is_name(name)
+    }
+
+    /// Whether the wildcard follows `name` if that name comes earlier.
+    fn matches(&self, name: &str) -> bool {
         let pattern = self.pattern.as_str();
-        (index >= self.count || edits::is_name(name))
-            && edits::is_name(name) == edits::is_name(pattern)
+        edits::is_name(name) == edits::is_name(pattern)
             && (pattern.ends_with("/*") || !contents::is_name(name))
             && wildcard::matches(pattern, name)
     }
@@ -356,6 +374,13 @@ fn all_names(kind: &Type, common: &Common, edits: &[Text]) -> Vec<String> {
 /// Whether a second turn or the next run does a refresh that this subscriber has missed.
 fn is_caught_up(subscriber: &Planned) -> bool {
     !subscriber.reboots() && !subscriber.common.allowed.has(Lint::LateChange)
+}
+
+/// Whether a resource removes a whole path. A subscriber that has already seen that path may need
+/// it, as an installer needs its temporary file, and so gets no second turn.
+fn removes_path(kind: &Type, common: &Common) -> bool {
+    let is_part = kind.interaction.is_part || common.node("into").is_some();
+    kind.is_path && !is_part && &*common.ensure == "absent"
 }
 
 /// Whether a resource requires `other` or subscribes to it, and so must come after it.
