@@ -327,11 +327,13 @@ impl Interaction for Cron {
             Dialect::BusyBox
         };
         let line = (self.ensure == Ensure::Present).then(|| self.line(dialect, has_own_file, ""));
+        let table = Table::of(&Rc::new(old.into()));
         let job = Job {
             name: &common.name,
             has_own_file,
-            // The simulation starts with an empty file only if another resource writes it too.
-            is_shared: old.is_empty(),
+            // The simulation starts with an empty file only if another resource writes it too. Its
+            // later rounds find the mark of the first.
+            is_shared: old.is_empty() || table.has_mark(&common.name),
             key: line
                 .as_ref()
                 .and_then(|_| self.key(false))
@@ -339,7 +341,6 @@ impl Interaction for Cron {
             line: line.transpose().ok()?,
             digest: None,
         };
-        let table = Table::of(&Rc::new(old.into()));
         Some(if table.is_right(&job) {
             old.into()
         } else {

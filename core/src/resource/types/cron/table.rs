@@ -117,6 +117,10 @@ impl Table {
         self.others.iter().map(|(key, _)| &**key)
     }
 
+    pub(super) fn has_mark(&self, name: &str) -> bool {
+        self.marked.get(name).is_some()
+    }
+
     fn adopted_lines(&self, job: &Job<'_>) -> Vec<usize> {
         (job.key.as_ref()).map_or_else(Vec::new, |key| self.unmarked_lines(key))
     }
