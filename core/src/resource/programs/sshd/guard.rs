@@ -216,6 +216,9 @@ fn refusal(reason: &str) -> Error {
 impl Verdict {
     /// `None` if sshd is missing, or cannot be started.
     fn of(host: &dyn Host) -> Option<Self> {
+        if host.is_offline() && is_behind_dangling_link(host) {
+            return Some(Self::Accepts);
+        }
         let secrets = private_lines(host);
         host.hide_in_log(&secrets.clone().unwrap_or_default());
         let errors = ask_sshd(host)?;
@@ -229,6 +232,8 @@ impl Verdict {
                 .or(errors.last())
             {
                 None => Self::Accepts,
+                // The interfaces and names of an image are not those of this machine.
+                Some(_) if host.is_offline() && ends_with("bad addr or host") => Self::Accepts,
                 Some(_) if ends_with("Missing privilege separation directory") => Self::Accepts,
                 Some(_)
                     if ends_with("no hostkeys available")
@@ -306,6 +311,14 @@ fn top_of(resource: &Ready) -> Option<&str> {
 fn may_get_keys(host: &dyn Host) -> bool {
     let is_usual = |key: &String| key.starts_with("/etc/ssh/ssh_host_") && key.ends_with("_key");
     sshd::host_keys(host).iter().any(is_usual)
+}
+
+/// Whether a symlink leads the main file to nothing, as to a partition that only the device mounts.
+fn is_behind_dangling_link(host: &dyn Host) -> bool {
+    let is_link =
+        |path| matches!(host.stat(path), Ok(Some(found)) if found.kind == FileKind::Symlink);
+    matches!(host.stat_target(sshd::MAIN), Ok(None))
+        && [DIRECTORY, sshd::MAIN].into_iter().any(is_link)
 }
 
 fn has_content(key: &str, host: &dyn Host) -> bool {
