@@ -14,6 +14,7 @@ use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::{ConnectProxyConnector, Connector, TcpConnector};
 use ureq::{Agent, Body};
 
+use self::names::Reset;
 use super::download::{Download, Pipe};
 use super::tls;
 use crate::os::errno::refusal;
@@ -81,7 +82,7 @@ pub(crate) fn download(url: Url, known: Option<String>) -> Result<(File, Downloa
 }
 
 fn start(url: Url, known: Option<String>, limits: Limits) -> Result<(File, Download)> {
-    let agent = agent(limits, &tls::Files::from_environment());
+    let agent = agent(limits, &tls::Files::from_environment(), Reset::Fails);
     Download::start(move |out| {
         let transfer = Transfer {
             agent: &agent,
@@ -100,7 +101,7 @@ fn start(url: Url, known: Option<String>, limits: Limits) -> Result<(File, Downl
     })
 }
 
-fn agent(limits: Limits, files: &tls::Files) -> Agent {
+fn agent(limits: Limits, files: &tls::Files, reset: Reset) -> Agent {
     let config = Agent::config_builder()
         .http_status_as_error(false)
         .redirect_auth_headers(RedirectAuthHeaders::SameHost)
@@ -123,7 +124,7 @@ fn agent(limits: Limits, files: &tls::Files) -> Agent {
         ().chain(ConnectProxyConnector::default())
             .chain(TcpConnector::default())
             .chain(tls)
-            .chain(names::NamesConnector);
+            .chain(names::NamesConnector(reset));
     Agent::with_parts(config, connector, DefaultResolver::default())
 }
 

@@ -13,7 +13,16 @@ use ureq::unversioned::transport::{Buffers, ConnectionDetails, Connector, NextTi
 
 /// Wraps the connections of other connectors.
 #[derive(Debug)]
-pub(super) struct NamesConnector;
+pub(super) struct NamesConnector(pub(super) Reset);
+
+/// What a TCP reset does to a body without a length.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reset {
+    /// A download may be incomplete.
+    Fails,
+    /// A small server may close without reading a health check's request, which sends a reset.
+    Ends,
+}
 
 /// A connection for one request.
 #[derive(Debug)]
@@ -21,6 +30,7 @@ pub(super) struct Names<T> {
     inner: T,
     /// Whether the request head has been sent, so that further output is the body.
     has_head: bool,
+    reset: Reset,
 }
 
 impl<In: Transport> Connector<In> for NamesConnector {
@@ -34,6 +44,7 @@ impl<In: Transport> Connector<In> for NamesConnector {
         Ok(chained.map(|inner| Names {
             inner,
             has_head: false,
+            reset: self.0,
         }))
     }
 }
@@ -58,7 +69,8 @@ impl<T: Transport> Transport for Names<T> {
         match self.inner.await_input(timeout) {
             // `ureq` ends a body without a length at these two kinds, as at an orderly close.
             Err(Error::Io(error))
-                if matches!(error.kind(), ConnectionReset | ConnectionAborted) =>
+                if self.reset == Reset::Fails
+                    && matches!(error.kind(), ConnectionReset | ConnectionAborted) =>
             {
                 Err(Error::Io(io::Error::other(error)))
             }

@@ -43,7 +43,7 @@ pub(crate) fn prepare(
     if let Some((certificate, key)) = request.identity {
         files.identity = Some((certificate.into(), key.into()));
     }
-    let agent = super::agent(super::LIMITS, &files);
+    let agent = super::agent(super::LIMITS, &files, names::Reset::Ends);
     let url = Url::parse(request.address)?.ok_or_else(|| {
         let text = format!(
             "{} does not begin with http:// or https://",
