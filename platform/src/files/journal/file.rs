@@ -269,8 +269,13 @@ impl JournalFile {
         // Ask only for the new part, since the kernel walks all extents of the range.
         let start = self.allocated.max(self.length);
         if end > start {
-            fallocate(&self.file, FallocateFlags::KEEP_SIZE, start, end - start)?;
-            self.allocated = end;
+            let up_to = |end: u64| {
+                fallocate(&self.file, FallocateFlags::KEEP_SIZE, start, end - start).map(|()| end)
+            };
+            // Large steps keep the extents within the inode. On ext4 without a journal, a power cut
+            // can part the inode from a block of extents, and `e2fsck` then empties the file.
+            let ample = end.saturating_add(self.quota.step());
+            self.allocated = up_to(ample).or_else(|_| up_to(end))?;
         }
         Ok(())
     }

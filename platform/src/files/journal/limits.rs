@@ -62,6 +62,11 @@ impl Quota {
         }
     }
 
+    /// The bytes that a journal reserves beyond its need: at most a 64th of the free space.
+    pub(super) fn step(&self) -> u64 {
+        (self.total / 16).min(1 << 20)
+    }
+
     /// The bytes that remain for earlier runs if the current journal has this length.
     ///
     /// # Errors
