@@ -1,6 +1,6 @@
 //! Loads manifests, and checks the bundles that they come in. [`super::inputs`] loads the rest.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fmt::Display;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -51,6 +51,8 @@ pub(crate) struct Loader {
     modules: RefCell<Option<Loaded>>,
     /// What identifies the mesh of the top manifest, if its path or address does not.
     pub(crate) mesh_origin: RefCell<Option<String>>,
+    /// Whether the top manifest, or its archive, came through a pipe.
+    is_piped: Cell<bool>,
     pub(crate) guard: Guard,
 }
 
@@ -187,8 +189,8 @@ impl Loader {
     ) -> Result<Loaded> {
         if RETIRES && is_of_mesh(&top.source) {
             // A pipe has no place, so each revision counts as a mesh of its own.
-            let is_piped = path::name(&top.identity) == "-" || is_descriptor(&top.identity);
-            if let Some(origin) = roster_of(&top.source).or(is_piped.then(|| top.source.text())) {
+            let piped = self.is_piped.get().then(|| top.source.text());
+            if let Some(origin) = roster_of(&top.source).or(piped) {
                 self.mesh_origin.replace(Some(origin.into()));
             }
         }
@@ -222,6 +224,10 @@ impl Loader {
                 return Err(Error::invalid(format!(
                     "{file} is an archive, and cannot be the `manifest` of a machine"
                 )));
+            }
+            // A bundle that was packed again has no signer to identify its mesh.
+            if RETIRES && self.is_piped.get() && is_of_mesh(&main.source) {
+                (self.mesh_origin.borrow_mut()).get_or_insert_with(|| main.source.text().into());
             }
             if handover.modules.is_some() || (RETIRES && is_of_mesh(&top.source)) {
                 main.source = (main.source).after_modules(handover.modules.clone(), &top.directory);
@@ -308,6 +314,9 @@ impl Loader {
             host.confine_all(&[private, SENT].concat())?;
         }
         let sent = rename_if_sent(&mut loaded, &mut identity);
+        if is_named {
+            (self.is_piped).set(path::name(&identity) == "-" || is_descriptor(&identity));
+        }
         // Name a manifest of a bundle by its path in the repository.
         if let Some((_, name)) = loaded.name.split_once(SENT) {
             loaded.name = name.trim_start_matches('/').to_owned();
