@@ -191,7 +191,8 @@ impl<'a> Login<'a> {
         host.modeless(path).is_none().then_some(fault)
     }
 
-    fn is_foreign(&self, found: &Stat) -> bool {
+    /// Whether a file belongs neither to the user nor to root.
+    pub(super) fn is_foreign(&self, found: &Stat) -> bool {
         found.uid != 0 && Some(found.uid) != self.owner.uid
     }
 

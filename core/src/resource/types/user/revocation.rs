@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::User;
 use super::key::Key;
 use super::login::Login;
-use super::ssh_files::{count_readers, key_paths, real};
+use super::ssh_files::{count_readers, key_paths};
 use crate::error::Result;
 use crate::resource::Resource;
 use crate::resource::programs::sshd::Config;
@@ -63,19 +63,21 @@ impl Revocation {
             login.home = home;
             written.extend(login.key_paths(cache, host)?);
             for path in key_paths(&login, config.as_ref(), cache, host)? {
-                let real_path = real(&path, host);
-                if !paths.iter().any(|known| real(known, host) == real_path) {
+                let real_path = finder.target(&path);
+                if !paths.iter().any(|known| finder.target(known) == real_path) {
                     paths.push(path);
                 }
             }
         }
         for (at, path) in paths.into_iter().enumerate() {
-            // A former home may be that of another account now.
-            if at >= in_use && count_readers(&path, finder)? > 0 {
+            // A former home may be that of another account now, also of one that /etc/passwd lacks.
+            let is_foreign =
+                || matches!(host.stat_target(&path), Ok(Some(it)) if login.is_foreign(&it));
+            if at >= in_use && (is_foreign() || count_readers(&path, finder)? > 0) {
                 continue;
             }
             let content = text_file::read(&path, host).unwrap_or_default();
-            let real_path = real(&path, host);
+            let real_path = finder.target(&path);
             let mut file = Self {
                 path,
                 takes_all,
@@ -86,7 +88,7 @@ impl Revocation {
             if file.keys_left(&content) != content && count_readers(&file.path, finder)? > 1 {
                 let reads = |other: &str| {
                     let paths = key_paths(&Login::of(other, &tables), config.as_ref(), cache, host);
-                    (paths.iter().flatten()).any(|path| real(path, host) == real_path)
+                    (paths.iter().flatten()).any(|path| finder.target(path) == real_path)
                 };
                 file.spare_of_readers(&content, &tables, site, &reads);
                 let wanted = file.keys_left(&content);

@@ -34,7 +34,7 @@ pub(super) fn count_readers(path: &str, finder: &Finder<'_>) -> Result<usize> {
     let Finder { cache, host, .. } = *finder;
     let list = || {
         let resolved = |paths: Vec<String>| {
-            let mut paths: Vec<_> = paths.iter().map(|path| real(path, host)).collect();
+            let mut paths: Vec<_> = paths.iter().map(|path| finder.target(path)).collect();
             paths.sort_unstable();
             paths.dedup();
             paths
@@ -42,7 +42,7 @@ pub(super) fn count_readers(path: &str, finder: &Finder<'_>) -> Result<usize> {
         let all = of_accounts(Config::read(host).as_ref(), cache, host)?;
         Ok(all.into_iter().flat_map(resolved).collect())
     };
-    let wanted = digest(real(path, host).as_bytes());
+    let wanted = digest(finder.target(path).as_bytes());
     Ok(finder.texts(&wanted, "files of keys", &list)?.len())
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn is_for_ssh(path: &str, finder: &Finder<'_>) -> bool {
         let paths = resolved.flat_map(|(real, links)| links.into_iter().chain([real]));
         Ok(paths.collect())
     };
-    [finder.real(path), real(path, host)].iter().any(|path| {
+    [finder.real(path), finder.target(path)].iter().any(|path| {
         let found = finder.texts(&digest(path.as_bytes()), "files of sshd", &list);
         found.is_ok_and(|found| !found.is_empty())
     })
@@ -83,9 +83,4 @@ fn of_accounts(
     logins
         .map(|login| key_paths(&login, config, cache, host))
         .collect()
-}
-
-/// A path without symlinks, if they can be read.
-pub(super) fn real(path: &str, host: &dyn Host) -> String {
-    real_path::of(path, host).unwrap_or_else(|_| path.into())
 }

@@ -18,6 +18,8 @@ use crate::text::passwd::{GID, ID, NAME};
 /// The ssh servers that are installed.
 pub(super) struct Servers {
     openssh: Option<Config>,
+    /// The settings of an sshd that is yet to come, if no server is installed.
+    awaited: Option<Config>,
     /// One for each instance.
     dropbear: Vec<Dropbear>,
 }
@@ -35,14 +37,22 @@ impl Servers {
     pub(super) fn read(changed: &Changed<'_>, cache: &RunCache, host: &dyn Host) -> Self {
         let read = |_| Config::assuming(changed, host).unwrap_or_default();
         let openssh = locate("sshd", host).map(read);
+        let dropbear = Dropbear::instances(cache, host);
+        let has_none = openssh.is_none() && dropbear.is_empty();
         Self {
             openssh,
-            dropbear: Dropbear::instances(cache, host),
+            awaited: has_none.then(|| Config::assuming(changed, host)).flatten(),
+            dropbear,
         }
     }
 
     pub(super) fn config(&self) -> Option<&Config> {
         self.openssh.as_ref()
+    }
+
+    /// The settings that say where the keys of an account are, also in an image without sshd.
+    pub(super) fn config_for_keys(&self) -> Option<&Config> {
+        self.config().or(self.awaited.as_ref())
     }
 
     /// Takes sshd to be unable to start.

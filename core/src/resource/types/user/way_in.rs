@@ -107,7 +107,7 @@ impl<'a> Logins<'a> {
                 && (name.contains("/authorized_keys") || is_for_ssh(name, self.finder)) =>
             {
                 let new = resource.edited(name, &self.content(name), None);
-                Vec::from_iter(new.map(|new| (self.real(name), new)))
+                Vec::from_iter(new.map(|new| (self.finder.target(name), new)))
             }
             None => return Ok(()),
         };
@@ -154,7 +154,7 @@ impl<'a> Logins<'a> {
         retirement.change(user, name, tables, host)?;
         let edited = |file: &Revocation| {
             let left = file.keys_left(&self.content(&file.path));
-            (self.real(&file.path), left)
+            (self.finder.target(&file.path), left)
         };
         Ok(retirement.files.iter().map(edited).collect())
     }
@@ -163,7 +163,7 @@ impl<'a> Logins<'a> {
         let config = self.servers.config();
         let mut lists = config.into_iter().flat_map(|config| config.paths(REVOKED));
         let path = self.finder.real(path);
-        lists.any(|list| self.finder.real(list) == path || self.real(list) == path)
+        lists.any(|list| self.finder.real(list) == path || self.finder.target(list) == path)
     }
 
     /// Sets or forgets the content of some files, and returns what the model had before.
@@ -212,7 +212,7 @@ impl<'a> Logins<'a> {
         {
             return false;
         }
-        let (login, config) = (Login::of(name, tables), self.servers.config());
+        let (login, config) = (Login::of(name, tables), self.servers.config_for_keys());
         let mut paths = login.paths_read_by(config, cache, host).unwrap_or_default();
         if standard == Standard::Possible {
             paths.extend(login.named_paths(config));
@@ -266,10 +266,6 @@ impl<'a> Logins<'a> {
             .iter()
             .chain([&real])
             .find_map(|path| self.files.get(path)?.as_ref())
-    }
-
-    fn real(&self, path: &str) -> String {
-        ssh_files::real(path, self.finder.host)
     }
 }
 
