@@ -37,6 +37,23 @@ pub(super) fn track_environ(environ: Map, with_references: &NameSet, not_utf8: &
     environ.with_misleading(all, None)
 }
 
+/// Returns the same variables. If the `manifest` may retire things, `retire` learns which of them are
+/// read, and which of those that an earlier run had.
+pub(super) fn track_variables(environ: Map, manifest: &Source, host: &Linux) -> Map {
+    if !retire::may_retire(manifest) {
+        return environ;
+    }
+    let mut names: NameSet = environ.iter().map(|(name, _)| name.clone()).collect();
+    (retire::recorded_variables(host).iter()).for_each(|name| names.add(name));
+    let mut all = Vec::new();
+    for name in names.iter() {
+        let mut variable = Misleading::new(&[], name, Box::new(|| None));
+        variable.counts_in_whole = true;
+        all.push(variable);
+    }
+    environ.with_misleading(all, None)
+}
+
 /// Returns the same facts, prepared for [`warn_of_old_name`]. Reading one that describes the builder
 /// of an image is a slip, unless the user has `supplied` it. `retire` learns which of the `vanished`
 /// facts are read.

@@ -186,6 +186,7 @@ impl<'a> Setup<'a> {
         let node = options.node.as_deref();
         let facts = misleading::track_facts(facts, &supplied, &vanished, node, &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
+        let environ = misleading::track_variables(environ, &loaded.source, &self.host);
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
         let secrets = data.len();

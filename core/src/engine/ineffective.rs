@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use super::ending::Reported;
 use super::id::EventId;
-use super::{Event, Note, Run, Stage, Tally, announce};
+use super::{Event, Note, Run, Stage, Tally, announce, retire};
 use crate::error::{Error, Result};
 use crate::resource::programs::Hooks;
 use crate::resource::review::{Moment, Watch};
@@ -91,6 +91,7 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
             && !reported.event.outcome.failed
         {
             (reported.event.reached, is_told) = ("".into(), true);
+            retire::note_late_failure(&reported.resource, stage.session);
             reported.fail([error.copy()].into(), tally, stage);
             continue;
         }

@@ -61,12 +61,14 @@ impl fmt::Debug for Misleading {
 }
 
 impl Map {
-    /// The same entries, with these answers for [`LazyMap::misleading`] and [`LazyMap::node`].
+    /// The same entries, with more answers for [`LazyMap::misleading`], and this [`LazyMap::node`].
     #[must_use]
     pub fn with_misleading(self, values: Vec<Misleading>, node: Option<String>) -> Self {
+        let mut all = self.misleading().to_vec();
+        all.extend(values.into_iter().map(Arc::new));
         Self::lazy(Arc::new(Listed {
             map: self,
-            values: values.into_iter().map(Arc::new).collect(),
+            values: all,
             node,
         }))
     }

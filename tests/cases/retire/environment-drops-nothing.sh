@@ -22,5 +22,5 @@ data:
   built: "{{ Data.app.wanted == '1' }}"
 END
 WANTED=1 exits 0 ccm apply m.yaml --fact plant=north >out.txt; there /srv/{,role-}by-fact
-exits 0 ccm apply m.yaml --fact plant=south >out.txt
+for plant in north south; do exits 0 ccm apply m.yaml --fact plant=$plant >out.txt; done
 there /srv/{data,built,each-0,role}; gone /srv/{,role-}by-fact

@@ -1,9 +1,13 @@
-//! Holds all retirements while the site reads a fact that has vanished.
+//! Holds retirements while the site reads a fact or a variable of `Environ` that has vanished.
 //!
 //! If the file or script behind a fact fails, the data that the fact selects is missing too, and
 //! its things look dropped. So the record has the top-level names of the machine's own facts. The
 //! caller lists those that have vanished as [`Misleading`](crate::value::Misleading), which notices
 //! their reads.
+//!
+//! A missing fact holds all retirements. A missing variable is usual, since sudo, cron and the agent
+//! have different environments. So it holds only the things that no run has named without it. The
+//! record has the variables that the site has read, and the caller lists the present ones too.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -32,6 +36,13 @@ pub fn recorded_facts(files: &dyn Files) -> Vec<String> {
     entries.into_iter().map(|entry| entry.name).collect()
 }
 
+/// The variables that any site has read while they had a value.
+#[must_use]
+pub fn recorded_variables(files: &dyn Files) -> Vec<String> {
+    let entries = record::peek(&start_of_lines(VARIABLE, None), files);
+    entries.into_iter().map(|entry| entry.name).collect()
+}
+
 impl Session {
     /// Sets the top-level names of the facts that ccm has not gathered itself, and that have a value.
     #[doc(hidden)]
@@ -49,12 +60,48 @@ impl Retiring {
         }
     }
 
-    /// Records the facts of this run. A mesh without blocks needs no record.
+    /// Records the facts and variables of this run. A mesh without blocks needs no record.
     pub(super) fn record_facts(&mut self, session: &Session) {
         if let Some(own) = session.own_facts.get()
             && (self.reach.key.is_some() || self.has_blocks_of(self.reach.site()))
         {
             own.iter().for_each(|name| self.claim(KIND, name));
+            for name in self.variables_read(true) {
+                self.claim(VARIABLE, &name);
+            }
+        }
+    }
+
+    /// The watched variables that the run has read so far, and that are set or not.
+    fn variables_read(&self, is_set: bool) -> Vec<String> {
+        let read = self.environ.misleading().iter().filter(|it| it.was_read());
+        let names = read.map(|variable| variable.path.concat());
+        names
+            .filter(|name| self.environ.get(name).is_some() == is_set)
+            .collect()
+    }
+
+    /// The variables that the site has had before, and that this run has tried to read in vain.
+    pub(super) fn missing_variables(&self) -> Vec<String> {
+        let mut names = self.variables_read(false);
+        let had = self.entries_of(VARIABLE);
+        names.retain(|name| had.iter().any(|entry| entry.name == *name));
+        names
+    }
+
+    /// Notes that the things of this run do not depend on the missing variables.
+    pub(super) fn record_missing_variables(&mut self) {
+        for name in self.missing_variables() {
+            for slot in 0..self.record.len() {
+                let known = self.record.slot(slot);
+                if (known.is_named || known.is_foreseen)
+                    && let Some(mut entry) = self.record.entry(slot)
+                    && !entry.without.contains(&name)
+                {
+                    entry.without.push(name.clone());
+                    self.record.put(&entry);
+                }
+            }
         }
     }
 
@@ -85,3 +132,5 @@ fn was_read(name: &str, run: &Run) -> bool {
 
 /// The type of a fact's entry.
 const KIND: &str = "fact";
+/// The type of a variable's entry.
+const VARIABLE: &str = "variable";

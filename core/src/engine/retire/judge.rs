@@ -28,6 +28,8 @@ pub(super) struct Judgement {
     pub(super) staying: Vec<(String, String)>,
     /// The keys of the things that a staying thing needs.
     needed: NameSet,
+    /// The variables for whose lack a thing may only seem dropped.
+    missing_variables: Vec<String>,
 }
 
 impl Judgement {
@@ -70,6 +72,7 @@ impl Retiring {
     pub(super) fn judge(&self, view: &mut View, finder: &Finder<'_>) -> Judgement {
         self.spare_foreign(view, finder);
         let (mut judgement, mut unnamed) = (Judgement::default(), Vec::new());
+        judgement.missing_variables = self.missing_variables();
         for entry in self.unnamed() {
             match (Table::named(&entry.kind).find)(&entry, finder) {
                 Ok(Some(found)) => unnamed.push(Dropped { entry, found }),
@@ -230,7 +233,18 @@ impl Retiring {
             return to.stays(entry, AFTER_FAILURE);
         } else {
             match (table.verdict)(&thing, &view.site, finder) {
+                Verdict::Retire if thing.is_needed_by_sshd(finder) => {
+                    to.stays(entry, "sshd cannot start without it");
+                }
                 Verdict::Retire => {
+                    let mut missing = to.missing_variables.iter();
+                    if let Some(name) = missing.find(|name| !entry.without.contains(name)) {
+                        let reason = format!(
+                            "the variable {name} is missing, and no run has named it without that \
+                             variable. Set {name} for one run"
+                        );
+                        return to.stays(entry, self.reach.or_keep(&reason));
+                    }
                     let Some(other) = view.site.relying_on(&thing, finder) else {
                         return self.judge_content(thing, finder, to);
                     };

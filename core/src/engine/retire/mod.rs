@@ -11,8 +11,8 @@
 //!
 //! A run in which every entry is named skips both phases. `survey` evaluates resources outside of
 //! their turn, `reach` knows the run's sites, `mesh` identifies the mesh, `keep` finds what is
-//! kept, `refreshes` makes services follow a retirement, and `facts` holds all retirements while a
-//! fact is missing. What differs between the types is in `resource::retire`.
+//! kept, `refreshes` makes services follow a retirement, and `facts` holds retirements while a
+//! fact or variable is missing. What differs between the types is in `resource::retire`.
 
 mod ahead;
 mod facts;
@@ -35,9 +35,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use self::ahead::Ahead;
-pub use self::facts::{may_retire, recorded_facts};
+pub use self::facts::{may_retire, recorded_facts, recorded_variables};
 pub use self::mesh::has_mesh_blocks;
-pub(super) use self::phase::{Phase, require_allowed, retire};
+pub(super) use self::phase::{Phase, note_late_failure, require_allowed, retire};
 pub(super) use self::reach::Reach;
 use self::record::{DAMAGED, Fault, Record};
 use self::refreshes::Refreshes;
@@ -53,7 +53,7 @@ use crate::resource::Ready;
 use crate::resource::retire::{Entry, MESH, Origin, Site, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
 use crate::roster::is_of_mesh;
-use crate::value::{NameMap, NameSet};
+use crate::value::{Map, NameMap, NameSet};
 
 /// The state of a run that retires.
 #[derive(Debug)]
@@ -87,6 +87,8 @@ pub(super) struct Retiring {
     indices: BTreeMap<usize, usize>,
     /// The facts that the last run had, and this one lacks.
     vanished: Vec<Entry>,
+    /// The run's `Environ`, which knows the variables that were read.
+    environ: Map,
     refreshes: Refreshes,
     saves: Saves,
 }
@@ -147,6 +149,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         running: Vec::new(),
         indices: BTreeMap::new(),
         vanished: Vec::new(),
+        environ: run.environ.clone(),
         refreshes: Refreshes::new(),
         saves: Saves::default(),
     };
@@ -168,6 +171,7 @@ pub(super) fn end(is_complete: bool, run: &Run, stage: &mut Stage<'_>) {
             && state.gap.is_none()
             && stage.host.stop_requested().is_none();
         state.end_refreshes(has_seen_all);
+        state.record_missing_variables();
         if has_seen_all {
             state.forget_unread_facts(run);
             state.report_other_meshes(stage);
@@ -253,7 +257,7 @@ impl Retiring {
         let new = Entry::new(kind, name, &[]);
         let slot = self.record.find(&new.identity());
         let mut entry = slot.and_then(|slot| self.record.entry(slot)).unwrap_or(new);
-        // A roster that has moved has left its blocks to its new site.
+        // A mesh whose blocks are gone, or were taken over, needs no entry.
         let is_in_use = |site: &String| !site.starts_with(MESH) || self.has_blocks_of(site);
         entry.sites.retain(is_in_use);
         entry.add_site(self.reach.site());

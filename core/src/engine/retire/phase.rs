@@ -9,7 +9,7 @@ use core::ops::ControlFlow;
 
 use super::judge::Judgement;
 use super::{Retiring, View, with_state};
-use crate::engine::{Event, Note, Plan, Run, Stage, Tally, apply};
+use crate::engine::{Event, Note, Plan, Run, Session, Stage, Tally, apply};
 use crate::error::{Error, Result};
 use crate::render::{Env, World};
 use crate::resource::retire::{Dropped, Entry, Finder, Logins, Table};
@@ -32,6 +32,8 @@ pub(super) struct Running {
     entries: Vec<Entry>,
     /// What the record remembers of the things that outlast it.
     retired: Vec<Entry>,
+    /// The lines that the record had for the entries, once the retirement has succeeded.
+    old_lines: Vec<String>,
     /// Why its step must fail.
     refusal: Option<Error>,
 }
@@ -82,6 +84,18 @@ pub(in crate::engine) fn require_allowed(resource: &Ready, stage: &mut Stage<'_>
     let index = state.indices.get(&Arc::as_ptr(&resource.common).addr());
     let refusal = index.and_then(|index| state.running[*index].refusal.as_ref());
     refusal.map_or(Ok(()), |error| Err(error.copy()))
+}
+
+/// Puts the things of a retirement back into the record, if it fails at the end of the run.
+pub(in crate::engine) fn note_late_failure(resource: &Ready, session: &mut Session) {
+    if let Some(state) = session.retiring.get_mut()
+        && let Some(index) = state.indices.get(&Arc::as_ptr(&resource.common).addr())
+    {
+        let lines = state.running[*index].old_lines.iter();
+        for entry in lines.filter_map(|line| Entry::parse(line)) {
+            state.record.put(&entry);
+        }
+    }
 }
 
 impl Retiring {
@@ -230,6 +244,7 @@ impl Retiring {
                     phase,
                     entries,
                     retired,
+                    old_lines: Vec::new(),
                     refusal,
                 },
             );
@@ -259,6 +274,7 @@ impl Retiring {
         };
         let running = &mut self.running[*index];
         let (phase, retired) = (running.phase, core::mem::take(&mut running.retired));
+        running.old_lines = running.entries.iter().map(Entry::to_line).collect();
         for entry in core::mem::take(&mut running.entries) {
             if event.outcome.changed {
                 (self.refreshes).add(&entry.subscribers, &resource.id(), phase);

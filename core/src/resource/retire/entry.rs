@@ -40,6 +40,8 @@ pub(crate) struct Entry {
     pub(crate) subscribers: Vec<String>,
     /// Whether another mesh has warned of the block.
     pub(crate) is_reported: bool,
+    /// The variables that were missing in a run which has named the thing.
+    pub(crate) without: Vec<String>,
 }
 
 impl Entry {
@@ -75,6 +77,7 @@ impl Entry {
             digest: stored.text("digest").map(Into::into),
             subscribers: stored.texts("subscribers"),
             is_reported: stored.flag("reported") == Some(true),
+            without: stored.texts("without"),
         };
         line.starts_with(&entry.identity()).then_some(entry)
     }
@@ -105,14 +108,16 @@ impl Entry {
         if self.is_reported {
             line += ",\"reported\":true";
         }
+        if !self.without.is_empty() {
+            line += ",\"without\":";
+            push_list(&mut line, &words(&self.without));
+        }
         line + "}"
     }
 
     /// Takes what a resource of `site` says about the thing.
     pub(crate) fn describe(&mut self, thing: &Listed<'_>, site: &str) {
-        // A block has one content, so it belongs to one mesh.
-        if site.starts_with(MESH) && self.mesh() != Some(site) {
-            self.sites.retain(|other| !other.starts_with(MESH));
+        if site.starts_with(MESH) && !self.sites.iter().any(|known| known == site) {
             self.is_reported = false;
         }
         // Two sites with different words would rewrite the record in turn.
@@ -133,7 +138,7 @@ impl Entry {
         }
     }
 
-    /// The site of the mesh that names the thing, if any.
+    /// The site of a mesh that names the thing, if any.
     pub(crate) fn mesh(&self) -> Option<&str> {
         let mut sites = self.sites.iter().map(String::as_str);
         sites.find(|site| site.starts_with(MESH))

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::interaction::Interaction;
-use super::programs::sudo;
+use super::programs::{sshd, sudo};
 use super::things::{Detail, Ending, Mark, Noun, Things, key, path_key};
 use super::types::{cron, file, group, line, link, service, sysctl, uci, user};
 use super::{Planned, Ready, Resource, RunCache, Type, access};
@@ -155,6 +155,11 @@ impl Dropped {
             return Verdict::Retire;
         }
         Verdict::Stays(NOT_OWN)
+    }
+
+    /// Whether the thing is the main file of an installed sshd, or a symlink on the way to it.
+    pub(crate) fn is_needed_by_sshd(&self, finder: &Finder<'_>) -> bool {
+        self.found.is_whole_file && sshd::needs(&finder.real(&self.entry.name), finder.host)
     }
 
     /// Whether the thing is retired after the last resource, since a login may depend on it.

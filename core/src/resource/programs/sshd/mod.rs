@@ -30,7 +30,7 @@ pub(crate) use guard::Guard;
 pub use keys::key_paths;
 pub(crate) use keys::{AUTHORITIES, KEY_COMMAND, REVOKED, key_file};
 pub(crate) use search::{Changed, Entry, before, rivals};
-pub(crate) use settings::{Config, files, host_keys, reads};
+pub(crate) use settings::{Config, files, host_keys, needs, reads};
 
 /// A resource that writes settings of sshd.
 #[derive(Debug)]

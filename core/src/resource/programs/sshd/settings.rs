@@ -5,6 +5,8 @@ use alloc::vec::Vec;
 
 use super::{Changed, MAIN, search};
 use crate::host::Host;
+use crate::resource::system::command::locate;
+use crate::resource::system::real_path;
 use crate::text::path;
 use crate::text::ssh_config::Setting;
 
@@ -25,10 +27,7 @@ impl Config {
     /// As [`Config::read`], once the `changed` files are written.
     pub(crate) fn assuming(changed: &Changed<'_>, host: &dyn Host) -> Option<Self> {
         let exists = |path: &&str| matches!(host.stat_target(path), Ok(Some(_)));
-        // openSUSE has the main file below /usr, and only its drop-ins in /etc.
-        let main = [MAIN, "/usr/etc/ssh/sshd_config"]
-            .into_iter()
-            .find(exists)?;
+        let main = [MAIN, OF_VENDOR].into_iter().find(exists)?;
         Some(Self {
             global: search::settings(main, false, changed, host),
             all: search::settings(main, true, changed, host),
@@ -92,6 +91,14 @@ pub(crate) fn files(host: &dyn Host) -> Vec<String> {
     files.iter().map(|file| String::from(&**file)).collect()
 }
 
+/// Whether sshd is installed, and finds no main file without `path`, whose directory has no symlinks.
+pub(crate) fn needs(path: &str, host: &dyn Host) -> bool {
+    let way = real_path::with_links(MAIN, host);
+    way.is_ok_and(|(real, links)| real == path || links.iter().any(|link| link == path))
+        && !matches!(host.stat_target(OF_VENDOR), Ok(Some(_)))
+        && locate("sshd", host).is_some()
+}
+
 /// The paths at which sshd looks for its host keys.
 pub(crate) fn host_keys(host: &dyn Host) -> Vec<String> {
     or_usual_keys(super::values_of("hostkey", false, host).concat())
@@ -113,3 +120,6 @@ pub(crate) fn reads(file: &str, host: &dyn Host) -> bool {
         && !name.starts_with('.');
     is_drop_in || (file.starts_with("/etc/ssh/") && search::reaches(file, MAIN, host))
 }
+
+/// openSUSE has the main file below /usr, and only its drop-ins in /etc.
+const OF_VENDOR: &str = "/usr/etc/ssh/sshd_config";
