@@ -1,16 +1,11 @@
-# The `file` with the mode of a key comes before its command, or a guard holds the command back. Two other files are stamps.
-# Right: ccm warns of each empty key, and of no stamp.
-manifest <<'END'
-- file: [/srv/early: {ensure: present, mode: "0600"}]
-- exec:
-    - cp /etc/passwd /srv/early: {creates: /srv/early}
-    - cp /etc/passwd /srv/guarded: {creates: /srv/guarded, onlyif: test -e /srv/ready}
-    - touch /srv/private-stamp: {creates: /srv/private-stamp}
-    - migrate: {command: "false", creates: /srv/stamp, onlyif: test -e /srv/old}
-- file:
-    - /srv/guarded: {ensure: present, mode: "0600"}
-    - /srv/private-stamp: {ensure: present, mode: "0600"}
-    - /srv/stamp: {ensure: present, mode: "0644"}
-END
-applies; stable
-has_text <(grep -o 'the empty file [^ ]*' out.txt | cut -d' ' -f4 | xargs) '/srv/early /srv/guarded'
+# The `file` with the mode of a key comes before its command, also in another manifest.
+# Right: the command fails in each run, and makes the key once the user has followed the message.
+manifest role.yaml <<<'- exec: [cp /etc/passwd /srv/key: {creates: /srv/key}]'
+file() { echo "- file: [/srv/key: {ensure: present, mode: \"$1\"}]"; }
+command='- exec: [cp /etc/passwd /srv/key: {creates: /srv/key}]'
+{ file 0644; echo "$command"; } | manifest; refuses 4 'never runs'; refuses 4 'never runs'
+{ file 0600; echo '- apply: [role.yaml: {}]'; } | manifest; refuses 4 'never runs'
+rm /srv/key; { echo "$command"; file 0600; } | manifest
+applies; cmp -s /etc/passwd /srv/key || fail "the key is empty"
+# With a key in place, the order does no harm.
+{ file 0600; echo "$command"; } | manifest; stable

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::managed::with_parents;
-use super::manifests::Manifest;
+use super::manifests::{Manifest, address};
 use super::real_path;
 use crate::host::{FileKind, Host};
 use crate::resource::identity::get;
@@ -33,6 +33,20 @@ struct Given {
 pub(crate) fn is_as_given(path: &str, found: u32, cache: &RunCache, host: &dyn Host) -> bool {
     any(path, cache, host, &|_, given, below| {
         below.is_empty() && given.mode.is_some_and(|mode| mode.bits() == found)
+    })
+}
+
+/// Whether a `file` without content or `control` has had its turn at `path`, and so has created it
+/// if it was missing. A `file` of another manifest counts only if its mode is private.
+pub(crate) fn is_created_empty(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    any(path, cache, host, &|manifest, given, below| {
+        let manifests = cache.run.manifests.borrow();
+        let is_current = (manifests.running.last()).is_some_and(|now| now.place == manifest.place);
+        let gives = |property: &&str| given.resource.common.gives(property);
+        below.is_empty()
+            && manifest.results.borrow().get(&address(&given.resource)) == Some(&true)
+            && !["content", "source", "into", "control"].iter().any(gives)
+            && (is_current || given.mode.is_some_and(|mode| mode.bits() & 0o004 == 0))
     })
 }
 

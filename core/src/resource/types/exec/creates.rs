@@ -45,16 +45,43 @@ pub(super) fn spare_results(exec: &Exec, common: &Common, to: &mut Writes) {
     }
 }
 
+/// The path and the mode of a `creates` that is an empty file, unless the command makes a stamp.
+fn empty_result<'a>(exec: &'a Exec, common: &Common, host: &dyn Host) -> Option<(&'a str, u32)> {
+    let creates = exec.creates.as_deref()?;
+    let found = host.stat_target(creates).ok()??;
+    let is_empty = found.kind == FileKind::Regular && found.size == 0;
+    (is_empty && !path::has_word(exec.command.or(&common.name), "touch"))
+        .then_some((creates, found.mode))
+}
+
+/// Refuses a command that can never run, since an earlier `file` creates its `creates` empty.
+pub(super) fn refuse_forestalled(
+    exec: &Exec,
+    cx: &Context<'_, Exec>,
+    host: &dyn Host,
+) -> Result<()> {
+    match empty_result(exec, cx.common, host) {
+        // A refresh runs a command in spite of `creates`.
+        Some((creates, _))
+            if cx.common.subscribe.is_empty()
+                && given_modes::is_created_empty(creates, cx.cache, host) =>
+        {
+            let text = format!(
+                "the command never runs, since an earlier `file` creates {creates} empty: remove \
+                 {creates}, and move that `file` below the command. If it is meant to stop the \
+                 command, give it `content: \"\"`"
+            );
+            Err(Error::invalid(text).about("creates"))
+        }
+        _ => Ok(()),
+    }
+}
+
 /// The warning for a `creates` that is empty, although a `file` makes it private. That `file` has
 /// probably created it before the command could. It may also be a stamp, so the command stays idle.
 pub(super) fn empty_key(exec: &Exec, cx: &Context<'_, Exec>, host: &dyn Host) -> Option<String> {
-    let creates = exec.creates.as_deref()?;
-    let found = host.stat_target(creates).ok()??;
-    let is_doubtful = found.kind == FileKind::Regular
-        && found.size == 0
-        && found.mode & 0o004 == 0
-        && !path::has_word(exec.command.or(&cx.common.name), "touch")
-        && given_modes::is_as_given(creates, found.mode, cx.cache, host);
+    let (creates, mode) = empty_result(exec, cx.common, host)?;
+    let is_doubtful = mode & 0o004 == 0 && given_modes::is_as_given(creates, mode, cx.cache, host);
     is_doubtful.then(|| {
         format!(
             "the command does not run, since the empty file {creates} satisfies `creates`: remove \

@@ -100,8 +100,8 @@ properties! {
     /// running. So ccm skips such a `file` if the command has failed, was skipped for its
     /// `require`, or was not selected.
     ///
-    /// The empty file is still created if its `file` comes before the command, or if a guard
-    /// holds the command back. ccm then warns if its `mode` is private.
+    /// If such a `file` with `mode` comes first, the command fails. If a guard holds the command
+    /// back, the empty file is still created, and ccm warns if its `mode` is private.
     ///
     /// ## Output
     ///
@@ -269,6 +269,9 @@ impl Resource for Exec {
             });
         }
         let seen = observe(self, cx, host)?;
+        if seen.creates {
+            creates::refuse_forestalled(self, cx, host)?;
+        }
         if let Some(action) = decide(self, &seen, cx.options) {
             creates::refuse_misplaced(self, cx, &seen, host)?;
             if action != Action::AskGuard {
