@@ -104,11 +104,9 @@ properties! {
     /// next run.
     ///
     /// Also subscribe to the service's unit and drop-ins, or ccm warns that the process keeps the
-    /// old ones. ccm runs `systemctl daemon-reload` by itself. A changed unit restarts the
-    /// service even with `on_change: reload`, unless it has no main process, like a firewall.
-    /// None of this applies to init scripts.
-    ///
-    /// A reload does not read an `EnvironmentFile` again, so use `on_change: restart` for one.
+    /// old ones. ccm runs `systemctl daemon-reload` by itself. A changed unit or `EnvironmentFile`
+    /// restarts the service even with `on_change: reload`, unless it has no main process, like a
+    /// firewall. None of this applies to init scripts.
     ///
     /// On OpenWrt, some reloads would keep old settings, so ccm restarts these services instead:
     ///

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use super::{Rules, Systemd, file};
+use super::{Rules, Systemd, file, show};
 use crate::error::{Error, Lint};
 use crate::host::{Host, Timestamp};
 use crate::resource::system::managed::with_parents;
@@ -86,6 +86,10 @@ impl WrittenUnits {
         self.0.borrow().get(path).copied()
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.borrow().is_empty()
+    }
+
     /// Whether a dry run has left out a change that may concern any unit.
     pub(super) fn has_predicted(&self) -> bool {
         let all = self.0.borrow();
@@ -119,11 +123,12 @@ fn changes<'a>(writes: &'a Writes, deltas: &Deltas) -> impl Iterator<Item = (&'a
     })
 }
 
-/// Whether one of `causes` has changed a file of `unit`, and the unit has a process to replace.
-/// The date of a file shows a change by an earlier run.
+/// Whether one of `causes` has changed a file of `unit` or of its environment, and the unit has a
+/// process to replace. The date of a file shows a change by an earlier run.
 pub(super) fn needs_restart(
     unit: &Unit,
     causes: &[Reference],
+    is_dry: bool,
     cache: &RunCache,
     host: &dyn Host,
 ) -> bool {
@@ -133,7 +138,32 @@ pub(super) fn needs_restart(
         Some(Written::Possibly) | None => started.is_some() && is_newer(path, started, host),
         Some(Written::Not) => false,
     });
-    follows(causes, &paths, cache, host) && has_process(unit, host)
+    let mut is_named = false;
+    for pattern in environment_files(unit, host) {
+        let directory = path::parent(&pattern);
+        let names = host.list(&directory).unwrap_or_default();
+        let mut files = Vec::from_iter(names.iter().map(|name| path::join(&[&directory, name])));
+        files.retain(|file| wildcard::matches(&pattern, file));
+        // No date shows the change of a dry run, or that of a file which is gone.
+        is_named |= causes.iter().map(Reference::name).any(|name| {
+            wildcard::matches(&pattern, name)
+                && (is_dry || started.is_none() || !files.iter().any(|file| file == name))
+        });
+        let targets = Vec::from_iter(files.iter().flat_map(|file| real_path::of(file, host)));
+        let all = files.into_iter().chain(targets);
+        paths.extend(all.filter(|file| started.is_some() && is_newer(file, started, host)));
+    }
+    (is_named || follows(causes, &paths, cache, host)) && has_process(unit, host)
+}
+
+/// The paths in the `EnvironmentFile` settings of `unit`. Their last part may have a wildcard.
+fn environment_files(unit: &Unit, host: &dyn Host) -> Vec<String> {
+    let shown = show(unit, "EnvironmentFiles", host);
+    let lines = shown.lines();
+    let values = lines.filter_map(|line| line.strip_prefix("EnvironmentFiles="));
+    values
+        .filter_map(|value| Some(value.rsplit_once(" (ignore_errors=")?.0.into()))
+        .collect()
 }
 
 /// The finding that this run has changed a file of `unit`, and that its process has the old one.
@@ -143,7 +173,7 @@ pub(super) fn finding(
     cache: &RunCache,
     host: &dyn Host,
 ) -> Option<Error> {
-    if cache.run.units.0.borrow().is_empty() {
+    if cache.run.units.is_empty() {
         return None;
     }
     let (mut paths, started) = (paths(unit, cache, host), started(unit, host));

@@ -208,8 +208,9 @@ impl Rules for Systemd {
 
     fn needs_restart(&self, cx: &Context<'_, Service>, host: &dyn Host) -> bool {
         let causes: Vec<Reference> = cx.refreshers().filter_map(Reference::parse).collect();
-        Unit::find(&cx.common.name, &INIT, host)
-            .is_ok_and(|unit| changed::needs_restart(&unit, &causes, cx.cache, host))
+        Unit::find(&cx.common.name, &INIT, host).is_ok_and(|unit| {
+            changed::needs_restart(&unit, &causes, cx.options.noop, cx.cache, host)
+        })
     }
 
     /// Whether stopping the unit would kill this run. With `KillMode=process`, as for sshd and
