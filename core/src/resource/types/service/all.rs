@@ -7,7 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::init::{Boots, Init, Report, SCRIPTS};
+use super::init::{Answer, Boots, Init, Report, SCRIPTS};
 use super::inits::{procd, systemd};
 use super::later::Later;
 use super::unit::{ASK_TIMEOUT, MAX_SCRIPT};
@@ -86,7 +86,10 @@ pub(super) fn reported(
         read(overview, &names, init, host)
     };
     let states = cache.services.states.get(init.info.name, host, read);
-    states.get(name).copied().unwrap_or_default()
+    let mut state = states.get(name).copied().unwrap_or_default();
+    // systemd goes on calling a unit static or generated after a new file has hidden it.
+    (state.boots).take_if(|boots| boots.answer == Answer::Always && !cache.run.units.is_empty());
+    state
 }
 
 fn read(overview: &Overview, names: &[Text], init: &Init, host: &dyn Host) -> NameMap<Reported> {

@@ -35,7 +35,11 @@ pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Result<Option<A
             let is_missing = |link: &Link| Ok(!any(UNITS, |units| is_linked(units, link, host))?);
             any(links(&file()?), is_missing)?.then_some(Answer::Outdated)
         }
-        "enabled-runtime" => has_runtime_link(&file()?, host)?.then_some(Answer::Partly),
+        "enabled-runtime" => {
+            let file = file()?;
+            (has_runtime_link(&file, host)? || hides_generated(&file.name, host)?)
+                .then_some(Answer::Partly)
+        }
         "indirect" => {
             let links = links_with_others(&file()?, host)?;
             match filter(&links, |link| is_linked(LOCAL, link, host))?.len() {
@@ -47,6 +51,13 @@ pub(super) fn answer(name: &str, word: &str, host: &dyn Host) -> Result<Option<A
         }
         _ => None,
     })
+}
+
+/// Whether a unit file has taken the place of a unit that was generated for an init script. The
+/// links of the generated unit last only until systemd is reloaded.
+fn hides_generated(name: &str, host: &dyn Host) -> Result<bool> {
+    let generated = format!("/run/systemd/generator.late/{name}");
+    Ok(exists(&generated, host)? && file::find(name, host)?.is_some())
 }
 
 /// Whether only /etc has the unit, and it has no `[Install]` section. A static unit of a package
