@@ -55,7 +55,8 @@ impl Secrets {
             let new = new.get_or_insert_with(Table::new);
             new.push(text);
             if text.contains('%') {
-                // The form in a unit of systemd.
+                // The forms in a unit of systemd. A built text keeps the pairs that it has.
+                new.push(&text.replace('%', "%%"));
                 new.push(&text.replace("%%", "%").replace('%', "%%"));
             }
             if text.contains('\'') {

@@ -2,7 +2,8 @@
 //! unknown escape or an open quote.
 //!
 //! A value with double quotes of its own is in git's syntax already, and gets no further ones. But
-//! if git would cut or reject it, it is plain text, and git gets each of its characters.
+//! if git would cut or reject it, or would drop quotes that it has no use for, the value is plain
+//! text, and git gets each of its characters.
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -16,7 +17,10 @@ struct Found {
     /// The number of double quotes without an escape.
     quotes: usize,
     has_escaped_quote: bool,
+    has_escaped_backslash: bool,
     has_bad_escape: bool,
+    /// Whether quotes keep a `;` or `#` from ending the value.
+    has_quoted_mark: bool,
     /// The offset of the first `;` or `#` outside of quotes, at which git ends the value.
     end: Option<usize>,
 }
@@ -26,7 +30,7 @@ pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
     let found = Found::of(value);
     let is_cut = found.end.is_some_and(|end| is_cut(value, end));
     let is_open = found.end.is_none() && !found.quotes.is_multiple_of(2);
-    if is_open || (is_cut && found.quotes > 0) {
+    if is_open || (found.quotes > 0 && (is_cut || !is_quoted_for_git(value, &found))) {
         let escaped = value.replace('\\', r"\\").replace('"', "\\\"");
         return Spelled {
             text: format!("\"{escaped}\"").into(),
@@ -45,7 +49,11 @@ pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
     let text = if is_cut {
         format!("\"{escaped}\"")
     } else if escaped == value {
-        return imitate(value, quote.filter(|quote| *quote == '"'), false);
+        return imitate(
+            value,
+            quote.filter(|quote| *quote == '"' && found.quotes == 0),
+            false,
+        );
     } else {
         escaped.into_owned()
     };
@@ -54,6 +62,19 @@ pub(super) fn spell(value: &str, quote: Option<char>) -> Spelled<'_> {
         accepts_bare: false,
         doubt: None,
     }
+}
+
+/// Whether the quotes of a value may be meant for git: they enclose the value or its shell command,
+/// protect a mark or a blank at an end, or come with git's escapes or a comment. In doubt they are.
+fn is_quoted_for_git(value: &str, found: &Found) -> bool {
+    let command = value.strip_prefix('!').map(str::trim_start);
+    let has_outer_blank = value.starts_with("\" ") || value.ends_with(" \"");
+    quote_of(command.unwrap_or(value).as_bytes()) == Some('"')
+        || found.has_quoted_mark
+        || (has_outer_blank && command.is_none())
+        || found.has_escaped_quote
+        || found.has_escaped_backslash
+        || found.end.is_some()
 }
 
 /// Whether the mark at `end` is not meant as a comment, as in `#ff0000`, unlike `"a" ; why`.
@@ -89,11 +110,14 @@ impl Found {
                 found.quotes += 1;
             } else if letter == '\\' {
                 match letters.next_if(|(_, next)| ESCAPED.contains(next)) {
-                    Some((_, next)) => found.has_escaped_quote |= next == '"',
+                    Some((_, '"')) => found.has_escaped_quote = true,
+                    Some((_, next)) => found.has_escaped_backslash |= next == '\\',
                     None => found.has_bad_escape = true,
                 }
             } else if matches!(letter, ';' | '#') && found.quotes.is_multiple_of(2) {
                 found.end.get_or_insert(at);
+            } else {
+                found.has_quoted_mark |= matches!(letter, ';' | '#');
             }
         }
         found

@@ -52,12 +52,16 @@ pub(in super::super) fn has_several_variables(value: &[u8]) -> bool {
     all.iter().skip(1).any(|word| is_assignment(word))
 }
 
-/// Doubles each lone `%` that cannot be meant as a specifier: in one of the `secrets`, or before a
-/// digit, as in the `%40` of a URL.
+/// Doubles each `%` of one of the `secrets`, and each lone `%` before a digit, as in the `%40` of a
+/// URL. Neither can be meant as a specifier.
 pub(super) fn with_literal_percents(value: &str, secrets: &[Text]) -> String {
     let mut is_secret = vec![false; value.len()];
+    // The manifest may have doubled the signs itself. If they are at an end, the secret is still
+    // found.
+    let is_plain = |secret: &&Text| !value.contains(&secret.replace('%', "%%"));
     for (at, secret) in secrets
         .iter()
+        .filter(is_plain)
         .flat_map(|secret| value.match_indices(&**secret))
     {
         is_secret[at..at + secret.len()].fill(true);
@@ -65,11 +69,10 @@ pub(super) fn with_literal_percents(value: &str, secrets: &[Text]) -> String {
     let (mut text, mut letters) = (String::new(), value.char_indices().peekable());
     while let Some((at, letter)) = letters.next() {
         text.push(letter);
-        let is_pair =
-            |&(next, other): &(usize, char)| other == '%' && is_secret[next] == is_secret[at];
+        let is_pair = |&(next, other): &(usize, char)| other == '%' && !is_secret[next];
         if letter == '%'
-            && (letters.next_if(is_pair).is_some()
-                || is_secret[at]
+            && (is_secret[at]
+                || letters.next_if(is_pair).is_some()
                 || letters
                     .peek()
                     .is_some_and(|(_, next)| next.is_ascii_digit()))
