@@ -60,7 +60,7 @@ pub(crate) fn is_drop_in(resource: &Ready) -> bool {
         && (resource.kind.interaction.renders_files
             || resource.own::<File>().is_some_and(File::manages_content))
         && &*resource.common.ensure != "absent"
-        && SCRIPTS.iter().chain(&[FOLDER]).any(is_near)
+        && SCRIPTS.iter().chain(&[FOLDER, TABLE]).any(is_near)
 }
 
 /// The findings for those files of a resource that cron skips.
@@ -84,24 +84,46 @@ pub(crate) fn unread(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec
 /// Why cron skips a file, and what to do. `has_mode` says that its mode is on purpose.
 fn remedy(file: &str, has_mode: bool, host: &dyn Host) -> Option<&'static str> {
     let (folder, name) = (path::parent(file), path::name(file));
-    if is_parked(name) || (folder != FOLDER && !SCRIPTS.contains(&&*folder)) {
+    let is_table = folder == FOLDER || file == TABLE;
+    if is_parked(name) || name.ends_with('~') || !(is_table || SCRIPTS.contains(&&*folder)) {
         return None;
     }
     let text = text_file::read(file, host).ok()?;
-    if folder == FOLDER {
-        let last = lines::split(&text).last()?;
-        return (!last.ends_with(b"\n") && is_job(&lines::text(last)))
-            .then_some("its last job has no line end: add one, as `content: |` does");
-    }
-    if !text.starts_with(b"#!") {
+    if is_table {
+        remedy_for_table(file, &text, host)
+    } else if !text.starts_with(b"#!") {
         None
     } else if !name.bytes().all(is_name_letter) {
-        (!is_called(file, host))
-            .then_some("its name has more than letters, digits, `_` and `-`: rename it")
+        (!is_called(file, host)).then_some(RENAME)
     } else {
         (!has_mode && host.stat_target(file).ok()??.mode & 0o111 == 0)
             .then_some("it is not executable: write `mode: \"0755\"`")
     }
+}
+
+/// As [`remedy`], for a system crontab with this `text`.
+fn remedy_for_table(file: &str, text: &[u8], host: &dyn Host) -> Option<&'static str> {
+    let (found, last) = (host.stat_target(file).ok()??, lines::split(text).last()?);
+    let has_time = |line: &[u8]| matches!(line.trim_ascii(), [b'0'..=b'9' | b'*' | b'@', ..]);
+    if !last.ends_with(b"\n") && is_job(&lines::text(last)) {
+        Some("its last job has no line end: add one, as `content: |` does")
+    } else if !lines::split(text).any(has_time) {
+        None
+    } else if found.mode & 0o022 != 0 {
+        Some("its group or everybody can write it: write `mode: \"0644\"`")
+    } else if found.uid != 0 && host.current().0 == 0 {
+        Some("it does not belong to root: write `owner: root`")
+    } else {
+        let is_plain = path::name(file).bytes().all(is_name_letter);
+        (!is_plain && has_usual_names(host) && !is_called(file, host)).then_some(RENAME)
+    }
+}
+
+/// Whether cron has Debian's settings without `-l`. That option and other crons accept more names.
+fn has_usual_names(host: &dyn Host) -> bool {
+    let settings = text_file::read("/etc/default/cron", host).unwrap_or_default();
+    let has_lsb = |line: &[u8]| !line.starts_with(b"#") && lines::text(line).contains("-l");
+    !settings.is_empty() && !lines::split(&settings).any(has_lsb)
 }
 
 /// Whether a file that cron does read names a script, or is a link to it.
@@ -117,6 +139,8 @@ fn is_called(script: &str, host: &dyn Host) -> bool {
             || String::from_utf8_lossy(&text).contains(path::name(script))
     })
 }
+
+const RENAME: &str = "its name has more than letters, digits, `_` and `-`: rename it";
 
 pub(crate) const DEBIAN: &str = "/usr/sbin/cron";
 /// The directory of system crontabs, whose jobs can run as any user.
