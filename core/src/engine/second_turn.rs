@@ -4,8 +4,8 @@
 //! resource, each of these subscribers gets a second turn, in the order written and in the scope of
 //! its role. A change made by a second turn stays pending until the next run.
 //!
-//! A refresh may stop or start a service that a later resource has settled. If it does, that resource
-//! runs again too, as it was evaluated in its first turn.
+//! A refresh may stop or start a service, or overwrite a file, that a later resource has settled. If
+//! it does, that resource runs again too, as it was evaluated in its first turn.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -16,7 +16,7 @@ use super::event::Properties;
 use super::session::{Closed, Refresh};
 use super::{Event, Plan, Run, Stage, Tally, apply, commands, retire, step};
 use crate::resource::system::manifests::address;
-use crate::resource::{Planned, Ready};
+use crate::resource::{Planned, Ready, unwritten};
 use crate::value::NameMap;
 
 /// A resource that may need a second turn.
@@ -26,10 +26,12 @@ pub(super) enum Turn {
     Subscriber(usize, Ready),
     /// A service that has reached its state, with its index in the manifest.
     Service(usize, Ready),
+    /// A resource that has settled its files after a subscriber, with its index in the manifest.
+    Files(usize, Ready),
     Role(Box<Role>),
 }
 
-/// A child manifest with subscribers or services, after it has ended.
+/// A child manifest with such resources, after it has ended.
 #[derive(Debug)]
 pub(super) struct Role {
     pub(super) plan: Plan,
@@ -40,7 +42,7 @@ pub(super) struct Role {
     pub(super) turns: Vec<Turn>,
 }
 
-/// Remembers the resource at `index` after its first turn, if it is a subscriber or a service.
+/// Remembers the resource at `index` after its first turn, if it may need a second.
 pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
     let Some(Properties::Resolved(resource)) = &event.properties else {
         return;
@@ -50,23 +52,35 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
     let (turns, outcome) = (&mut stage.session.turns, event.outcome);
     if follows {
         turns.push(Turn::Subscriber(index, resource.clone()));
+        stage.session.has_subscriber = true;
     }
-    if resource.kind.interaction.restarts && !(event.noop || outcome.failed || outcome.skipped) {
+    if event.noop || outcome.failed || outcome.skipped {
+        return;
+    }
+    if resource.kind.interaction.restarts {
         turns.push(Turn::Service(index, resource.clone()));
+    } else if stage.session.has_subscriber && unwritten::concerns(resource.kind) {
+        turns.push(Turn::Files(index, resource.clone()));
     }
 }
 
-/// Notes for each service whether it runs.
-fn observe_services(turns: &[Turn], running: &mut NameMap<bool>, stage: &Stage<'_>) {
-    for turn in turns {
+/// Notes for each service whether it runs. Drops the resources whose files have changed already,
+/// since a later resource has the last word, and those that would ask a server.
+fn observe(turns: &mut Vec<Turn>, running: &mut NameMap<bool>, stage: &mut Stage<'_>) {
+    turns.retain_mut(|turn| {
         match turn {
             Turn::Service(_, service) => {
                 running.insert(service.common.name.clone(), is_running(service, stage));
             }
-            Turn::Role(role) => observe_services(&role.turns, running, stage),
+            Turn::Files(_, resource) => {
+                return !unwritten::is_excused(resource, &*stage.host)
+                    && unwritten::is_in_place(resource, stage.host);
+            }
+            Turn::Role(role) => observe(&mut role.turns, running, stage),
             Turn::Subscriber(..) => {}
         }
-    }
+        true
+    });
 }
 
 fn is_running(service: &Ready, stage: &Stage<'_>) -> bool {
@@ -75,13 +89,13 @@ fn is_running(service: &Ready, stage: &Stage<'_>) -> bool {
 
 /// Gives the second turns, at the end of the outermost manifest.
 pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<'_>) {
-    let (turns, due) = (
+    let (mut turns, due) = (
         core::mem::take(&mut stage.session.turns),
         stage.session.begin_second_turns(),
     );
     if !due.is_empty() || retire::has_late_refresh(stage.session) {
         let mut were_running = NameMap::default();
-        observe_services(&turns, &mut were_running, stage);
+        observe(&mut turns, &mut were_running, stage);
         stage.session.recorder.is_second_turn = true;
         let mut pass = Pass {
             due,
@@ -123,17 +137,32 @@ impl Pass<'_, '_> {
                 }
                 _ => ControlFlow::Continue(()),
             },
-            Turn::Service(index, first) => match plan.resources.get(index) {
-                Some(service) if self.has_lost_its_state(&first) => {
-                    self.stage.session.follow_subscriptions(service, index);
-                    // `control` is not asked again: the first turn may have made it false.
-                    let begun = step::begin(service, Some(&first), plan, run, self.stage);
-                    let event = step::finish(begun, service, plan, run, self.stage);
-                    self.report(service, index, &event, plan, run)
-                }
-                _ => ControlFlow::Continue(()),
-            },
+            Turn::Service(index, first) if self.has_lost_its_state(&first) => {
+                self.repeat(index, &first, plan, run)
+            }
+            Turn::Files(index, first)
+                if self.may_repeat() && !unwritten::is_in_place(&first, self.stage.host) =>
+            {
+                self.repeat(index, &first, plan, run)
+            }
+            Turn::Service(..) | Turn::Files(..) => ControlFlow::Continue(()),
         })
+    }
+
+    fn may_repeat(&self) -> bool {
+        self.has_refreshed && self.stage.host.stop_requested().is_none()
+    }
+
+    /// Runs the resource at `index` again, as it was evaluated in its `first` turn.
+    fn repeat(&mut self, index: usize, first: &Ready, plan: &Plan, run: &Run) -> ControlFlow<()> {
+        let Some(resource) = plan.resources.get(index) else {
+            return ControlFlow::Continue(());
+        };
+        self.stage.session.follow_subscriptions(resource, index);
+        // `control` is not asked again: the first turn may have made it false.
+        let begun = step::begin(resource, Some(first), plan, run, self.stage);
+        let event = step::finish(begun, resource, plan, run, self.stage);
+        self.report(resource, index, &event, plan, run)
     }
 
     fn role(&mut self, role: Role) -> ControlFlow<()> {
@@ -181,8 +210,7 @@ impl Pass<'_, '_> {
         let Some(should_run) = (service.kind.interaction.should_run)(service) else {
             return false;
         };
-        self.has_refreshed
-            && self.stage.host.stop_requested().is_none()
+        self.may_repeat()
             && self.were_running.get(&service.common.name) == Some(&should_run)
             && is_running(service, self.stage) != should_run
     }

@@ -93,8 +93,10 @@ pub struct Session {
     /// See [`Session::set_mesh_origin`].
     pub(super) mesh_origin: ForRetire<String>,
     late: late::LateChanges,
-    /// The subscribers of the current manifest that have run, and its roles that have some.
+    /// The resources and roles of the current manifest that may need a second turn.
     pub(super) turns: Vec<Turn>,
+    /// Whether a subscriber of any manifest has had its turn.
+    pub(super) has_subscriber: bool,
     edits: edits::Edits,
     exceptions: edits::Exceptions,
     /// The titles of the resources whose files could not be written, by the ids of their events.
@@ -411,7 +413,7 @@ impl Session {
         self.reboots = Reboots::default();
         (self.read_ahead, self.limit, self.warned) = Default::default();
         (self.late, self.turns, self.watched, self.reloader) = Default::default();
-        (self.unmade, self.editable) = Default::default();
+        (self.unmade, self.editable, self.has_subscriber) = Default::default();
         // The saved events of a session belong to the same script as this run.
         if self.own.total > 0 {
             (self.edits, self.exceptions) = Default::default();
