@@ -102,7 +102,8 @@ impl Search<'_> {
                     self.add(slip.copy(), &trail.key(meant), Mark::Path);
                 }
             }
-            if entry.value.is_blank() {
+            // A value that is only a tag has a slip of its own.
+            if entry.value.is_blank() && at(self.of_yaml, entry.value.span).next().is_none() {
                 let text = format!(
                     "{} has no value, so it replaces a whole map: remove the key, or write null",
                     entry.shown_key(source)

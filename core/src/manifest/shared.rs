@@ -79,8 +79,11 @@ impl Step<'_> {
 
 impl SharedFile {
     fn read(listed: &SecretFile, bytes: Vec<u8>) -> Result<Self> {
-        let yaml = parse(&listed.name, bytes)?;
+        let mut yaml = parse(&listed.name, bytes)?;
         let is_of_target = path::is_absolute(&listed.written);
+        if is_of_target {
+            yaml.leave_tags_to_readers();
+        }
         let keys = suspects::entries(&yaml).map(|entry| (entry.key.clone(), Value::Null));
         let confined = is_of_target
             .then(|| yaml.root())

@@ -122,7 +122,11 @@ pub fn resolve_data(
     host: &dyn Host,
 ) -> Result<hiera::Resolved> {
     let world = world_of_data(source, facts, environ);
-    resolve_in(source, &Env::timed(&world, host), host)
+    resolve_in(
+        &hiera::Document::read(source)?,
+        &Env::timed(&world, host),
+        host,
+    )
 }
 
 /// The sandbox in which a file of data is resolved.
@@ -147,18 +151,17 @@ pub(super) fn of_data(
 
 /// As [`resolve_data`], in a world from [`world_of_data`].
 pub(super) fn resolve_in(
-    source: &Source,
+    document: &hiera::Document,
     env: &Env<'_>,
     host: &dyn Host,
 ) -> Result<hiera::Resolved> {
-    let document = hiera::Document::read(source)?;
     let draft = document.draft(env, &hiera::Options::default(), Some(host), None)?;
     let mut resolved = draft.resolved;
-    resolved.add_missed_by_data(&document, env.world().facts(), &[]);
+    resolved.add_missed_by_data(document, env.world().facts(), &[]);
     warn(
         env.world().slips.take(),
         env.world(),
-        &source.at(Span::point(0)),
+        &document.source().at(Span::point(0)),
         host,
         &mut resolved.warnings,
     )?;

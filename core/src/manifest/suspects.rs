@@ -14,7 +14,7 @@ use super::shared::{self, SharedFile, Step, picked};
 use super::unused_keys::layers;
 use super::{Inputs, SecretFile, slips};
 use crate::error::{Error, Lint, Severity};
-use crate::hiera::Part;
+use crate::hiera::{self, Part};
 use crate::render::{Env, Flaws, Layer, Mark, Shared, Slip, Suspect};
 use crate::span::Source;
 use crate::text::path;
@@ -226,7 +226,7 @@ impl<'a> Search<'a> {
     fn add_unseen(&self, step: &Step<'_>, suspects: &mut Vec<Suspect>) {
         let Some(error) = &step.unseen else { return };
         let seen = merge::shallow(step.seen.clone(), step.finals.clone());
-        let Some(meant) = self.resolve(step.file.yaml.source(), seen) else {
+        let Some(meant) = self.resolve(&step.file.hiera, seen) else {
             return;
         };
         let (external, error) = (
@@ -271,7 +271,7 @@ impl<'a> Search<'a> {
             let differs = |path: &Vec<String>| is_changed(step, &again, path);
             if step.reads.0.iter().any(differs) {
                 let seen = merge::shallow(again.seen.clone(), step.finals.clone());
-                let data = self.resolve(step.file.yaml.source(), seen);
+                let data = self.resolve(&step.file.hiera, seen);
                 again.data = data.unwrap_or(again.data);
             }
             data = merge::only_maps(data, again.data.clone());
@@ -282,14 +282,14 @@ impl<'a> Search<'a> {
     }
 
     /// The data of a file that sees `earlier`. `None` if the file cannot be resolved.
-    fn resolve(&self, file: &Source, earlier: Map) -> Option<Map> {
+    fn resolve(&self, file: &hiera::Document, earlier: Map) -> Option<Map> {
         let Inputs {
             facts,
             environ,
             host,
             ..
         } = *self.inputs;
-        let world = slips::world_of_data(file, facts, environ).with_earlier_data(earlier);
+        let world = slips::world_of_data(file.source(), facts, environ).with_earlier_data(earlier);
         let resolved = slips::resolve_in(file, &Env::timed(&world, host), host);
         Some(resolved.ok()?.data)
     }
@@ -453,7 +453,10 @@ impl<'a> Search<'a> {
     fn read(&self, path: &str) -> Option<Map> {
         let bytes = self.inputs.host.read(path, shared::LARGEST).ok()?;
         let file = Source::anonymous(str::from_utf8(&bytes).ok()?);
-        let data = self.resolve(&file, self.shared.data.clone());
+        let data = self.resolve(
+            &hiera::Document::read(&file).ok()?,
+            self.shared.data.clone(),
+        );
         data.filter(|data| !data.is_empty())
     }
 

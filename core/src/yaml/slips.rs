@@ -67,13 +67,29 @@ impl Slip {
 
 /// The slips of a document, in source order.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Slips(Vec<(Slip, Span)>);
+pub(super) struct Slips {
+    found: Vec<(Slip, Span)>,
+    /// The position of each tag among them, with that of its scalar.
+    tagged: Vec<(Span, Span)>,
+    /// See [`Document::leave_tags_to_readers`].
+    leaves_tags: bool,
+}
 
 impl Slips {
     /// Notes a slip. Beyond the limit only new kinds count, so that no error is lost.
     fn add(&mut self, slip: Slip, span: Span) {
-        if self.0.len() < MOST || self.0.iter().all(|(known, _)| *known != slip) {
-            self.0.push((slip, span));
+        if self.found.len() < MOST || self.found.iter().all(|(known, _)| *known != slip) {
+            self.found.push((slip, span));
+        }
+    }
+
+    fn add_tag(&mut self, slip: Slip, span: Span, scalar: Span) {
+        self.add(slip, span);
+        // A full list may miss a later tag, so none can be left to its readers.
+        if self.found.len() < MOST {
+            self.tagged.push((span, scalar));
+        } else {
+            self.tagged.clear();
         }
     }
 
@@ -92,7 +108,7 @@ impl Slips {
         let is_local = tag.rfind('!') == Some(0) && !tag.starts_with("!<");
         let is_bare = matches!(style, Style::Plain | Style::Literal | Style::Folded);
         if tag.starts_with("!vault") {
-            self.add(Slip::Vault, span);
+            self.add_tag(Slip::Vault, span, scalar);
         } else if tag == "!unsafe" {
             let has_code = ["{{", "${", "%{"].iter().any(|start| text.contains(start));
             if !has_code || !names_variable(text) {
@@ -100,7 +116,7 @@ impl Slips {
             }
             self.add(Slip::Unsafe, scalar);
         } else if is_bare && (is_local || text.is_empty()) {
-            self.add(Slip::Tag, span);
+            self.add_tag(Slip::Tag, span, scalar);
         }
         false
     }
@@ -254,13 +270,18 @@ impl Document {
         let mut warnings = Vec::new();
         for &(slip, span) in self
             .slips
-            .0
+            .found
             .iter()
             .filter(|(slip, _)| !allowed.contains(slip))
         {
             let error = Error::invalid(slip.message()).at(self.source.at(span));
             let severity = match slip {
-                Slip::Tag | Slip::Vault => return Err(error),
+                Slip::Tag | Slip::Vault => {
+                    let scalar = self.tagged_value(span).ok_or(error)?;
+                    let error = Error::invalid(slip.message()).at(self.source.at(scalar));
+                    warnings.push(error.with_severity(Severity::FailsResource));
+                    continue;
+                }
                 Slip::WrappedItem | Slip::Apostrophe | Slip::LoneText => Severity::Warning,
                 // A random password can end with any character.
                 Slip::Unpaired | Slip::Comma if self.source.is_private() => Severity::Warning,
@@ -283,6 +304,22 @@ impl Document {
             warnings.push(error.named(lint).with_severity(severity));
         }
         Ok(warnings)
+    }
+
+    /// Makes each tag in a value of `data` or `overrides` a slip of that value, instead of an error
+    /// of [`Document::slips`].
+    pub(crate) fn leave_tags_to_readers(&mut self) {
+        self.slips.leaves_tags = true;
+    }
+
+    /// The position of the value with the tag at `tag`, if that tag is left to its readers.
+    fn tagged_value(&self, tag: Span) -> Option<Span> {
+        let &(_, scalar) = self.slips.tagged.iter().find(|(span, _)| *span == tag)?;
+        let overrides = self.root.get("overrides").and_then(Node::entries);
+        let overrides = overrides.into_iter().flatten().map(|entry| &entry.value);
+        let mut sections = overrides.chain(self.root.get("data"));
+        let has_value = |section: &Node| section.entries().is_some() && section.reaches(scalar);
+        (self.slips.leaves_tags && sections.any(has_value)).then_some(scalar)
     }
 
     /// The `slips` that lie in none of these top-level sections, as warnings.
