@@ -1,5 +1,5 @@
 # A machine is in several rosters, and applies a manifest that began as a composed one.
-# Right: each mesh retires only its own blocks, and warns once of the others. A roster that has moved takes over the blocks that it changes.
+# Right: each mesh retires only its own blocks, and warns once of the others. A roster that has moved takes its blocks over.
 . "$LIB/retire.sh"
 for name in a b c; do
     mkdir -p modules/$name; echo "facts: {text: {path: /srv/$name, shared: true, template: \"of $name\\n\"}}" >modules/$name/module.yaml
@@ -16,7 +16,6 @@ follows empty.yaml ''; has a b c
 applies; has a b c
 for roster in one two; do ccm mesh compose gw --mesh $roster.yaml >composed.yaml; ends 0 ccm apply - <composed.yaml; done; has a b c
 
-sed -i 's/of [ac]/& now/' modules/[ac]/module.yaml
 follows moved.yaml a,c; follows moved.yaml a; has a b; has_text /srv/c ''
 follows moved.yaml ''; has b; has_text /srv/a ''
 
@@ -32,5 +31,4 @@ for name in a c; do
 done; has a c
 
 # A roster in RAM has a place.
-sed -i 's/ now//' modules/c/module.yaml
 mkdir -p /dev/shm; follows /dev/shm/mesh.yaml a,c; follows /dev/shm/mesh.yaml a; has_text /srv/c ''

@@ -9,9 +9,7 @@ use super::Retiring;
 use super::reach::is_composed;
 use crate::engine::{Note, Outcome, Stage};
 use crate::resource::Ready;
-use crate::resource::retire::{
-    Claim, Entry, Finder, Listed, Lister, MESH, Origin, Table, is_for_login,
-};
+use crate::resource::retire::{Claim, Entry, Finder, Listed, Lister, Origin, Table, is_for_login};
 use crate::resource::things::Detail;
 
 impl Retiring {
@@ -209,15 +207,10 @@ impl Retiring {
             && thing.claim != Claim::Unchanged;
         let is_written = is_new || is_created || is_due || (outcome.changed && !was_edited);
         if is_written {
-            let digest = (table.digest)(&entry, finder).unwrap_or_else(|error| {
+            entry.digest = (table.digest)(&entry, finder).unwrap_or_else(|error| {
                 self.unreadable = has_succeeded.then_some(error);
                 Some(String::new())
             });
-            // The content of the other meshes is gone, so they must not hold that of this one.
-            if outcome.changed && digest != entry.digest && site.starts_with(MESH) {
-                (entry.sites).retain(|other| other == site || !other.starts_with(MESH));
-            }
-            entry.digest = digest;
             // What a failed step has found is not the content of the site.
             if !has_succeeded && !is_created && entry.digest.is_some() {
                 return None;

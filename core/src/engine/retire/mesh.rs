@@ -1,8 +1,8 @@
 //! Identifies the mesh of a run. A machine may follow several, and each retires only its own blocks.
 //!
 //! A roster has no name, so the site of a mesh is a digest of where its manifests come from. A block
-//! belongs to each mesh that has named its present content. A roster that has moved looks like a second
-//! mesh, so it takes over a block only by changing it. Any other block stays when it is dropped.
+//! belongs to the mesh that has named it last: a roster that has moved takes over its blocks in its
+//! first run. A block that it drops in that same run stays, and is reported once.
 
 use alloc::format;
 use alloc::string::String;

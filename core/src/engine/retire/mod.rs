@@ -257,7 +257,7 @@ impl Retiring {
         let new = Entry::new(kind, name, &[]);
         let slot = self.record.find(&new.identity());
         let mut entry = slot.and_then(|slot| self.record.entry(slot)).unwrap_or(new);
-        // A mesh whose blocks are gone, or were taken over, needs no entry.
+        // A roster that has moved has left its blocks to its new site.
         let is_in_use = |site: &String| !site.starts_with(MESH) || self.has_blocks_of(site);
         entry.sites.retain(is_in_use);
         entry.add_site(self.reach.site());

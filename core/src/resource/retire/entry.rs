@@ -117,7 +117,9 @@ impl Entry {
 
     /// Takes what a resource of `site` says about the thing.
     pub(crate) fn describe(&mut self, thing: &Listed<'_>, site: &str) {
-        if site.starts_with(MESH) && !self.sites.iter().any(|known| known == site) {
+        // A block has one content, so it belongs to one mesh.
+        if site.starts_with(MESH) && self.mesh() != Some(site) {
+            self.sites.retain(|other| !other.starts_with(MESH));
             self.is_reported = false;
         }
         // Two sites with different words would rewrite the record in turn.
@@ -138,7 +140,7 @@ impl Entry {
         }
     }
 
-    /// The site of a mesh that names the thing, if any.
+    /// The site of the mesh that names the thing, if any.
     pub(crate) fn mesh(&self) -> Option<&str> {
         let mut sites = self.sites.iter().map(String::as_str);
         sites.find(|site| site.starts_with(MESH))
