@@ -43,16 +43,14 @@ pub enum Operation {
 }
 
 /// A write that a later resource will probably make. See [`Files::expect_writes`].
+///
+/// Its content is public, since it can stay in free blocks of the disk if the write never comes.
 #[derive(Debug)]
 pub struct ExpectedWrite {
     /// The path of the file.
     pub path: Text,
     /// Its new content.
     pub content: ExpectedContent,
-    /// Whether it is known that not everybody may read the content.
-    pub is_private: bool,
-    /// Whether the run may end at a failure before this write.
-    pub may_be_left_out: bool,
 }
 
 /// The content of an [`ExpectedWrite`].

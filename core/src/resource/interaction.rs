@@ -89,7 +89,7 @@ pub(crate) trait Interaction: Resource {
 
     /// Adds the file that the resource will probably write. `None` stands for any other work that
     /// may need room or start a command.
-    fn expect(&self, _common: &Common, to: &mut Vec<Option<ExpectedWrite>>) {
+    fn expect(&self, _common: &Common, _host: &dyn Host, to: &mut Vec<Option<ExpectedWrite>>) {
         to.push(None);
     }
 
@@ -249,7 +249,7 @@ pub(crate) struct InteractionTable {
     pub(crate) is_destructive: fn(&Ready) -> bool,
     pub(crate) declared_user: fn(&Ready) -> Option<DeclaredUser>,
     pub(crate) sweeps_nothing: fn(&Ready, &RunCache, &dyn Host) -> bool,
-    pub(crate) expect: fn(&Ready, &mut Vec<Option<ExpectedWrite>>),
+    pub(crate) expect: fn(&Ready, &dyn Host, &mut Vec<Option<ExpectedWrite>>),
     pub(crate) unpacked_file: fn(&Ready) -> Option<&str>,
     pub(crate) effects: fn(&Ready, &Foreseen<'_>, &mut Effects),
     pub(crate) copied_directory: fn(&Ready) -> Option<&str>,
@@ -293,9 +293,9 @@ impl InteractionTable {
                 let own = resource.own::<R>();
                 own.is_some_and(|own| own.sweeps_nothing(&resource.common, cache, host))
             },
-            expect: |resource, to| {
+            expect: |resource, host, to| {
                 if let Some(own) = resource.own::<R>() {
-                    own.expect(&resource.common, to);
+                    own.expect(&resource.common, host, to);
                 }
             },
             unpacked_file: |resource| resource.own::<R>()?.unpacked_file(),
@@ -333,7 +333,7 @@ impl InteractionTable {
             is_destructive: |_| false,
             declared_user: |_| None,
             sweeps_nothing: |_, _, _| false,
-            expect: |_, _| {},
+            expect: |_, _, _| {},
             unpacked_file: |_| None,
             effects: |_, _, _| {},
             copied_directory: |_| None,

@@ -47,8 +47,8 @@ struct Batch<'a> {
     device: u64,
     /// Of the first file's directory. The directories of all other files must agree with it.
     inherited: &'a Inherited,
-    /// The latest directory that has agreed, and whether it exists.
-    checked: Option<(Text, bool)>,
+    /// The latest directory that has agreed.
+    checked: Option<Text>,
 }
 
 /// What a [`Batch`] does with an expected write.
@@ -159,56 +159,41 @@ impl Batch<'_> {
     }
 
     fn choose(&mut self, write: &ExpectedWrite) -> Choice {
-        let Some((size, is_private)) = self.measure(write) else {
+        let size = self.measure(write).filter(|size| *size <= LARGEST);
+        let Some(size) = size.filter(|_| self.check_directory(&write.path).is_some()) else {
             return Choice::End;
         };
-        let Some(has_directory) = self.examine_directory(&write.path) else {
-            return Choice::End;
-        };
-        if size > LARGEST {
-            return Choice::End;
-        }
         let old = lstat(&write.path).ok();
-        // A dropped spare stays readable in the free blocks. A missing directory may belong on a
-        // disk that is not mounted, such as an encrypted one.
-        let is_private = is_private || old.is_some_and(|old| old.st_mode & 0o004 == 0);
-        let may_leak = is_private && (write.may_be_left_out || !has_directory);
-        if size > 0 && !may_leak && old.is_none_or(|old| self.will_replace(&old, write, size)) {
+        if size > 0 && old.is_none_or(|old| self.will_replace(&old, write, size)) {
             Choice::Write
         } else {
             Choice::Skip
         }
     }
 
-    /// The size of a write, and whether it is private.
-    fn measure(&self, write: &ExpectedWrite) -> Option<(u64, bool)> {
+    /// The size of a write.
+    fn measure(&self, write: &ExpectedWrite) -> Option<u64> {
         self.machine.reach(&write.path).ok()?;
         match &write.content {
-            ExpectedContent::Text(text) => Some((text.len() as u64, write.is_private)),
+            ExpectedContent::Text(text) => Some(text.len() as u64),
             ExpectedContent::CopyOf(source) => {
                 self.machine.reach_target(source).ok()?;
-                let source = stat(source).ok()?;
-                Some((
-                    source.st_size,
-                    write.is_private || source.st_mode & 0o004 == 0,
-                ))
+                Some(stat(source).ok()?.st_size)
             }
         }
     }
 
-    /// Whether the directory of a path exists. `None` if a spare cannot be used in it, or in its
-    /// nearest parent that exists.
-    fn examine_directory(&mut self, path: &str) -> Option<bool> {
+    /// `None` if a spare cannot be used in the directory of a path, or in its nearest parent that
+    /// exists.
+    fn check_directory(&mut self, path: &str) -> Option<()> {
         let wanted = split(path).0;
-        self.checked.take_if(|(checked, _)| **checked != *wanted);
-        if self.checked.is_none() {
+        if self.checked.as_deref() != Some(wanted) {
             let mut ancestors = std::path::Path::new(wanted).ancestors();
             let nearest = ancestors.find(|ancestor| ancestor.exists())?.to_str()?;
             let inherited = Inherited::of(&open_directory(nearest).ok()?, path)?;
-            self.checked =
-                (inherited == *self.inherited).then(|| (wanted.into(), nearest == wanted));
+            self.checked = (inherited == *self.inherited).then(|| wanted.into());
         }
-        self.checked.as_ref().map(|(_, exists)| *exists)
+        self.checked.as_ref().map(drop)
     }
 
     /// Whether `old` is a plain file with other content than the `size` bytes of a write.

@@ -263,8 +263,12 @@ fn list<P>(verb: &str, all: &[P], show: impl FnMut(&P) -> Difference) -> Differe
 
 /// Whether the file at `path` is not world-readable, by its own mode or that of a directory.
 pub(crate) fn is_private_file(path: &str, host: &dyn Host) -> bool {
+    has_private_mode(path, host) || is_in_private_directory(path, host)
+}
+
+/// Whether the file at `path` is not world-readable, by its own mode.
+pub(crate) fn has_private_mode(path: &str, host: &dyn Host) -> bool {
     matches!(host.stat_target(path), Ok(Some(found)) if found.mode & 0o004 == 0)
-        || is_in_private_directory(path, host)
 }
 
 /// Whether some users cannot enter a directory above `path`, which need not exist.

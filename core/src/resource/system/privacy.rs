@@ -15,7 +15,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use super::diff::is_in_private_directory;
+use super::diff::{has_private_mode, is_in_private_directory};
 use super::managed::with_parents;
 use super::{given_modes, real_path};
 use crate::error::{Error, Result};
@@ -105,6 +105,12 @@ impl Privacy {
         self.is_secret || self.mode_of_private_source(cache, host).is_some()
     }
 
+    /// Whether the content is made of a secret, or of a file that not everybody can read.
+    pub(crate) fn has_private_origin(&self, host: &dyn Host) -> bool {
+        let mut files = self.files.iter().flat_map(|all| all.iter());
+        self.is_secret || files.any(|file| has_private_mode(file, host))
+    }
+
     /// The mode of the sources that are more private than their manifest. Another difference comes
     /// from the umask of a checkout.
     fn mode_of_private_source(&self, cache: &RunCache, host: &dyn Host) -> Option<u32> {
@@ -157,7 +163,7 @@ impl Privacy {
             is_far_from_site(file, cache, host)
                 && !is_named_from_site(file, cache)
                 && !["/sys", "/proc"].iter().any(|top| folder::is_in(file, top))
-                && matches!(host.stat_target(file), Ok(Some(found)) if found.mode & 0o004 == 0)
+                && has_private_mode(file, host)
                 && host.modeless(&path::parent(file)).is_none()
         })
     }

@@ -13,7 +13,7 @@ use crate::host::{
 };
 use crate::resource::property::RawText;
 use crate::resource::system::default_validate::Target;
-use crate::resource::system::diff::{Difference, FileChange, Side};
+use crate::resource::system::diff::{Difference, FileChange, Side, has_private_mode};
 use crate::resource::system::document::Revision;
 use crate::resource::system::owner::{self, Inherited};
 use crate::resource::system::paths::missing_parents;
@@ -258,8 +258,8 @@ pub(super) fn check_source(
     }
 }
 
-/// The write that the resource will make if its file differs, if that is known without the machine.
-pub(super) fn expected(wanted: &File, common: &Common) -> Option<ExpectedWrite> {
+/// The write that the resource will make if its file differs, if that is known and public.
+pub(super) fn expected(wanted: &File, common: &Common, host: &dyn Host) -> Option<ExpectedWrite> {
     let is_whole = wanted.ensure == Ensure::Present && wanted.into.is_none() && wanted.replace;
     let has_extras =
         wanted.follow || wanted.backup || wanted.validate.is_some() || wanted.checksum.is_some();
@@ -267,16 +267,23 @@ pub(super) fn expected(wanted: &File, common: &Common) -> Option<ExpectedWrite> 
     if !is_whole || has_extras || !common.require.is_empty() {
         return None;
     }
-    let content = match &wanted.content {
-        Some(RawText(content)) => ExpectedContent::Text(content.clone()),
-        None => ExpectedContent::CopyOf(wanted.local_file()?.0.clone()),
+    let is_private = |path: &str| has_private_mode(path, host);
+    let (content, has_private_content) = match &wanted.content {
+        Some(RawText(text)) => {
+            let has_secret = host.private_values().found_in(text).next().is_some();
+            (ExpectedContent::Text(text.clone()), has_secret)
+        }
+        None => {
+            let Source(source) = wanted.local_file()?;
+            (ExpectedContent::CopyOf(source.clone()), is_private(source))
+        }
     };
-    Some(ExpectedWrite {
-        path: common.name.clone(),
-        content,
-        is_private: wanted.privacy.is_secret || (wanted.mode.is_some() && wanted.is_private()),
-        may_be_left_out: false,
-    })
+    let stays_private = match wanted.mode {
+        Some(_) => wanted.is_private(),
+        None => wanted.privacy.has_private_origin(host) || is_private(&common.name),
+    };
+    let path = common.name.clone();
+    (!has_private_content && !stays_private).then_some(ExpectedWrite { path, content })
 }
 
 fn write(

@@ -473,9 +473,9 @@ impl Interaction for File {
         self.purge
     }
 
-    fn expect(&self, common: &Common, to: &mut Vec<Option<ExpectedWrite>>) {
+    fn expect(&self, common: &Common, host: &dyn Host, to: &mut Vec<Option<ExpectedWrite>>) {
         if self.manages_content() || self.backup {
-            to.push(act::expected(self, common));
+            to.push(act::expected(self, common, host));
         }
     }
 
