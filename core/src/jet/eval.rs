@@ -50,8 +50,10 @@ impl<'t> Runtime<'t> {
                 self.index(&base, &at, expr.span)?
             }
             ExprKind::Slice(base, from, to) => {
-                let base = self.eval(base)?;
-                self.slice(&base, from.as_deref(), to.as_deref(), expr.span)?
+                let (start, base) = (self.reads(), self.eval(base)?);
+                let part = self.slice(&base, from.as_deref(), to.as_deref(), expr.span)?;
+                self.note_with(SecretReads::note_step, start, Some(&part));
+                part
             }
             ExprKind::Not(of) => Val::bool(!self.holds(of)?),
             ExprKind::Sign { negative, of } => match self.eval(of)? {
@@ -91,7 +93,7 @@ impl<'t> Runtime<'t> {
         if let Val::Plain(data) | Val::Inside(data) = &value {
             reads.excuse(start, data);
         }
-        let is_followed = reads.has_secret(start) && reads.follows_variables();
+        let is_followed = reads.has_secret(start) && reads.marks_variables();
         let made = is_followed.then(|| value.data()).flatten();
         Ok(made.map_or(value, |data| Val::Plain(reads.marked(&data, start, false))))
     }
@@ -107,7 +109,7 @@ impl<'t> Runtime<'t> {
     /// Notes an argument that was evaluated since `start`.
     pub(super) fn note_argument(&self, start: ReadCount, value: Option<&Val>) {
         let note = |reads: &SecretReads, start, value: &Value| {
-            if reads.follows_variables() {
+            if reads.marks_variables() {
                 reads.note_output(start, value);
             }
         };
@@ -131,10 +133,13 @@ impl<'t> Runtime<'t> {
         start: ReadCount,
         value: Option<&Val>,
     ) {
-        if let Some(Val::Plain(data) | Val::Inside(data)) = value
-            && let Some(reads) = self.scope.functions.secret_reads()
-        {
-            note(reads, start, data);
+        let Some(reads) = self.scope.functions.secret_reads() else {
+            return;
+        };
+        match value {
+            // A clone would keep a new text from being recognised.
+            Some(Val::Plain(data) | Val::Inside(data)) => note(reads, start, data),
+            _ => (value.and_then(Val::data).iter()).for_each(|data| note(reads, start, data)),
         }
     }
 

@@ -184,7 +184,10 @@ impl<'t> Runtime<'t> {
     #[inline(never)]
     fn print_other(&mut self, Variable { name, span }: &'t Variable) -> Result<()> {
         if name.id == Id::DOT {
-            return self.print(&self.dot().clone(), *span);
+            let (start, dot) = (self.reads(), self.dot().clone());
+            let printed = self.print(&dot, *span);
+            self.note_output(start, Some(&dot));
+            return printed;
         }
         let value = self.identifier(name, *span)?;
         self.out.value(&value)

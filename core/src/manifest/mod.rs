@@ -314,7 +314,7 @@ fn printed(
     let render = || env.jet_text(&template, &Delimiters::default(), &Fuel::new());
     let own = &env.world().slips;
     let reads = own.secret_reads.count();
-    let (printed, slips) = env.hiding(template.text(), || own.of_part(render))?;
+    let (printed, slips) = env.hiding(template.text(), false, || own.of_part(render))?;
     own.reads.has_list_of_machine.set(env.has_read_machine());
     own.prints_secret.set(own.secret_reads.has_secret(reads));
     list_slips::assign(slips, &template, &printed, env, inputs.host);

@@ -81,7 +81,8 @@ impl<'a> FileTemplates<'a> {
         let source = Source::new(name, text);
         let earlier = self.env.world.slips.len();
         self.env.begin_evaluation();
-        let text = self.render_with(&source, None, &Fuel::new())?;
+        let render = || self.render_with(&source, None, &Fuel::new());
+        let text = self.env.hiding(text, true, render)?;
         self.env.world.slips.printed(earlier, &text);
         self.env.world.slips.ciphertext.refuse_in(&text)?;
         refused_lookup::check_text(&text)?;
@@ -175,6 +176,7 @@ impl<'a> FileTemplates<'a> {
         let rendered = self.render_with(&template, arguments.get(1), fuel);
         rendered
             .map(Value::from)
+            .inspect(|output| self.env.world.slips.secret_reads.note_rendered(output))
             .map_err(|error| error.doing(format!("rendering {name}")))
     }
 

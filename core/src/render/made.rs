@@ -2,24 +2,23 @@
 //!
 //! The languages collect those texts, and the host adds them to the private values of the run.
 
-use alloc::rc::Rc;
 use alloc::vec::Vec;
 
 use super::Env;
 use crate::error::Result;
 use crate::names::Fuel;
-use crate::text::secret::Secrets;
-use crate::value::{Text, Value, show};
+use crate::value::{Made, Value};
 
 impl Env<'_> {
-    /// Runs `code`, and hides what it makes of secrets. Its own words stay public.
+    /// Runs `code`, and hides what it makes of secrets. Its own words stay public. The text of a
+    /// file is closed as a whole, so its variables need no marks.
     #[inline(never)]
-    pub(crate) fn hiding<T>(&self, code: &str, evaluate: impl FnOnce() -> T) -> T {
-        // The `content` of a file is closed as a whole, and its loops may be long.
-        let follows_variables = !self.caller.is_in_content;
-        let (result, made) = (self.world.slips.secret_reads).collect(follows_variables, evaluate);
-        if !made.is_empty() {
-            self.hide(&made, code);
+    pub(crate) fn hiding<T>(&self, code: &str, is_file: bool, evaluate: impl FnOnce() -> T) -> T {
+        let private = self.network.map(|host| host.private_values());
+        let reads = &self.world.slips.secret_reads;
+        let (result, made) = reads.collect(private.unwrap_or_default(), !is_file, evaluate);
+        if let Some(made) = made {
+            self.hide(made, code);
         }
         result
     }
@@ -33,56 +32,26 @@ impl Env<'_> {
         if self.world.slips.secret_reads.is_collecting() {
             return self.evaluate_noting(code, fuel);
         }
-        self.hiding(code, || self.evaluate_noting(code, fuel))
+        let is_file = self.caller.is_in_content;
+        self.hiding(code, is_file, || self.evaluate_noting(code, fuel))
     }
 
     /// Evaluates an expression, and notes its result if that is made of a secret.
     fn evaluate_noting(&self, code: &str, fuel: &Fuel) -> Result<Value> {
         let reads = &self.world.slips.secret_reads;
         let start = reads.count();
-        // The values of a private `.env` or `--hiera` have no marks.
-        let (result, is_private) = match self.private_values() {
-            Some(private) => reads.search(Rc::new(move |value| has_any(value, &private)), || {
-                self.evaluate_with(code, fuel)
-            }),
-            None => (self.evaluate_with(code, fuel), false),
-        };
-        if let Ok(value) = &result
-            && (is_private || reads.has_secret(start))
-        {
-            self.note_result(value);
-        }
-        result
-    }
-
-    fn private_values(&self) -> Option<Secrets> {
-        Some(self.network?.private_values()).filter(|private| !private.is_empty())
-    }
-
-    #[inline(never)]
-    fn note_result(&self, value: &Value) {
-        let reads = &self.world.slips.secret_reads;
-        if matches!(value, Value::Int(_) | Value::Float(_)) {
-            reads.note_new(&Value::Text(show::text(value)));
-        } else {
-            reads.note_new(value);
-        }
+        let result = self.evaluate_with(code, fuel);
+        result.inspect(|value| reads.note_result(start, value))
     }
 
     #[cold]
-    fn hide(&self, made: &[Text], code: &str) {
+    fn hide(&self, made: Made, code: &str) {
         let Some(host) = self.network else { return };
-        let known = host.private_values();
-        // Around a known secret, a text is public: the rest of a URL, or of a printed map.
-        let new = (made.iter()).filter(|text| known.found_in(text).next().is_none());
+        let hidden = made.into_hidden(&host.private_values());
         let is_public = |line: &str| matches!(line, "true" | "false") || code.contains(line);
-        let lines = new
+        let lines = (hidden.iter())
             .flat_map(|text| text.lines())
             .filter(|line| !is_public(line));
         host.add_private(&Value::list(lines.map(Value::text).collect::<Vec<_>>()));
     }
-}
-
-fn has_any(value: &Value, private: &Secrets) -> bool {
-    (value.as_text()).is_some_and(|text| private.found_in(text).next().is_some())
 }

@@ -18,7 +18,7 @@ pub use name_set::NameSet;
 pub use paged::Paged;
 pub use path_map::{PathMap, PathSet};
 pub use record::{Member, Shown};
-pub(crate) use secret_reads::{Count as ReadCount, SecretReads};
+pub(crate) use secret_reads::{Count as ReadCount, Made, SecretReads};
 
 use lazy::Content;
 

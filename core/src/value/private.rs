@@ -55,7 +55,7 @@ impl Secrets {
 }
 
 /// Passes each form of each scalar to `add`, once.
-fn give_forms(value: &Value, add: &mut dyn FnMut(&str)) {
+pub(super) fn give_forms(value: &Value, add: &mut dyn FnMut(&str)) {
     let mut texts = Vec::new();
     match value {
         Value::Map(map) => map.iter().for_each(|(_, value)| give_forms(value, add)),

@@ -1,9 +1,11 @@
 //! What the code of a resource makes of a secret is hidden, and its public words are not.
 
+use ccm_core::engine::Mode;
+use ccm_core::host::Network;
 use ccm_core::host::memory::Memory;
 
 use super::shown;
-use crate::machine::machine;
+use crate::machine::{Case, machine};
 
 const SECRET: &str = "kvGet('vault', 'token')";
 
@@ -93,4 +95,107 @@ fn a_secret_that_is_changed_together_with_a_template_is_hidden() {
     let shown = shown_of_command("{{ replace(jet('/lines.jet') + SECRET, '-', '_') }}", host);
     assert!(shown.contains("user ann"), "{shown}");
     assert!(!shown.contains("canary"), "{shown}");
+}
+
+#[test]
+fn a_transformed_secret_is_hidden_although_it_has_a_known_one() {
+    let host = || {
+        (machine().with_key_value("vault", "short", "tok-a1"))
+            .with_key_value("vault", "token", "tok-a1-Canary2")
+            .with_key_value("vault", "lines", "BEGIN KEY\ncanary")
+    };
+    for code in [
+        "upper(SHORT) }} {{ upper(SECRET)",
+        "SHORT }} {{ lower(SECRET)",
+        "lower(SHORT + ' ' + SECRET[7:])",
+        "let big = upper(SECRET); SHORT + ' ' + lower(big[7:])",
+        "upper(kvGet('vault', 'lines'))",
+    ] {
+        let code = code.replace("SHORT", "kvGet('vault', 'short')");
+        let shown = shown_of_command(&format!("{{{{ {code} }}}}"), host()).to_lowercase();
+        assert!(shown.contains("true redacted"), "{code}\n{shown}");
+        assert!(!shown.contains("canary"), "{code}\n{shown}");
+    }
+}
+
+#[test]
+fn the_lines_around_an_escaped_secret_stay_readable() {
+    let host = machine().with_key_value("vault", "token", "it's a \"canary\"\nwith <two> lines");
+    let content = "{{ toJSON({host: 'nas.lan', token: SECRET}) }}".replace("SECRET", SECRET);
+    let file = format!("file: {{name: /a, mode: '0644', content: {content:?}}}");
+    let shown = shown(&file, host);
+    assert!(shown.contains("nas.lan"), "{shown}");
+    assert!(!shown.contains("canary"), "{shown}");
+}
+
+/// What ccm may show of the file /srv/out, which `resource` renders from the template /site/out.
+/// `Data.token` is private without a mark, like a value of a private `--hiera`.
+fn shown_of_template(resource: &str, template: &str) -> String {
+    let mut host = host().with_directory("/srv");
+    host.place_file("/site/out", template);
+    host.place_file("/site/_partials/a", "to {{ .host }}\n{{ upper .token }}");
+    host.place_file("/site/_partials/b", "{{ ._0 }}");
+    host.add_private(&"canary-4471-bird".into());
+    let data = "data: {token: canary-4471-bird, host: nas.lan}";
+    let text = format!("{data}\nccm: {{resources: [{resource}]}}");
+    let case = Case::new(&[("m.yaml", &text)]);
+    let (_, told) = case.run(Mode::default(), &mut host).unwrap();
+    let written = host
+        .text("/srv/out")
+        .unwrap_or_else(|| panic!("{:?}", told.lines));
+    host.private_values().hide(written).into()
+}
+
+fn assert_template_hides(resource: &str, host: &str, secrets: [&str; 2], codes: &[&str]) {
+    for code in codes {
+        for secret in secrets {
+            let code = code.replace("SECRET", secret);
+            let shown = shown_of_template(resource, &format!("host {host}\n{code}\n"));
+            assert!(shown.starts_with("host nas.lan\n"), "{code}\n{shown}");
+            assert!(shown.contains("REDACTED"), "{code}\n{shown}");
+            let has = |part: &str| shown.to_lowercase().contains(part);
+            assert!(!has("anar") && !has("4471"), "{code}\n{shown}");
+        }
+    }
+}
+
+#[test]
+fn what_jet_makes_of_a_secret_in_a_file_is_hidden() {
+    for resource in [
+        "scaffold: {name: /srv, source: /site, engine: jet}",
+        "file: {name: /srv/out, content: \"{{ jet('/site/out') }}\"}",
+    ] {
+        let codes = [
+            "[[ upper(SECRET) ]]",
+            "[[ SECRET | upper ]]",
+            "[[ t := SECRET ]][[ t + t[1:6] ]]",
+            "[[ x := upper(SECRET) ]][[ x[1:6] ]]",
+            "[[ t := SECRET ]][[ x := t[1:6] ]][[ upper(x) ]]",
+            r#"[[ range _, part := split(SECRET, "-") ]][[ part ]] [[ end ]]"#,
+            r#"[[ range split(SECRET, "-") ]][[ . ]] [[ end ]]"#,
+            r#"[[ parts := split(SECRET, "-") ]][[ SECRET + " " + parts[0] ]]"#,
+            r#"[[ SECRET != "" ? Data.host : "" ]] [[ SECRET ]]"#,
+        ];
+        let secrets = ["Data.token", r#"kvGet("vault", "token")"#];
+        assert_template_hides(resource, "[[ Data.host ]]", secrets, &codes);
+    }
+}
+
+#[test]
+fn what_a_go_template_makes_of_a_secret_is_hidden() {
+    let codes = [
+        "{{ upper SECRET }}",
+        "{{ slice SECRET 1 6 }}",
+        r#"{{ printf "%s %s" SECRET (upper SECRET) }}"#,
+        "{{ $x := upper SECRET }}{{ substr 1 6 $x }}",
+        "{{ with upper SECRET }}{{ substr 1 6 . }}{{ end }}",
+        r#"{{ range splitList "-" SECRET }}{{ . }} {{ end }}"#,
+        r#"{{ with split "-" SECRET }}{{ ._0 }}{{ end }}"#,
+        r#"{{ render "_partials/a" (dict "host" .Data.host "token" SECRET) }}"#,
+        r#"{{ render "_partials/b" (split "-" SECRET) }}"#,
+        "{{ if SECRET }}{{ .Data.host }}{{ end }} {{ SECRET }}",
+    ];
+    let resource = "scaffold: {name: /srv, source: /site, engine: go}";
+    let secrets = ["$.Data.token", r#"(kvGet "vault" "token")"#];
+    assert_template_hides(resource, "{{ .Data.host }}", secrets, &codes);
 }

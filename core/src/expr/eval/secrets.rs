@@ -193,7 +193,7 @@ fn note_keys(map: &Val, reads: &SecretReads) -> bool {
         }
         _ => {}
     }
-    reads.count() != start
+    reads.count().since(start) > 0
 }
 
 fn is_collection(val: &Val) -> bool {

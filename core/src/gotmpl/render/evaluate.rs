@@ -321,13 +321,20 @@ impl<'a> Renderer<'a> {
         if self.reads() != inputs.start {
             self.excuse_test(function, &values, inputs.start);
         }
-        let result = self.result_of(function, span, &values);
+        let result = self.result_of(function, span, &values, inputs.start);
         values.clear();
         self.spare = values;
         result
     }
 
-    fn result_of(&mut self, function: Function, span: Span, values: &[Val<'a>]) -> Result<Val<'a>> {
+    /// Calls a function with `values`, which were evaluated since `start`.
+    fn result_of(
+        &mut self,
+        function: Function,
+        span: Span,
+        values: &[Val<'a>],
+        start: ReadCount,
+    ) -> Result<Val<'a>> {
         self.fuel.step(CALL_STEPS)?;
         for value in values {
             self.check_usable(value, span)?;
@@ -363,9 +370,15 @@ impl<'a> Renderer<'a> {
                         reads.note_all(&argument);
                     }
                 }
-                Ok(self.noted(result))
+                let result = self.noted(result);
+                if let (Val::Text(_), Some(reads)) = (&result, self.functions.secret_reads())
+                    && reads.has_hidden(start)
+                {
+                    reads.note_step(start, &result.to_value().unwrap_or_default());
+                }
+                Ok(result)
             }
-            Function::Provided { at, .. } => self.provided(at, span, values),
+            Function::Provided { at, .. } => self.provided(at, span, values, start),
         }
     }
 
@@ -435,7 +448,13 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    fn provided(&mut self, at: u32, span: Span, values: &[Val<'a>]) -> Result<Val<'a>> {
+    fn provided(
+        &mut self,
+        at: u32,
+        span: Span,
+        values: &[Val<'a>],
+        start: ReadCount,
+    ) -> Result<Val<'a>> {
         let name = self.name_of(Function::Provided {
             at,
             least: 0,
@@ -459,6 +478,10 @@ impl<'a> Renderer<'a> {
             .functions
             .call(name, &plain, self.fuel)
             .map_err(|error| self.place(error, span))?;
+        // While `plain` holds the arguments, those that the result only passes on are not new.
+        if let Some(reads) = self.functions.secret_reads() {
+            reads.note_step(start, &result);
+        }
         Ok(Val::own(result))
     }
 }

@@ -5,6 +5,7 @@
 
 use alloc::boxed::Box;
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::slice;
 
@@ -15,7 +16,7 @@ use super::val::{Dict, List, Val};
 use crate::error::{Error, GotmplFault as Fault, Kind, Result};
 use crate::names::{Fuel, Functions, Notice};
 use crate::span::{Source, Span};
-use crate::value::{Int, Value};
+use crate::value::{Int, ReadCount, Value};
 
 mod evaluate;
 
@@ -169,9 +170,9 @@ impl<'a> Renderer<'a> {
                 }
                 Node::Member(field) => self.member(field)?,
                 Node::Action(pipeline) => {
-                    let value = self.pipeline(pipeline)?;
+                    let (start, value) = (self.reads(), self.pipeline(pipeline)?);
                     if pipeline.targets.is_empty() {
-                        self.print(&value, pipeline.span)?;
+                        self.print_noting(&value, pipeline.span, start)?;
                     }
                     self.end_action(pipeline, false);
                 }
@@ -184,15 +185,18 @@ impl<'a> Renderer<'a> {
     /// Renders a single field, with a fast path that writes string values directly.
     fn member(&mut self, field: &'a Field) -> Result<()> {
         if let Val::Map(Dict::Lent(map)) = self.dot
-            && let Some(Value::Text(text)) = map.field(&field.name)
+            && let Some(value @ Value::Text(text)) = map.field(&field.name)
         {
             if let Some(reads) = self.functions.secret_reads() {
+                let start = reads.count();
                 reads.note_text(text.as_bytes());
+                reads.note_output(start, value);
             }
             return self.write(text.as_bytes());
         }
+        let start = self.reads();
         let value = self.noted(self.field(&self.dot, field, false)?);
-        self.print(&value, field.span)?;
+        self.print_noting(&value, field.span, start)?;
         self.functions.end_action(&[], "");
         Ok(())
     }
@@ -252,6 +256,19 @@ impl<'a> Renderer<'a> {
     #[cold]
     fn grow(&mut self, bytes: usize) -> Result<()> {
         self.fuel.reserve(&mut self.out, bytes)
+    }
+
+    /// Prints a value that was evaluated since `start`, and notes the output if it is made of a secret.
+    fn print_noting(&mut self, value: &Val<'a>, span: Span, start: ReadCount) -> Result<()> {
+        let before = self.out.len();
+        self.print(value, span)?;
+        if let Some(reads) = self.functions.secret_reads()
+            && reads.has_hidden(start)
+        {
+            let printed = String::from_utf8_lossy(self.out.get(before..).unwrap_or_default());
+            reads.note_output(start, &Value::text(printed));
+        }
+        Ok(())
     }
 
     fn print(&mut self, value: &Val<'a>, span: Span) -> Result<()> {

@@ -18,6 +18,8 @@ use crate::text::secret::SHORTEST;
 
 mod made;
 
+pub(crate) use made::Made;
+
 /// The secret values of a run, and how often code has read one.
 #[derive(Default)]
 pub struct SecretReads {
@@ -34,12 +36,17 @@ pub struct SecretReads {
     /// The test of [`SecretReads::search`], until a value passes it.
     wanted: RefCell<Option<Test>>,
     /// The texts of [`SecretReads::collect`], while it runs.
-    made: RefCell<Option<made::Made>>,
+    made: RefCell<Option<Made>>,
 }
 
-/// The number of reads so far, for each [`Origin`]. Compare it before and after an evaluation.
+/// The number of reads so far. Compare it before and after an evaluation.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Count([usize; 3]);
+pub(crate) struct Count {
+    /// For each [`Origin`].
+    marked: [usize; 3],
+    /// The reads of texts that output must not show, with or without a mark: see `made`.
+    inputs: usize,
+}
 
 /// Why a value is marked, from the weakest reason to the strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,16 +62,16 @@ enum Origin {
 type Test = Rc<dyn Fn(&Value) -> bool>;
 
 impl Count {
-    /// The number of reads since `start`.
+    /// The number of reads of marked values since `start`.
     pub(crate) fn since(self, start: Self) -> usize {
-        let pairs = self.0.iter().zip(start.0);
+        let pairs = self.marked.iter().zip(start.marked);
         pairs.fold(0, |sum, (now, then)| {
             sum.wrapping_add(now.wrapping_sub(then))
         })
     }
 
     fn has(self, origin: Origin, start: Self) -> bool {
-        self.0[origin as usize] != start.0[origin as usize]
+        self.marked[origin as usize] != start.marked[origin as usize]
     }
 }
 
@@ -81,6 +88,7 @@ impl SecretReads {
         self.texts.borrow().is_empty()
             && self.printed.borrow().is_empty()
             && self.wanted.borrow().is_none()
+            && self.made.borrow().as_ref().is_none_or(Made::is_idle)
     }
 
     pub(crate) fn count(&self) -> Count {
@@ -132,17 +140,20 @@ impl SecretReads {
     /// Notes that code has got a value. The members of a list or map are not read yet.
     pub(crate) fn note(&self, value: &Value) {
         self.wanted.borrow_mut().take_if(|test| test(value));
-        self.count_one(self.origin(value));
+        match value {
+            Value::Text(text) => self.note_text(text.as_bytes()),
+            _ => self.count_one(self.origin(value)),
+        }
     }
 
     /// Notes a text that is borrowed from a value.
     pub(crate) fn note_text(&self, text: &[u8]) {
-        self.count_one(self.origin_of_text(text));
+        self.count_text(text, self.origin_of_text(text));
     }
 
     /// Notes a text that a language may have copied.
     pub(crate) fn note_copy(&self, copy: &[u8]) {
-        self.count_one(self.origin_of_copy(copy));
+        self.count_text(copy, self.origin_of_copy(copy));
     }
 
     /// Notes a text that was written as a template and evaluated again, which loses its address.
@@ -201,24 +212,35 @@ impl SecretReads {
     /// Takes back the read of a value that is only tested, or given a name. If code has read anything
     /// else since `start`, that may have chosen the value, and all reads stay.
     pub(crate) fn excuse(&self, start: Count, value: &Value) {
-        self.excuse_if(start, || self.origin(value).is_some());
+        let text = value.as_text().unwrap_or_default();
+        self.excuse_if(start, text.as_bytes(), || self.origin(value).is_some());
     }
 
     /// As [`SecretReads::excuse`], for a text that a language may have copied.
     pub(crate) fn excuse_copy(&self, start: Count, copy: &[u8]) {
-        self.excuse_if(start, || self.origin_of_copy(copy).is_some());
+        self.excuse_if(start, copy, || self.origin_of_copy(copy).is_some());
     }
 
-    fn excuse_if(&self, start: Count, is_marked: impl FnOnce() -> bool) {
-        if self.count().since(start) == 1 && is_marked() {
+    fn excuse_if(&self, start: Count, text: &[u8], is_marked: impl FnOnce() -> bool) {
+        let is_only_read = match self.count().since(start) {
+            0 => self.count().inputs.wrapping_sub(start.inputs) == 1 && self.is_followed(text),
+            1 => is_marked(),
+            _ => false,
+        };
+        if is_only_read {
             self.count.set(start);
         }
+    }
+
+    fn count_text(&self, text: &[u8], origin: Option<Origin>) {
+        self.count_one(origin);
+        self.note_input(text, origin);
     }
 
     fn count_one(&self, origin: Option<Origin>) {
         let Some(origin) = origin else { return };
         let mut count = self.count();
-        count.0[origin as usize] = count.0[origin as usize].wrapping_add(1);
+        count.marked[origin as usize] = count.marked[origin as usize].wrapping_add(1);
         self.count.set(count);
     }
 
@@ -290,7 +312,7 @@ impl SecretReads {
         if self.has_secret(start) {
             return Some(Origin::Built);
         }
-        (self.count() != start).then_some(Origin::File)
+        (self.count().has(Origin::File, start)).then_some(Origin::File)
     }
 
     /// A new mark counts as a read. Otherwise a test of the result would take back the read that
