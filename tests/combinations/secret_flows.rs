@@ -2,7 +2,8 @@
 //!
 //! A site passes a secret through up to three *carriers*, such as a built value, into files. The
 //! law knows nothing of how ccm follows it: it applies the site with two texts of the secret, and
-//! compares the files. Other files get code that reads only public values.
+//! compares the files. Other files get code that reads only public values. Redaction must also find
+//! the secret in each file, whatever the code has done to its letters' case.
 //!
 //! Public are: whether a secret is set or empty, its keys, booleans, and numbers below four digits.
 //! So no carrier holds a boolean or a short number that was made of a secret.
@@ -38,6 +39,8 @@ pub(crate) fn closes_what_a_secret_decides(seed: u64) -> Result<usize, String> {
         let differs = one.text != other.text;
         let reason = if differs && (one.is_public || other.is_public) {
             "a secret is readable"
+        } else if one.shown.to_lowercase().contains("horse") {
+            "redaction misses a secret"
         } else if !(has_secret(folder) || (one.is_public && other.is_public)) {
             "a file without a secret is private"
         } else {
@@ -59,6 +62,8 @@ fn has_secret(folder: &str) -> bool {
 #[derive(Debug)]
 struct Written {
     text: String,
+    /// The text after redaction.
+    shown: String,
     is_public: bool,
 }
 
@@ -166,6 +171,7 @@ impl Site {
             let path = &format!("/srv/{folder}/out");
             Some(Written {
                 text: host.text(path)?.into(),
+                shown: host.private_values().hide(host.text(path)?).into(),
                 is_public: host.attributes(path)?.2 & 0o044 != 0,
             })
         })

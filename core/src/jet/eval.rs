@@ -133,12 +133,17 @@ impl<'t> Runtime<'t> {
         start: ReadCount,
         value: Option<&Val>,
     ) {
-        let Some(reads) = self.scope.functions.secret_reads() else {
+        let reads = self.scope.functions.secret_reads();
+        let Some(reads) = reads.filter(|reads| reads.has_hidden(start)) else {
             return;
         };
+        // A value that is shared with a clone does not count as new.
         match value {
-            // A clone would keep a new text from being recognised.
             Some(Val::Plain(data) | Val::Inside(data)) => note(reads, start, data),
+            Some(Val::Texts(items)) => {
+                let copies = items.iter().filter_map(Value::as_text).map(Value::text);
+                note(reads, start, &Value::list(copies.collect()));
+            }
             _ => (value.and_then(Val::data).iter()).for_each(|data| note(reads, start, data)),
         }
     }

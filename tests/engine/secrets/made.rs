@@ -136,7 +136,7 @@ fn shown_of_template(resource: &str, template: &str) -> String {
     host.place_file("/site/_partials/a", "to {{ .host }}\n{{ upper .token }}");
     host.place_file("/site/_partials/b", "{{ ._0 }}");
     host.add_private(&"canary-4471-bird".into());
-    let data = "data: {token: canary-4471-bird, host: nas.lan}";
+    let data = "data: {token: canary-4471-bird, host: nas.lan, hosts: {a: nas.lan}}";
     let text = format!("{data}\nccm: {{resources: [{resource}]}}");
     let case = Case::new(&[("m.yaml", &text)]);
     let (_, told) = case.run(Mode::default(), &mut host).unwrap();
@@ -193,6 +193,7 @@ fn what_a_go_template_makes_of_a_secret_is_hidden() {
         r#"{{ with split "-" SECRET }}{{ ._0 }}{{ end }}"#,
         r#"{{ render "_partials/a" (dict "host" .Data.host "token" SECRET) }}"#,
         r#"{{ render "_partials/b" (split "-" SECRET) }}"#,
+        r#"{{ with dict "all" .Data.hosts "key" SECRET }}{{ .all.a }} {{ .key }}{{ end }}"#,
         "{{ if SECRET }}{{ .Data.host }}{{ end }} {{ SECRET }}",
     ];
     let resource = "scaffold: {name: /srv, source: /site, engine: go}";

@@ -161,7 +161,8 @@ impl SecretReads {
         if !self.has_hidden(start) {
             return;
         }
-        let texts = self.new_texts(value);
+        let mut texts = Vec::new();
+        self.add_own_texts(value, &mut texts);
         if value.as_text().is_some() {
             self.add_made(start, &texts);
         }
@@ -201,6 +202,21 @@ impl SecretReads {
     fn add_made(&self, start: Count, texts: &[Text]) {
         if let Some(made) = &mut *self.made.borrow_mut() {
             made.add(texts, start.inputs..self.count().inputs);
+        }
+    }
+
+    /// As [`SecretReads::new_texts`], but leaves out the collections that a value only passes on.
+    /// Its nesting limit bounds the recursion.
+    fn add_own_texts(&self, value: &Value, to: &mut Vec<Text>) {
+        match value {
+            Value::Text(text) if self.is_just_made(text) => to.push(text.clone()),
+            Value::List(items) if !items.is_shared() => {
+                items.iter().for_each(|item| self.add_own_texts(item, to));
+            }
+            Value::Map(map) if Arc::strong_count(&map.0) == 1 => {
+                (map.outline().iter()).for_each(|(_, member)| self.add_own_texts(member, to));
+            }
+            _ => {}
         }
     }
 
