@@ -230,6 +230,11 @@ pub(super) fn find(name: &str, provided: &[Signature]) -> Option<Function> {
     })
 }
 
+/// Whether a built-in function only puts its arguments into a collection.
+pub(super) fn makes_collection(name: &str) -> bool {
+    matches!(name, "array" | "map" | "slice")
+}
+
 /// The arguments for a function of the scope. The required arguments must be text.
 ///
 /// Not inlined, since `template()` makes the caller recursive.
@@ -268,16 +273,16 @@ impl<'t> Runtime<'t> {
             Function::IsSet => self.is_set_all(written, piped.is_some(), slot, span),
             Function::Simple(simple) => {
                 count(simple.name, counted, simple.least, simple.most).map_err(site)?;
-                let given = self.given(written, piped, slot)?;
+                let given = self.given(written, piped, slot, makes_collection(simple.name))?;
                 self.run_simple(simple, &given).map_err(site)
             }
             Function::Scope(known) => {
                 count(known.name, counted, known.least.into(), known.most.into()).map_err(site)?;
-                let given = self.given(written, piped, slot)?;
+                let given = self.given(written, piped, slot, false)?;
                 self.provided(&known, &given, span)
             }
             Function::Shared(name) => {
-                let given = self.given(written, piped, slot)?;
+                let given = self.given(written, piped, slot, false)?;
                 self.call_shared(name, &given, written, span)
             }
             Function::Method(method) => {
@@ -297,8 +302,14 @@ impl<'t> Runtime<'t> {
         result.map(Val::Plain)
     }
 
-    /// Evaluates the arguments of a call.
-    fn given(&mut self, written: &'t [Expr], piped: Option<Val>, slot: bool) -> Result<Vec<Val>> {
+    /// Evaluates the arguments of a call. If they `are_members` of its result, they get marks.
+    fn given(
+        &mut self,
+        written: &'t [Expr],
+        piped: Option<Val>,
+        slot: bool,
+        are_members: bool,
+    ) -> Result<Vec<Val>> {
         let mut given = Vec::with_capacity(written.len() + 1);
         if let (false, Some(piped)) = (slot, &piped) {
             given.push(piped.clone());
@@ -306,6 +317,10 @@ impl<'t> Runtime<'t> {
         for argument in written {
             given.push(match (&argument.kind, &piped) {
                 (ExprKind::Underscore, Some(piped)) => piped.clone(),
+                _ if are_members => {
+                    let (start, value) = (self.reads(), self.eval_argument(argument)?);
+                    self.marked(argument, start, value)
+                }
                 _ => self.eval_argument(argument)?,
             });
         }

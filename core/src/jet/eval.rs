@@ -93,9 +93,25 @@ impl<'t> Runtime<'t> {
         if let Val::Plain(data) | Val::Inside(data) = &value {
             reads.excuse(start, data);
         }
-        let is_followed = reads.has_secret(start) && reads.marks_variables();
-        let made = is_followed.then(|| value.data()).flatten();
-        Ok(made.map_or(value, |data| Val::Plain(reads.marked(&data, start, false))))
+        Ok(self.marked(expr, start, value))
+    }
+
+    /// Marks the value of `expr`, which began at `start`, if it is made of a secret. The members of
+    /// a new collection have got their own marks.
+    pub(super) fn marked(&self, expr: &Expr, start: ReadCount, value: Val) -> Val {
+        let reads = self.scope.functions.secret_reads();
+        let Some(reads) = reads.filter(|reads| reads.has_secret(start) && reads.marks_variables())
+        else {
+            return value;
+        };
+        if let ExprKind::Call(base, _) = &expr.kind
+            && let ExprKind::Identifier(name) = &base.kind
+            && self.variables.get(name).is_none()
+            && builtins::makes_collection(&name.text)
+        {
+            return value;
+        }
+        (value.data()).map_or(value, |data| Val::Plain(reads.marked(&data, start, false)))
     }
 
     /// Evaluates an argument of a call, which may print it as a member of a collection.
