@@ -94,10 +94,6 @@ fn rows(flags: &Flags) -> Result<Vec<Row>> {
         row.fault.name == fault::NONE
             || (formats.contains(&row.format.name) && stories.contains(&row.story))
     });
-    // Without a journal, a cut can damage the extents of any growing file, such as a trial's journal.
-    if flags.story.is_empty() {
-        rows.retain(|row| !(row.format.needs_repair && row.story == Story::Trial));
-    }
     // Fast commits break a few disks in a thousand, although ccm flushes each change there.
     if flags.on.is_empty() {
         rows.retain(|row| row.format.name != "ext4-fast-commit");
