@@ -26,7 +26,7 @@ until_agent ccm grep -q 'undid it' agent.log
 rm /srv/motd
 until_agent /files/ccm-mini grep -qs good /srv/motd
 
-echo 'confirm_within: 6s' >>/etc/choria/ccm/agent.yaml
+echo 'confirm_within: 40s' >>/etc/choria/ccm/agent.yaml
 echo '- file: {name: /srv/motd, ensure: present, content: unconfirmed}' | manifest www/m.yaml
 touch -d '2 days' www/m.yaml
 until_agent ccm grep -q unconfirmed /srv/motd
