@@ -24,15 +24,20 @@ impl Slips {
         }
         let directory = path::resolve(&host.working_directory().unwrap_or_default(), directory);
         let above = path::parent(&directory);
+        // A folder such as /etc or /root also holds the keys of the machine.
+        let is_named = || (self.above.borrow().iter()).any(|named| folder::is_in(file, named));
+        let is_checkout = above != "/" && (path::parent(&above) != "/" || is_named());
         Some(folder::is_in(
             file,
-            if above == "/" { &directory } else { &above },
+            if is_checkout { &above } else { &directory },
         ))
     }
 
-    /// Whether all who may read the manifest may read this file of its checkout, which has `mode`.
+    /// Whether a file with `mode` is in the folder of the manifest, and has all its readers.
     pub(super) fn is_as_open_as_manifest(&self, file: &str, mode: u32, host: &dyn Host) -> bool {
-        self.is_near_manifest(file, host) == Some(true)
+        let resolve = |path| path::resolve(&host.working_directory().unwrap_or_default(), path);
+        (self.manifest.iter())
+            .any(|(_, directory)| folder::is_in(&resolve(file), &resolve(directory)))
             && (self.mode_of_manifest(host)).is_some_and(|usual| usual & 0o044 & !mode == 0)
     }
 }
