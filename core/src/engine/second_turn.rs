@@ -16,7 +16,7 @@ use super::event::Properties;
 use super::session::{Closed, Refresh};
 use super::{Event, Plan, Run, Stage, Tally, apply, commands, retire, step};
 use crate::resource::system::manifests::address;
-use crate::resource::{Planned, Ready, unwritten};
+use crate::resource::{Planned, Ready, RunCache, unwritten};
 use crate::value::NameMap;
 
 /// A resource that may need a second turn.
@@ -59,14 +59,24 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
     }
     if resource.kind.interaction.restarts {
         turns.push(Turn::Service(index, resource.clone()));
-    } else if stage.session.has_subscriber && unwritten::concerns(resource.kind) {
+    } else if stage.session.has_subscriber
+        && unwritten::concerns(resource.kind)
+        // A `control` may have meant the file for this moment only, as a placeholder.
+        && resource.common.control.is_none()
+        && !stage.session.cache.run.conflicts.borrow().may_run_once
+    {
         turns.push(Turn::Files(index, resource.clone()));
     }
 }
 
 /// Notes for each service whether it runs. Drops the resources whose files have changed already,
 /// since a later resource has the last word, and those that would ask a server.
-fn observe(turns: &mut Vec<Turn>, running: &mut NameMap<bool>, stage: &mut Stage<'_>) {
+fn observe(
+    turns: &mut Vec<Turn>,
+    running: &mut NameMap<bool>,
+    cache: &RunCache,
+    stage: &mut Stage<'_>,
+) {
     turns.retain_mut(|turn| {
         match turn {
             Turn::Service(_, service) => {
@@ -74,9 +84,9 @@ fn observe(turns: &mut Vec<Turn>, running: &mut NameMap<bool>, stage: &mut Stage
             }
             Turn::Files(_, resource) => {
                 return !unwritten::is_excused(resource, &*stage.host)
-                    && unwritten::is_in_place(resource, stage.host);
+                    && unwritten::is_in_place(resource, cache, stage.host);
             }
-            Turn::Role(role) => observe(&mut role.turns, running, stage),
+            Turn::Role(role) => observe(&mut role.turns, running, cache, stage),
             Turn::Subscriber(..) => {}
         }
         true
@@ -95,12 +105,13 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
     );
     if !due.is_empty() || retire::has_late_refresh(stage.session) {
         let mut were_running = NameMap::default();
-        observe(&mut turns, &mut were_running, stage);
+        observe(&mut turns, &mut were_running, &RunCache::default(), stage);
         stage.session.recorder.is_second_turn = true;
         let mut pass = Pass {
             due,
             were_running,
             has_refreshed: false,
+            files: RunCache::default(),
             tally,
             stage,
         };
@@ -117,6 +128,8 @@ struct Pass<'a, 's> {
     were_running: NameMap<bool>,
     /// Whether a subscriber has had its second turn.
     has_refreshed: bool,
+    /// The files that were read since the latest turn, so that many edits of one file read it once.
+    files: RunCache,
     tally: &'a mut Tally,
     stage: &'a mut Stage<'s>,
 }
@@ -141,7 +154,8 @@ impl Pass<'_, '_> {
                 self.repeat(index, &first, plan, run)
             }
             Turn::Files(index, first)
-                if self.may_repeat() && !unwritten::is_in_place(&first, self.stage.host) =>
+                if self.may_repeat()
+                    && !unwritten::is_in_place(&first, &self.files, self.stage.host) =>
             {
                 self.repeat(index, &first, plan, run)
             }
@@ -224,6 +238,7 @@ impl Pass<'_, '_> {
         run: &Run,
     ) -> ControlFlow<()> {
         let stage = &mut *self.stage;
+        self.files = RunCache::default();
         self.tally.count(event);
         stage.session.end_step(resource, index, event);
         apply::report_step(resource, event, run, stage);

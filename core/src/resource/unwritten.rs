@@ -46,13 +46,13 @@ pub(crate) fn is_in_event(event: Stored<'_>, files: &dyn Files) -> bool {
 }
 
 /// Whether a resource that was skipped would have had nothing to do.
-pub(crate) fn is_in_place(resource: &Ready, host: &mut dyn Host) -> bool {
+pub(crate) fn is_in_place(resource: &Ready, cache: &RunCache, host: &mut dyn Host) -> bool {
     let ask = Ask {
         tell: &mut |_| {},
         before: &mut |_| {},
         is_unchanged: &mut false,
         details: false,
-        cache: &RunCache::default(),
+        cache,
     };
     let options = StepOptions {
         noop: true,

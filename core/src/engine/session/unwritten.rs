@@ -8,7 +8,7 @@ use super::identity;
 use crate::engine::event::{Outcome, Properties, Record};
 use crate::engine::{Event, Plan, Stage};
 use crate::render::Permission;
-use crate::resource::{Deltas, Identity, Planned, contents, unwritten};
+use crate::resource::{Deltas, Identity, Planned, RunCache, contents, unwritten};
 
 /// Examines an event that was recorded.
 pub(in crate::engine) fn note_unwritten(
@@ -36,7 +36,7 @@ pub(in crate::engine) fn note_unwritten(
     }
     if is_skipped
         && let Ok(whole) = resource.preview(&plan.world.for_content(), &*stage.host)
-        && unwritten::is_in_place(&whole, &mut *stage.host)
+        && unwritten::is_in_place(&whole, &RunCache::default(), &mut *stage.host)
     {
         return;
     }
