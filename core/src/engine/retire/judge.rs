@@ -240,8 +240,8 @@ impl Retiring {
                     let mut missing = to.missing_variables.iter();
                     if let Some(name) = missing.find(|name| !entry.without.contains(name)) {
                         let reason = format!(
-                            "the variable {name} is missing, and no run has named it without that \
-                             variable. Set {name} for one run"
+                            "the variable {name} is missing, and may be what named it. Set {name} for \
+                             one run"
                         );
                         return to.stays(entry, self.reach.or_keep(&reason));
                     }

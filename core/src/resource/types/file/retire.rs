@@ -112,9 +112,13 @@ impl Retire for File {
         Ok(Some(whole))
     }
 
-    fn verdict(thing: &Dropped, _: &Site, _: &Finder<'_>) -> Verdict {
+    fn verdict(thing: &Dropped, _: &Site, finder: &Finder<'_>) -> Verdict {
+        let inside = || finder.host.list(&[&thing.entry.name, "/"].concat());
         match thing.entry.word(0) {
             CONTENT | BLOCK => thing.if_own(),
+            "path" if inside().is_ok_and(|names| !names.is_empty()) => {
+                Verdict::Stays("so do the files in it. Remove those that you no longer need")
+            }
             _ => Verdict::Stays(NEVER),
         }
     }
