@@ -78,6 +78,9 @@ fn list_part(file: &File, common: &Common, to: &mut DesiredState) {
 fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut DesiredState) -> Result<()> {
     tree::list(file, files, &mut |below, found| {
         let path = path::join(&[top, below]);
+        if !file.replace && found.kind != FileKind::Directory {
+            return to.exists(&path, true);
+        }
         if found.kind == FileKind::Symlink {
             let target = source_of(file, below).and_then(|link| files.read_link(&link).ok());
             return to.link(&path, &target.unwrap_or_default());

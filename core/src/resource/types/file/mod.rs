@@ -209,7 +209,7 @@ properties! {
         force: bool = false,
         /// create missing directories above the path
         parents: bool = false,
-        /// replace the content of an existing file or block
+        /// replace the content of an existing file or block, also in a copied directory
         replace: bool = true,
         /// manage only a part of the file: a marked block with the content, or the keys in values
         #[flag("into")]

@@ -34,7 +34,7 @@ use crate::value::{NameSet, Text};
 /// Maximum levels of directories.
 const DEPTH: usize = 100;
 
-/// The directories that a copy never closes.
+/// The directories that a copy never closes, nor opens for writing.
 const SYSTEM: [&str; 7] = ["/bin", "/etc", "/home", "/lib", "/sbin", "/usr", "/var"];
 
 /// The number of paths to write and to remove in a directory.
@@ -434,6 +434,13 @@ impl Walk<'_> {
             return Err(Error::invalid(text));
         }
         let attributes = self.attributes(from, &source, &path, found.as_ref())?;
+        if let Some(found) = found
+            .as_ref()
+            .filter(|it| !self.wanted.replace && !is_directory(it))
+        {
+            self.spare(path, found, attributes);
+            return Ok(());
+        }
         if let Some(ids) = self.dropped.ids_of(below)
             && self.wanted.mode.is_none()
             && ids == self.ids_of_copy(found.as_ref(), &attributes)
@@ -475,6 +482,24 @@ impl Walk<'_> {
             self.directory(Some(from), top, &format!("{below}/"), depth - 1)?;
         }
         Ok(())
+    }
+
+    /// Gives an existing file only the owner and the mode that the resource names.
+    fn spare(&mut self, path: String, found: &Stat, of_copy: Attributes) {
+        let attributes = Attributes {
+            mode: of_copy.mode.filter(|_| self.wanted.mode.is_some()),
+            ..*self.owner
+        };
+        if found.kind == FileKind::Regular
+            && let Some(operation) = self.differs(&path, found, &attributes)
+        {
+            self.steps.push(PathChange {
+                path,
+                found: Some(found.kind),
+                operation,
+                attributes,
+            });
+        }
     }
 
     fn is_copy(&self, path: &str, found: &Stat, from: &str, source: &Stat) -> Result<bool> {
@@ -522,6 +547,10 @@ impl Walk<'_> {
                     found.mode &= !self.host.masked_bits(path)?;
                 }
                 mode = privacy::unopened(mode, &found);
+                // A checkout under the umask 002 must not let others write there.
+                if SYSTEM.contains(&path) {
+                    mode &= found.mode | !0o022;
+                }
             } else if found.is_some() && source.kind == FileKind::Regular {
                 // Another owner must not get the setuid of the source.
                 let kept = privacy::in_place_of_link(path, mode & 0o1777, *self.owner, self.host);
