@@ -135,7 +135,7 @@ fn common() -> String {
 const SEE_ALSO: &str = "\nSee also [common properties](common.md).\n";
 
 const AT_ITS_TURN: &str = "
-The conditions of `control`, `goss_rules` and the values of `register_when_stable` are evaluated when \
+`goss_rules`, the conditions of `control` and the values of `register_when_stable` are evaluated when \
 the resource runs, and the rest when its manifest is loaded.
 ";
 

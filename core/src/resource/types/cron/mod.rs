@@ -58,7 +58,7 @@ properties! {
     ///             command: /usr/local/bin/backup
     /// ```
     ///
-    /// ## Where the job goes
+    /// ## Where a scheduled job goes
     ///
     /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. A name has only
     /// letters, digits, `_` and `-`. If the file has other lines, they stay, and the job is

@@ -152,7 +152,7 @@ properties! {
     ///
     /// While OpenWrt or BusyBox boots, ccm leaves a service alone until the boot has reached it.
     /// The process `ccm-after-boot` starts, stops or checks it later, and reports failures to the
-    /// system log. With systemd, a unit that is ordered after ccm's own starts after the run.
+    /// system log. With systemd, a unit ordered after ccm's unit starts when the run ends.
     ///
     /// ## Limits
     ///
