@@ -61,9 +61,8 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
         turns.push(Turn::Service(index, resource.clone()));
     } else if stage.session.has_subscriber
         && unwritten::concerns(resource.kind)
-        // A `control` may have meant the file for this moment only, as a placeholder.
-        && resource.common.control.is_none()
-        && !stage.session.cache.run.conflicts.borrow().may_run_once
+        // Such a file may be meant for this moment only, as a placeholder is.
+        && !event.may_run_once
     {
         turns.push(Turn::Files(index, resource.clone()));
     }

@@ -24,20 +24,20 @@ impl Slips {
         }
         let directory = path::resolve(&host.working_directory().unwrap_or_default(), directory);
         let above = path::parent(&directory);
-        // A folder such as /etc or /root also holds the keys of the machine.
         let is_named = || (self.above.borrow().iter()).any(|named| folder::is_in(file, named));
-        let is_checkout = above != "/" && (path::parent(&above) != "/" || is_named());
+        let is_checkout = above != "/" && (!OF_MACHINE.contains(&&*above) || is_named());
         Some(folder::is_in(
             file,
             if is_checkout { &above } else { &directory },
         ))
     }
 
-    /// Whether a file with `mode` is in the folder of the manifest, and has all its readers.
+    /// Whether a file with `mode` is near the manifest, and has all its readers.
     pub(super) fn is_as_open_as_manifest(&self, file: &str, mode: u32, host: &dyn Host) -> bool {
-        let resolve = |path| path::resolve(&host.working_directory().unwrap_or_default(), path);
-        (self.manifest.iter())
-            .any(|(_, directory)| folder::is_in(&resolve(file), &resolve(directory)))
+        self.is_near_manifest(file, host) == Some(true)
             && (self.mode_of_manifest(host)).is_some_and(|usual| usual & 0o044 & !mode == 0)
     }
 }
+
+/// The folders that may hold a site, but whose other files are the machine's own, such as its keys.
+const OF_MACHINE: [&str; 2] = ["/etc", "/root"];

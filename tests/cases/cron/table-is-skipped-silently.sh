@@ -13,7 +13,7 @@ manifest <<<'- file: [/etc/crontab: {content: "@reboot root touch /srv/table\n",
 # These are skipped on purpose.
 job 0 backup.disabled
 manifest <<<'- file: [/etc/cron.d/notes.rst: {content: "No jobs here.\n", mode: "0664"}]'; applies; rm /etc/cron.d/notes.rst
-started() { [ "$(ls /srv | xargs)" = "$1" ]; }
+started() { [ "$(cd /srv && echo *)" = "$1" ]; }
 cron -f & cron=$!
 within 20 started 'linked.cron private program staff' || fail "cron has started: $(ls /srv)"
 kill $cron; wait $cron; rm -f /run/crond.* /srv/* /etc/cron.d/*

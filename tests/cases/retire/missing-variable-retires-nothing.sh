@@ -18,7 +18,7 @@ END
 }
 stays() { there /srv/{app-shop,pump}; quietly grep -q $key ~ann/.ssh/authorized_keys; }
 by_hand() { APP=shop PLANT=north WHO=ann applies; }
-mkdir -p -m 700 ~/.ssh; echo "ssh-ed25519 $key" >~/.ssh/authorized_keys
+install -d -m 700 ~/.ssh; echo "ssh-ed25519 $key" >~/.ssh/authorized_keys
 
 site old; by_hand
 for run in 1 2; do applies; stays; reports WARN /srv/pump variable missing; done

@@ -1,5 +1,5 @@
 # A manifest of mode 0600 in /etc/ccm reads a private key of /etc, by itself and for a role.
-# Right: both new files are private. A file of the checkout that the manifest names with `..` stays public.
+# Right: both new files are private. A file beside a checkout in /srv stays public.
 mkdir -p /etc/ccm /etc/app /srv/site /srv/role
 echo '- file: [/srv/of-role: {content: "{{ Data.key }}"}]' | manifest /srv/role/r.yaml
 umask 077

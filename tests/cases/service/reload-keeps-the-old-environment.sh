@@ -7,7 +7,7 @@ app_unit 'EnvironmentFile=-/etc/app/%p.env' 'EnvironmentFile=-/etc/app/env.d/*.e
 quietly systemctl start app
 site() { printf '%s\n' "- $1" "- service: [app: {on_change: reload, subscribe: ['${2:-file#/etc/app/*}']}]" | manifest; }
 gets() { applies; within 10 runs_with "$1" || fail "the process lacks $1"; }
-reloads() { local before=$(main_pid); applies; grep -q 'app refreshed' out.txt && [ "$(main_pid)" = "$before" ] || fail "no reload, or a restart"; }
+reloads() { local before; before=$(main_pid); applies; grep -q 'app refreshed' out.txt && [ "$(main_pid)" = "$before" ] || fail "no reload, or a restart"; }
 
 site 'file: [/etc/app/app.env: {content: A=1}]'
 applies --noop m.yaml; grep -q 'have restarted' out.txt || fail "the dry run predicts no restart"

@@ -15,7 +15,7 @@ done
 unit=/lib/systemd/system/static.service; app_unit | head -n 2 >$unit
 systemctl daemon-reload
 file() { echo "- file: [/etc/systemd/system/$1.service: {source: unit}]"; }
-is_enabled() { for name; do has_text <(ls /etc/systemd/system/multi-user.target.wants | grep -x $name.service) $name.service; done; }
+is_enabled() { for name; do [ -L "/etc/systemd/system/multi-user.target.wants/$name.service" ] || fail "$name is not enabled"; done; }
 
 { file alone; echo '- service: [alone: {enable: true, ensure: unmanaged}]'; } | manifest
 applies; is_enabled alone; stable

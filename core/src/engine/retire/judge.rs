@@ -233,8 +233,8 @@ impl Retiring {
             return to.stays(entry, AFTER_FAILURE);
         } else {
             match (table.verdict)(&thing, &view.site, finder) {
-                Verdict::Retire if thing.is_needed_by_sshd(finder) => {
-                    to.stays(entry, "sshd cannot start without it");
+                Verdict::Retire if let Some(reason) = thing.need_of_program(finder) => {
+                    to.stays(entry, reason)
                 }
                 Verdict::Retire => {
                     let mut missing = to.missing_variables.iter();

@@ -26,7 +26,7 @@ pub(crate) struct RunConflicts {
     /// The manifest positions already warned about. All entries of an `each` share one position.
     warned: BTreeSet<Text>,
     /// Whether the next run may skip the current resource, or an `apply` around it.
-    pub(crate) may_run_once: bool,
+    may_run_once: bool,
     /// The resources that the next run may skip, which are not compared.
     passed_over: Vec<Listed>,
     /// The files whose content must be hidden in diffs. Filled only in a dry run with `--diff`.

@@ -157,9 +157,10 @@ impl Dropped {
         Verdict::Stays(NOT_OWN)
     }
 
-    /// Whether the thing is the main file of an installed sshd, or a symlink on the way to it.
-    pub(crate) fn is_needed_by_sshd(&self, finder: &Finder<'_>) -> bool {
-        self.found.is_whole_file && sshd::needs(&finder.real(&self.entry.name), finder.host)
+    /// Why an installed program needs the thing: it is sshd's main file, or a symlink on the way to it.
+    pub(crate) fn need_of_program(&self, finder: &Finder<'_>) -> Option<&'static str> {
+        (self.found.is_whole_file && sshd::needs(&finder.real(&self.entry.name), finder.host))
+            .then_some("sshd cannot start without it")
     }
 
     /// Whether the thing is retired after the last resource, since a login may depend on it.

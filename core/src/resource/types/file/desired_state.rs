@@ -79,6 +79,10 @@ fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut DesiredState) -
     tree::list(file, files, &mut |below, found| {
         let path = path::join(&[top, below]);
         if !file.replace && found.kind != FileKind::Directory {
+            if found.kind == FileKind::Regular {
+                let mode = file.mode.map(|_| tree::mode_of_copy(file, found));
+                to.attributes(&path, owners(file), mode);
+            }
             return to.exists(&path, true);
         }
         if found.kind == FileKind::Symlink {

@@ -438,7 +438,9 @@ impl Walk<'_> {
             .as_ref()
             .filter(|it| !self.wanted.replace && !is_directory(it))
         {
-            self.spare(path, found, attributes);
+            if (source.kind, found.kind) == (FileKind::Regular, FileKind::Regular) {
+                self.spare(path, found, attributes);
+            }
             return Ok(());
         }
         if let Some(ids) = self.dropped.ids_of(below)
@@ -490,9 +492,7 @@ impl Walk<'_> {
             mode: of_copy.mode.filter(|_| self.wanted.mode.is_some()),
             ..*self.owner
         };
-        if found.kind == FileKind::Regular
-            && let Some(operation) = self.differs(&path, found, &attributes)
-        {
+        if let Some(operation) = self.differs(&path, found, &attributes) {
             self.steps.push(PathChange {
                 path,
                 found: Some(found.kind),
