@@ -173,10 +173,12 @@ impl Release {
         let source = self.source()?;
         let mut cargo = shell::cargo();
         cargo.args(["build", "--quiet", "--locked", "--package", "ccm"]);
-        shell::run(cargo.args(["--target-dir", "target"]).current_dir(&source))?;
+        // The releases have most of their dependencies in common.
+        let built = source.with_file_name("target");
+        shell::run(cargo.arg("--target-dir").arg(&built).current_dir(&source))?;
         let folder = shell::tools();
         fs::create_dir_all(&folder)?;
-        fs::copy(source.join("target/debug/ccm"), folder.join(self.commit))?;
+        fs::copy(built.join("debug/ccm"), folder.join(self.commit))?;
         Ok(symlink(self.commit, folder.join(self.program))?)
     }
 
