@@ -171,11 +171,16 @@ impl Release {
             return Ok(());
         }
         let source = self.source()?;
-        let mut cargo = shell::cargo();
-        cargo.args(["build", "--quiet", "--locked", "--package", "ccm"]);
-        // The releases have most of their dependencies in common.
+        // The releases share the builds of their dependencies. Their own packages are cleaned, since
+        // cargo would take those of a later release with the same version for up to date.
         let built = source.with_file_name("target");
-        shell::run(cargo.arg("--target-dir").arg(&built).current_dir(&source))?;
+        for arguments in [["clean", "--workspace"], ["build", "--package=ccm"]] {
+            let mut cargo = shell::cargo();
+            cargo
+                .args(arguments)
+                .args(["--quiet", "--locked", "--target-dir"]);
+            shell::run(cargo.arg(&built).current_dir(&source))?;
+        }
         let folder = shell::tools();
         fs::create_dir_all(&folder)?;
         fs::copy(built.join("debug/ccm"), folder.join(self.commit))?;
