@@ -111,7 +111,7 @@ impl Uses {
             let reads = match (trusts, effect.is_trusted) {
                 (false, _) => effect.reads,
                 (true, false) => effect.reads | effect.reads_later,
-                (true, true) => followed,
+                (true, true) => effect.reads | followed,
             };
             if reads != 0 {
                 read |= reads;
