@@ -25,6 +25,7 @@ find lib/systemd/system-generators ! -type d ! -name netplan ! -name '*fstab*' -
 # The kernel has NVMe built in, but qemu cannot save a machine with such a disk.
 mkdir -p initramfs/dev initramfs/root
 cp "$(command -v busybox)" "$here/init" initramfs
+"$here/../../../cases/lib/copy-libraries.sh" initramfs/busybox initramfs
 find lib/modules -name 'virtio*.ko' -exec cp -t initramfs {} +
 (cd initramfs && find . | busybox cpio -o -H newc) >"$2"
 rm -r initramfs
