@@ -103,7 +103,7 @@ file /root/login.creds undone undone undone jwt
 file /etc/resolv.conf undone undone undone dns
 file /etc/passwd undone undone undone
 file $STATE/bundles/NAME kept undone undone
-file $STATE/bundles/NAME@run kept kept kept
+file $STATE/bundles/NAME@run undone undone undone
 file CACHE/.ccm-source kept undone undone
 file $STATE/source/trial kept undone undone
 for path in $STATE/source/paused CACHE.undone CACHE/manifest.yaml; do row "$path garbled" usual undone "$(writes $path '[non: sense')"; done
