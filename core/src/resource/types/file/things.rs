@@ -75,15 +75,14 @@ fn list_tree(file: &File, top: &str, files: Option<&dyn Files>, to: &mut Things)
         tree::list(file, files, &mut |below, found| {
             let path = format!("{top}/{below}");
             to.has(Noun::Path, &path);
-            // Each second mark says that the old content goes.
-            let count = 1 + usize::from(file.replace);
-            if found.kind == FileKind::Symlink {
-                to.mark(&path, &[Mark::Link, Mark::Replaces][..count]);
-            } else if found.kind == FileKind::Regular {
-                to.mark(&path, &[Mark::File, Mark::Covers][..count]);
-            } else {
-                to.mark(&path, &[Mark::Directory]);
-            }
+            let marks: &[Mark] = match (found.kind, file.replace) {
+                (FileKind::Symlink, true) => &[Mark::Link, Mark::Replaces],
+                (FileKind::Symlink, false) => &[Mark::Link],
+                (FileKind::Regular, true) => &[Mark::File, Mark::Covers],
+                (FileKind::Regular, false) => &[Mark::File],
+                (FileKind::Directory | FileKind::Special(_), _) => &[Mark::Directory],
+            };
+            to.mark(&path, marks);
         })
     });
     if !matches!(listed, Some(Ok(()))) {
