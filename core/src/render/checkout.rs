@@ -1,4 +1,4 @@
-//! Tells a private file from one that only has the umask of its manifest's checkout.
+//! Decides whether a file is private on purpose, or only because of its checkout's umask.
 
 use super::Slips;
 use crate::host::{FileKind, Host};

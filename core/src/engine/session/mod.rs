@@ -95,7 +95,7 @@ pub struct Session {
     late: late::LateChanges,
     /// The resources and roles of the current manifest that may need a second turn.
     pub(super) turns: Vec<Turn>,
-    /// Whether a subscriber of any manifest has had its turn.
+    /// Whether any subscriber has already run, in any manifest.
     pub(super) has_subscriber: bool,
     edits: edits::Edits,
     exceptions: edits::Exceptions,

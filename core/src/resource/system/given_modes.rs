@@ -36,8 +36,8 @@ pub(crate) fn is_as_given(path: &str, found: u32, cache: &RunCache, host: &dyn H
     })
 }
 
-/// Whether a `file` without content or `control` has had its turn at `path`, and so has created it
-/// if it was missing. A `file` of another manifest counts only if its mode is private.
+/// Whether an earlier `file` without content or `control` would create `path` empty. A `file` of
+/// another manifest counts only if its mode is private.
 pub(crate) fn is_created_empty(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
     any(path, cache, host, &|manifest, given, below| {
         let manifests = cache.run.manifests.borrow();

@@ -2,8 +2,8 @@
 //! unknown escape or an open quote.
 //!
 //! A value with double quotes of its own is in git's syntax already, and gets no further ones. But
-//! if git would cut or reject it, or would drop quotes that it has no use for, the value is plain
-//! text, and git gets each of its characters.
+//! the value is escaped as plain text if git would cut it or reject it, or if its quotes are not
+//! meant for git.
 
 use alloc::borrow::Cow;
 use alloc::format;
