@@ -112,7 +112,7 @@ fn push(apply: &Command) -> SubCommandInfo {
     let flags = flags.filter(|flag| is_shared(flag)).map(copy);
     let command = Command {
         name: "push",
-        description: "Composes for every machine, and applies each manifest there, over ssh.",
+        description: "Composes each machine's manifest, and applies it there over ssh.",
         flags: flags.collect::<Vec<_>>().leak(),
         ..Command::default()
     };

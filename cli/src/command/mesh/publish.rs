@@ -20,7 +20,7 @@ use crate::console::problem;
 use crate::exit;
 use crate::flag::{bucket_name, whole_number};
 
-/// Composes for every machine, checks the manifests, and stores them in an object bucket of a NATS
+/// Composes and checks each machine's manifest, and stores it in an object bucket of a NATS
 /// server. With --batch or --wait it follows the reports of the machines, and exits 1 if too many
 /// fail. Run it again to resume.
 #[derive(FromArgs, ArgsInfo)]

@@ -117,8 +117,8 @@ properties! {
     /// A new file belongs to the user who runs ccm. In a home such as /home/ann, it belongs to
     /// ann instead. It has the mode 0644, unless it is private.
     ///
-    /// The directories that `parents` creates get the same `owner` and `group`, and the mode
-    /// 0755. A directory's own `mode` limits that, so a private directory gets private parents.
+    /// The directories that `parents` creates get the resource's `owner` and `group`, and the
+    /// mode 0755. A directory resource's `mode` limits that, so a private one gets private parents.
     /// Existing parents do not change. A new directory without `mode` inherits setgid, as with
     /// mkdir.
     ///
