@@ -8,7 +8,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail, ensure};
 
-use super::{sizes, smoke};
+use super::{sizes, smoke, zig};
 use crate::Outcome;
 use crate::support::{compilers, needs, shell};
 
@@ -30,7 +30,7 @@ pub struct Flags {
 pub fn run(flags: Flags) -> Outcome {
     let version = flags.version.strip_prefix('v').unwrap_or(&flags.version);
     check(version, &super::version()?, &changelog()?)?;
-    compilers::check()?;
+    compilers::check(zig::command)?;
     let mut git = Command::new("git");
     git.args(["status", "--porcelain"])
         .current_dir(shell::root());

@@ -21,7 +21,7 @@ pub fn output(arguments: &[&str]) -> Result<String> {
 }
 
 /// A command whose search path has zig and `cargo-zigbuild`.
-fn command(program: &str) -> Result<Command> {
+pub(super) fn command(program: &str) -> Result<Command> {
     let mut command = Command::new(program);
     let has_zig = works("python3", &["-m", "ziglang", "version"]) || works("zig", &["version"]);
     if !has_zig || !works("cargo-zigbuild", &["--version"]) {

@@ -18,9 +18,10 @@ const COMPILERS: [(&str, &str, &[&str]); 3] = [
     ("zigbuild", "cargo-zigbuild", &["--version"]),
 ];
 
-pub fn check() -> Outcome {
+/// Compares each compiler with its pinned version. `command` finds a program as the builds do.
+pub fn check(command: fn(&str) -> Result<Command>) -> Outcome {
     for (key, program, arguments) in COMPILERS {
-        let printed = shell::output(Command::new(program).args(arguments));
+        let printed = shell::output(command(program)?.args(arguments));
         compare(key, &printed.unwrap_or_else(|_| "none".to_owned()), PINNED)?;
     }
     Ok(())
