@@ -9,7 +9,6 @@ use std::sync::OnceLock;
 use ccm_core::engine::{Session, retire};
 use ccm_core::error::{Error, Lint, Severity};
 use ccm_core::host::Processes;
-use ccm_core::span::Source;
 use ccm_core::value::{Map, Misleading, NameSet, Shape, Value};
 use ccm_platform::facts::Family;
 use ccm_platform::{Linux, root};
@@ -37,12 +36,9 @@ pub(super) fn track_environ(environ: Map, with_references: &NameSet, not_utf8: &
     environ.with_misleading(all, None)
 }
 
-/// Returns the same variables. If the `manifest` may retire things, `retire` learns which of them are
-/// read, and which of those that an earlier run had.
-pub(super) fn track_variables(environ: Map, manifest: &Source, host: &Linux) -> Map {
-    if !retire::may_retire(manifest) {
-        return environ;
-    }
+/// Returns the same variables. `retire` learns which of them are read, also among those that only an
+/// earlier run had.
+pub(super) fn track_variables(environ: Map, host: &Linux) -> Map {
     let mut names: NameSet = environ.iter().map(|(name, _)| name.clone()).collect();
     (retire::recorded_variables(host).iter()).for_each(|name| names.add(name));
     let mut all = Vec::new();
@@ -103,11 +99,8 @@ pub(super) fn own_facts(facts: &Map) -> NameSet {
     own.map(|(key, _)| key.clone()).collect()
 }
 
-/// The [`own_facts`] of an earlier run that are missing now, if the `manifest` may need to know.
-pub(super) fn vanished_facts(facts: &Map, manifest: &Source, host: &Linux) -> Vec<String> {
-    if !retire::may_retire(manifest) {
-        return Vec::new();
-    }
+/// The [`own_facts`] of an earlier run that are missing now.
+pub(super) fn vanished_facts(facts: &Map, host: &Linux) -> Vec<String> {
     let (mut recorded, own) = (retire::recorded_facts(host), own_facts(facts));
     recorded.retain(|name| !own.contains(name));
     recorded

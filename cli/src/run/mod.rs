@@ -182,11 +182,18 @@ impl<'a> Setup<'a> {
         parts::require_for_manifest(loaded, &self.host)?;
         let options = &self.options;
         let (facts, supplied) = inputs::facts_and_supplied(options, &self.host, self.console)?;
-        let vanished = misleading::vanished_facts(&facts, &loaded.source, &self.host);
+        let may_retire = retire::may_retire(&loaded.source);
+        let vanished = match may_retire {
+            true => misleading::vanished_facts(&facts, &self.host),
+            false => Vec::new(),
+        };
         let node = options.node.as_deref();
         let facts = misleading::track_facts(facts, &supplied, &vanished, node, &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
-        let environ = misleading::track_variables(environ, &loaded.source, &self.host);
+        let environ = match may_retire {
+            true => misleading::track_variables(environ, &self.host),
+            false => environ,
+        };
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
         let secrets = data.len();
@@ -488,11 +495,7 @@ impl<'a> Setup<'a> {
         session: &mut Session,
     ) -> Result<(Run, Plan, Option<RunLock>)> {
         let run = self.run(loaded)?;
-        if let Some(facts) = run
-            .facts
-            .as_map()
-            .filter(|_| retire::may_retire(&loaded.source))
-        {
+        if let Some(facts) = run.facts.as_map() {
             session.set_own_facts(misleading::own_facts(facts));
             if let Some(origin) = loader.mesh_origin.borrow().clone() {
                 session.set_mesh_origin(origin);

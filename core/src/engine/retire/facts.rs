@@ -22,7 +22,7 @@ use crate::span::Source;
 use crate::value::NameSet;
 
 /// Whether a top manifest may have the key `retire`, or is that of a mesh. Only then does a run need
-/// [`Session::set_own_facts`] and [`recorded_facts`].
+/// [`recorded_facts`] and [`recorded_variables`].
 #[must_use]
 pub fn may_retire(manifest: &Source) -> bool {
     need!("retire", false);

@@ -3,8 +3,9 @@
 use alloc::string::String;
 
 use super::keep::with_clean_paths;
+use super::may_retire;
 use crate::manifest::{Document, Retire, Unknown};
-use crate::parts::{ForRetire, RETIRES};
+use crate::parts::ForRetire;
 use crate::resource::Ready;
 use crate::resource::retire::{Claim, Entry, Listed, MESH, endings};
 use crate::resource::things::{Ending, Noun};
@@ -24,7 +25,7 @@ impl Reach {
     pub(in crate::engine) fn between(old: &Source, new: &Source) -> ForRetire<Self> {
         let key = |source| Document::read(source, Unknown::Warn).ok()?.retire.take();
         let mut reach = ForRetire::default();
-        if RETIRES {
+        if may_retire(new) {
             reach.set(Self {
                 key: key(new)
                     .filter(|new| key(old).is_some_and(|old| old.site == new.site))
