@@ -183,16 +183,18 @@ impl<'a> Setup<'a> {
         let options = &self.options;
         let (facts, supplied) = inputs::facts_and_supplied(options, &self.host, self.console)?;
         let may_retire = retire::may_retire(&loaded.source);
-        let vanished = match may_retire {
-            true => misleading::vanished_facts(&facts, &self.host),
-            false => Vec::new(),
+        let vanished = if may_retire {
+            misleading::vanished_facts(&facts, &self.host)
+        } else {
+            Vec::new()
         };
         let node = options.node.as_deref();
         let facts = misleading::track_facts(facts, &supplied, &vanished, node, &self.host);
         let environ = outside(|| inputs::environ(options.read_env, self.console))?;
-        let environ = match may_retire {
-            true => misleading::track_variables(environ, &self.host),
-            false => environ,
+        let environ = if may_retire {
+            misleading::track_variables(environ, &self.host)
+        } else {
+            environ
         };
         let (host, console) = (&self.host, self.console);
         let mut data = secrets::load_all(loaded, host, console)?;
