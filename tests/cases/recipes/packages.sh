@@ -19,7 +19,7 @@ follow
 changed_only
 
 # The mirror has replaced the version that the lists know.
-recipe cookbook 'Install a list of packages'
+recipe cookbook 'Install packages from a list'
 rm /srv/main/curl_*; build main curl 2; index main
 follow
 packages_are 'curl 2' 'editor 1' 'kernel 1' 'less 1' 'orphan 1'
@@ -67,14 +67,14 @@ changed_only 'removed /etc/apt/sources.list.d/old.list' 'added /var/lib/ccm' "${
 rm /etc/apt/sources.list.d/old.list
 
 unplug
-for heading in 'Install a list of packages' 'Upgrade everything, and reboot if needed'; do
+for heading in 'Install packages from a list' 'Upgrade everything, and reboot if needed'; do
     recipe cookbook "$heading"
     watch
     ends 4 ccm apply m.yaml
     changed_only 'added /var/lib/ccm?(/stale-package-lists)' "${APT_FILES[@]}"
 done
 
-recipe cookbook 'Install a list of packages'
+recipe cookbook 'Install packages from a list'
 quietly dpkg -i /srv/main/curl_*
 follow
 changed_only
