@@ -36,6 +36,10 @@ impl Retire {
         };
         need!("retire");
         let (node, place) = (&entry.value, source.at(entry.span));
+        // A run prepares for the key before it parses the manifest: see `may_retire`.
+        if !source.text().contains(KEY) {
+            return Err(Error::invalid("write the key `retire` without escapes").at(place));
+        }
         let entries = map(node, &"`retire`, as in `retire: {site: NAME}`,", source)?;
         // A misspelt `keep` would remove things, so no setting makes that a warning.
         let (keys, whose) = (["site", "keep", "adopt"], "section retire");

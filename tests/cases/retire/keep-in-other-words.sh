@@ -4,19 +4,22 @@
 need ssh-keygen
 for name in bob kept root; do quietly ssh-keygen -t ed25519 -N '' -f $name; done
 install -D -m 600 root.pub /root/.ssh/authorized_keys
-mkdir /srv/real; ln -s real /srv/link; touch /srv/lines
+mkdir /srv/real; ln -s real /srv/link; touch /srv/{lines,shared,other}
 revision <<END
 $(files a b link/one real/two link/three dropped)
 - file: [/srv/whole: {content: "on\n"}]
 - user: [bob: {authorized_keys: [$(cat bob.pub)]}]
 - line:
     - slashes: {path: /srv//lines, line: mine}
+    - shared: {path: /srv/shared, line: mine}
+    - other: {path: /srv/other, line: mine}
     - inner: {path: /srv/whole, line: "on"}
     - key: {path: /home/bob/.ssh/authorized_keys, line: $(cat kept.pub)}
 END
 applies
-revision 'keep: ["file#/srv//a", "file#/srv/b/", "file#/srv/real/one", "file#/srv/link/tw*", "line#/srv//lines", "line#inner", "line#key"]' <<<"$(files new)"
+revision 'keep: ["file#/srv//a", "file#/srv/b/", "file#/srv/real/one", "file#/srv/link/tw*", "line#/srv//lines", "file#/srv/shared", "line#inner", "line#key"]' <<<"$(files new)"
 for _ in 1 2; do
     applies; there /srv/{a,b,real/one,real/two,whole}; gone /srv/{dropped,real/three}; has_text /srv/lines mine
+    has_text /srv/shared mine; has_text /srv/other ''
     has_text /home/bob/.ssh/authorized_keys "$(cat kept.pub)"
 done

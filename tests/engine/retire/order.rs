@@ -170,6 +170,14 @@ fn a_wrong_key_is_refused() {
 }
 
 #[test]
+fn a_key_with_escapes_is_refused() {
+    let top = format!(r#"ccm: {{"\x72etire": {{site: a}}, resources: [{{{OLD}}}]}}"#);
+    let outcome = Case::new(&[("m.yaml", &top)]).run(Mode::default(), &mut host());
+    let error = outcome.err().unwrap().to_string();
+    assert!(error.contains("without escapes"), "{error}");
+}
+
+#[test]
 fn a_role_cannot_have_the_key() {
     let role = format!("ccm: {{retire: {{site: a}}, resources: [{{{OLD}}}]}}");
     let top = format!("ccm: {{resources: [{{{ROLE}}}]}}");
@@ -185,12 +193,14 @@ fn since_says_what_is_retired_and_what_stays() {
         "file: [/srv/a: {content: x}, /srv/b: {ensure: directory}, /srv/kept: {content: x}]",
         "group: [staff: {members: [ann]}]",
         "service: [ssh: {}]",
+        "file: [/srv/found: {content: x}]",
+        "line: [port: {path: /srv/shared, line: x}]",
     ];
-    let key = Some("{site: lora, keep: ['file#/srv/kept']}");
+    let key = "{site: lora, keep: ['file#/srv/kept', 'file#/srv/shared'], adopt: ['file#/srv/f*']}";
     let cases = [
         revision(&old).case(),
         Revision {
-            key,
+            key: Some(key),
             ..revision(&[NEW])
         }
         .case(),
@@ -214,6 +224,7 @@ fn since_says_what_is_retired_and_what_stays() {
             "the directory is no longer managed, and stays".into(),
             format!("a membership {retired}; the group is no longer managed, and stays"),
             "the service is no longer managed, and stays".into(),
+            "the file is no longer managed, and is retired".into(),
         ]
     );
 }

@@ -10,11 +10,17 @@ use crate::resource::retire::{Finder, Table};
 use crate::resource::things::path_key;
 use crate::resource::{RunCache, Type};
 
-/// The key with a clean form of each path in its patterns, as the record has it.
+/// The key with its patterns also as the record has the things: with clean paths, and with the lines
+/// of each kept file.
 pub(super) fn with_clean_paths(mut key: Retire) -> Retire {
     for patterns in [&mut key.keep, &mut key.adopt] {
         patterns.extend(respelt(patterns, &path_key));
     }
+    // Not for `adopt`: a line that the site has only found or replaced would go with it.
+    let files = key.keep.iter().filter_map(|it| it.strip_prefix("file#"));
+    let paths = files.filter(|name| name.starts_with(['/', '*']));
+    let lines: Vec<String> = paths.map(|path| ["line#", path].concat()).collect();
+    key.keep.extend(lines);
     key
 }
 

@@ -274,7 +274,7 @@ pub(crate) fn endings(
     is_recorded: &dyn Fn(&Listed<'_>) -> bool,
 ) -> impl Fn(Noun) -> Ending + use<> {
     let (mut is_first_retired, mut is_any_retired) = (None, false);
-    let mut is_kept = mark(&resource.id()) == Some(false);
+    let mut marks = [mark(&resource.id()), None];
     Lister::list(
         resource,
         Detail::All,
@@ -284,14 +284,17 @@ pub(crate) fn endings(
             let is_retired =
                 matches!(thing.claim, Claim::Always | Claim::IfCreated) && is_recorded(&thing);
             if is_first_retired.is_none() {
-                is_kept |= mark(&[thing.kind, "#", thing.name].concat()) == Some(false);
+                marks[1] = mark(&[thing.kind, "#", thing.name].concat());
             }
             is_first_retired.get_or_insert(is_retired);
             is_any_retired |= is_retired;
         },
     );
     move |noun| match noun {
-        _ if is_kept => Ending::Kept,
+        _ if marks.contains(&Some(false)) => Ending::Kept,
+        Noun::The(_) if is_first_retired == Some(true) && marks.contains(&Some(true)) => {
+            Ending::Adopted
+        }
         Noun::The(_) if is_first_retired == Some(true) => Ending::Retired,
         Noun::A(_) if is_any_retired => Ending::Retired,
         Noun::The(_) | Noun::A(_) | Noun::Path | Noun::Unknown => Ending::Stays,

@@ -229,19 +229,19 @@ impl<'a> Comparison<'a> {
 
 /// Says what becomes of dropped things.
 fn message(things: &[&Thing]) -> Option<String> {
-    let (retired, staying): (Vec<&Thing>, _) = things
-        .iter()
-        .partition(|thing| thing.ending == Ending::Retired);
-    let retired = clause(
-        &retired,
-        [
-            "is retired where the site has created it",
-            "are retired where the site has created them",
-        ],
-    );
-    let clauses = retired
-        .into_iter()
-        .chain(clause(&staying, ["stays", "stay"]));
+    let where_own = [
+        "is retired where the site has created it",
+        "are retired where the site has created them",
+    ];
+    let endings = [
+        (Ending::Adopted, ["is retired", "are retired"]),
+        (Ending::Retired, where_own),
+        (Ending::Stays, ["stays", "stay"]),
+    ];
+    let clauses = endings.into_iter().filter_map(|(ending, ends)| {
+        let alike = things.iter().copied().filter(|it| it.ending == ending);
+        clause(&alike.collect::<Vec<_>>(), ends)
+    });
     clauses.reduce(|first, second| first + "; " + &second)
 }
 

@@ -64,6 +64,8 @@ pub(crate) enum Ending {
     Stays,
     /// The thing is retired where it is the site's own.
     Retired,
+    /// The thing is retired, as `retire.adopt` asks.
+    Adopted,
     /// The thing stays, as `retire.keep` asks.
     Kept,
 }
