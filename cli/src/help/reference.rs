@@ -70,8 +70,8 @@ fn mark(kind: &Type, property: &str) -> &'static str {
 /// Explains the [`mark`], if a property of the type has it.
 pub(super) fn legend(kind: &Type) -> &'static str {
     if kind.own().any(|row| kind.is_deferred(row.name)) {
-        "\nA property with * is evaluated when the resource runs, as `control` is, and\n\
-         any other when its manifest is loaded.\n"
+        "\nTemplates are filled in when the manifest is loaded. Those in `control`, and in a\n\
+         property with *, wait until the resource runs.\n"
     } else {
         ""
     }
