@@ -72,7 +72,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/bundles/",
-        "the last version and run of each bundle, and the addresses that must stay signed",
+        "the last version and run of each bundle, and the addresses that must deliver signed ones",
     ),
     (
         "/var/lib/ccm/journal/",
@@ -80,7 +80,8 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "/var/lib/ccm/pending",
-        "refreshes that a run did not get to; the next one does them. Also the reboots that a manifest waits for, and their count",
+        "restarts, reloads and commands that `subscribe` has left for the next run. \
+         Also awaited reboots, and their count",
     ),
     (
         "/var/lib/ccm/sites",
@@ -98,7 +99,7 @@ const FILES: &[(&str, &str)] = &[
     ("/var/lib/ccm/ccm-for-boot.d/", FOR_BOOT),
     (
         "/var/lib/ccm/displaced-*/",
-        "files that were edited during a trial, and that this script has replaced",
+        "files edited during a trial, which the undo script replaced at boot",
     ),
     ("/var/lib/ccm/answers/", RECORDS),
     ("/var/lib/ccm/archives", RECORDS),
@@ -181,7 +182,8 @@ const KEPT: &str = "what OpenWrt's `sysupgrade` keeps for ccm";
 pub(super) const FILES_OF_USERS: &str = "\
 These are the paths for root. Other users have `$XDG_CONFIG_HOME/choria/ccm` (`~/.config/choria/ccm`) besides \
 `/etc/choria/ccm`, `$XDG_STATE_HOME/ccm` (`~/.local/state/ccm`) instead of `/var/lib/ccm`, and `$XDG_RUNTIME_DIR` \
-instead of `/run`. A file in the configuration or in the working directory is only used if no other user can write it.";
+instead of `/run`. ccm uses a file in the configuration or working directory only if no other \
+user can write it.";
 
 /// The keys of `agent.yaml`, each with its meaning and its default.
 pub(super) fn agent_keys() -> impl Iterator<Item = (&'static str, String)> {
@@ -244,11 +246,11 @@ fn configuration() -> String {
     let manifest: String = manifest.map(|(key, about)| item(&key, &about)).collect();
     let agent: String = agent_keys().map(|(key, about)| item(key, &about)).collect();
     format!(
-        "An unknown key is an error, except those at the top that begin with `x-`.\n\n\
+        "Unknown keys are errors, except top-level keys that begin with `x-`.\n\n\
          ## A manifest\n\n{manifest}\n\
          The keys of resources are on the pages of their [types](README.md).\n\n\
-         ## The agent\n\n`/etc/choria/ccm/agent.yaml`, or the file of `--config`. [agent.md](../fleet/agent.md) explains how the \
-         keys work together.\n\n{agent}\n\
+         ## The agent\n\nThese keys go in `/etc/choria/ccm/agent.yaml`, or the `--config` file. \
+         [agent.md](../fleet/agent.md) explains how they work together.\n\n{agent}\n\
          ## Other files\n\nSee [policy.yaml](../fleet/bundles.md#require-signatures), [undo.yaml](../undo.md#the-journal) and \
          the [NATS context](../fleet/nats.md#which-server).\n"
     )

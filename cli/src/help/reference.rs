@@ -135,15 +135,16 @@ fn common() -> String {
 const SEE_ALSO: &str = "\nSee also [common properties](common.md).\n";
 
 const AT_ITS_TURN: &str = "
-`goss_rules`, the conditions of `control` and the values of `register_when_stable` are evaluated when \
-the resource runs, and the rest when its manifest is loaded.
+These properties are evaluated when the manifest is loaded. Only `goss_rules`, `control` and the \
+values of `register_when_stable` wait until the resource runs.
 ";
 
 const REFERENCES: &str = "
 ## Dependencies between resources
 
-Any resource can have `require`. `exec` and `service` also have `subscribe`. A resource that `control` skips still meets a `require`. \
-A subscription to a path also follows [the edits of that path](roles.md#edits-of-a-path). \
+Only `exec` and `service` have `subscribe`. A resource that `control` skips still satisfies \
+a `require`. Subscribing to a path also covers \
+[other resources' edits of it](roles.md#edits-of-a-path). \
 [Names](roles.md#names-in-require-and-subscribe) says which resources a name or wildcard means.
 ";
 

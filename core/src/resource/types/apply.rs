@@ -25,10 +25,11 @@ properties! {
     ///
     /// ## The child manifest
     ///
-    /// The name is anything that `ccm apply` takes, such as a folder or an address. A path is
-    /// relative to this manifest. The child manifest declares its parameters in its `data`. It
-    /// inherits `fail_on_error`, unless it sets that key itself. See also
-    /// docs/reference/roles.md.
+    /// The resource's name is the manifest to apply: a folder, an address, or anything else
+    /// that `ccm apply` takes. A path is relative to this manifest.
+    ///
+    /// The child declares its parameters in its `data`. It inherits `fail_on_error`, unless it
+    /// sets that key itself. See also docs/reference/roles.md.
     pub(crate) struct Apply {
         /// always present
         ensure: Ensure = Ensure::Present,

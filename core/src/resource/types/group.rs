@@ -37,9 +37,9 @@ properties! {
     ///
     /// ## Numbers
     ///
-    /// If you install a system again and keep /home, a new primary group gets the `gid` that its
-    /// users' homes have. Those users must be in the same run, their homes must share one `gid`,
-    /// and that number must be free. ccm warns if a home's dotfiles have another `gid`.
+    /// If you reinstall a system and keep /home, a new primary group takes the `gid` of its
+    /// users' homes. The same run must manage those users, and their homes must share one free
+    /// `gid`. ccm warns if a home's dotfiles have another `gid`.
     ///
     /// Other groups are numbered in the order of their creation. So give `gid` to a group that
     /// owns shared files, and list it first.

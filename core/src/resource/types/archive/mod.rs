@@ -55,7 +55,7 @@ properties! {
     ///
     /// ## Formats
     ///
-    /// ccm stores the download at the resource's name. It can unzip a file or extract a tarball,
+    /// The resource's name is the download's path. ccm can unzip a file or extract a tarball,
     /// and recognises both by content. It reads gzip, xz, zstd and bzip2; `ccm-mini` lacks the
     /// last two. A single file such as `tool.gz` is unpacked as `tool`.
     ///
@@ -67,17 +67,18 @@ properties! {
     /// - There is no `creates`, and none of the archive's files exists.
     /// - `checksum` has changed.
     /// - There is no `checksum`, and the address or the local file has changed.
-    /// - Another archive has replaced its program.
+    /// - Another archive has overwritten its main file: `creates`, or else its largest
+    ///   executable.
     ///
     /// No old file is removed, and existing directories keep their owner and mode.
     ///
-    /// If `cleanup` removes the archive, let `creates` name a path with the version. Otherwise
-    /// only ccm's state knows the version, and an A/B update can lose that state.
+    /// If `cleanup` removes the archive, put the version into the `creates` path. Otherwise
+    /// only ccm's state directory records it, which an A/B update can lose.
     ///
     /// ## A new owner
     ///
-    /// If you change `owner` or `group`, the unpacked files that had the old one get the new one.
-    /// A directory of root stays root's if it has other files too, or belongs to the system.
+    /// If you change `owner` or `group`, unpacked files that had the old one get the new one.
+    /// Root keeps its system directories, and any that also hold files from elsewhere.
     ///
     /// After `cleanup`, ccm no longer knows the files, so changing `owner` fails. First give them
     /// the new owner, with a `file` that has `recurse`.
@@ -86,12 +87,11 @@ properties! {
     ///
     /// - Nothing is unpacked if a member is a device, has setuid or setgid, or links out of the
     ///   directory. Links to installed programs are accepted.
-    /// - The content may have 256 MiB or 100 times the archive's size, whichever is more.
-    ///   `max_size` does not raise that limit. Unpack a nearly empty disk image with `exec`.
+    /// - An archive may unpack to 256 MiB or 100 times its size, whichever is more. `max_size`
+    ///   does not raise that limit. Unpack a nearly empty disk image with `exec`.
     /// - xz and zstd usually need 8 MiB of memory, and 64 MiB after `xz -9`. More than 128 MiB
     ///   is refused.
-    /// - ccm remembers the last 500 archives that it has unpacked. For any other, a new `url`
-    ///   alone changes nothing.
+    /// - ccm notices a changed `url` only for the last 500 archives that it has unpacked.
     /// - If a `file` purges a directory below `extract_parent`, it removes the unpacked files
     ///   there, with a warning. They stay if `creates` is among them, or if `keep` names them.
     pub(crate) struct Archive {

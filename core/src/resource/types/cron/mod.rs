@@ -60,31 +60,32 @@ properties! {
     ///
     /// ## Where a scheduled job goes
     ///
-    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. A name has only
-    /// letters, digits, `_` and `-`. If the file has other lines, they stay, and the job is
-    /// marked with `# ccm NAME`.
+    /// The job goes to /etc/cron.d/NAME, or with BusyBox to the user's crontab. NAME, the
+    /// resource's name, may have only letters, digits, `_` and `-`. If the file has other
+    /// lines, they stay, and the job is marked with `# ccm NAME`.
     ///
     /// ccm takes over an existing job in two cases:
     ///
-    /// - It is the only line of /etc/cron.d/NAME. Before ccm replaces a command that it has not
-    ///   written, it warns, and saves the file in /var/lib/ccm/backups.
+    /// - It is the only line of /etc/cron.d/NAME. Before replacing somebody else's command, ccm
+    ///   warns and saves the file in /var/lib/ccm/backups.
     /// - With BusyBox, it has the same schedule and command.
     ///
-    /// ccm edits no other crontab, but warns if one has the same job. If the command has a
-    /// secret, a file that all users could read gets the mode 0600.
+    /// ccm edits no other crontab, but warns if one has the same job.
     ///
-    /// ccm does not start the daemon. On OpenWrt, add a `service` for cron after the first job.
+    /// If the command contains a secret, ccm changes a world-readable cron file to mode 0600.
+    ///
+    /// ccm does not start cron. On OpenWrt, add a `service` for it after the first job.
     ///
     /// ## Programs
     ///
     /// cron searches only /usr/bin and /bin, except with BusyBox. So if the command names a
-    /// program of /usr/sbin, /sbin, /usr/local/bin or /usr/local/sbin, ccm adds these folders to
-    /// `PATH` in the job's line. A `PATH` above the job in its file stays as it is.
+    /// program of /usr/sbin, /sbin, /usr/local/bin or /usr/local/sbin, ccm adds these folders
+    /// to `PATH` in the job's line. A `PATH` set above the job stays unchanged.
     ///
     /// ## Limits
     ///
     /// - A script that the job calls must set its own `PATH`.
-    /// - Install a program's package before its job, or only the next run extends `PATH`.
+    /// - List a program's package before its job, or `PATH` is extended one run late.
     /// - Only with BusyBox can jobs of several users share a name.
     /// - ccm refuses a command of more than 998 bytes for Debian's cron, and `@reboot` for most
     ///   builds of BusyBox.

@@ -81,8 +81,8 @@ properties! {
     /// ## Working directory
     ///
     /// The command, its guards (`onlyif`, `unless`) and its `undo` run in `cwd`, by default
-    /// `/`. A relative `cwd` starts where ccm was called. In these cases, they run in the
-    /// manifest's folder instead, and a relative `cwd` starts there:
+    /// `/`. A relative `cwd` starts where ccm was called. In these cases, the manifest's folder
+    /// is both the default and that starting point:
     ///
     /// - with `in_folder: true`;
     /// - if the `cwd`, or a program such as `./setup.sh`, exists only in that folder;
@@ -96,42 +96,44 @@ properties! {
     /// `creates` is absolute, `purge` spares that path, the paths in the command, and names with
     /// another extension, such as `id.pub` beside `id`. List the command's other files in `keep`.
     ///
-    /// A `file` without content could create that path empty, and so keep the command from
-    /// running. So ccm skips such a `file` if the command has failed, was skipped for its
-    /// `require`, or was not selected.
+    /// A `file` resource without content could create the `creates` path empty, so the command
+    /// would never run. ccm therefore skips that `file` if the command failed, had an unmet
+    /// `require`, or was left out by `--select`.
     ///
-    /// If such a `file` with `mode` comes first, the command fails. If a guard holds the command
-    /// back, the empty file is still created, and ccm warns if its `mode` is private.
+    /// If that `file` has a `mode`, list it after the command, or the command fails. If
+    /// `onlyif` or `unless` skips the command, the empty file is still created, and ccm warns
+    /// if its `mode` is private.
     ///
     /// ## Output
     ///
     /// On a running machine, ccm shows the output of a command only if it fails, or with
-    /// `logoutput`. Give that property to update-initramfs and grub-install, which warn of a
-    /// broken boot and still succeed.
+    /// `logoutput`. Set that for update-initramfs and grub-install, which may warn of a broken
+    /// boot and still succeed.
     ///
-    /// A command may leave a process in the background. So that it can go on writing, ccm starts
-    /// a `cat` that discards its output.
+    /// A command may leave a process in the background. ccm starts a `cat` to discard that
+    /// process's output, so its writes succeed.
     ///
-    /// With `--root` or `--not-booted`, each line with `warning:` or `error:` becomes a
-    /// warning, as [for packages](package.md#warnings-of-packages).
+    /// With `--root` or `--not-booted`, output lines with `warning:` or `error:` become
+    /// warnings, as [for packages](package.md#warnings-of-packages).
     ///
     /// ## Retries
     ///
     /// With `tries`, the command is repeated after a timeout, or an exit code that is not in
-    /// `returns`. Each attempt has the whole `timeout`, and the error is that of the last one.
-    /// Guards and the commands of an undo run once. In a trial, all attempts together must fit
-    /// into its time limit.
+    /// `returns`. Each attempt has the whole `timeout`, and ccm reports the last error. Guards,
+    /// and commands run by an undo, are not retried. In a trial run, all attempts together must
+    /// fit into the trial's time limit.
     ///
     /// ## Reboots and undo
     ///
-    /// `reboots: true` [stops the run](../reboots.md) at a pending command. An undo
-    /// [runs the command in `undo`](../undo.md#give-a-command-an-undo).
+    /// `reboots: true` marks a command that reboots. When it is due,
+    /// [the run stops there](../reboots.md). `undo` names
+    /// [the command that reverses this one](../undo.md#give-a-command-an-undo).
     ///
     /// ## Limits
     ///
     /// - A relative `creates` starts where ccm was called, not in `cwd`.
-    /// - `unchanged_if` searches the last MiB of the output, without the values of
-    ///   `environment`.
+    /// - `unchanged_if` searches the output's last MiB, in which the values of `environment`
+    ///   are hidden.
     pub(crate) struct Exec<T> {
         /// absent is refused unless the command is refreshonly, since it does not stop the command.
         /// To skip it, use control

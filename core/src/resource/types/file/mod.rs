@@ -94,20 +94,21 @@ properties! {
     ///
     /// ## Copy a file, or write its content
     ///
-    /// `source` copies a file as it is. To compute the `{{ }}` in a file, write
+    /// `source` copies a file as it is. To fill in a file's `{{ }}`, write
     /// `content: "{{ template('motd.templ') }}"`. For `into`, `validate` and downloads, see
     /// docs/reference/editing.md.
     ///
-    /// ccm refuses a source with a merge conflict, or with code such as `{{ Data.port }}`, unless
-    /// you add `template: false`. In a copied directory, it looks only for merge conflicts.
+    /// ccm refuses a `source` with merge conflict markers, or template code such as
+    /// `{{ Data.port }}`, unless you add `template: false`. With `recurse`, it looks only for
+    /// the markers.
     ///
-    /// If the path is a symlink to a file that differs, a new file replaces the link, with a
-    /// warning. A copy with `recurse` replaces it even if the content is equal. With
-    /// `follow: true`, the link stays. `ccm status file` describes the link's target, and shows
-    /// its path as `symlink`.
+    /// If the path is a symlink to other content, ccm replaces the link with a file, and warns.
+    /// A copy with `recurse` replaces it even if the content is equal. With `follow: true`, the
+    /// link stays. `ccm status file` describes the link's target, and shows its path as
+    /// `symlink`.
     ///
-    /// ccm refuses to write a file that git-crypt has locked, or a pointer of Git LFS. To copy such
-    /// a file on purpose, give its `checksum`.
+    /// ccm refuses to write a file that git-crypt has locked, or a Git LFS pointer. To copy one
+    /// anyway, give its `checksum`.
     ///
     /// ## File permissions and owner (chmod)
     ///
@@ -115,15 +116,16 @@ properties! {
     /// clears setuid and setgid.
     ///
     /// A new file belongs to the user who runs ccm. In a home such as /home/ann, it belongs to
-    /// ann instead. It has the mode 0644, unless it is private.
+    /// ann instead. Its mode is 0644, unless it is private (see below).
     ///
     /// The directories that `parents` creates get the resource's `owner` and `group`, and the
-    /// mode 0755. A directory resource's `mode` limits that, so a private one gets private parents.
-    /// Existing parents do not change. A new directory without `mode` inherits setgid, as with
-    /// mkdir.
+    /// mode 0755. With `ensure: directory`, `mode` restricts that, so a private directory gets
+    /// private parents. Existing parents do not change. A new directory without `mode` inherits
+    /// setgid, as with mkdir.
     ///
-    /// In a copied directory, `mode` applies to all files, and executable ones also get x where
-    /// it has r. Without `mode`, the copy keeps the modes of the source, with two exceptions:
+    /// In a copied directory, `mode` applies to all files, and executable ones also get x
+    /// wherever `mode` has r. Without `mode`, the copy keeps the modes of the source, with two
+    /// exceptions:
     ///
     /// - An existing private path stays private.
     /// - An existing sticky directory, such as /tmp, keeps its mode, unless its source is sticky
@@ -134,28 +136,27 @@ properties! {
     /// ccm keeps secrets out of files that everybody can read. These rules hold for `file`,
     /// `line` and `scaffold`, unless you give a `mode`:
     ///
-    /// - A new file gets 0600, or 0640 with `group`, if its template reads a value of `secrets`,
-    ///   `kvGet` or an encrypted `--hiera`. If a daemon of another user reads the file, name that
+    /// - A new file gets 0600, or 0640 with `group`, if its template reads a value of
+    ///   `secrets`, `kvGet` or an encrypted `--hiera`. If a daemon must read the file, set its
     ///   `group` or `owner`.
-    /// - Writing a secret into an existing file that everybody can read fails, unless a `file`
-    ///   gives that path a `mode`. A `file` that fails or is left out counts only if the path has
-    ///   its mode. A secret that is in the file already gets just a warning.
-    /// - ccm makes that file private instead if a `file` or `line` of this run has created it, or
-    ///   if a later `file` would make it private.
-    /// - A private source outside the site, such as a key of the machine, is refused like a
-    ///   secret.
+    /// - Writing a secret into an existing world-readable file fails, unless some `file`
+    ///   resource gives it a `mode`. If that resource fails or is skipped, the file must have
+    ///   that mode already. A secret that is already there only causes a warning.
+    /// - Instead of failing, ccm makes the file private if a `file` or `line` created it in
+    ///   this run, or a later `file` would make it private.
+    /// - A private source outside the site, such as a key of the machine, is not written into
+    ///   an existing world-readable file either.
     /// - If fewer users may read a source or template than its manifest, a new file gets the
-    ///   source's mode. What `file()` reads is a source too, also through `each` or a role's
-    ///   `data`. A file of /sys or /proc counts only if its `file()` is the only call in
-    ///   `content`.
+    ///   source's mode. That includes files read with `file()`, even through `each` or a role's
+    ///   `data`. For /sys and /proc, it applies only if `content` is a single `file()` call.
     /// - A file that replaces a symlink is as private as the link's target.
     ///
-    /// A file stays public if its template only reads the keys of the secrets, or tests whether
-    /// one is set or empty. Booleans, and numbers with fewer than four digits, are not secrets.
-    /// ccm does not trace a secret through `control` or commands.
+    /// A file stays world-readable if its template only reads the names of secrets, or tests
+    /// whether one is set or empty. Booleans, and numbers with fewer than four digits, are not
+    /// secrets. ccm does not trace a secret through `control` or commands.
     ///
-    /// The rules do not apply to `uci`, or on FAT. Nor do they apply below a private directory,
-    /// unless a `file` opens it for all.
+    /// These rules do not cover `uci` or FAT file systems. They skip files below a private
+    /// directory, unless a `file` opens it to everybody.
     ///
     /// ## Delete unmanaged files
     ///
@@ -167,15 +168,15 @@ properties! {
     /// directory into which an `archive` is unpacked needs `keep` too.
     ///
     /// `purge` removes nothing after a failure, or while a role cannot be read: see
-    /// docs/reference/roles.md. It also refuses to empty the copy of a git submodule that is not
-    /// checked out.
+    /// docs/reference/roles.md. Nor does it empty a directory whose source is a git submodule
+    /// that is not checked out.
     ///
     /// ## Limits
     ///
     /// - `force` removes nothing if the directory is or contains a mount point.
     /// - `purge` and copies with `recurse` refuse names that are not UTF-8.
-    /// - The backups hold the latest 16 MiB. A run never removes its own backups. With `backup`, a
-    ///   file above 16 MiB is not replaced, and a directory that holds a file is not removed.
+    /// - ccm keeps the latest 16 MiB of backups, and all from the current run. With `backup`,
+    ///   it neither replaces a file above 16 MiB nor removes a directory that holds files.
     pub(crate) struct File<T> {
         /// the wanted state; required with recurse, or without content, source or values
         ensure: Ensure = Ensure::Present,

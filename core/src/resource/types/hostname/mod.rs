@@ -44,17 +44,19 @@ properties! {
     ///
     /// The name goes to `/etc/hostname`, or on OpenWrt to `/etc/config/system`.
     ///
-    /// The run that changes the name also replaces it in the line `127.0.1.1` of `/etc/hosts`, unless
-    /// another resource writes that file. It warns if the file is left with only the old name.
+    /// The run that changes the name also replaces it in the line `127.0.1.1` of `/etc/hosts`,
+    /// unless another resource writes that file. ccm warns if the file still has only the old
+    /// name.
     ///
     /// ## What keeps the old name
     ///
-    /// In the run that changes the name, the facts `host.info.hostname` and `host.info.fqdn` have
-    /// two values. Properties that are evaluated when their resource runs, such as `content`, get
-    /// the new name. Conditions, levels, data and other properties get the old one, with a
-    /// warning. For those, keep the new name in `Data`.
+    /// In the run that changes the name, the facts `host.info.hostname` and `host.info.fqdn`
+    /// depend on where you read them. Properties marked * in this reference, such as `content`,
+    /// get the new name. Conditions, hierarchy levels, data and other properties get the old
+    /// one, with a warning. For those, keep the new name in `Data`.
     ///
-    /// On OpenWrt, dnsmasq answers for the old name until it is reloaded, so let it subscribe.
+    /// On OpenWrt, dnsmasq answers for the old name until reloaded, so let its `service`
+    /// subscribe to this resource.
     pub(crate) struct Hostname {
         /// the only possible state
         ensure: Ensure = Ensure::Present,

@@ -63,11 +63,11 @@ properties! {
     /// If no line matches, the line is added. For `matches: active`, a comment is a line that
     /// starts with `#`, `;`, `//` or `-- `.
     ///
-    /// `after` only places a new line. It does not limit the search, so `pattern` also matches
-    /// above it, as in another section.
+    /// `after` only places a new line. `pattern` still matches lines above it, even in another
+    /// section.
     ///
-    /// If `pattern` matches on both sides of the line that `before` names, ccm changes the upper
-    /// match. The same holds for sshd's first `Match`. See also docs/reference/editing.md.
+    /// If `pattern` matches both above and below the `before` line, or sshd's first `Match`
+    /// line, ccm changes the match above. See also docs/reference/editing.md.
     pub(crate) struct Line<T> {
         /// whether the file has the line
         ensure: Ensure = Ensure::Present,

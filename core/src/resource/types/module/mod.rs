@@ -41,8 +41,8 @@ properties! {
     /// ## Limits
     ///
     /// - A module that is built into the kernel counts as present.
-    /// - `absent` removes the module from all lists in `/etc`. To keep a device from loading
-    ///   it, add a `blacklist` line in `/etc/modprobe.d`.
+    /// - `absent` removes the module from all boot-time lists in `/etc`. To keep a device from
+    ///   loading it, add a `blacklist` line in `/etc/modprobe.d`.
     pub(crate) struct Module {
         /// whether it is loaded
         ensure: Ensure = Ensure::Present,

@@ -57,19 +57,19 @@ properties! {
     /// ## The entry in fstab
     ///
     /// ccm makes the mount point, mounts, and only then changes `/etc/fstab`. On OpenWrt, a
-    /// disk also goes into `/etc/config/fstab`, which needs the package block-mount. Other file
-    /// systems go into `/etc/rc.local` there.
+    /// disk also goes into `/etc/config/fstab`, which needs the package block-mount. OpenWrt's
+    /// other file systems go into `/etc/rc.local`.
     ///
     /// An existing entry keeps the fields that you omit. `options` replaces the old options, so
     /// `options: defaults` resets them.
     ///
-    /// If `device` or `fstype` names another file system, the entry keeps only `pass` and general
-    /// options such as `nofail` and `noatime`. A label and a path count as the same disk only
-    /// while that disk is attached.
+    /// If you change `device` or `fstype` to another file system, the entry keeps only `pass`
+    /// and general options such as `nofail` and `noatime`. A label and a path count as the same
+    /// disk only while that disk is attached.
     ///
-    /// To change only the options, omit `device`. Those that choose what is mounted then stay,
-    /// such as `subvol` and `bind`. Without `device`, `ro` for `/` takes effect only at the next
-    /// boot.
+    /// To change only the options, omit `device`. ccm then keeps options that choose what is
+    /// mounted, such as `subvol` and `bind`. Making `/` read-only this way takes effect only at
+    /// the next boot.
     ///
     /// ## Format a disk
     ///

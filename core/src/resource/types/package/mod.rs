@@ -99,8 +99,10 @@ properties! {
     ///
     /// ## Uninstall or install a package
     ///
-    /// ccm waits up to 60 seconds for the package manager's locks. With apt and apk, `purged`
-    /// also removes configuration files.
+    /// `ensure: absent` uninstalls a package. With apt and apk, `purged` also removes its
+    /// configuration files.
+    ///
+    /// ccm waits up to 60 seconds for the package manager's locks.
     ///
     /// Consecutive packages share one transaction. So if one fails, later packages may change
     /// even with `fail_on_error`.
@@ -112,26 +114,28 @@ properties! {
     ///   declare it `absent` too. A metapackage, or one that conflicts with a wanted package, is
     ///   removed with a warning.
     ///
-    /// On OpenWrt, to replace `dnsmasq` by `dnsmasq-full`, list the removal first. If both names
-    /// start with the same word, ccm downloads the replacement before the removal. If that
-    /// download fails, it keeps a package that the uplink or login may need.
+    /// On OpenWrt, to replace `dnsmasq` by `dnsmasq-full`, list the removal first. If both
+    /// names start with the same word, ccm downloads the replacement before the removal. If
+    /// that fails, the old package stays if the uplink or login may need it.
     ///
     /// ## Update the package lists
     ///
     /// Before an installation, ccm runs `apt update` or the like if the lists are missing, are
     /// older than the sources, or lack the package.
     ///
-    /// Without `refresh`, `latest` also fetches lists that are older than 24 hours, or dated over
-    /// an hour in the future. dnf follows its own settings instead. ccm tries this daily fetch
-    /// once in 24 hours and after each boot, and only warns if it fails. It skips the fetch with
-    /// `source`, in a trial, and on a read-only root without `--remount`.
+    /// Without `refresh`, `latest` also fetches lists that are older than 24 hours, or dated
+    /// over an hour in the future. dnf follows its own settings instead.
+    ///
+    /// ccm tries that fetch once in 24 hours and after each boot, and only warns if it fails.
+    /// It is skipped with `source`, in a trial run, and on a read-only root without
+    /// `--remount`.
     ///
     /// ## Warnings of packages
     ///
-    /// A package may warn that the machine will not boot, and still succeed. So ccm shows each
-    /// line of the manager's output with `warning:` or `error:`, in any letter case. It shows up
-    /// to 20 for a resource, and hides known secrets, such as answers of type `password`. The
-    /// warnings of a transaction appear at its first package.
+    /// A package may warn that the machine will not boot, and still succeed. So ccm shows up to
+    /// 20 output lines per resource that contain `warning:` or `error:`, in any letter case. It
+    /// hides known secrets, such as `answers` of type `password`. Packages in one transaction
+    /// report their warnings at the first one.
     ///
     /// ## Upgrade everything
     ///
@@ -139,10 +143,10 @@ properties! {
     /// changed stay. ccm refuses this with opkg, and on OpenWrt also with apk: use sysupgrade
     /// there.
     ///
-    /// The resource fails if no source of packages can be reached and nothing is upgraded.
+    /// The upgrade fails if no repository can be reached and nothing is upgraded.
     ///
-    /// If your site itself carries the repository, write `refresh: 0s`, so that each run reads
-    /// its new lists.
+    /// If you ship a package repository with your manifests, write `refresh: 0s`, so each run
+    /// rereads its lists.
     ///
     /// ccm skips an upgrade that would change a held or pinned package, or contradict another
     /// `package` resource. With apk, the resource fails instead.
@@ -152,8 +156,8 @@ properties! {
     ///
     /// ## Pin a version
     ///
-    /// To pin a package, give its version as `ensure`. `hold: true` keeps the system's upgrades
-    /// away, but `ensure` can still change the version. Without `hold`, ccm respects an existing
+    /// To pin a package, give its version as `ensure`. `hold: true` blocks system upgrades of
+    /// it, but `ensure` can still change the version. Without `hold`, ccm respects an existing
     /// hold, except with apk. dnf 4 needs its versionlock plugin for holds.
     ///
     /// ## Tagged repositories
@@ -171,14 +175,14 @@ properties! {
     /// List files that need each other consecutively. For apk, list the dependencies of an
     /// unsigned file before it.
     ///
-    /// A later upgrade may replace the file's package by the mirror's build. With apt,
+    /// An upgrade may replace a package from `source` with the mirror's build. With apt,
     /// `hold: true` prevents that. With apk, it happens only with `latest` or `hold: false`.
     ///
     /// ## Answer questions
     ///
     /// `debconf-show NAME` lists the questions for `answers`, which only apt uses. An answer is
-    /// text, a number, a boolean or a list. If the answers of an installed package differ, ccm
-    /// reconfigures it. That may reset its data, so ccm refuses it for slapd.
+    /// text, a number, a boolean or a list. If an installed package has other answers, ccm
+    /// reconfigures it, which may reset its data. ccm refuses to reconfigure slapd.
     ///
     /// A package deletes a password from debconf after use, so ccm cannot compare it. If ccm has
     /// not configured the package before, it assumes that the password is right, and warns once.
@@ -188,8 +192,8 @@ properties! {
     /// - A dry run does not foresee conflicts, unknown names, or removals that apk and opkg
     ///   refuse.
     /// - dnf and opkg may replace a wanted package by its successor; the resource then fails.
-    /// - The name of a virtual package means the package that provides it. ccm looks that up in
-    ///   each run.
+    /// - A virtual package stands for the package that provides it. ccm looks that up in each
+    ///   run.
     pub(crate) struct Package {
         /// the wanted version
         ensure: Ensure = Ensure::Present,

@@ -58,8 +58,8 @@ properties! {
     ///
     /// ## Templates
     ///
-    /// Each file of the source is a template. Directories named `_partials` hold templates for
-    /// others to use: `[[ render("_partials/head", .) ]]`. A template can write more files:
+    /// Each file in `source` is a template. Directories named `_partials` hold shared
+    /// templates: `[[ render("_partials/head", .) ]]`. A template can write more files:
     /// `[[ write("b.conf", "text") ]]`.
     ///
     /// ## Modes
@@ -68,14 +68,15 @@ properties! {
     /// manifest is executable too. Secrets make it private, as with `file`. To choose a mode,
     /// write `post: [{"*.conf": "chmod 640 {}"}]`.
     ///
-    /// The commands of `post` change a temporary copy of each rendered file. That copy starts
-    /// with the file's mode, and the file gets the mode that the commands leave. If somebody
-    /// changes the file's mode later, they run again.
+    /// `post` commands run on a temporary copy of each rendered file, with the file's mode. The
+    /// file then gets the copy's final mode. If somebody changes that mode later, the commands
+    /// run again.
     ///
-    /// - A command such as `sed -i` may replace the copy by a file with the default mode. ccm
-    ///   then restores the copy's mode, so write `chmod 644` as a command of its own.
-    /// - If everybody could then read a secret, the commands run again on a private copy. The
-    ///   resource fails unless they open that copy too. A dry run does not predict this.
+    /// - If a command such as `sed -i` replaces the copy and leaves the default mode, ccm
+    ///   restores the previous mode. So make `chmod 644` a separate command.
+    /// - A secret may stay world-readable only if the commands ask for that. To check, ccm
+    ///   reruns them on a private copy, and fails if it stays private. A dry run does not
+    ///   predict this.
     ///
     /// ## Limits
     ///
@@ -83,7 +84,7 @@ properties! {
     /// - A file that is no longer rendered stays, unless `purge` is set.
     /// - With `purge`, an empty source is an error. If that can be right, add an empty `.gitkeep`
     ///   and `skip_empty: true`.
-    /// - A file that is not UTF-8 is copied, and must have no code.
+    /// - A file that is not UTF-8 is copied, and must have no template code.
     /// - A directory is never replaced by a file, or the reverse.
     pub(crate) struct Scaffold {
         /// the wanted state

@@ -81,9 +81,9 @@ properties! {
     ///
     /// ## Start, stop, enable or disable a service
     ///
-    /// Without `ensure`, the service is `running`, unless it has `enable: false` or `mask: true`.
-    /// To only enable it, write `ensure: unmanaged`. `subscribe` then restarts it only if it
-    /// runs.
+    /// Without `ensure`, the service is `running`, unless it has `enable: false` or
+    /// `mask: true`. To enable it without starting it, add `ensure: unmanaged`. `subscribe`
+    /// then restarts it only if it runs.
     ///
     /// With systemd, `enable: true` needs an `[Install]` section in your own unit, unless another
     /// unit wants or triggers it.
@@ -99,24 +99,25 @@ properties! {
     ///
     /// ## Restart and reload
     ///
-    /// A change in `subscribe` restarts the service. `on_change: reload` needs a unit or script
-    /// that can reload; runit sends HUP. A restart that a failed run has missed follows in the
-    /// next run.
+    /// A change to a resource in `subscribe` restarts the service. `on_change: reload` needs a
+    /// unit or script that can reload; runit sends HUP. If a failed run misses a restart, the
+    /// next run does it.
     ///
-    /// Also subscribe to the service's unit and drop-ins, or ccm warns that the process keeps the
-    /// old ones. ccm runs `systemctl daemon-reload` by itself. A changed unit or `EnvironmentFile`
-    /// restarts the service even with `on_change: reload`, unless it has no main process, like a
-    /// firewall. None of this applies to init scripts.
+    /// With systemd, also subscribe to the unit file and drop-ins, or ccm warns that the
+    /// process keeps their old settings. ccm runs `systemctl daemon-reload` by itself. A
+    /// changed unit or `EnvironmentFile` restarts the service even with `on_change: reload`,
+    /// unless it has no main process, like a firewall. None of this applies to init scripts.
     ///
     /// On OpenWrt, some reloads would keep old settings, so ccm restarts these services instead:
     ///
     /// - `dnsmasq`, after any change outside /etc/config;
-    /// - `firewall`, if a set has lost an entry, or an included file of nftables has changed.
+    /// - `firewall`, if an nftables set has lost an entry, or an included nftables file has
+    ///   changed.
     ///
-    /// While `ssh.socket` is active, a refresh of `ssh` restarts both the socket and the service.
-    /// That stops the units that depend on them, such as a tunnel, so ccm starts those again.
+    /// While `ssh.socket` is active, `subscribe` on `ssh` restarts both socket and service.
+    /// That stops dependent units, such as a tunnel, so ccm starts those again.
     ///
-    /// The service that runs ccm is restarted or stopped after the run.
+    /// If ccm itself runs in the service, its restart or stop waits until the run ends.
     ///
     /// ## Failures
     ///
@@ -126,7 +127,7 @@ properties! {
     /// or requires.
     ///
     /// ccm checks a started daemon again at the end of the run, and fails if it has died. To
-    /// hold back later resources, add a health check and `require` the service.
+    /// make later resources depend on it, add a health check and `require` the service.
     ///
     /// An init script may start the new daemon while the old one still runs. ccm then waits for
     /// the old one to end, and starts the daemon again.
@@ -140,7 +141,8 @@ properties! {
     /// ## Jobs that end
     ///
     /// A *job* is a service that ends by itself, such as a unit with `Type=oneshot` or a script
-    /// that leaves no process. It runs once after each boot, and again by `subscribe`.
+    /// that leaves no process. It runs once after each boot, and whenever `subscribe` triggers
+    /// it.
     ///
     /// These jobs look like dead daemons, so give them `ensure: unmanaged`:
     ///
@@ -160,8 +162,8 @@ properties! {
     /// - `enable: false` fails for a static unit: disable its timer, or mask it.
     /// - A unit that wraps others, such as Debian's `postfix`, stays active when they die: add
     ///   a health check.
-    /// - If an init script names neither a pid file nor a process, ccm does not notice that
-    ///   somebody has started or stopped it, unless it has `status`.
+    /// - If an init script names neither a pid file nor a process, ccm needs its `status`
+    ///   action to notice a manual start or stop.
     pub(crate) struct Service {
         /// whether it runs now; left alone with `unmanaged`, or with only `enable: false`
         ensure: Option<Ensure>,

@@ -61,8 +61,8 @@ properties! {
     /// `absent` removes a swap file. `"*"` with `ensure: absent` switches all swap off and
     /// removes its entries, but no file.
     ///
-    /// The entry goes to `/etc/fstab`. OpenWrt uses `/etc/config/fstab`, or without block-mount
-    /// `/etc/rc.local`.
+    /// The boot entry goes to `/etc/fstab`. OpenWrt uses `/etc/config/fstab`, or without
+    /// block-mount `/etc/rc.local`.
     ///
     /// ## Limits
     ///
@@ -73,8 +73,8 @@ properties! {
     ///   is masked.
     /// - OpenRC misses a file outside the root file system, unless `/etc/conf.d/swap` has
     ///   `rc_before="!localmount"` and `rc_need="localmount"`.
-    /// - With `--root` or in a chroot, ccm only writes the entry of a device. If fstab has that
-    ///   entry already, name the device in the same way.
+    /// - With `--root` or in a chroot, a device only gets its fstab entry. If fstab lists it
+    ///   already, use the same name.
     pub(crate) struct Swap {
         /// the wanted state; present does not switch it on now
         ensure: Ensure = Ensure::Active,

@@ -34,16 +34,17 @@ properties! {
     ///
     /// ## Conflicting files
     ///
-    /// At boot, a later file may override the value. If that file is in `/etc`, ccm comments its
-    /// line out. If it is a package's, ccm also writes the parameter to a file that is read last.
+    /// At boot, a sysctl file read later may override your value. If that file is in `/etc`,
+    /// ccm comments its line out. If it is a package's, ccm repeats the parameter in a file
+    /// read last.
     ///
     /// ## Limits
     ///
     /// - A name cannot contain `*`.
     /// - If the kernel rounds a value, give the rounded value, or each dry run reports a
     ///   change.
-    /// - A write-only parameter is set when its line changes, or with `persist: false` in every
-    ///   run.
+    /// - A write-only parameter is set when its line in `file` changes. With `persist: false`,
+    ///   every run sets it.
     pub(crate) struct Sysctl<T> {
         /// whether the parameter is set; absent only removes it from the file
         ensure: Ensure = Ensure::Present,

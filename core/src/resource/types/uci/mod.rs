@@ -85,18 +85,20 @@ properties! {
     /// - `@system[0]` is the first section of that type, and `-1` the last. It is never made or
     ///   removed.
     /// - `@host[name=nas]` is the section with that value in an option or list. It is made if
-    ///   it is missing, unless the name ends in an option. Several matches are an error, but
+    ///   missing, unless the resource names a single option. Several matches are an error, but
     ///   `absent` removes them all.
     /// - `@forwarding[src=guest,dest=lan]` must have both values. Quote a value such as
     ///   `'a,b=c'`.
     ///
-    /// `absent` removes a whole section or list, so it is an error beside `options` or `values`. To
-    /// remove one option, set it to null. To remove some values, add `only_values: false`.
+    /// `ensure: absent` removes a whole section or list, so it refuses `options` and `values`.
+    /// To remove one option, set it to null. To remove just the listed `values`, add
+    /// `only_values: false`.
     ///
     /// ## Order
     ///
-    /// New sections, such as firewall rules, get the order of the manifest. Existing sections are
-    /// not moved. If firewall rules are in another order, ccm reports the slip `rule-order`.
+    /// New sections, such as firewall rules, get the order of the manifest. Existing sections
+    /// are not moved. If existing firewall rules are out of order, ccm's `rule-order` check
+    /// reports it.
     ///
     /// ## Purge
     ///

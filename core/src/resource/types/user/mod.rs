@@ -84,8 +84,8 @@ properties! {
     /// and ccm warns.
     ///
     /// Without `uid`, a new user gets the number that owns its existing home in /home, if that
-    /// number is free. No other new user gets a number that owns something in /home. Nor does it
-    /// get that of a user whom this run has removed, while that user has processes.
+    /// number is free. Otherwise ccm skips numbers that own something in /home. It also skips
+    /// those of users removed in this run who still have processes.
     ///
     /// A removed user's files outside /home keep their number, which a new user may get. So give
     /// `uid` to an account whose files must survive a new installation.
@@ -102,20 +102,20 @@ properties! {
     ///
     /// ## Directory services
     ///
-    /// `user` and `group` manage only local accounts. To know those of a directory such as LDAP
-    /// or sssd, ccm asks `getent`, if /etc/nsswitch.conf names such a source. Their names work as
-    /// an `owner` or `group`, and as the `user` of a command or job. To add such a user to a
-    /// local group, list it in the group's `members`.
+    /// `user` and `group` manage only local accounts. If /etc/nsswitch.conf names a directory
+    /// such as LDAP or sssd, ccm looks up its accounts with `getent`. They work as an `owner`
+    /// or `group`, and as the `user` of a command or job. To add such a user to a local group,
+    /// list it in the group's `members`.
     ///
-    /// A new account avoids the directory's numbers, and fails if the directory has its name. For
-    /// a running unit with `DynamicUser=`, only the number is reserved. With `--root`, or if
+    /// ccm gives a new account no number from the directory, and fails if its name exists
+    /// there. A running `DynamicUser=` unit reserves only its number. With `--root`, or if
     /// `getent` fails or takes 10 seconds, only the local files count.
     ///
     /// ## SSH keys
     ///
     /// Keys go to ~/.ssh/authorized_keys, or for root on OpenWrt to
     /// /etc/dropbear/authorized_keys. ccm corrects an owner or mode that would make SSH ignore
-    /// the file. If the home directory is the cause, the resource fails.
+    /// the file. If the home directory's owner or mode is the cause, the resource fails.
     ///
     /// A password that starts with `!` is locked, as after `useradd` or with `locked: true`. An
     /// sshd without PAM then refuses keys too. To allow only keys, write `locked: false` and
@@ -127,23 +127,24 @@ properties! {
     ///
     /// - `only_keys` removes the last key, because `authorized_keys` is missing or an expression
     ///   gives none.
-    /// - All keys stay behind in the old `home`, since ccm moves no files. If a command or
+    /// - `home` changes, and all keys stay behind, since ccm moves no files. If a command or
     ///   another resource might copy them, ccm checks this at the end of the run.
     /// - The new `shell` is not an installed program, or with Dropbear is not in `/etc/shells`.
-    ///   It is enough if a later resource writes it, or installs a package of that name.
+    ///   ccm accepts it if a later resource writes it, or installs a package of that name.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
     ///
-    /// ccm warns of these changes, except for a lock. The resource fails instead in two cases:
+    /// Usually ccm just warns, and for a locked password says nothing. The resource fails in
+    /// two cases:
     ///
-    /// - `--host` logs in as this account. But ccm allows a change of its keys, shell or lock if
-    ///   an earlier resource gives another account a key. For a lock or a missing
-    ///   `authorized_keys`, that resource may also come later.
+    /// - `--host` logs in as this account. To change its keys or shell, or lock it, first give
+    ///   another account a key. For locking, or without `authorized_keys`, that key may come
+    ///   later in the run.
     /// - The change closes the machine's last way in over ssh. Images, and machines without
     ///   OpenSSH or Dropbear, are exempt.
     ///
-    /// A way in is a password that the server accepts, a key that an account has or gets in this
-    /// run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=` does not count,
-    /// nor does systemd's own `userdbctl` command.
+    /// A way in over ssh is a password that the server accepts, a key that an account has or
+    /// gets in this run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=`
+    /// does not count, nor does systemd's own `userdbctl` command.
     ///
     /// To close a login on purpose, write a literal `authorized_keys: []` with `only_keys: true`, a
     /// `nologin` shell, or `ensure: absent`.
@@ -152,7 +153,7 @@ properties! {
     ///
     /// - ccm cannot hash a password: use `openssl passwd -6`.
     /// - Expiry dates are not managed, and an existing user gets no subordinate ids.
-    /// - With `--root`, a password is as old as `SOURCE_DATE_EPOCH`, so it may already have expired
+    /// - With `--root`, a password is dated `SOURCE_DATE_EPOCH`, so it may already have expired
     ///   under `PASS_MAX_DAYS`.
     /// - OpenWrt's `sysupgrade` empties a home directory except for its keys, and gives it to
     ///   root. The next run corrects the owner.
