@@ -12,12 +12,12 @@ $(files a b link/one real/two link/three dropped)
 - line:
     - slashes: {path: /srv//lines, line: mine}
     - shared: {path: /srv/shared, line: mine}
-    - other: {path: /srv/other, line: mine}
+    - not-shared: {path: /srv/other, line: mine}
     - inner: {path: /srv/whole, line: "on"}
     - key: {path: /home/bob/.ssh/authorized_keys, line: $(cat kept.pub)}
 END
 applies
-revision 'keep: ["file#/srv//a", "file#/srv/b/", "file#/srv/real/one", "file#/srv/link/tw*", "line#/srv//lines", "file#/srv/shared", "line#inner", "line#key"]' <<<"$(files new)"
+revision 'keep: ["file#/srv//a", "file#/srv/b/", "file#/srv/real/one", "file#/srv/link/tw*", "line#/srv//lines", "file#*shared", "line#inner", "line#key"]' <<<"$(files new)"
 for _ in 1 2; do
     applies; there /srv/{a,b,real/one,real/two,whole}; gone /srv/{dropped,real/three}; has_text /srv/lines mine
     has_text /srv/shared mine; has_text /srv/other ''

@@ -19,7 +19,9 @@ pub(super) fn with_clean_paths(mut key: Retire) -> Retire {
     // Not for `adopt`: a line that the site has only found or replaced would go with it.
     let files = key.keep.iter().filter_map(|it| it.strip_prefix("file#"));
     let paths = files.filter(|name| name.starts_with(['/', '*']));
-    let lines: Vec<String> = paths.map(|path| ["line#", path].concat()).collect();
+    // With the slash, a wildcard matches the path of a line, and not its label.
+    let line = |path: &str| ["line#/", path.trim_start_matches('/')].concat();
+    let lines: Vec<String> = paths.map(line).collect();
     key.keep.extend(lines);
     key
 }
