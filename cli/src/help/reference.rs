@@ -70,8 +70,8 @@ fn mark(kind: &Type, property: &str) -> &'static str {
 /// Explains the [`mark`], if a property of the type has it.
 pub(super) fn legend(kind: &Type) -> &'static str {
     if kind.own().any(|row| kind.is_deferred(row.name)) {
-        "\nTemplates are filled in when the manifest is loaded. Those in `control`, and in a\n\
-         property with *, wait until the resource runs.\n"
+        "\nTemplates are filled in when the manifest is loaded. Those in `control`, and in\n\
+         a property with *, wait until the resource runs.\n"
     } else {
         ""
     }
