@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::{Retiring, View};
 use crate::host::Host;
 use crate::manifest::Retire;
-use crate::resource::retire::{Finder, Table};
+use crate::resource::retire::{Finder, Table, pattern_of_lines};
 use crate::resource::things::path_key;
 use crate::resource::{RunCache, Type};
 
@@ -17,11 +17,7 @@ pub(super) fn with_clean_paths(mut key: Retire) -> Retire {
         patterns.extend(respelt(patterns, &path_key));
     }
     // Not for `adopt`: a line that the site has only found or replaced would go with it.
-    let files = key.keep.iter().filter_map(|it| it.strip_prefix("file#"));
-    let paths = files.filter(|name| name.starts_with(['/', '*']));
-    // With the slash, a wildcard matches the path of a line, and not its label.
-    let line = |path: &str| ["line#/", path.trim_start_matches('/')].concat();
-    let lines: Vec<String> = paths.map(line).collect();
+    let lines = Vec::from_iter(key.keep.iter().filter_map(|it| pattern_of_lines(it)));
     key.keep.extend(lines);
     key
 }

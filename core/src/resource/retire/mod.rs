@@ -301,6 +301,14 @@ pub(crate) fn endings(
     }
 }
 
+/// The pattern for the lines of the files that a pattern names by their path.
+pub(crate) fn pattern_of_lines(pattern: &str) -> Option<String> {
+    let (kind, path) = pattern.split_once('#')?;
+    // With the slash, a wildcard matches the path of a line, and not its label.
+    (kind == file::File::NAME && path.starts_with(['/', '*']))
+        .then(|| [line::Line::NAME, "#/", path.trim_start_matches('/')].concat())
+}
+
 /// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
 fn grants_access(path: &str, finder: &Finder<'_>) -> bool {
     path.contains("/authorized_keys") || path.contains("/doas.") || is_read_for_access(path, finder)
