@@ -78,7 +78,7 @@ properties! {
     /// ## A new owner
     ///
     /// If you change `owner` or `group`, unpacked files that had the old one get the new one.
-    /// Root keeps its system directories, and any that also hold files from elsewhere.
+    /// System directories, and those that also hold other files, stay owned by root.
     ///
     /// After `cleanup`, ccm no longer knows the files, so changing `owner` fails. First give them
     /// the new owner, with a `file` that has `recurse`.

@@ -148,7 +148,7 @@ properties! {
     ///   an existing world-readable file either.
     /// - If fewer users may read a source or template than its manifest, a new file gets the
     ///   source's mode. That includes files read with `file()`, even through `each` or a role's
-    ///   `data`. For /sys and /proc, it applies only if `content` is a single `file()` call.
+    ///   `data`. For /sys and /proc, it applies only if `content` has no other call.
     /// - A file that replaces a symlink is as private as the link's target.
     ///
     /// A file stays world-readable if its template only reads the names of secrets, or tests
