@@ -304,9 +304,10 @@ pub(crate) fn endings(
 /// The pattern for the lines of the files that a pattern names by their path.
 pub(crate) fn pattern_of_lines(pattern: &str) -> Option<String> {
     let (kind, path) = pattern.split_once('#')?;
-    // With the slash, a wildcard matches the path of a line, and not its label.
+    // With a slash, a wildcard matches the path of a line, and not its label.
+    let slash = if path.contains('/') { "" } else { "/" };
     (kind == file::File::NAME && path.starts_with(['/', '*']))
-        .then(|| [line::Line::NAME, "#/", path.trim_start_matches('/')].concat())
+        .then(|| [line::Line::NAME, "#", slash, path].concat())
 }
 
 /// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
