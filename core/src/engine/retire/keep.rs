@@ -10,8 +10,7 @@ use crate::resource::retire::{Finder, Table, pattern_of_lines};
 use crate::resource::things::path_key;
 use crate::resource::{RunCache, Type};
 
-/// The key with its patterns also as the record has the things: with clean paths, and with the lines
-/// of each kept file.
+/// Adds patterns to the key: the clean form of each path, and the lines of each kept file.
 pub(super) fn with_clean_paths(mut key: Retire) -> Retire {
     for patterns in [&mut key.keep, &mut key.adopt] {
         patterns.extend(respelt(patterns, &path_key));
