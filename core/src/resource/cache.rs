@@ -31,7 +31,7 @@ use super::system::parsed::{ParsedFiles, Read};
 use super::system::privacy::NewFiles;
 use super::system::text_file;
 use super::types::service::later;
-use super::types::{cron, hostname, package, service, uci};
+use super::types::{cron, file, hostname, package, service, uci};
 use super::{Deltas, Planned, Ready};
 use crate::error::Result;
 use crate::host::Host;
@@ -75,6 +75,7 @@ pub(crate) struct RunState {
     pub(super) backups: Backups,
     pub(super) early_homes: EarlyHomes,
     pub(super) new_files: NewFiles,
+    pub(super) copied: file::CopiedFiles,
     pub(super) rename: hostname::Rename,
     pub(super) orphans: Orphans,
     pub(super) units: service::WrittenUnits,

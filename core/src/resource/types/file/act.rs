@@ -111,8 +111,9 @@ pub(super) fn carry_out(
                 (cache.run.new_files).note(path, mode, wanted.group.is_some());
             }
         }
-        Action::Copy(_) => {}
+        Action::Copy(_) | Action::ReportCopy => {}
     }
+    cache.run.copied.report(name);
     if wanted.manages_entries() {
         tree::copy(wanted, path, &attributes, cache, host)?;
     }

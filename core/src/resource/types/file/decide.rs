@@ -25,6 +25,8 @@ pub(crate) enum Action {
     SetAttributes(tree::Changes),
     /// Change what is in a directory.
     Copy(tree::Changes),
+    /// Only report the content that a copy of a directory has written.
+    ReportCopy,
     /// Write the content.
     Write {
         /// The kind of change, for the message of a dry run.
@@ -70,6 +72,7 @@ impl Action {
             Self::RemoveTree => "Would have recursively removed the directory",
             Self::SetAttributes(changes) if changes.is_empty() => "Would have updated attributes",
             Self::SetAttributes(changes) | Self::Copy(changes) => return changes.would().into(),
+            Self::ReportCopy => "A copy of its directory has written the file",
             Self::Write { change, validate } => {
                 let text = match change {
                     // The reference has one text for creating and changing, and scripts look for

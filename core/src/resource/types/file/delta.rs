@@ -22,6 +22,7 @@ pub(super) fn list(
     let (path, has_group) = (&*cx.common.name, wanted.group.is_some());
     match action {
         Action::MakeDirectory => return deltas.act("create", ""),
+        Action::ReportCopy => return deltas.name("content"),
         Action::ReplaceLink => return deltas.value("type", "link", "directory"),
         Action::RemoveFile | Action::RemoveDirectory | Action::RemoveTree => {
             return deltas.act("remove", "");

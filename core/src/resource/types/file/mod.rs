@@ -8,7 +8,8 @@
 //! - `read` checks the properties of a manifest, `look` compares them with the machine and
 //!   gives a `state`.
 //! - `decide` chooses an action, and `act` carries it out.
-//! - `tree` copies or purges a directory, and `keep` has the patterns of `purge`.
+//! - `tree` copies or purges a directory, and `keep` has the patterns of `purge`. `copied` lists
+//!   the files that a copy has written.
 //! - `owners` sets the owner and group recursively.
 //! - `backup` keeps the old content. `desired_state` lists what the resource enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,
@@ -46,6 +47,7 @@ use crate::value::{Map, Text, show};
 
 mod act;
 mod block;
+mod copied;
 mod decide;
 mod delta;
 mod desired_state;
@@ -70,6 +72,7 @@ mod tree;
 mod values;
 mod words;
 
+pub(crate) use copied::CopiedFiles;
 use decide::{attributes_differ, difference, if_accepted};
 use state::Bytes;
 
@@ -311,13 +314,19 @@ impl Resource for File {
         look::observe(self, &common, !cx.options.is_in_dry_child, cx.cache, host)
     }
 
-    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
-        difference(self, seen).map(|(action, _)| action)
+    fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        let is_whole = self.ensure == Ensure::Present && self.into.is_none() && self.replace;
+        match difference(self, seen) {
+            Some((action, _)) => Some(action),
+            None => (is_whole && cx.cache.run.copied.is_unreported(&cx.common.name))
+                .then_some(Action::ReportCopy),
+        }
     }
 
     fn undo(&self, _: &Context<'_, Self>, _: &State, to: &Action, _: &dyn Host) -> Result<Undo> {
         Ok(Undo {
-            keeps_content: matches!(to, Action::SetAttributes(inside) if inside.is_empty()),
+            keeps_content: *to == Action::ReportCopy
+                || matches!(to, Action::SetAttributes(inside) if inside.is_empty()),
             ..Undo::default()
         })
     }

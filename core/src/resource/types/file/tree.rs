@@ -190,9 +190,11 @@ pub(super) fn copy(
     host: &mut dyn Host,
 ) -> Result<()> {
     let managed = &cache.run.managed;
-    let report = |step: &PathChange, _: Option<&Error>| {
+    let report = |step: &PathChange, error: Option<&Error>| {
         if step.is_removal() {
             managed.add_purged(&step.path);
+        } else if error.is_none() && matches!(step.operation, Operation::Copy { .. }) {
+            cache.run.copied.add(&step.path);
         }
     };
     // Existing directories come first: new files inherit from them, and rely on their modes.
