@@ -315,6 +315,8 @@ pub const CASES: &[Case] = &[
         of: Some("user"),
         before: &["touch /etc/.pwd.lock; echo 'daemon:*:::::::' >/etc/shadow"],
         manifest: "user: {name: daemon, ensure: absent}",
+        // The run reads each process that it sees, and its calls must keep their numbers.
+        run: "setpriv --bounding-set -sys_ptrace ccm apply --no-report --no-read-env /etc/site.yaml",
         ..CASE
     },
     Case {

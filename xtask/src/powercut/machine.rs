@@ -144,7 +144,7 @@ impl Machine {
     /// Adds the programs of the bare system, `/dev`, `/proc` and `/sys`.
     fn mount_system(&self) -> Outcome {
         let layer = isolation::bare_layer("powercut")?;
-        for name in PROGRAMS.iter().chain(&["dev", "proc"]) {
+        for name in PROGRAMS.iter().chain(&["dev"]) {
             let (own, hiding) = (Path::new("/").join(name), layer.join(name));
             if let Ok(target) = fs::read_link(&own) {
                 symlink(target, self.path(name))?;
@@ -157,9 +157,15 @@ impl Machine {
                 bind(&own, &self.path(name))?;
             }
         }
-        let (kind, path) = (Some("sysfs"), self.path("sys"));
-        fs::create_dir(&path)?;
-        Ok(mount(kind, &path, kind, MsFlags::MS_RDONLY, None::<&str>)?)
+        // A run without CAP_SYS_PTRACE does not see the processes outside this machine.
+        for (kind, name, flags, options) in [
+            ("proc", "proc", MsFlags::empty(), Some("hidepid=ptraceable")),
+            ("sysfs", "sys", MsFlags::MS_RDONLY, None),
+        ] {
+            fs::create_dir(self.path(name))?;
+            mount(Some(kind), &self.path(name), Some(kind), flags, options)?;
+        }
+        Ok(())
     }
 
     /// Puts ext4 over the disk, which then holds only its image.
