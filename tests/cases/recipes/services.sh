@@ -66,7 +66,7 @@ serves() { [ "$(curl -s --noproxy '*' "http://127.0.0.1:$1/")" = "$2" ]; }
 site 8001 old >/etc/nginx/conf.d/shop.conf; site 8002 wiki >/etc/nginx/conf.d/wiki.conf
 NGINX_FILES=('@(added|content) /var/log/nginx/*' 'added /var/lib/nginx/*')
 
-recipe cookbook 'Reload a service when its files change (handlers)'
+recipe cookbook 'Reload or restart services when files change (handlers)'
 manifest <<END
 - file: [/etc/nginx/conf.d/shop.conf: {ensure: present, content: "$(site 8001 new)\n"}]
 - service: [nginx: {$(quoted on_change:), $(quoted subscribe:)}]
