@@ -2,6 +2,8 @@
 # Right: the resource fails, and the file stays valid.
 . "$LIB/leases.sh"
 need visudo
+# sudo-rs names no line for a duplicate. Beside it, the original visudo has another name.
+[ ! -e /usr/sbin/visudo.ws ] || ln -sf visudo.ws /usr/sbin/visudo
 lease 01 12 | manifest
 refuses 4 duplicate; ends 0 dnsmasq --test -C $LEASES
 install -m 440 /dev/stdin /etc/sudoers.d/ops <<<'User_Alias OPS = root'
