@@ -14,6 +14,7 @@ $(files a b link/one real/two link/three dropped)
     - shared: {path: /srv/shared, line: mine}
     - not-shared: {path: /srv/other, line: mine}
     - third: {path: /srv/anywhere, line: mine}
+    - cat /srv/anywhere: {path: /srv/other, line: label}
     - inner: {path: /srv/whole, line: "on"}
     - key: {path: /home/bob/.ssh/authorized_keys, line: $(cat kept.pub)}
 END

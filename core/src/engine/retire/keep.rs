@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::{Retiring, View};
 use crate::host::Host;
 use crate::manifest::Retire;
-use crate::resource::retire::{Finder, Table, pattern_of_lines};
+use crate::resource::retire::{Finder, Table, patterns_of_lines};
 use crate::resource::things::path_key;
 use crate::resource::{RunCache, Type};
 
@@ -16,7 +16,7 @@ pub(super) fn with_clean_paths(mut key: Retire) -> Retire {
         patterns.extend(respelt(patterns, &path_key));
     }
     // Not for `adopt`: a line that the site has only found or replaced would go with it.
-    let lines = Vec::from_iter(key.keep.iter().filter_map(|it| pattern_of_lines(it)));
+    let lines = Vec::from_iter(key.keep.iter().flat_map(|it| patterns_of_lines(it)));
     key.keep.extend(lines);
     key
 }

@@ -301,13 +301,18 @@ pub(crate) fn endings(
     }
 }
 
-/// The pattern for the lines of the files that a pattern names by their path.
-pub(crate) fn pattern_of_lines(pattern: &str) -> Option<String> {
-    let (kind, path) = pattern.split_once('#')?;
-    // With a slash, a wildcard matches the path of a line, and not its label.
-    let slash = if path.contains('/') { "" } else { "/" };
-    (kind == file::File::NAME && path.starts_with(['/', '*']))
-        .then(|| [line::Line::NAME, "#", slash, path].concat())
+/// The patterns for the lines of the files that a pattern names by their path.
+pub(crate) fn patterns_of_lines(pattern: &str) -> impl Iterator<Item = String> {
+    let (kind, path) = pattern.split_once('#').unwrap_or_default();
+    // Each pattern starts with a slash, so that it matches the path of a line, and not its label.
+    let from_root = Some(path.trim_start_matches('*')).filter(|rest| rest.starts_with('/'));
+    let forms = [
+        from_root.map(|rest| ["#", rest]),
+        path.starts_with('*').then_some(["#/", path]),
+    ];
+    (forms.into_iter().flatten())
+        .filter(move |_| kind == file::File::NAME)
+        .map(|[start, rest]| [line::Line::NAME, start, rest].concat())
 }
 
 /// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
