@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::block::{self, After};
 use super::look::source_size;
 use super::shared::SharedFile;
-use super::{Action, Change, Ensure, File, Source, caused_by, owners, settings, tree};
+use super::{Action, Change, Ensure, File, Source, caused_by, copied, owners, settings, tree};
 use crate::error::{Cause, Error, LackKind, Result};
 use crate::host::{
     Attributes, Check, Content, ExpectedContent, ExpectedWrite, FileKind, Host, Written,
@@ -111,9 +111,10 @@ pub(super) fn carry_out(
                 (cache.run.new_files).note(path, mode, wanted.group.is_some());
             }
         }
-        Action::Copy(_) | Action::ReportCopy => {}
+        Action::ReportCopy => copied::require_valid(wanted, path, host)?,
+        Action::Copy(_) => {}
     }
-    cache.run.copied.report(name);
+    cache.run.copied.report(wanted, path, host);
     if wanted.manages_entries() {
         tree::copy(wanted, path, &attributes, cache, host)?;
     }

@@ -50,6 +50,7 @@ pub(super) fn observe(
         found,
         target,
         content: Bytes::Unmanaged,
+        is_copied: cache.run.copied.unreported(wanted, path, host).is_some(),
         ids: (None, None),
         modeless: None,
         tree: tree::Changes::default(),

@@ -314,13 +314,9 @@ impl Resource for File {
         look::observe(self, &common, !cx.options.is_in_dry_child, cx.cache, host)
     }
 
-    fn decide(&self, cx: &Context<'_, Self>, seen: &State) -> Option<Action> {
-        let is_whole = self.ensure == Ensure::Present && self.into.is_none() && self.replace;
-        match difference(self, seen) {
-            Some((action, _)) => Some(action),
-            None => (is_whole && cx.cache.run.copied.is_unreported(&cx.common.name))
-                .then_some(Action::ReportCopy),
-        }
+    fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
+        let action = difference(self, seen).map(|(action, _)| action);
+        action.or(seen.is_copied.then_some(Action::ReportCopy))
     }
 
     fn undo(&self, _: &Context<'_, Self>, _: &State, to: &Action, _: &dyn Host) -> Result<Undo> {

@@ -15,6 +15,8 @@ pub(crate) struct State {
     pub(super) target: Option<Stat>,
     /// How the content compares with the wanted one.
     pub(super) content: Bytes,
+    /// Whether an earlier copy of a directory has written the content, and no `file` has said so.
+    pub(super) is_copied: bool,
     /// The ids of the wanted owner and group; `None` if the machine does not know them.
     pub(super) ids: (Option<u32>, Option<u32>),
     /// Set when owner, group or mode differ and the file system cannot store them.

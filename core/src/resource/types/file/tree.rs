@@ -190,11 +190,13 @@ pub(super) fn copy(
     host: &mut dyn Host,
 ) -> Result<()> {
     let managed = &cache.run.managed;
+    let real_top = real_path::of(top, host).unwrap_or_else(|_| top.into());
     let report = |step: &PathChange, error: Option<&Error>| {
         if step.is_removal() {
             managed.add_purged(&step.path);
         } else if error.is_none() && matches!(step.operation, Operation::Copy { .. }) {
-            cache.run.copied.add(&step.path);
+            let below = step.path.strip_prefix(top).unwrap_or_default();
+            cache.run.copied.add(&path::join(&[&real_top, below]));
         }
     };
     // Existing directories come first: new files inherit from them, and rely on their modes.
