@@ -78,7 +78,7 @@ const CLASHES: [&str; 3] = ["already defined", "duplicate ", "illegal repeated "
 /// How to switch the default check off, for a resource that has `validate`, and for one that has not.
 const SWITCH: &str = "`validate: true %` for this file switches the check off";
 const SWITCH_BY_FILE: &str =
-    "to switch the check off, write this file with a `file` of its own that has `validate: true %`";
+    "to switch the check off, write this file with an earlier `file` that has `validate: true %`";
 
 /// A file that is about to get new content.
 #[derive(Clone, Copy)]

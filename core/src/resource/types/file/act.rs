@@ -102,7 +102,11 @@ pub(super) fn carry_out(
             let write = |check: Option<&Check<'_>>, host: &mut dyn Host| {
                 write(wanted, common, &attributes, check, cache, host)
             };
-            if target.write(wanted.validate.as_ref(), &write, cache, host)? == Written::InPlace {
+            let written = target.write(wanted.validate.as_ref(), &write, cache, host);
+            if let (Err(error), None) = (&written, wanted.into) {
+                cache.run.copied.note_failure(path, error, host);
+            }
+            if written? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
             }
             if let (Change::Create | Change::CreateEmpty, None, Some(mode)) =

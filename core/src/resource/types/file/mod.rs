@@ -8,8 +8,8 @@
 //! - `read` checks the properties of a manifest, `look` compares them with the machine and
 //!   gives a `state`.
 //! - `decide` chooses an action, and `act` carries it out.
-//! - `tree` copies or purges a directory, and `keep` has the patterns of `purge`. `copied` lists
-//!   the files that a copy has written.
+//! - `tree` copies or purges a directory, and `keep` has the patterns of `purge`. `copied` joins
+//!   a copy with the `file` resources for its paths.
 //! - `owners` sets the owner and group recursively.
 //! - `backup` keeps the old content. `desired_state` lists what the resource enforces.
 //! - `block` changes a region of a file, and `settings` some of its keys. `values` has these keys,

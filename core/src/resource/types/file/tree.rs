@@ -191,18 +191,25 @@ pub(super) fn copy(
 ) -> Result<()> {
     let managed = &cache.run.managed;
     let real_top = real_path::of(top, host).unwrap_or_else(|_| top.into());
+    let real = |step: &PathChange| {
+        path::join(&[&real_top, step.path.strip_prefix(top).unwrap_or_default()])
+    };
+    let is_copy = |step: &PathChange| matches!(step.operation, Operation::Copy { .. });
     let report = |step: &PathChange, error: Option<&Error>| {
         if step.is_removal() {
             managed.add_purged(&step.path);
-        } else if error.is_none() && matches!(step.operation, Operation::Copy { .. }) {
-            let below = step.path.strip_prefix(top).unwrap_or_default();
-            cache.run.copied.add(&path::join(&[&real_top, below]));
+        } else if error.is_none() && is_copy(step) {
+            cache.run.copied.add(&real(step));
         }
     };
     // Existing directories come first: new files inherit from them, and rely on their modes.
     let is_first =
         |step: &mut PathChange| step.found == Some(FileKind::Directory) && !step.is_removal();
     let mut rest = steps(wanted, top, owner, managed, host)?;
+    // The other files are still copied, since `validate` may only lack one of them.
+    let is_rejected =
+        |step: &mut PathChange| is_copy(step) && cache.run.copied.is_rejected(&real(step));
+    let rejected = rest.extract_if(.., is_rejected).last();
     for step in &rest {
         if let Operation::Copy { directory, .. } = &step.operation {
             let target = Target {
@@ -223,7 +230,11 @@ pub(super) fn copy(
             host.set_link_owner(&step.path, &step.attributes)?;
         }
     }
-    Ok(())
+    rejected.map_or(Ok(()), |PathChange { path, .. }| {
+        Err(Error::invalid(format!(
+            "{path} is not copied, since the `validate` of its own resource has failed"
+        )))
+    })
 }
 
 /// Walks the source of a recursive copy, calling `visit` with each entry's relative path.
