@@ -19,7 +19,7 @@ const SKIPPED: i32 = 77;
 /// The folders of programs in a tree of Debian.
 const SYSTEM_PATH: [&str; 5] = ["/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 /// The value of `--on` for copies of this machine.
-const MACHINE: &str = "machine";
+pub const MACHINE: &str = "machine";
 /// The suite in which sudo-rs is `sudo` and uutils are the coreutils, as on Ubuntu.
 pub const LIKE_UBUNTU: &str = "forky";
 

@@ -184,7 +184,14 @@ pub fn glibc_32() -> Outcome {
     let ccm = shell::target().join(GLIBC_32).join("tasks/ccm");
     let folder = shell::root().join("tests/cases/wide");
     let (ccm, folder) = (ccm.to_string_lossy(), folder.to_string_lossy());
-    cases::run(flags::read(&["--ccm", &ccm, &folder])?)
+    // A new Debian lacks the 32-bit libraries.
+    cases::run(flags::read(&[
+        "--on",
+        cases::MACHINE,
+        "--ccm",
+        &ccm,
+        &folder,
+    ])?)
 }
 
 /// A test that plain `cargo test` does not run.
