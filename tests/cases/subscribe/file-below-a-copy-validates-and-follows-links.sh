@@ -11,14 +11,13 @@ manifest <<'END'
     - /srv/short: {source: overlay/app/followed, follow: true}
 - exec:
     - touch /srv/checked: {refreshonly: true, subscribe: [file#/srv/real/app/checked]}
-    - touch /srv/early: {refreshonly: true, subscribe: [file#/srv/real/app/early]}
     - touch /srv/linked: {refreshonly: true, subscribe: [file#/srv/link/app/linked]}
     - touch /srv/followed: {refreshonly: true, subscribe: [file#/srv/short]}
 END
-applies; rm /srv/{checked,early,linked,followed} || fail "not refreshed"; stable
-echo bad >overlay/app/checked; refuses 4 'an earlier copy has written /srv/real/app/checked'
+applies; rm /srv/{checked,linked,followed} || fail "not refreshed"; stable
+echo bad >overlay/app/checked; refuses 0 'an earlier copy has written /srv/real/app/checked'
 [ ! -e /srv/checked ] || fail "refreshed for rejected content"
-ccm apply m.yaml >out.txt 2>&1
+stable
 [ ! -e /srv/checked ] || fail "the next run refreshes for rejected content"
 echo 'good again' >overlay/app/checked; applies
 [ -e /srv/checked ] || fail "not refreshed for the corrected content"

@@ -304,7 +304,7 @@ pub(crate) fn endings(
 /// The patterns for the lines of the files that a pattern names by their path.
 pub(crate) fn patterns_of_lines(pattern: &str) -> impl Iterator<Item = String> {
     let (kind, path) = pattern.split_once('#').unwrap_or_default();
-    // Each pattern starts with a slash, so that it matches the path of a line, and not its label.
+    // Each pattern starts with a slash, as the path of a line does, and a usual label does not.
     let from_root = Some(path.trim_start_matches('*')).filter(|rest| rest.starts_with('/'));
     let forms = [
         from_root.map(|rest| ["#", rest]),

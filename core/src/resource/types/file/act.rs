@@ -103,8 +103,8 @@ pub(super) fn carry_out(
                 write(wanted, common, &attributes, check, cache, host)
             };
             let written = target.write(wanted.validate.as_ref(), &write, cache, host);
-            if let (Err(error), None) = (&written, wanted.into) {
-                cache.run.copied.note_failure(path, error, host);
+            if written.is_err() && wanted.validate.is_some() && wanted.into.is_none() {
+                cache.run.copied.reject(path, host);
             }
             if written? == Written::InPlace {
                 done.warnings.push(written_in_place(path));
@@ -115,7 +115,11 @@ pub(super) fn carry_out(
                 (cache.run.new_files).note(path, mode, wanted.group.is_some());
             }
         }
-        Action::ReportCopy => copied::require_valid(wanted, path, host)?,
+        Action::ReportCopy => {
+            let objection = copied::objection(wanted, path, host);
+            done.had_no_effect = objection.is_some();
+            done.warnings.extend(objection);
+        }
         Action::Copy(_) => {}
     }
     cache.run.copied.report(wanted, path, host);
@@ -147,7 +151,7 @@ pub(super) fn difference(
 ) -> Option<Difference> {
     let path = &*common.name;
     if wanted.manages_entries() {
-        return tree::difference(wanted, path, &cache.run.managed, host).ok();
+        return tree::difference(wanted, path, cache, host).ok();
     }
     let is_private = || {
         wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)

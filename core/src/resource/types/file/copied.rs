@@ -5,20 +5,21 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use super::{Ensure, File, caused_by};
-use crate::error::{Cause, Error, Result};
-use crate::host::Host;
+use super::{Ensure, File};
+use crate::host::{Host, Operation, PathChange};
 use crate::resource::system::real_path;
-use crate::value::{PathMap, PathSet};
+use crate::text::path;
+use crate::value::{NameSet, PathMap};
 
 /// Files of one run, by their real paths.
 #[derive(Debug, Default)]
 pub(crate) struct CopiedFiles {
     /// What copies have written, and whether each file is still to be reported.
     written: RefCell<PathMap<bool>>,
-    rejected: RefCell<PathSet>,
+    rejected: RefCell<NameSet>,
 }
 
 impl CopiedFiles {
@@ -40,36 +41,46 @@ impl CopiedFiles {
         }
     }
 
-    /// Notes that a `file` could not write `path`, if its `validate` is the cause.
-    pub(super) fn note_failure(&self, path: &str, error: &Error, host: &dyn Host) {
-        if error.property() == Some("validate")
-            && let Ok(real) = real_path::of(path, host)
-        {
+    /// Notes that a `file` with `validate` has failed to write `path`.
+    pub(super) fn reject(&self, path: &str, host: &dyn Host) {
+        if let Ok(real) = real_path::of(path, host) {
             self.rejected.borrow_mut().add(&real);
         }
     }
 
-    pub(super) fn is_rejected(&self, real: &str) -> bool {
-        self.rejected.borrow().contains(real)
+    /// Drops the steps of a copy that would write a rejected file. The copy itself does not fail,
+    /// since its subscribers may create what `validate` lacks.
+    pub(super) fn spare_rejected(&self, steps: &mut Vec<PathChange>, top: &str, host: &dyn Host) {
+        let rejected = self.rejected.borrow();
+        if !rejected.is_empty() {
+            let real = real_file_of_step(top, host);
+            steps.retain(|step| !real(step).is_some_and(|real| rejected.contains(&real)));
+        }
     }
 }
 
-/// Fails if `validate` rejects what a copy has written, so that no subscriber loads it. A later
-/// resource may be the one that installs the program.
-pub(super) fn require_valid(wanted: &File, path: &str, host: &dyn Host) -> Result<()> {
-    let Some(validate) = (wanted.validate.as_ref()).filter(|it| it.require_program(host).is_ok())
-    else {
-        return Ok(());
-    };
-    match validate.check(path, path, wanted.is_private(), host) {
-        Err(error) if !caused_by(&error, Cause::Stopped) => {
-            let text = format!(
-                "an earlier copy has written {path}, and {} rejects it: to check new content \
-                 before it is written, move this resource above the copy",
-                validate.line()
-            );
-            Err(Error::invalid(text).about("validate"))
-        }
-        result => result,
+/// For the copy onto `top`, finds the real path of the file that a step writes.
+pub(super) fn real_file_of_step<'a>(
+    top: &'a str,
+    host: &dyn Host,
+) -> impl Fn(&PathChange) -> Option<String> + use<'a> {
+    let real_top = real_path::of(top, host).unwrap_or_else(|_| top.into());
+    move |step| {
+        let below = step.path.strip_prefix(top)?;
+        matches!(step.operation, Operation::Copy { .. }).then(|| path::join(&[&real_top, below]))
     }
+}
+
+/// Why the content of a copy is not reported. A failure could be wrong here, since the command may
+/// need what a later resource brings.
+pub(super) fn objection(wanted: &File, path: &str, host: &dyn Host) -> Option<String> {
+    let validate = wanted.validate.as_ref()?;
+    validate
+        .check(path, path, wanted.is_private(), host)
+        .err()?;
+    Some(format!(
+        "an earlier copy has written {path}, and {} fails for it, so its subscribers are not \
+         refreshed: to check new content before it is written, move this resource above the copy",
+        validate.line()
+    ))
 }

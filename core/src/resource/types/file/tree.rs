@@ -14,7 +14,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::keep::Keep;
-use super::{File, Source};
+use super::{File, Source, copied};
 use crate::error::{Error, LackKind, Result};
 use crate::host::{Attributes, FileKind, Files, Host, Operation, PathChange, Stat};
 use crate::resource::conflicts::STICKY;
@@ -70,7 +70,7 @@ pub(super) fn compare(
     host: &dyn Host,
 ) -> Result<(Changes, Vec<String>)> {
     let top = &*common.name;
-    let (removed, written) = changes(wanted, top, &cache.run.managed, host)?;
+    let (removed, written) = changes(wanted, top, cache, host)?;
     let mut copied = written
         .iter()
         .filter(|step| matches!(step.operation, Operation::Copy { .. } | Operation::Link(_)))
@@ -122,10 +122,10 @@ fn mode_change(step: &PathChange, host: &dyn Host) -> Option<(Stat, u32)> {
 pub(super) fn difference(
     wanted: &File,
     top: &str,
-    managed: &Managed,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Difference> {
-    let (removed, written) = changes(wanted, top, managed, host)?;
+    let (managed, (removed, written)) = (&cache.run.managed, changes(wanted, top, cache, host)?);
     // The directories get their modes only after the diff is made.
     let is_closed = |mode: Option<u32>| mode.is_some_and(|mode| mode & 0o001 == 0);
     let is_top_closed = host.stat(top)?.is_none() && is_closed(copied_mode(wanted, managed, host)?);
@@ -162,7 +162,7 @@ pub(super) fn difference(
 fn changes(
     wanted: &File,
     top: &str,
-    managed: &Managed,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<(Vec<String>, Steps)> {
     let ids = (
@@ -174,7 +174,7 @@ fn changes(
         gid: ids.1,
         mode: None,
     };
-    let (mut removed, mut written) = (Vec::new(), steps(wanted, top, &owner, managed, host)?);
+    let (mut removed, mut written) = (Vec::new(), steps(wanted, top, &owner, cache, host)?);
     for step in written.extract_if(.., |step| step.is_removal()) {
         removed.push(step.path);
     }
@@ -190,26 +190,18 @@ pub(super) fn copy(
     host: &mut dyn Host,
 ) -> Result<()> {
     let managed = &cache.run.managed;
-    let real_top = real_path::of(top, host).unwrap_or_else(|_| top.into());
-    let real = |step: &PathChange| {
-        path::join(&[&real_top, step.path.strip_prefix(top).unwrap_or_default()])
-    };
-    let is_copy = |step: &PathChange| matches!(step.operation, Operation::Copy { .. });
+    let real = copied::real_file_of_step(top, host);
     let report = |step: &PathChange, error: Option<&Error>| {
         if step.is_removal() {
             managed.add_purged(&step.path);
-        } else if error.is_none() && is_copy(step) {
-            cache.run.copied.add(&real(step));
+        } else if let (Some(real), None) = (real(step), error) {
+            cache.run.copied.add(&real);
         }
     };
     // Existing directories come first: new files inherit from them, and rely on their modes.
     let is_first =
         |step: &mut PathChange| step.found == Some(FileKind::Directory) && !step.is_removal();
-    let mut rest = steps(wanted, top, owner, managed, host)?;
-    // The other files are still copied, since `validate` may only lack one of them.
-    let is_rejected =
-        |step: &mut PathChange| is_copy(step) && cache.run.copied.is_rejected(&real(step));
-    let rejected = rest.extract_if(.., is_rejected).last();
+    let mut rest = steps(wanted, top, owner, cache, host)?;
     for step in &rest {
         if let Operation::Copy { directory, .. } = &step.operation {
             let target = Target {
@@ -230,11 +222,7 @@ pub(super) fn copy(
             host.set_link_owner(&step.path, &step.attributes)?;
         }
     }
-    rejected.map_or(Ok(()), |PathChange { path, .. }| {
-        Err(Error::invalid(format!(
-            "{path} is not copied, since the `validate` of its own resource has failed"
-        )))
-    })
+    Ok(())
 }
 
 /// Walks the source of a recursive copy, calling `visit` with each entry's relative path.
@@ -285,9 +273,10 @@ fn steps(
     wanted: &File,
     top: &str,
     owner: &Attributes,
-    managed: &Managed,
+    cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Steps> {
+    let managed = &cache.run.managed;
     let source = wanted.source.as_ref().map(|Source(path)| &**path);
     match source {
         Some(source) => require_copyable(wanted, source, top, host)?,
@@ -315,6 +304,7 @@ fn steps(
         let mut removed = removed.filter_map(|step| step.path.strip_prefix(top));
         purge::require_spared(source, top, &mut removed, host)?;
     }
+    cache.run.copied.spare_rejected(&mut walk.steps, top, host);
     Ok(walk.steps)
 }
 
