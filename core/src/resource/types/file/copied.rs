@@ -79,8 +79,8 @@ pub(super) fn objection(wanted: &File, path: &str, host: &dyn Host) -> Option<St
         .check(path, path, wanted.is_private(), host)
         .err()?;
     Some(format!(
-        "an earlier copy has written {path}, and {} fails for it, so its subscribers are not \
-         refreshed: to check new content before it is written, move this resource above the copy",
+        "an earlier copy has written {path}, and {} fails for it, so this resource refreshes \
+         nothing: to check new content before it is written, move it above the copy",
         validate.line()
     ))
 }
