@@ -9,7 +9,7 @@ for resource in 'scaffold: [%s: {source: %s}]' 'file: [%s: {ensure: directory, r
     echo 'ann ALL=(ALL NOPASSWD: ALL' >sudo/ann; echo 'PasswordAuthentication maybe' >ssh/sshd_config.d/site.conf
     printf -- "- $resource\n" /etc/sudoers.d sudo /etc/ssh ssh | manifest
     refuses 4 'visudo rejects line 1'; grep -q 'sshd rejects line 1' out.txt || fail "sshd is not asked: $(cat out.txt)"
-    grep -qF 'with a `file` of its own' out.txt || fail "the hint names a property that the resource lacks"
+    grep -qF 'with an earlier `file`' out.txt || fail "the hint names a property that the resource lacks"
     has_text <(ls -A /etc/sudoers.d) ''; [ ! -e /etc/ssh/sshd_config.d ] || fail "sshd has new files"
     sed -i 's/ NOPASSWD/) NOPASSWD/' sudo/ann; sed -i s/maybe/no/ ssh/sshd_config.d/site.conf
     applies; stable; quietly visudo -c -f /etc/sudoers.d/ann
