@@ -302,17 +302,20 @@ pub(crate) fn endings(
 }
 
 /// The patterns for the lines of the files that a pattern names by their path.
-pub(crate) fn patterns_of_lines(pattern: &str) -> impl Iterator<Item = String> {
-    let (kind, path) = pattern.split_once('#').unwrap_or_default();
-    // Each pattern starts with a slash, as the path of a line does, and a usual label does not.
-    let from_root = Some(path.trim_start_matches('*')).filter(|rest| rest.starts_with('/'));
-    let forms = [
-        from_root.map(|rest| ["#", rest]),
-        path.starts_with('*').then_some(["#/", path]),
-    ];
-    (forms.into_iter().flatten())
-        .filter(move |_| kind == file::File::NAME)
-        .map(|[start, rest]| [line::Line::NAME, start, rest].concat())
+pub(crate) fn patterns_of_lines(pattern: &str) -> Vec<String> {
+    let Some((file::File::NAME, path)) = pattern.split_once('#') else {
+        return Vec::new();
+    };
+    // Each result starts with a slash, so that it matches no usual label.
+    let mut patterns = Vec::new();
+    if path.starts_with('*') {
+        patterns.push([line::Line::NAME, "#/", path].concat());
+    }
+    let rest = path.trim_start_matches('*');
+    if rest.starts_with('/') {
+        patterns.push([line::Line::NAME, "#", rest].concat());
+    }
+    patterns
 }
 
 /// Whether a file has public keys, the rules of sudo or doas, or anything that an ssh server needs.
