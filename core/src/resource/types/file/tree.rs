@@ -125,7 +125,8 @@ pub(super) fn difference(
     cache: &RunCache,
     host: &dyn Host,
 ) -> Result<Difference> {
-    let (managed, (removed, written)) = (&cache.run.managed, changes(wanted, top, cache, host)?);
+    let managed = &cache.run.managed;
+    let (removed, written) = changes(wanted, top, cache, host)?;
     // The directories get their modes only after the diff is made.
     let is_closed = |mode: Option<u32>| mode.is_some_and(|mode| mode & 0o001 == 0);
     let is_top_closed = host.stat(top)?.is_none() && is_closed(copied_mode(wanted, managed, host)?);
