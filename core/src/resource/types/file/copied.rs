@@ -1,4 +1,4 @@
-//! What a copy of a directory and a `file` for one of its paths tell each other.
+//! Coordinates the copy of a directory with a `file` resource for one of its paths.
 //!
 //! A `file` after the copy finds nothing left to do, but its subscribers still need their refresh.
 //! A copy after the `file` must not write what that resource's `validate` has rejected.
@@ -71,7 +71,7 @@ pub(super) fn real_file_of_step<'a>(
     }
 }
 
-/// Why the content of a copy is not reported. A failure could be wrong here, since the command may
+/// The warning for copied content that fails `validate`. It is no error, since the command may
 /// need what a later resource brings.
 pub(super) fn objection(wanted: &File, path: &str, host: &dyn Host) -> Option<String> {
     let validate = wanted.validate.as_ref()?;
