@@ -42,6 +42,11 @@ pub fn count() -> usize {
     COUNT.get()
 }
 
+/// Whether `CI=true` is set, which allows no shortcut.
+pub fn is_ci() -> bool {
+    std::env::var_os("CI").is_some_and(|value| value == "true")
+}
+
 /// Lists what was left out, and how to get it. With `CI=true` that is a failure.
 pub fn report() -> Outcome {
     let tests = tests();
@@ -54,9 +59,8 @@ pub fn report() -> Outcome {
             println!("  and {} more", names.len() - NAMED);
         }
     }
-    let is_ci = std::env::var_os("CI").is_some_and(|value| value == "true");
     ensure!(
-        tests.is_empty() || !is_ci,
+        tests.is_empty() || !is_ci(),
         "with CI=true, nothing may be left out"
     );
     Ok(())

@@ -1,10 +1,12 @@
 //! `cargo xtask lint`: formatting, structure, the scripts of cases, clippy for both editions,
 //! documentation, and `core` without std.
 
+mod scripts;
+
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{anyhow, ensure};
+use anyhow::anyhow;
 
 use crate::support::{left_out, rust_src, shell, venv};
 use crate::{Outcome, tidy};
@@ -22,7 +24,7 @@ pub fn run() -> Outcome {
     // Each of these checks keeps only one core busy for most of its time.
     std::thread::scope(|scope| {
         let crates = scope.spawn(crates);
-        let others = scripts().and_then(|()| python());
+        let others = scripts::check().and_then(|()| python());
         others.and(
             crates
                 .join()
@@ -33,62 +35,20 @@ pub fn run() -> Outcome {
 
 fn crates() -> Outcome {
     clippy(&["--workspace", "--all-targets"])?;
-    // `ccm-mini` has no features, and a ccm for one site may have only one of the two clients.
-    for features in ["", "http", "nats"] {
-        clippy(&["-p", "ccm", "--no-default-features", "--features", features])?;
+    // `ccm-mini` has no features, and a ccm for one site may have only one of the two clients. With
+    // the workspace and the examples, the dependencies of `core` keep their features, so it is not
+    // checked again.
+    let edition = [
+        "--workspace",
+        "--bin=ccm",
+        "--examples",
+        "--no-default-features",
+    ];
+    for features in ["", "ccm/http", "ccm/nats"] {
+        clippy(&[&edition[..], &["--features", features]].concat())?;
     }
     documentation()?;
     bare()
-}
-
-/// Checks the cases, the example roles and the scripts of CI with ShellCheck.
-fn scripts() -> Outcome {
-    if !left_out::can_run("the lint of the cases", &["shellcheck"]) {
-        return Ok(());
-    }
-    let cases = shell::root().join("tests/cases");
-    let mut scripts = shell::files(&cases, "sh")?;
-    scripts.extend(shell::files(
-        &shell::root().join("tests/system/reduced"),
-        "sh",
-    )?);
-    scripts.extend(shell::files(
-        &shell::root().join("tests/system/flash"),
-        "sh",
-    )?);
-    scripts.extend(shell::files(
-        &shell::root().join("tests/system/boards"),
-        "sh",
-    )?);
-    scripts.extend(shell::files(
-        &shell::root().join("tests/system/docker"),
-        "sh",
-    )?);
-    let others = [
-        ".ci/audit",
-        ".ci/promises",
-        ".ci/release",
-        ".ci/run",
-        ".ci/rust.sh",
-        ".ci/without-overlay",
-        "tests/support/bare/layer",
-        "tests/support/isolate",
-        "tests/support/smoke",
-    ];
-    scripts.extend(shell::files(&shell::root().join("examples/roles"), "sh")?);
-    scripts.extend(others.map(|name| shell::root().join(name)));
-    let mut command = Command::new("shellcheck");
-    // A case shares variables and functions with `lib.sh` and the files in `lib`.
-    command.args([
-        "--shell=bash",
-        "--severity=warning",
-        "--exclude=SC2034,SC2120,SC2154",
-    ]);
-    let status = command.args(scripts).status()?;
-    ensure!(status.success(), "shellcheck has found mistakes");
-    // These are checked as POSIX shell, and with all rules.
-    let portable = ["examples/stick/ccm-stick", "examples/roles/debs/fetch.sh"];
-    shell::run(Command::new("shellcheck").args(portable.map(|name| shell::root().join(name))))
 }
 
 /// Checks the Python of the examples and the cases with ruff, and all but the tests with mypy.
