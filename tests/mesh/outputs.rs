@@ -1,6 +1,6 @@
 //! The exact output of two modules for meshes with 0, 1, 5 and 200 machines.
 //!
-//! `CCM_PIN=1 cargo test -p ccm-core --test mesh outputs` writes the expected files again.
+//! `CCM_PIN=1 cargo xtask rust --test mesh outputs` writes the expected files again.
 
 use std::path::Path;
 

@@ -17,6 +17,7 @@ mod markdown;
 mod powercut;
 mod regressions;
 mod scenarios;
+mod shared_build;
 #[path = "../../tests/support/signals.rs"]
 mod signals;
 mod slips;
@@ -43,6 +44,8 @@ every day:
   test [--slow | --system] [--only PART]…
                            the usual tests; with --slow all that a plain .ci/run runs;
                            with --system also those that need rare programs or virtual machines
+  rust [ARGUMENT…]         `cargo test` in the build that the other tasks share, as in `rust --test engine NAME`
+  run [ARGUMENT…]          ccm from that build, as in `run apply site.yaml`
   cases [--ccm BIN] [-v] [--slow | --system] [--on SUITE|machine] [PATH…]
                            scripts in which real programs judge ccm (default tests/cases)
   scenarios [DIR] [--ccm BIN] [--filter RE] [--have A,B] [--no-network] [--jobs N] [--keep] [-v] [--slow F] [--tmp DIR]
@@ -131,6 +134,8 @@ fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
     let (task, rest) = match words[..] {
+        // All their arguments are for another program.
+        [task @ ("run" | "rust"), ref rest @ ..] => (task, rest),
         [] | ["help" | "--help" | "-h", ..] | [_, "help" | "--help" | "-h"] => {
             println!("{USAGE}");
             return ExitCode::SUCCESS;
@@ -182,6 +187,8 @@ fn run(task: &str, rest: &[&str]) -> Outcome {
         "rescue" => system::rescue::run(flags::read(rest)?),
         "wireguard" => system::wireguard::run(flags::read(rest)?),
         "selinux" => system::selinux::run(flags::read(rest)?),
+        "run" => shared_build::run(rest),
+        "rust" => shared_build::test(rest),
         "rust-src" => flags::none(rest).and_then(|()| support::rust_src::run()),
         "slips" => slips::run(flags::read(rest)?),
         "ssh" => system::ssh::run(flags::read(rest)?),
