@@ -13,38 +13,7 @@ pub struct Rule {
     pub diverges: bool,
 }
 
-pub const ALLOWED: &[Rule] = &[
-    Rule {
-        name: "second turn",
-        reason: "a subscriber is refreshed for a late change in the same run",
-        covers: |found| warns_of_late_change(last(found.old)) && is_refreshed_again(found),
-        diverges: true,
-    },
-    Rule {
-        name: "late change",
-        reason: "so no warning says that its refresh waits",
-        covers: |found| {
-            let is_refreshed = |key: &String| is_refreshed_again(&Difference { key, ..*found });
-            is_late_warning(found.key)
-                && found.values().1.is_empty()
-                && last(found.new).results.keys().any(is_refreshed)
-        },
-        diverges: false,
-    },
-];
-
-fn is_refreshed_again(found: &Difference<'_>) -> bool {
-    let (was, is) = found.values();
-    found.key.starts_with("mark refresh-") && is.len() > was.len()
-}
-
-fn warns_of_late_change(run: &Run) -> bool {
-    run.results.keys().any(|key| is_late_warning(key))
-}
-
-fn is_late_warning(key: &str) -> bool {
-    key.contains("the next run does the refresh") || key.contains("waits for the next run")
-}
+pub const ALLOWED: &[Rule] = &[];
 
 /// A key of [`Run::results`] that differs in the last of these runs.
 pub struct Difference<'a> {

@@ -73,6 +73,7 @@ const NEEDS: &[(&str, Source)] = &[
     (tools::SEVENTH.program, History(&tools::SEVENTH)),
     (tools::EIGHTH.program, History(&tools::EIGHTH)),
     (tools::NINTH.program, History(&tools::NINTH)),
+    (tools::TENTH.program, History(&tools::TENTH)),
     (tools::RELEASED.program, History(&tools::RELEASED)),
     ("i686-unknown-linux-gnu", RustTarget),
     ("i686-linux-gnu-gcc", Package("gcc-i686-linux-gnu")),

@@ -61,12 +61,31 @@ impl Tool {
         if let Some(path) = shell::find(self.name).filter(is_right) {
             return Ok(path);
         }
-        let mut go = Command::new("go");
-        // Debug information only slows the build down.
-        go.args(["install", "-gcflags=all=-dwarf=false", "-ldflags=-s -w"]);
-        go.arg(format!("{}@v{}", self.module, self.version));
-        shell::run(go.env("GOBIN", shell::tools())).with_context(|| self.advice())?;
+        self.build().with_context(|| self.advice())?;
         Ok(shell::tools().join(self.name))
+    }
+
+    /// Builds the program in a temporary module. `nats` embeds the server, so the two share a module
+    /// that requires both, and the server's packages are compiled once.
+    fn build(&self) -> Result<()> {
+        let pair = [&NATS, &NATS_SERVER];
+        let is_of_pair = pair.iter().any(|tool| tool.name == self.name);
+        let required = if is_of_pair { &pair[..] } else { &[self] };
+        let module = tempfile::tempdir()?;
+        let go = |arguments: &[&str]| {
+            let mut go = Command::new("go");
+            go.args(arguments).current_dir(&module);
+            go.env("GOBIN", shell::tools()).env("GOWORK", "off");
+            go
+        };
+        shell::output(&mut go(&["mod", "init", "tools"]))?;
+        let versions = required
+            .iter()
+            .map(|tool| format!("{}@v{}", tool.module, tool.version));
+        shell::output(go(&["get"]).args(versions))?;
+        // Debug information only slows the build down.
+        let install = ["install", "-gcflags=all=-dwarf=false", "-ldflags=-s -w"];
+        shell::run(go(&install).arg(self.module))
     }
 
     /// How to get the program.
@@ -86,13 +105,19 @@ pub struct Release {
 }
 
 /// All releases, the oldest first.
-pub const RELEASES: [Release; 10] = [
-    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, RELEASED,
+pub const RELEASES: [Release; 11] = [
+    FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH, RELEASED,
 ];
 
 /// The last release.
 pub const RELEASED: Release = Release {
     program: "ccm-released",
+    commit: "8626e517144235cbe57cf8d3820fb3d64fdec5a4",
+};
+
+/// The tenth release.
+pub const TENTH: Release = Release {
+    program: "ccm-0.10.0",
     commit: "d98a081f730d127903946bd44edba9bb034ed96c",
 };
 
