@@ -25,6 +25,9 @@ pub const IS_REDUCED: bool = !WITHOUT.is_empty();
 /// site is compiled with `cross/mini.toml` too, but its parts decide what it has.
 pub const IS_MINI: bool = option_env!("CCM_MINI").is_some() && !IS_REDUCED;
 
+/// Whether `ccm capture` can write a site. Without that, ccm can still be the target of a capture.
+pub const WRITES_CAPTURES: bool = !IS_MINI && option_env!("CCM_FOR_DEVICES").is_none();
+
 /// Whether errors have hints for the words of other tools. Only wording may depend on this.
 pub const HAS_HINTS: bool = !IS_MINI && has("manual");
 

@@ -38,10 +38,10 @@ impl Capture {
         if received::request().is_some() {
             return read(&mut |line| console.out.text(line)).map(|()| exit::SUCCESS);
         }
-        if parts::IS_MINI {
+        if !parts::WRITES_CAPTURES {
             return Err(Error::invalid(
-                "this edition of ccm cannot write a site: run `ccm capture --host` with the full \
-                 edition on another machine",
+                "this build of ccm cannot write a site: on a workstation, run `ccm capture --host` \
+                 with the name of this machine",
             ));
         }
         root::outside(|| require_new(&self.output))?;

@@ -15,7 +15,7 @@ impl Check {
     /// Refuses `--since` where it cannot work.
     pub(super) fn require_comparable(&self) -> Result<()> {
         if !cfg!(feature = "since") {
-            let text = "this ccm was built without --since: use the full edition";
+            let text = "this build of ccm lacks --since: run this command on a workstation";
             return Err(Error::invalid(text));
         }
         if !self.more.is_empty() {

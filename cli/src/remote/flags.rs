@@ -87,7 +87,7 @@ pub(crate) fn add_to(ccm: &mut Command) {
             for parse in command.commands.iter_mut().filter(|it| it.name == "parse") {
                 add_flags(&mut parse.command, false);
             }
-        } else if cfg!(feature = "ssh") && *name == "mesh" {
+        } else if !ccm_core::parts::IS_REDUCED && *name == "mesh" {
             let apply = command.commands.iter().find(|it| it.name == "apply");
             let push = apply.map(|apply| push(&apply.command));
             command.commands.extend(push);

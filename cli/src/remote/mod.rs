@@ -57,10 +57,13 @@ impl Call {
         if ccm_core::parts::IS_REDUCED {
             return Err(ccm_core::parts::missing("--host: use a full build of ccm"));
         }
-        Err(Error::invalid(
-            "this edition of ccm has no network support: it can be the target of --host, but \
-             only the full edition can use --host",
-        ))
+        let missing = match self.command[0] {
+            "mesh" => "`mesh push`",
+            _ => "--host",
+        };
+        Err(Error::invalid(format!(
+            "this build of ccm can only be the target of {missing}: run this command on a workstation"
+        )))
     }
 }
 

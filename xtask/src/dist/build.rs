@@ -6,12 +6,19 @@ use std::process::Command;
 use anyhow::{Result, ensure};
 
 use super::sizes::ARMV7;
-use super::{Edition, MINI, Target, commit_time};
+use super::{Edition, MINI, Target, WHOLE, commit_time};
 use crate::Outcome;
 use crate::support::{rust_src, shell};
 
 /// The variable with the parts that a build leaves out.
 pub const WITHOUT: &str = "CCM_WITHOUT";
+
+/// The flags of cargo for `ccm` on MIPS, which leaves out what only a workstation uses.
+const FOR_DEVICES: [&str; 3] = [
+    "--no-default-features",
+    "--features=http,nats,zstd,bzip2",
+    "--config=cross/mips.toml",
+];
 
 /// Builds an edition of `ccm` as it is released. The next build of this target replaces the file.
 pub fn build(target: &Target, edition: &Edition) -> Result<PathBuf> {
@@ -32,12 +39,16 @@ pub fn build_with(
     if (edition.name, target.triple) == (MINI.name, ARMV7) {
         cargo.args(["--config", "cross/mini-armv7.toml"]);
     }
+    let is_mips = target.triple.starts_with("mips");
+    if edition.name == WHOLE.name && is_mips {
+        cargo.args(FOR_DEVICES);
+    }
     // The earliest time that a machine without a clock can assume.
     cargo.env("SOURCE_DATE_EPOCH", commit_time().to_string());
     adjust(&mut cargo);
     shell::run(cargo.arg("--target-dir").arg(&folder))?;
     let binary = folder.join(target.triple).join("release/ccm");
-    if !target.triple.starts_with("mips") {
+    if !is_mips {
         return Ok(binary);
     }
     ensure!(
