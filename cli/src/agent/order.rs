@@ -5,11 +5,13 @@
 //! If ccm is upgraded on a machine without /proc, the old agent starts the new executable as its
 //! worker. Keys must therefore never be renamed, and new keys must be optional.
 
+use std::collections::BTreeSet;
+
 use ccm_core::agent::Config;
 use ccm_core::manifest::Unknown;
 use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
-use ccm_core::value::{Map, NameSet, Value};
+use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use ccm_platform::writable::remount;
 use ccm_platform::{Linux, environment, source, state, supervisor};
@@ -31,7 +33,7 @@ pub(crate) struct Settings {
     /// The host name at the time when the file was read.
     pub(crate) host_name: String,
     /// The host names that the agent has left after a rename. Workers do not get them.
-    pub(crate) former_names: NameSet,
+    pub(crate) former_names: BTreeSet<String>,
 }
 
 impl Settings {
@@ -50,7 +52,7 @@ impl Settings {
             level,
             state: None,
             host_name: supervisor::host_name(),
-            former_names: NameSet::default(),
+            former_names: BTreeSet::new(),
         })
     }
 
@@ -174,7 +176,7 @@ impl Order {
                 level: member("level").and_then(|name| Level::named(&name)),
                 state: member("state"),
                 host_name: member("host_name").unwrap_or_default(),
-                former_names: NameSet::default(),
+                former_names: BTreeSet::new(),
             },
             unready: unready.unwrap_or_default().to_vec(),
             seen: Seen::read(&map),
@@ -221,7 +223,7 @@ mod tests {
                 level: Some(Level::Debug),
                 state: Some("/etc/ccm-state".into()),
                 host_name: "gw".into(),
-                former_names: NameSet::default(),
+                former_names: BTreeSet::new(),
             },
             unready: vec!["service#web".into()],
             seen: Some(Seen::default()),

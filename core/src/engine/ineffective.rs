@@ -8,6 +8,7 @@
 //!
 //! [`crate::resource::review`] has the findings, and says how to add one.
 
+use alloc::collections::BTreeMap;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
@@ -22,8 +23,7 @@ use crate::resource::{Ready, StepResult};
 /// The resources of a run that are judged at its end.
 #[derive(Debug, Default)]
 pub(super) struct Watched {
-    /// Sorted by event. A watch is taken when its event is reported.
-    unreported: Vec<(EventId, Option<Watch>)>,
+    unreported: BTreeMap<EventId, Watch>,
     /// The review names the cause of a finding by its index in this list.
     reported: Vec<(Reported, Option<Watch>)>,
 }
@@ -47,9 +47,7 @@ pub(super) fn note_turn(
         let findings = examine(&watch, resource, Moment::Dry { is_pending }, run, stage)?;
         warn(&findings, event, stage);
     } else {
-        let unreported = &mut stage.session.watched.unreported;
-        let at = unreported.partition_point(|(id, _)| *id < event.id);
-        unreported.insert(at, (event.id, Some(watch)));
+        stage.session.watched.unreported.insert(event.id, watch);
     }
     Ok(())
 }
@@ -57,12 +55,7 @@ pub(super) fn note_turn(
 /// Notes the event of a real run, after it was reported.
 pub(super) fn note_event(resource: &Ready, event: &Event, run: &Run, stage: &mut Stage<'_>) {
     let (cache, watched) = (&stage.session.cache, &mut stage.session.watched);
-    let at = watched.unreported.partition_point(|(id, _)| *id < event.id);
-    let found = watched
-        .unreported
-        .get_mut(at)
-        .filter(|(id, _)| *id == event.id);
-    let watch = found.and_then(|(_, watch)| watch.take());
+    let watch = watched.unreported.remove(&event.id);
     let (review, index) = (&cache.run.review, watched.reported.len());
     let is_cause = event.outcome.changed
         && review.note_change(resource, &event.deltas, index, cache, &mut *stage.host);

@@ -8,6 +8,7 @@
 //! manifest, since either may rewrite a template or a role.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -31,16 +32,9 @@ pub(super) struct Kept {
     pub(super) child: Option<Box<(Plan, Run)>>,
 }
 
-/// The roles of a manifest that were checked, each with the index of its `apply`, ascending.
+/// The roles of a manifest that were checked, by the index of their `apply`.
 #[derive(Debug, Default)]
-pub(super) struct CheckedRoles(Vec<(usize, Option<CheckedRoles>)>);
-
-impl CheckedRoles {
-    fn take(&mut self, index: usize) -> Option<Self> {
-        let at = self.0.binary_search_by_key(&index, |role| role.0).ok()?;
-        self.0[at].1.take()
-    }
-}
+pub(super) struct CheckedRoles(BTreeMap<usize, CheckedRoles>);
 
 /// The counts of commands at the end of the check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,7 +68,8 @@ pub(super) fn check_at_turn(
 ) -> Result<()> {
     let is_checked = match &mut *parent.checked_roles.borrow_mut() {
         Some(roles) => {
-            role.checked_roles.replace(roles.take(stage.session.index));
+            role.checked_roles
+                .replace(roles.0.remove(&stage.session.index));
             role.checked_roles.borrow().is_some()
         }
         None => is_of_site(&apply.common.name, &parent.env(&*stage.host), &*stage.host),
@@ -197,9 +192,7 @@ impl<'a, 's> Precheck<'a, 's> {
         for (index, resource) in plan.resources.iter().enumerate() {
             let mut checked = None;
             kept.push(self.resource(resource, plan, run, &mut checked));
-            if checked.is_some() {
-                roles.0.push((index, checked));
-            }
+            roles.0.extend(checked.map(|checked| (index, checked)));
             if resource.kind.is_path {
                 self.paths.push(resource.common.clone());
             }

@@ -8,6 +8,7 @@
 //! it does, that resource runs again too, as it was evaluated in its first turn.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::ControlFlow;
@@ -121,8 +122,8 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
 }
 
 struct Pass<'a, 's> {
-    /// The [`address`] of each subscriber that has missed a change, sorted.
-    due: Vec<usize>,
+    /// The [`address`] of each subscriber that has missed a change.
+    due: BTreeSet<usize>,
     /// Whether each service was running before the second turns.
     were_running: NameMap<bool>,
     /// Whether a subscriber has had its second turn.
@@ -141,7 +142,7 @@ impl Pass<'_, '_> {
             Turn::Role(role) => self.role(*role),
             Turn::Subscriber(index, first) => match plan.resources.get(index) {
                 Some(resource)
-                    if self.due.binary_search(&address(resource)).is_ok()
+                    if self.due.contains(&address(resource))
                         || retire::is_late(&first, self.stage.session) =>
                 {
                     self.stage.session.follow_subscriptions(resource, index);

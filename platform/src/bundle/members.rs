@@ -1,5 +1,6 @@
 //! Lists the files of a site's folder that are to be packed.
 
+use std::collections::BTreeSet;
 use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -167,14 +168,14 @@ pub(crate) fn list_ignored(machine: &Linux, site: &str, directory: &str) -> Resu
 
 /// The patterns that count for the site in `top`: those of that folder and above it, and those of
 /// its subfolders `below`, each of which ends with a slash. Outer folders come first.
-pub(crate) fn patterns(machine: &Linux, top: &str, below: &NameSet) -> Result<Patterns> {
+pub(crate) fn patterns(machine: &Linux, top: &str, below: &BTreeSet<String>) -> Result<Patterns> {
     let (none, mut patterns) = (LeftOut::default(), Patterns::default());
     let mut filter = Filter::new(machine, &none);
     filter.start_in(top)?;
     for (start, ignored) in filter.ignored.drain(..) {
         patterns.add("", &filter.top[start..], ignored);
     }
-    for folder in below.iter().filter(|folder| &***folder != "./") {
+    for folder in below {
         filter.read_patterns(&path::join(&[top, folder]), folder)?;
         let read = filter.ignored.drain(..);
         read.for_each(|(_, ignored)| patterns.add(folder, "", ignored));

@@ -1,6 +1,7 @@
 //! The files that are sent to a target or packed into a bundle. They are read while they are sent,
 //! so that their size does not matter.
 
+use std::collections::BTreeSet;
 use std::fs::{File, Metadata};
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
@@ -13,7 +14,7 @@ use ccm_core::resource::submodule;
 use ccm_core::text::address::{SENT_WHOLE, looks_partly_sent};
 use ccm_core::text::path::{self, relative};
 use ccm_core::text::site_links;
-use ccm_core::value::{NameMap, NameSet};
+use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
 
 use crate::bundle::{LeftOut, PATTERNS_FILE, SecretKey, members, named_members, patterns};
@@ -403,16 +404,18 @@ impl Site {
     /// # Errors
     /// If a `.ccmignore` cannot be read.
     pub fn add_patterns(&mut self, machine: &Linux, folder: &str, origin: &Origin) -> Result<()> {
-        let (top, mut below) = (self.top(folder), NameSet::default());
+        let (top, mut below) = (self.top(folder), BTreeSet::new());
         for sent in self.whole_folders(origin) {
             let name = relative(&top, &path::join(&[folder, sent])) + "/";
-            for (end, _) in name.match_indices('/') {
-                below.add(&name[..=end]);
-            }
+            below.extend(
+                name.match_indices('/')
+                    .map(|(end, _)| name[..=end].to_owned()),
+            );
         }
         if below.is_empty() {
             return Ok(());
         }
+        below.remove("./");
         let text = patterns(machine, &top, &below)?.text();
         if !text.is_empty() {
             self.add_bytes(self.up() + PATTERNS_FILE, text.into());

@@ -277,7 +277,7 @@ impl Service<'_> {
         let settings = &mut self.settings;
         let is_back = settings.former_names.contains(&supervisor::host_name());
         if self.config.confirm_within.is_some() || !(is_first && is_back) {
-            settings.former_names.add(&settings.host_name);
+            settings.former_names.insert(settings.host_name.clone());
             self.reload();
         }
     }

@@ -1,5 +1,6 @@
 //! Decides what becomes of each entry that no resource names. Nothing is changed here.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -36,15 +37,11 @@ impl Judgement {
     /// The end of a warning that names the logins among the things to retire.
     pub(super) fn open_logins(&self, finder: &Finder<'_>) -> String {
         let logins = self.retired.iter().filter(|thing| thing.is_login(finder));
-        let mut ids = NameSet::default();
-        logins.for_each(|thing| ids.add(&thing.entry.id()));
+        let ids: BTreeSet<String> = logins.map(|thing| thing.entry.id()).collect();
         if ids.is_empty() {
             return String::new();
         }
-        format!(
-            ". These logins stay: {}",
-            Vec::from_iter(ids.iter().map(|id| &**id)).join(", ")
-        )
+        format!(". These logins stay: {}", Vec::from_iter(ids).join(", "))
     }
 
     /// Keeps the unit or script of a service that stays. If the site wrote it, the files that it

@@ -24,8 +24,7 @@ impl Retiring {
         let receive = &mut |thing: Listed<'_>| {
             if thing.origin == Origin::Created && thing.reveals_secret {
                 // The resource warns at its turn.
-                self.origins
-                    .insert(thing.identity().into(), Some(Origin::Created));
+                self.origins.insert(thing.identity(), Origin::Created);
             } else if thing.origin == Origin::Created {
                 let mut entry = Entry::new(thing.kind, thing.name, thing.part);
                 entry.describe(&thing, &site);
@@ -54,9 +53,7 @@ impl Retiring {
             }
         } else if thing.origin != Origin::Found {
             // In a batch, several changes come before the first event.
-            self.origins
-                .or_default(&thing.identity())
-                .get_or_insert(thing.origin);
+            self.origins.entry(thing.identity()).or_insert(thing.origin);
         }
     }
 
@@ -122,7 +119,7 @@ impl Retiring {
             let identity = thing.identity();
             let mut slot = self.record.find(&identity);
             if let Some(outcome) = outcome {
-                let origin = self.origins.get_mut(&identity).and_then(Option::take);
+                let origin = self.origins.remove(&identity);
                 let is_touched = outcome.changed || origin.is_some();
                 if thing.reveals_secret {
                     has_secret_name |= origin == Some(Origin::Created)
@@ -217,9 +214,7 @@ impl Retiring {
             }
         } else if was_edited {
             // The further changes of a batch must not hide the edit either.
-            if origin.is_some() {
-                self.origins.insert(entry.identity().into(), origin);
-            }
+            self.origins.extend(origin.map(|it| (entry.identity(), it)));
         }
         entry.is_own |= is_new && self.has_returned(&entry);
         entry.is_own = self.reach.mark(thing).unwrap_or(entry.is_own || is_created);

@@ -53,7 +53,7 @@ use crate::resource::Ready;
 use crate::resource::retire::{Entry, MESH, Origin, Site, start_of_lines};
 use crate::resource::things::{Detail, Mark, Things, path_key};
 use crate::roster::is_of_mesh;
-use crate::value::{Map, NameMap, NameSet};
+use crate::value::{Map, NameSet};
 
 /// The state of a run that retires.
 #[derive(Debug)]
@@ -78,13 +78,11 @@ pub(super) struct Retiring {
     /// Whether the latest `apply` has begun its manifest.
     has_role_run: bool,
     /// What the changes that are not yet reported do to their things, by identity.
-    origins: NameMap<Option<Origin>>,
+    origins: BTreeMap<String, Origin>,
     /// Why a digest of the current resource could not be taken.
     unreadable: Option<Error>,
-    /// The retirements of the current phase.
-    running: Vec<phase::Running>,
-    /// Their indices, by the address of their resource.
-    indices: BTreeMap<usize, usize>,
+    /// The retirements of the current phase, by the address of their resource.
+    running: BTreeMap<usize, phase::Running>,
     /// The facts that the last run had, and this one lacks.
     vanished: Vec<Entry>,
     /// The run's `Environ`, which knows the variables that were read.
@@ -144,10 +142,9 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &mut Stage<'_>) {
         has_failure: false,
         has_changed_block: false,
         has_role_run: false,
-        origins: NameMap::default(),
+        origins: BTreeMap::new(),
         unreadable: None,
-        running: Vec::new(),
-        indices: BTreeMap::new(),
+        running: BTreeMap::new(),
         vanished: Vec::new(),
         environ: run.environ.clone(),
         refreshes: Refreshes::new(),

@@ -81,17 +81,17 @@ pub(in crate::engine) fn require_allowed(resource: &Ready, stage: &mut Stage<'_>
         let finder = Finder::new(&stage.session.cache, &*stage.host);
         return state.require_no_old_link(resource, &finder);
     }
-    let index = state.indices.get(&Arc::as_ptr(&resource.common).addr());
-    let refusal = index.and_then(|index| state.running[*index].refusal.as_ref());
+    let running = state.running.get(&Arc::as_ptr(&resource.common).addr());
+    let refusal = running.and_then(|running| running.refusal.as_ref());
     refusal.map_or(Ok(()), |error| Err(error.copy()))
 }
 
 /// Puts the things of a retirement back into the record, if it fails at the end of the run.
 pub(in crate::engine) fn note_late_failure(resource: &Ready, session: &mut Session) {
     if let Some(state) = session.retiring.get_mut()
-        && let Some(index) = state.indices.get(&Arc::as_ptr(&resource.common).addr())
+        && let Some(running) = state.running.get(&Arc::as_ptr(&resource.common).addr())
     {
-        let lines = state.running[*index].old_lines.iter();
+        let lines = running.old_lines.iter();
         for entry in lines.filter_map(|line| Entry::parse(line)) {
             state.record.put(&entry);
         }
@@ -186,7 +186,6 @@ impl Retiring {
         finder: &Finder<'_>,
     ) -> Vec<Planned> {
         self.running.clear();
-        self.indices.clear();
         let (mut resources, mut logins) = (Vec::new(), None);
         let mut services = NameMap::<Vec<Reference>>::default();
         for things in groups(core::mem::take(&mut judgement.retired)) {
@@ -262,17 +261,16 @@ impl Retiring {
                 self.expect_refreshes(&entry.subscribers);
             }
         }
-        self.indices.insert(address(resource), self.running.len());
-        self.running.push(running);
+        self.running.insert(address(resource), running);
     }
 
     /// Takes the things of a retirement out of the record, if it has succeeded.
     pub(super) fn end_retirement(&mut self, resource: &Planned, event: &Event) {
-        let index = self.indices.get(&address(resource));
-        let Some(index) = index.filter(|_| !event.outcome.failed && !event.outcome.skipped) else {
+        let running = self.running.get_mut(&address(resource));
+        let Some(running) = running.filter(|_| !event.outcome.failed && !event.outcome.skipped)
+        else {
             return;
         };
-        let running = &mut self.running[*index];
         let (phase, retired) = (running.phase, core::mem::take(&mut running.retired));
         running.old_lines = running.entries.iter().map(Entry::to_line).collect();
         for entry in core::mem::take(&mut running.entries) {

@@ -7,6 +7,7 @@
 //! An ssh server that has left the site too must still forget a revoked key. So it has a *subscriber*
 //! entry, from which the end of the run makes a resource that only refreshes it.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -24,9 +25,8 @@ pub(super) struct Refreshes {
     pub(super) has_subscribers: bool,
     /// The entries of the subscribers that the site has dropped. Known after the last resource.
     pub(super) dropped: Vec<Entry>,
-    /// The services to refresh, each with the retirements of this run that it follows. `None`
-    /// once that is done.
-    due: NameMap<Option<Vec<String>>>,
+    /// The services to refresh, each with the retirements of this run that it follows.
+    due: BTreeMap<String, Vec<String>>,
     /// Those of them that have had their turn before the retirement.
     late: NameSet,
     /// The services that the run has met.
@@ -38,7 +38,7 @@ pub(super) struct Refreshes {
     /// For each running role, the length of `slots` at its start.
     roles: Vec<usize>,
     /// The subscribers of this run, by slot.
-    subscribers: Vec<NameSet>,
+    subscribers: BTreeMap<usize, BTreeSet<String>>,
 }
 
 impl Refreshes {
@@ -49,10 +49,6 @@ impl Refreshes {
         }
     }
 
-    fn is_due(&self, service: &str) -> bool {
-        matches!(self.due.get(service), Some(Some(_)))
-    }
-
     pub(super) fn enter_role(&mut self) {
         self.roles.push(self.slots.len());
     }
@@ -60,8 +56,10 @@ impl Refreshes {
     /// Notes that `services` must follow the retirement `cause`.
     pub(super) fn add(&mut self, services: &[String], cause: &str, phase: Phase) {
         for service in services {
-            let causes = self.due.or_default(service).get_or_insert_default();
-            causes.push(cause.into());
+            self.due
+                .entry(service.clone())
+                .or_default()
+                .push(cause.into());
             if phase == Phase::Last {
                 self.late.add(service);
             }
@@ -76,7 +74,9 @@ pub(in crate::engine) fn causes<'a>(
 ) -> Option<&'a [String]> {
     let due = &session.retiring.get()?.refreshes.due;
     let is_service = resource.kind.interaction.restarts && !resource.common.is_retirement;
-    (due.get(&resource.common.name)?.as_deref()).filter(|_| is_service)
+    due.get(&*resource.common.name)
+        .filter(|_| is_service)
+        .map(Vec::as_slice)
 }
 
 /// Notes that a resource has done any refresh that was due.
@@ -85,7 +85,7 @@ pub(in crate::engine) fn end_refresh(resource: &Ready, session: &mut Session) {
         && !session.is_in_dry_child()
         && let Some(state) = session.retiring.get_mut()
     {
-        *state.refreshes.due.or_default(&resource.common.name) = None;
+        state.refreshes.due.remove(&*resource.common.name);
     }
 }
 
@@ -110,7 +110,7 @@ impl Retiring {
     /// Takes the refreshes that earlier runs have left.
     pub(super) fn begin_refreshes(&mut self) {
         for entry in self.entries_of(KIND) {
-            *self.refreshes.due.or_default(&entry.name) = Some(Vec::new());
+            self.refreshes.due.insert(entry.name, Vec::new());
         }
     }
 
@@ -146,7 +146,7 @@ impl Retiring {
         let (mut resources, mut seen) = (Vec::new(), NameSet::default());
         for entry in &self.refreshes.dropped {
             let name = name_of(entry);
-            if self.refreshes.is_due(&name) && seen.insert(name.as_str().into()) {
+            if self.refreshes.due.contains_key(&name) && seen.insert(name.as_str().into()) {
                 resources.extend(entry.retirement(&[("name", name.into())], host).ok());
             }
         }
@@ -198,8 +198,8 @@ impl Retiring {
                 }
             }
             for slot in slots {
-                (own.subscribers).resize_with(self.record.len(), NameSet::default);
-                own.subscribers[slot].insert(common.name.clone());
+                let subscribers = own.subscribers.entry(slot).or_default();
+                subscribers.insert(String::from(&*common.name));
             }
         }
     }
@@ -207,9 +207,9 @@ impl Retiring {
     /// Stores the subscribers, and the refreshes that are still due. Only a run that `has_seen_all`
     /// resources knows that a service or a subscription is gone.
     pub(super) fn end_refreshes(&mut self, has_seen_all: bool) {
-        let mut all = core::mem::take(&mut self.refreshes.subscribers).into_iter();
+        let mut all = core::mem::take(&mut self.refreshes.subscribers);
         for slot in 0..self.record.len() {
-            let mut services = all.next().unwrap_or_default();
+            let mut services = all.remove(&slot).unwrap_or_default();
             // Only the list of subscribers ends a line with a bracket.
             if (services.is_empty() && !self.record.line(slot).ends_with("]}"))
                 || !self.record.slot(slot).is_named
@@ -218,15 +218,15 @@ impl Retiring {
             }
             if let Some(mut entry) = self.record.entry(slot).filter(|it| self.reach.has(it)) {
                 if !has_seen_all || entry.sites.len() > 1 {
-                    entry.subscribers.iter().for_each(|name| services.add(name));
+                    services.extend(core::mem::take(&mut entry.subscribers));
                 }
-                entry.subscribers = services.iter().map(|name| String::from(&**name)).collect();
+                entry.subscribers = services.into_iter().collect();
                 self.record.put(&entry);
             }
         }
         for entry in self.entries_of(KIND) {
-            let is_gone = has_seen_all && !self.refreshes.services.contains(&entry.name);
-            if is_gone || !self.refreshes.is_due(&entry.name) {
+            let Refreshes { due, services, .. } = &self.refreshes;
+            if !due.contains_key(&entry.name) || (has_seen_all && !services.contains(&entry.name)) {
                 self.release(entry);
             }
         }
@@ -239,7 +239,7 @@ impl Retiring {
                     !entry.is_subscriber() && entry.subscribers.contains(&name)
                 })
             };
-            if !self.refreshes.is_due(&name) && !self.ahead.unforeseen.iter().any(waits) {
+            if !self.refreshes.due.contains_key(&name) && !self.ahead.unforeseen.iter().any(waits) {
                 self.release(service);
             }
         }

@@ -2,7 +2,7 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Session, scope};
@@ -289,10 +289,8 @@ impl Session {
             let past = history.get(reference);
             if let Some(past) = past.filter(|past| !past.is_met()) {
                 failed.add(&hide_user_info(reference.as_str()));
-                unwritten = unwritten.or_else(|| {
-                    past.failures()
-                        .find_map(|id| self.unwritten.get(&id.to_string()))
-                });
+                unwritten =
+                    unwritten.or_else(|| past.failures().find_map(|id| self.unwritten.get(id)));
             }
             // Count each event once: a `*` can match the name and the alias of one resource.
             if let Some(change) = past.and_then(|past| past.change_since(*turn))

@@ -6,7 +6,7 @@
 //! change to a name that the subscriber has already seen. A dry run leaves nothing pending, so there
 //! such names are watched here too.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -38,8 +38,7 @@ pub(super) struct LateChanges {
     /// The indices of the changes that a subscription to a name handles.
     by_name: NameMap<Vec<Range<usize>>>,
     /// The event up to which a second turn has handled the changes, by the subscriber's [`address`].
-    /// With `u64` as the key, the history has the same kind of tree.
-    handled: BTreeMap<u64, EventId>,
+    handled: BTreeMap<usize, EventId>,
 }
 
 #[derive(Debug)]
@@ -209,8 +208,8 @@ impl Session {
         }
     }
 
-    /// Returns the [`address`] of each subscriber that needs a second turn, sorted.
-    pub(in crate::engine) fn begin_second_turns(&mut self) -> Vec<usize> {
+    /// Returns the [`address`] of each subscriber that needs a second turn.
+    pub(in crate::engine) fn begin_second_turns(&mut self) -> BTreeSet<usize> {
         let late = &mut self.late;
         // The second turn of one subscriber does not excuse the others.
         late.by_name = NameMap::default();
@@ -223,14 +222,12 @@ impl Session {
         });
         let all = missed.chain(repeated.map(|(subscriber, _)| subscriber));
         let due = all.filter(|subscriber| is_caught_up(subscriber));
-        let mut due: Vec<usize> = due.map(address).collect();
-        due.sort_unstable();
-        due
+        due.map(address).collect()
     }
 
     /// Notes that a subscriber has handled all changes before the event `id`.
     pub(in crate::engine) fn catch_up(&mut self, subscriber: &Planned, id: EventId) {
-        self.late.handled.insert(address(subscriber) as u64, id);
+        self.late.handled.insert(address(subscriber), id);
     }
 
     /// Lets the latest refresh of an equal subscriber count for this one, which has run as `ready`.
@@ -254,7 +251,7 @@ impl Session {
             event, missed_by, ..
         } in &mut late.changes
         {
-            let handled = |at: usize| late.handled.get(&(address(&late.subscribers[at]) as u64));
+            let handled = |at: usize| late.handled.get(&address(&late.subscribers[at]));
             missed_by.retain(|at| handled(*at).is_none_or(|id| *id < *event));
         }
         let mut is_left: Vec<bool> = late.subscribers.iter().map(|_| false).collect();

@@ -14,9 +14,10 @@ mod unselected;
 mod unwritten;
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::rc::Rc;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, OnceCell, RefCell};
 use core::time::Duration;
@@ -99,8 +100,8 @@ pub struct Session {
     pub(super) has_subscriber: bool,
     edits: edits::Edits,
     exceptions: edits::Exceptions,
-    /// The titles of the resources whose files could not be written, by the ids of their events.
-    unwritten: NameMap<String>,
+    /// The titles of the resources whose files could not be written, by their events.
+    unwritten: BTreeMap<EventId, String>,
     /// The commands that have failed to create a path, by that path without symlinks.
     unmade: NameMap<Reference>,
     /// The paths that the resources so far may edit.
@@ -364,7 +365,7 @@ impl Session {
         self.note_saved_edits(record, event, is_dry);
         if resource::unwritten::is_in_event(event, files) {
             let title = format!("{}#{}", record.kind, record.name);
-            self.unwritten.insert(record.id.to_string().into(), title);
+            self.unwritten.insert(record.id, title);
         }
         let properties = event.get("properties").map(Stored::new);
         if let (Some(properties), None) = (properties, event.flag("health_check_only")) {

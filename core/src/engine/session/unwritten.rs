@@ -2,8 +2,6 @@
 //!
 //! A file that was skipped for its `require` counts too, unless it is right as it is.
 
-use alloc::string::ToString;
-
 use super::identity;
 use crate::engine::event::{Outcome, Properties, Record};
 use crate::engine::{Event, Plan, Stage};
@@ -42,7 +40,7 @@ pub(in crate::engine) fn note_unwritten(
     }
     let title = event.without(&stage.private()).title();
     let session = &mut *stage.session;
-    session.unwritten.insert(event.id.to_string().into(), title);
+    session.unwritten.insert(event.id, title);
 
     // A subscription to a path also means its edits, and a wildcard the files of a directory.
     let record = Record {

@@ -13,7 +13,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::{Map, NameMap, Text, Value, show};
+use super::{Map, Text, Value, show};
 use crate::text::secret::SHORTEST;
 
 mod made;
@@ -29,7 +29,7 @@ pub struct SecretReads {
     room: Cell<usize>,
     /// The values without an address, such as numbers, as they are printed. Short numbers are left
     /// out, since other data has them too.
-    printed: RefCell<NameMap<Origin>>,
+    printed: RefCell<BTreeMap<Text, Origin>>,
     /// The files behind [`Origin::File`].
     files: RefCell<BTreeSet<Text>>,
     count: Cell<Count>,
@@ -355,8 +355,8 @@ impl SecretReads {
 
     fn insert_printed(&self, text: Text, origin: Origin) {
         let mut printed = self.printed.borrow_mut();
-        let known = printed.get(&text).copied();
-        printed.insert(text, known.map_or(origin, |known| known.max(origin)));
+        let known = printed.entry(text).or_insert(origin);
+        *known = origin.max(*known);
     }
 }
 

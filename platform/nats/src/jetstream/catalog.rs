@@ -1,7 +1,6 @@
 //! Lists and removes the objects in a bucket.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::Duration;
 
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding};
@@ -73,9 +72,9 @@ impl Client {
         &mut self,
         bucket: &str,
         info: &[u8],
-        mut chunks: BTreeSet<Arc<str>>,
+        mut chunks: BTreeSet<String>,
         deadline: Deadline,
-    ) -> Result<BTreeSet<Arc<str>>> {
+    ) -> Result<BTreeSet<String>> {
         let replicas = Group::of(info).unwrap_or_default().replicas;
         if !replicas.iter().all(|replica| replica.current) {
             return Ok(BTreeSet::new());
@@ -88,7 +87,7 @@ impl Client {
             }
             for message in list(self, &stream_of(bucket), &filter, deadline)? {
                 match ObjectInfo::from_message(&message) {
-                    Ok(object) => drop(chunks.remove(&*format!("$O.{bucket}.C.{}", object.nuid))),
+                    Ok(object) => drop(chunks.remove(&format!("$O.{bucket}.C.{}", object.nuid))),
                     Err(_) => chunks.clear(),
                 }
             }

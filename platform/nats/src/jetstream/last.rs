@@ -4,7 +4,6 @@
 //! but nats-server 2.12.1 deadlocks the stream if a message arrives while it answers one.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::Duration;
 
 use base64ct::{Base64, Encoding};
@@ -251,8 +250,7 @@ impl Found {
     fn last_of_each_subject(mut self) -> Vec<StreamMessage> {
         let mut seen = BTreeSet::new();
         self.messages.reverse();
-        self.messages
-            .retain(|it| seen.insert(Arc::<str>::from(&*it.subject)));
+        self.messages.retain(|it| seen.insert(it.subject.clone()));
         self.messages.reverse();
         self.messages
     }

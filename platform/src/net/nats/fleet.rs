@@ -260,7 +260,7 @@ impl Buckets<'_> {
             };
             let described = stream::object(&info);
             let subjects = member(&member(&described, "state"), "subjects");
-            let subjects = subjects.iter().map(|(subject, _)| subject.clone());
+            let subjects = subjects.iter().map(|(subject, _)| subject.to_string());
             let mut count = 0;
             for subject in client.unused_chunks(bucket, &info, subjects.collect(), deadline)? {
                 let deadline = answer_deadline(client)?;

@@ -4,6 +4,7 @@
 //! for a retirement in that way, and it can also take a login away through a file. So each one is tried
 //! on a model of the machine, which keeps the effects of those before it.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -24,14 +25,13 @@ use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::{real_path, text_file};
 use crate::resource::{Ready, RunCache};
 use crate::text::passwd::NAME;
-use crate::value::NameMap;
 
 /// The logins of a machine, as the retirements so far will leave them.
 pub(crate) struct Logins<'a> {
     finder: &'a Finder<'a>,
     tables: Tables,
     /// The new content of files, by their real paths. That of a removed path is empty.
-    files: NameMap<Option<Vec<u8>>>,
+    files: BTreeMap<String, Vec<u8>>,
     servers: Servers,
     /// Whether sshd had a host key before the retirements. In a new image it has none yet.
     had_host_key: bool,
@@ -72,7 +72,7 @@ impl<'a> Logins<'a> {
         let mut logins = Self {
             finder,
             tables: Tables::read(finder.cache, finder.host)?,
-            files: NameMap::default(),
+            files: BTreeMap::new(),
             servers: Servers::read(&|_| None, finder.cache, finder.host),
             had_host_key: false,
             open: Default::default(),
@@ -173,7 +173,10 @@ impl<'a> Logins<'a> {
     ) -> Vec<(String, Option<Vec<u8>>)> {
         let mut replaced = Vec::new();
         for (path, content) in files {
-            let old = core::mem::replace(self.files.or_default(&path), content);
+            let old = match content {
+                Some(content) => self.files.insert(path.clone(), content),
+                None => self.files.remove(&path),
+            };
             // Two paths may lead to one file, so the oldest content must be put back last.
             replaced.insert(0, (path, old));
         }
@@ -265,7 +268,7 @@ impl<'a> Logins<'a> {
         links
             .iter()
             .chain([&real])
-            .find_map(|path| self.files.get(path)?.as_ref())
+            .find_map(|path| self.files.get(path))
     }
 }
 
