@@ -19,6 +19,12 @@ card() {
     for folder in srv home etc var/lib; do quietly mount --bind "/disks/card/$folder" "/$folder"; done
     sync -f /srv
 }
+# one_disk: puts /srv and /tmp on the disk `card`, and /dev/shm in RAM. /run is noexec, as on Debian.
+one_disk() {
+    disk card; mkdir /disks/card/srv /dev/shm; mkdir -m 1777 /disks/card/tmp
+    for folder in srv tmp; do quietly mount --bind "/disks/card/$folder" "/$folder"; done
+    quietly mount -t tmpfs none /dev/shm; quietly mount -o remount,noexec /run
+}
 # commit NAME: another program flushes its own folder, which commits the journal but writes no data of ccm.
 commit() { mkdir "/disks/$1/other"; sync "/disks/$1/other"; }
 # cut_power NAME: mounts at /after/NAME what the disk has received so far. `restart NAME` does so with an earlier copy in NAME.cut.

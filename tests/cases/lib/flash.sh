@@ -49,3 +49,12 @@ END
 
 # small_flash: /flash is a JFFS2 of 1 MB, which also holds ccm's state.
 small_flash() { imitate jffs2 /flash 1000000; mkdir -m 700 /flash/state /var/lib/ccm; mount --bind /flash/state /var/lib/ccm; }
+
+# keeps_old_until_flushed PATH COMMAND...: the command must close the replaced file only after its successor is flushed.
+keeps_old_until_flushed() {
+    need strace
+    ends 0 strace -f -y -o calls -e trace=/^rename,syncfs,close "${@:2}"
+    grep -q "rename.*[\"/]${1##*/}\"" calls || fail "setup: nothing is renamed to $1"
+    sed "1,/rename.*[\"/]${1##*/}\"/d" <(echo; cat calls) | sed '1,/ syncfs(/d' >late
+    grep -F "<$1" late | grep -q 'close(.*deleted' || fail "the old $1 is freed before the new one is flushed"
+}
