@@ -2,7 +2,7 @@
 # Right: the first retires the deleted file. The second keeps it silently, until it gets that revision and the newest one.
 . "$LIB/retire.sh"
 . "$LIB/slips.sh"
-before_retire() { rm -rf /var/lib/ccm/sites /srv/*; files old kept | manifest; applies; }
+before_retire() { rm -rf /var/lib/ccm/sites /srv/*; files old kept | manifest; ends 0 ${released:-ccm} apply m.yaml; }
 with_retire() { files "$@" | revision 'adopt: ["file#/srv/*"]'; applies; }
 
 before_retire

@@ -1,0 +1,4 @@
+# As open-trial.sh, with the tenth release.
+# Tier: system
+released=ccm-0.10.0
+. "$DATA/open-trial.sh"

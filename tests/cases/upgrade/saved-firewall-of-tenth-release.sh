@@ -1,0 +1,4 @@
+# As saved-firewall.sh, with the tenth release.
+# Tier: system
+released=ccm-0.10.0
+. "$DATA/saved-firewall.sh"

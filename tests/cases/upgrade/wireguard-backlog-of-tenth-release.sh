@@ -1,0 +1,4 @@
+# As wireguard-backlog.sh, with the tenth release.
+# Tier: system
+released=ccm-0.10.0
+. "$DATA/wireguard-backlog.sh"
