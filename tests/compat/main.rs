@@ -11,6 +11,7 @@ mod support;
 
 mod interface;
 mod since_0_10;
+mod since_0_11;
 mod since_0_3;
 mod since_0_4;
 mod since_0_5;
@@ -30,8 +31,9 @@ use support::Folder;
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat");
 
 /// The folders of the releases.
-const RELEASES: [&str; 10] = [
+const RELEASES: [&str; 11] = [
     "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0",
+    "0.11.0",
 ];
 
 /// Those of some releases that need a machine each. The quick tier tries only the latest.

@@ -98,6 +98,11 @@ manifest run.yaml <<'M'
 - exec: {name: /bin/false}
 M
 ends 4 ccm apply run.yaml --format json >/printed/apply.json
+for name in dropped kept; do
+    manifest retire.yaml <<<"- file: {name: /srv/$name, content: x}"
+    echo '  retire: {site: printed}' >>retire.yaml
+    ccm apply retire.yaml --format json >/printed/apply-with-a-retirement.json
+done
 ccm check run.yaml --json >/printed/check.json
 ccm check --since run.yaml outcomes.yaml --json >/printed/check-since.json
 echo '    - file: {name: /srv/g, ensure: present, content: "{{ uper(1) }}"}' >>run.yaml

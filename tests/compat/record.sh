@@ -33,7 +33,8 @@ for state in journals running undoing trial-{systemd,openrc,procd,sysv,busybox,r
     built not_booted-{plain,reproducible} refused_download read_only_download unfit_archive captured_keys chunks \
     allowed stick-{applied,failed} \
     last_runs bundle_on_trial bundle_in_ram signed_address archive_owner late profile daily_fetch lbu openwrt-{firewall,peers} \
-    sites; do
+    sites subscribers dropped_server copied_tree site_inputs retirement mesh_blocks-{roster,signed} \
+    overlay unchanged_lists open_scaffold secret_session second_turn wrapper-{started,booting} job_path; do
     on "$state" "release=$2; for file in /compat/states{,_*}.sh; do . \$file; done; ${state/-/ }"
     mkdir "$packed/states/$state"
     cp -R "$top/$state"/{etc,srv,var} "$packed/states/$state"

@@ -56,14 +56,16 @@ archive_owner() {
 }
 
 # A file has changed after its subscriber, which so has a refresh due.
+# 0.10.0 has left that to the next run. Later releases try it in the same run, where it fails.
 late() {
     manifest m.yaml <<M
 - file: {name: /srv/conf-first, ensure: absent}
 - exec: {name: echo x >>/srv/refreshes, provider: shell, refreshonly: true, subscribe: ['file#/srv/conf*']}
 $change
 M
-    ccm apply m.yaml
-    test ! -e refreshes
+    mkdir refreshes
+    ends 4 ccm apply m.yaml
+    rmdir refreshes
 }
 
 # A run has changed a profile of NetworkManager, and has activated it with a command that needs no undo.
