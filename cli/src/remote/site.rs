@@ -48,7 +48,7 @@ pub(super) fn gather(
             .for_each(|file| left_out.add(&file.name));
         let mut unsent = collection.add_files(&manifest, &left_out, host)?;
         unsent.warnings.extend(collection.secret_keys());
-        collection.note_left_out(host)?;
+        collection.prepare_for_ssh(host)?;
         // The check gathers this machine's facts, which would slow down every call. It cannot
         // use a file of facts, which may choose other paths.
         let has_facts = request

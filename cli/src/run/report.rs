@@ -318,6 +318,9 @@ pub(crate) fn word(event: &Event) -> (Level, &'static str) {
     }
 }
 
+/// The maximum number of changed paths of a directory that its line names.
+const LOGGED_PATHS: usize = 20;
+
 fn describe(line: &mut Line<'_>, event: &Event, within: Option<&str>) {
     if let Some(name) = within {
         line.pair("manifest", name);
@@ -344,6 +347,15 @@ fn describe(line: &mut Line<'_>, event: &Event, within: Option<&str>) {
         Some(would) => line.pair("noop", would),
         None if event.noop => line.pair("noop", "true"),
         None => {}
+    }
+    let (_, paths) = event.differences_and_paths();
+    if !paths.is_empty() {
+        let first = Vec::from_iter(paths.iter().take(LOGGED_PATHS).map(|delta| &*delta.what));
+        let more = match paths.len() - first.len() {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        line.pair("paths", &(first.join(", ") + &more));
     }
     if !event.errors.is_empty() {
         line.pair("errors", &event.errors.join(", "));

@@ -226,9 +226,11 @@ impl Collection {
         Ok(errors)
     }
 
-    /// Notes in the origin what was left out, so that a `purge` on the target spares it.
+    /// Adds what a target cannot see: which manifests are closed on purpose, and what was left out,
+    /// so that a `purge` spares it.
     #[cfg(feature = "ssh")]
-    pub(crate) fn note_left_out(&mut self, host: &Linux) -> Result<()> {
+    pub(crate) fn prepare_for_ssh(&mut self, host: &Linux) -> Result<()> {
+        self.site.add_usual_modes(&self.folder);
         self.origin.left_out = self.site.left_out(host, &self.folder, &self.origin)?;
         Ok(())
     }

@@ -2,8 +2,10 @@
 //!
 //! ```text
 //! changed  file#/etc/motd  mode 0644 → 0600
+//! changed  file#/srv/www   updated 1 path
+//!   wrote    /srv/www/index.html
 //! changed  service#nginx   reloaded because file#/etc/motd changed
-//! 2 changed, 5 unchanged in 120ms
+//! 3 changed, 5 unchanged in 120ms
 //! ```
 //!
 //! Lines are printed as the run progresses, so the width of the name column is computed in advance
@@ -11,7 +13,8 @@
 
 use ccm_core::engine::{Event, Health, Mode, Plan, Summary};
 use ccm_core::resource::{Delta, Planned};
-use ccm_core::value::NameMap;
+use ccm_core::text::path;
+use ccm_core::value::{NameMap, NameSet};
 
 use super::tense::{past, present};
 use crate::console::logger::{Console, Level, shown};
@@ -149,6 +152,9 @@ impl<'a> Table<'a> {
             line += &" ".repeat(gap.max(GAP));
             line += &details.replace('\n', &format!("\n{:1$}", "", start + GAP));
         }
+        for (verb, path) in listed_paths(event) {
+            line += &format!("\n  {verb:7}  {}", screen.plain(&path.replace('\n', "\\n")));
+        }
         if let Some(site) = event.site.as_ref().filter(|_| !event.inherited) {
             line.push('\n');
             problem::snippet(&mut line, site, &self.console.private, Some(screen));
@@ -251,9 +257,38 @@ fn outcome(event: &Event) -> (&'static str, u8) {
     }
 }
 
+/// The verb and the path of each change inside a directory. A new directory stands for all that is
+/// in it.
+fn listed_paths(event: &Event) -> Vec<(String, &str)> {
+    let (own, paths) = event.differences_and_paths();
+    if own
+        .iter()
+        .any(|delta| delta.action == "create" || delta.what == "type")
+    {
+        return Vec::new();
+    }
+    let (mut listed, mut created) = (Vec::new(), NameSet::default());
+    for Delta { action, what, .. } in paths {
+        if *action == "create" {
+            created.add(what);
+        }
+        if !created.contains(&path::parent(what)) {
+            listed.push((
+                if event.noop {
+                    (*action).into()
+                } else {
+                    past(action)
+                },
+                &**what,
+            ));
+        }
+    }
+    listed
+}
+
 /// The text after a resource's name: its differences and errors.
 fn details(event: &Event) -> String {
-    let differences = event.differences();
+    let (differences, _) = event.differences_and_paths();
     let listed = differences.iter().take(LISTED);
     let mut parts: Vec<String> = listed.map(|delta| phrase(delta, event.noop)).collect();
     if differences.len() > LISTED {

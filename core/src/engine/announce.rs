@@ -69,6 +69,8 @@ struct Share {
     is_whole: bool,
     /// Whether the run is going to apply the manifest.
     is_applied: bool,
+    /// Whether a whole run is certain to apply the manifest, and not only to try it.
+    is_sure: bool,
 }
 
 /// Which child manifests are fetched from their servers.
@@ -87,6 +89,7 @@ pub(super) fn begin(plan: &Plan, run: &Run, stage: &Stage<'_>) {
         is_skipped: false,
         is_whole: !stage.session.selection.filters(run),
         is_applied: true,
+        is_sure: true,
     };
     let manifest = listed(plan, run, current_place(stage), share, stage);
     state.managed.begin(
@@ -146,6 +149,7 @@ pub(super) fn prepare(
     run: &Run,
     stage: &mut Stage<'_>,
 ) -> Result<()> {
+    stage.session.cache.run.manifests.borrow_mut().turn = stage.session.index;
     let interaction = &resource.kind.interaction;
     let Some(sweep) = (interaction.sweep)(resource) else {
         let session = &mut *stage.session;
@@ -219,20 +223,30 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
     let (env, session) = (plan.env(&*stage.host), &*stage.session);
     let (mut resources, mut idle, mut met) = (Vec::new(), Vec::new(), Names::default());
     let leaves_out = session.selection.leaves_out();
-    for resource in &plan.resources {
+    let (mut indices, mut unsure, mut subscriptions) = (Vec::new(), Vec::new(), Vec::new());
+    for (index, resource) in plan.resources.iter().enumerate() {
         let (common, outlook) = (&resource.common, outlook(resource, &env));
         let is_listed = match outlook {
-            Outlook::MayRun if !share.is_skipped => true,
+            Outlook::Runs | Outlook::MayRun if !share.is_skipped => true,
             // A resource that is left out might have made the `control` true.
-            Outlook::MayRun | Outlook::NotNow => {
+            Outlook::Runs | Outlook::MayRun | Outlook::NotNow => {
                 is_seed(resource) || (leaves_out && &*common.ensure != "absent")
             }
             Outlook::Never => false,
         };
-        resources.extend(is_listed.then(|| resource.clone()));
+        if is_listed {
+            resources.push(resource.clone());
+            indices.push(index);
+        }
+        if !share.is_sure || outlook != Outlook::Runs {
+            unsure.push(address(resource));
+        }
+        if !common.subscribe.is_empty() {
+            subscriptions.extend_from_slice(&common.subscribe);
+        }
         let is_apply = resource.kind.name == "apply";
         // The `control` of an `apply` is evaluated again when its manifest is read.
-        let mut will_run = share.is_applied && (is_apply || outlook == Outlook::MayRun);
+        let mut will_run = share.is_applied && (is_apply || !outlook.is_skipped());
         if leaves_out {
             let is_selected = share.is_whole || session.selection.has(resource, &plan.world);
             will_run &= (is_selected || is_apply) && session.will_meet(common, &met);
@@ -245,17 +259,22 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
         }
     }
     idle.sort_unstable();
+    unsure.sort_unstable();
     let manifest = Manifest {
         place,
         chain: run.chain.clone(),
         world: plan.world.for_paths(),
         resources,
+        indices,
         idle,
+        unsure,
+        subscriptions,
         is_whole: share.is_whole,
         is_skipped: share.is_skipped,
         applies: plan.applies().map(|(at, it)| (at, it.clone())).collect(),
         size: plan.resources.len(),
         is_discarded: false.into(),
+        is_outdated: false.into(),
         changes: run.mode.changes(),
         is_over: false.into(),
         results: RefCell::default(),
@@ -274,21 +293,30 @@ fn listed(plan: &Plan, run: &Run, place: Text, share: Share, stage: &Stage<'_>) 
 /// What `control` says about a resource ahead of its step.
 #[derive(PartialEq, Eq)]
 pub(super) enum Outlook {
-    /// `control` is true, or cannot be evaluated yet.
+    /// `control` is true, whatever the machine has.
+    Runs,
+    /// `control` is true for now, or cannot be evaluated yet.
     MayRun,
     /// `control` is false, but has inspected the machine, which may change.
     NotNow,
     Never,
 }
 
+impl Outlook {
+    pub(super) fn is_skipped(&self) -> bool {
+        matches!(self, Self::NotNow | Self::Never)
+    }
+}
+
 pub(super) fn outlook(resource: &Planned, env: &Env<'_>) -> Outlook {
     if resource.common.control.is_none() {
-        return Outlook::MayRun;
+        return Outlook::Runs;
     }
     let control = is_managed(&resource.common, env);
     match control.result {
         Ok(false) if control.has_looked => Outlook::NotNow,
         Ok(false) => Outlook::Never,
+        Ok(true) if !control.has_looked => Outlook::Runs,
         Ok(true) | Err(_) => Outlook::MayRun,
     }
 }
@@ -407,6 +435,9 @@ fn read_manifest(
                 is_applied: !is_skipped
                     && parent.will_run(apply)
                     && child.mode.changes() == run.mode.changes(),
+                is_sure: !is_skipped
+                    && parent.is_sure(apply)
+                    && !(apply.common.gives("noop") || apply.common.gives("health_check_only")),
             };
             Content::Read(listed(&plan, &child, place.clone(), share, stage))
         }

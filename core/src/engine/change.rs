@@ -116,6 +116,7 @@ pub(super) fn make(
 /// Prepares for a change: inspects the resource's files for the journal, and returns whether its
 /// subscriptions require a refresh.
 fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh> {
+    stage.session.find_copied(resource, &*stage.host);
     find_later_subscribers(resource, run, stage)?;
     let refresh = stage.session.refresh(resource, run.mode.noop)?;
     if stage.session.recorder.policy.is_some() {
@@ -169,11 +170,12 @@ impl Listener for Change<'_> {
         self.observer.note(&Note::Warning { title, text });
     }
 
-    fn differs(&mut self, deltas: &Deltas) {
+    fn differs(&mut self, deltas: &Deltas, host: &dyn Host) {
         let name = contents::name(self.resource.kind, &self.resource.common);
         let name = name.filter(|_| contents::differ(deltas));
         self.changes_contents = name.is_some();
-        self.edits = self.session.edit_names(self.resource, deltas);
+        let keys = self.session.edit_keys(self.resource, deltas, host);
+        self.edits = self.session.edit_names(self.resource, &keys);
         let removes = deltas.0.iter().any(|delta| delta.action == "remove");
         for name in name.iter().chain(&self.edits) {
             undo::record::add_name(name, removes, self.session);

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::editable::Editable;
 use super::{Event, Note, Session, Stage, wildcard};
 use crate::error::Error;
+use crate::host::Files;
 use crate::render::Env;
 use crate::resource::{Planned, Reference, contents};
 use crate::roster::aliases_of;
@@ -73,6 +74,7 @@ impl Earlier {
         resource: &Planned,
         all: &[Planned],
         session: &Session,
+        files: &dyn Files,
     ) -> Vec<Error> {
         let common = &resource.common;
         let mut warnings = Vec::new();
@@ -94,7 +96,17 @@ impl Earlier {
                     continue;
                 }
                 let is_complete = !self.is_incomplete && !self.has_unknown_name;
-                if is_complete && self.reported < MOST && !self.has(reference, session) {
+                let is_copied = |paths: &Editable| {
+                    paths.is_copied(reference, common, resource.reboots(), files)
+                };
+                if is_complete
+                    && self.reported < MOST
+                    && !self.has(reference, session)
+                    && !(word == "subscribe"
+                        && [&self.editable, &session.editable]
+                            .into_iter()
+                            .any(is_copied))
+                {
                     self.reported += 1;
                     warnings.push(unmet(word, reference, resource, all));
                 }
@@ -171,7 +183,12 @@ pub(super) fn warn_of_wildcards(resource: &Planned, event: &Event, stage: &mut S
             {
                 *open.wildcards.or_default(reference.as_str()) = true;
                 open.searches += 1;
-                if !open.emptied.contains(reference.kind()) && !session.has_match(reference) {
+                let (reboots, host) = (resource.reboots(), &*stage.host);
+                if !(open.emptied.contains(reference.kind())
+                    || session.has_match(reference)
+                    || (word == "subscribe"
+                        && session.editable.is_copied(reference, common, reboots, host)))
+                {
                     stage
                         .observer
                         .note(&Note::Fault(&unmet(word, reference, resource, &[])));

@@ -1,13 +1,7 @@
 //! Wildcard references, in which `*` matches any text, including `/`.
 
-use crate::text::bytes;
-pub(super) use crate::text::wildcard::matches;
+pub(super) use crate::text::wildcard::{is_in, literal_prefix, matches};
 use crate::value::{NameMap, NameSet, Text};
-
-/// Whether `reference` contains a wildcard.
-pub(super) fn is_in(reference: &str) -> bool {
-    bytes::has(reference, b'*')
-}
 
 /// The names that match `pattern`. Only names that start with the pattern's literal prefix are
 /// compared.
@@ -23,11 +17,6 @@ pub(super) fn matching_keys<'a, V>(
 ) -> impl Iterator<Item = &'a Text> {
     let candidates = names.starting_with(literal_prefix(pattern));
     candidates.filter(move |name| matches(pattern, name))
-}
-
-/// The text before the first `*`.
-pub(super) fn literal_prefix(pattern: &str) -> &str {
-    pattern.split('*').next().unwrap_or(pattern)
 }
 
 /// Whether a reference, with or without `*`, matches one of the names.

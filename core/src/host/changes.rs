@@ -8,7 +8,7 @@ use crate::text::path;
 use crate::value::Text;
 
 /// A planned change of one path. See [`Files::change_all`].
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 pub struct PathChange {
     /// The path to change.
     pub path: String,
@@ -25,10 +25,12 @@ pub struct PathChange {
 pub enum Operation {
     /// Create a directory.
     MakeDirectory,
-    /// Copy the regular file of the same name from another directory.
+    /// Copy a regular file from another directory.
     Copy {
         /// The source directory, which its files share.
         directory: Text,
+        /// The name of the source, if the copy has another.
+        name: Option<Text>,
         /// The size of the file in bytes.
         size: u64,
     },
@@ -72,10 +74,17 @@ impl PathChange {
         matches!(self.operation, Operation::Remove | Operation::RemoveTree)
     }
 
-    /// The path in `directory` that has the name of this path: the source of a copy.
+    /// The file that is copied, if the change is a copy.
     #[must_use]
-    pub fn source_in(&self, directory: &str) -> String {
-        path::join(&[directory, path::name(&self.path)])
+    pub fn source(&self) -> Option<String> {
+        let Operation::Copy {
+            directory, name, ..
+        } = &self.operation
+        else {
+            return None;
+        };
+        let name = name.as_deref().unwrap_or_else(|| path::name(&self.path));
+        Some(path::join(&[directory, name]))
     }
 
     /// Makes this change alone, and reports it.
@@ -86,13 +95,12 @@ impl PathChange {
         let (path, attributes) = (&*self.path, &self.attributes);
         let result = match &self.operation {
             Operation::MakeDirectory => files.make_directory(path, attributes),
-            Operation::Copy { directory, .. } => files
-                .write(
-                    path,
-                    Content::CopyOf(&self.source_in(directory)),
-                    attributes,
-                )
-                .map(drop),
+            Operation::Copy { .. } => {
+                let source = self.source().unwrap_or_default();
+                files
+                    .write(path, Content::CopyOf(&source), attributes)
+                    .map(drop)
+            }
             Operation::Link(target) => files.make_link(path, target),
             Operation::SetAttributes => files.set_attributes(path, attributes).map(drop),
             Operation::Remove => files.remove(path),

@@ -75,7 +75,7 @@ pub(crate) struct RunState {
     pub(super) backups: Backups,
     pub(super) early_homes: EarlyHomes,
     pub(super) new_files: NewFiles,
-    pub(super) copied: file::CopiedFiles,
+    pub(crate) copied: file::CopiedFiles,
     pub(super) rename: hostname::Rename,
     pub(super) orphans: Orphans,
     pub(super) units: service::WrittenUnits,
@@ -163,10 +163,7 @@ impl RunCache {
     pub(crate) fn skip_change(&self, resource: Option<&Ready>, deltas: &Deltas, host: &dyn Host) {
         self.services.may_be_outdated.set(true);
         if let Some(resource) = resource.filter(|resource| resource.kind.name != "service") {
-            let source = (resource.kind.interaction.copied_directory)(resource);
-            self.run
-                .units
-                .predict(&resource.writes(self, host), deltas, source, host);
+            self.run.units.predict(&resource.writes(self, host), deltas);
         }
     }
 

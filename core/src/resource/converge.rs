@@ -48,7 +48,7 @@ pub(crate) trait Listener {
     fn warn(&mut self, text: &str);
 
     /// Receives the differences before the change is recorded or made.
-    fn differs(&mut self, _deltas: &Deltas) {}
+    fn differs(&mut self, _deltas: &Deltas, _host: &dyn Host) {}
 
     /// Whether [`Listener::record`] is to be called.
     fn keeps_journal(&self) -> bool {
@@ -137,7 +137,7 @@ fn run(phases: &mut dyn Phases, step: StepContext<'_>, host: &mut dyn Host) -> R
     if is_listed_later == Some(false) {
         diff = difference(phases, host).flatten();
         phases.deltas(host, deltas);
-        listener.differs(deltas);
+        listener.differs(deltas, host);
     }
     if decision.is_some() && !options.noop {
         host.make_writable()?;
@@ -313,7 +313,9 @@ impl<R: Interaction> Phases for Observed<'_, R> {
             options: StepOptions::default(),
             ..self.cx
         };
-        self.seen = self.resource.verify(&cx, done, host)?;
+        if let Some(action) = &self.action {
+            self.seen = self.resource.verify(&cx, action, done, host)?;
+        }
         Ok(())
     }
 

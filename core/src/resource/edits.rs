@@ -4,22 +4,28 @@
 //! `file#/etc/a` also means that name. So the history, the pending refreshes and the journal treat
 //! an edit like any other change. `engine/session/edits.rs` has the exceptions.
 //!
-//! A command edits its `creates`. An archive edits `extract_parent/` as a whole.
+//! A command edits its `creates`. An archive edits `extract_parent/` as a whole. A copy of a
+//! directory edits the paths that it changes, and the directories between these and its top.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::property::PropertyType;
+use super::system::managed::with_parents;
+use super::system::{manifests, numbered, real_path};
 use super::types::archive::Archive;
 use super::types::exec::Exec;
+use super::types::file::{File, Source, list_source};
 use super::types::line::Line;
 use super::undo::Stored;
-use super::{Common, Deltas, Planned, Ready, Reference, Resource, TYPES, Type, contents};
+use super::{Common, Deltas, Planned, Ready, Reference, Resource, RunCache, TYPES, Type, contents};
 use crate::error::Lint;
+use crate::host::{Files, Host};
 use crate::parts::WRITES_FILES;
 use crate::render::Env;
-use crate::text::path;
+use crate::text::{path, wildcard};
+use crate::value::NameSet;
 
 /// What the keys of a resource are made of.
 struct Editor<'a> {
@@ -31,7 +37,12 @@ struct Editor<'a> {
 }
 
 /// The `type#PATH` under which users expect a change with these differences, besides its own name.
-pub(crate) fn keys(resource: &Ready, deltas: &Deltas) -> Vec<String> {
+pub(crate) fn keys(
+    resource: &Ready,
+    deltas: &Deltas,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Vec<String> {
     let target = (resource.own::<Line>().map(|line| &line.path))
         .or_else(|| Some(&resource.own::<Exec>()?.creates))
         .or_else(|| Some(&resource.own::<Archive>()?.extract_parent));
@@ -40,7 +51,27 @@ pub(crate) fn keys(resource: &Ready, deltas: &Deltas) -> Vec<String> {
         &resource.common,
         target.and_then(Option::as_deref),
     );
-    editor.keys(&mut deltas.0.iter().map(|delta| (delta.action, &*delta.what)))
+    let mut keys = editor.keys(&mut deltas.0.iter().map(|delta| (delta.action, &*delta.what)));
+    if editor.is_directory() && !keys.is_empty() {
+        keep_followed(&mut keys, resource, cache, host);
+    }
+    keys
+}
+
+/// Drops the keys of a copy that no subscription needs, since a copy may change thousands of paths.
+///
+/// A path with its own whole `file` is dropped too. That resource reports the change, unless its
+/// `validate` rejects the content.
+fn keep_followed(keys: &mut Vec<String>, copy: &Ready, cache: &RunCache, host: &dyn Host) {
+    let (id, top) = (copy.id(), &*copy.common.name);
+    let real_top = real_path::of(top, host).unwrap_or_else(|_| top.into());
+    let misses_copy =
+        |pattern: &str| !wildcard::matches(pattern, &id) && pattern.strip_suffix("/*") != Some(&id);
+    keys.retain(|key| {
+        let real = || path::join(&[&real_top, key.strip_prefix(&id).unwrap_or_default()]);
+        manifests::may_follow(key, &misses_copy, cache, host)
+            && !manifests::has_whole_file(&real(), cache, host)
+    });
 }
 
 /// As [`keys`], for a saved event.
@@ -66,7 +97,44 @@ pub(crate) fn keys_in_event(kind: &Type, name: &str, event: Stored<'_>) -> Vec<S
 
 /// A cheap test that rules out [`possible_keys`] for most resources: a `file` that is present.
 pub(crate) fn may_have_keys(resource: &Planned) -> bool {
-    !resource.kind.interaction.is_file || &*resource.common.ensure == "absent"
+    !resource.kind.interaction.is_file || &*resource.common.ensure != "present"
+}
+
+/// The directory that a `file` copies, if it copies one. The inner value is `None` if that directory
+/// is not known yet, or not on this machine.
+pub(crate) fn copied_source(resource: &Planned, env: &Env<'_>) -> Option<Option<String>> {
+    let file = resource.own::<File>().filter(|file| file.recurse)?;
+    let (Source(written), env) = (file.source.as_ref()?, resource.common.env(env));
+    let written = env
+        .observe(|| PropertyType::resolve(written, "source", &env))
+        .result
+        .ok();
+    let written = written.filter(|written| env.is_local() || !path::is_absolute(written));
+    Some(written.map(|written| env.world().folder().locate(&written)))
+}
+
+/// Whether a copy of `source` onto `top` has a path that the subscription `to` matches. A source that
+/// cannot be read may have any.
+pub(crate) fn is_in_source(to: &Reference, top: &str, source: &str, files: &dyn Files) -> bool {
+    if !matches!(files.stat_target(source), Ok(Some(_))) {
+        return true;
+    }
+    let pattern = to.name();
+    if !wildcard::is_in(pattern) {
+        let below = pattern.strip_prefix(top).unwrap_or(pattern);
+        return matches!(files.stat(&path::join(&[source, below])), Ok(Some(_)));
+    }
+    // Only the directory before the wildcard can have a match.
+    let start = wildcard::literal_prefix(pattern).strip_prefix(top);
+    let start = start
+        .and_then(|start| Some(start.rsplit_once('/')?.0))
+        .unwrap_or_default();
+    let [source, top] = [source, top].map(|folder| path::join(&[folder, start]));
+    let mut has_match = false;
+    let _ = list_source(&source, files, &mut |below, _| {
+        has_match |= wildcard::matches(pattern, &path::join(&[&top, below]));
+    });
+    has_match
 }
 
 /// The [`keys`] that some change of a resource could have. A final `/*` stands for files that only
@@ -94,6 +162,28 @@ impl<'a> Editor<'a> {
         }
     }
 
+    fn is_directory(&self) -> bool {
+        self.kind.interaction.is_file && self.ensure == "directory"
+    }
+
+    /// The paths that a copy or purge edits with these differences.
+    fn paths(&self, deltas: &mut dyn Iterator<Item = (&str, &str)>) -> NameSet {
+        let mut paths = NameSet::default();
+        for (action, path) in deltas.filter(|(_, what)| path::is_absolute(what)) {
+            let is_inside = |above: &&str| above.len() > self.name.len();
+            with_parents(path)
+                .take_while(is_inside)
+                .for_each(|path| paths.add(path));
+            if action == "remove" {
+                // It may be a directory, whose files are not listed.
+                paths.add(&[path, "/"].concat());
+            } else if let Some(script) = numbered::enabled_path(path) {
+                paths.add(&script);
+            }
+        }
+        paths
+    }
+
     /// `deltas` has the action and the object of each difference. It is empty if they are unknown.
     fn keys(&self, deltas: &mut dyn Iterator<Item = (&str, &str)>) -> Vec<String> {
         let (kind, name) = (self.kind, self.name);
@@ -105,6 +195,9 @@ impl<'a> Editor<'a> {
                 |kind: &&Type| kind.interaction.passes_for_file && !kind.interaction.is_part;
             let kinds = TYPES.iter().filter(is_whole);
             return kinds.map(|kind| key(kind.name, name)).collect();
+        }
+        if self.is_directory() {
+            return self.paths(deltas).iter().map(|path| file(path)).collect();
         }
         match (kind.name, self.target.filter(|path| !path.is_empty())) {
             (Exec::NAME, Some(creates)) if path::is_absolute(creates) => {

@@ -523,12 +523,9 @@ impl Ready {
                 .add(self, host);
         }
         let result = self.own.run_with_provider(&self.common, step, host)?;
+        let (has_changed, run) = (result.would.is_some(), &cache.run);
         let conflict =
-            cache
-                .run
-                .conflicts
-                .borrow_mut()
-                .add(self, result.would.is_some(), is_dry, host);
+            (run.conflicts.borrow_mut()).add(self, has_changed, is_dry, &run.copied, host);
         for warning in cache
             .run
             .managed

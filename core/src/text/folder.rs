@@ -50,6 +50,11 @@ impl Folder {
         &self.path
     }
 
+    /// Whether the manifest came in a tarball or bundle, from a server, or with `--host`.
+    pub(crate) fn has_travelled(&self) -> bool {
+        !self.top.is_empty()
+    }
+
     /// The root of the tarball or bundle that the manifest came in.
     pub(crate) fn archive(&self) -> Option<&str> {
         Some(&*self.top).filter(|top| !["", NO_DIRECTORY].contains(top) && !top.contains(SENT))

@@ -22,6 +22,7 @@
 //!
 //! - [`path`] cleans and joins paths; [`address`] distinguishes paths from URLs
 //! - `folder` keeps a manifest's relative paths inside its archive, and [`site_links`] its symlinks
+//! - [`modes`] tells a private file of a site from one that a umask has closed
 //! - `walk` resolves a path one component at a time, while the caller reads the symlinks
 //!
 //! Editing files:
@@ -70,6 +71,7 @@ pub(crate) mod ip;
 pub(crate) mod kernel_parameter;
 pub(crate) mod lines;
 pub mod literal;
+pub mod modes;
 pub mod mount_table;
 pub mod nearest;
 pub mod netlink;

@@ -1,5 +1,17 @@
 //! Patterns in which `*` matches any text, including `/`.
 
+use super::bytes;
+
+/// Whether `text` contains a wildcard.
+pub(crate) fn is_in(text: &str) -> bool {
+    bytes::has(text, b'*')
+}
+
+/// The text before the first `*`.
+pub(crate) fn literal_prefix(pattern: &str) -> &str {
+    pattern.split('*').next().unwrap_or(pattern)
+}
+
 /// Whether a name matches a pattern. Each part between two stars is taken where it first occurs,
 /// which needs no backtracking.
 pub(crate) fn matches(pattern: &str, name: &str) -> bool {

@@ -7,6 +7,7 @@ use std::io::Write;
 
 use ccm_core::manifest::Handover;
 use ccm_core::text::address::SENT;
+use ccm_core::text::modes::{STICKY, UsualMode};
 use ccm_core::text::path;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
@@ -18,7 +19,6 @@ use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, headers};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::site::{Content, Site};
-use crate::unpack::STICKY;
 
 /// The members of a bundle. Files are read once for their digests, and again when they are written.
 #[derive(Default)]
@@ -55,12 +55,8 @@ impl Contents {
             start = path::join(&[".", SENT, &path::relative(&root, folder)]);
             contents = Self::of_manifest(&Handover::manifest(&path::join(&[&start, top])))?;
         }
-        let main = site.follow(folder, main)?;
-        let main = site
-            .entries
-            .iter()
-            .find(|entry| entry.name == main && matches!(entry.content, Content::File(_)));
-        let mut modes = Modes::new(main.map_or(0o644, |entry| entry.mode));
+        let usual = site.usual_beside(folder, main)?;
+        let mut modes = Modes::new(usual.unwrap_or(UsualMode::OF_MACHINE));
         if top == MANIFEST && !is_plain {
             modes.add_folder(&start, 0o755);
         } else if !is_plain {

@@ -8,24 +8,19 @@
 //! 0755 spool/
 //! ```
 
-use std::fs::{self, Permissions};
-use std::os::unix::fs::PermissionsExt;
-
 use ccm_core::text::address::PARTLY_SENT;
+use ccm_core::text::modes::{STICKY, UsualMode};
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
 
 use super::index::is_path;
-use crate::os::errno::io_fault;
-use crate::unpack::{STICKY, Unpacked};
+use crate::unpack::Unpacked;
 
 pub(super) const FILE: &str = ".ccm-modes";
 
 /// Collects the lines of the member.
 pub(super) struct Modes {
-    /// The permissions of the manifest. A member keeps its mode only if it lacks one of them, since
-    /// other differences may come from the umask of the checkout.
-    usual: u32,
+    usual: UsualMode,
     /// The mode of each folder, and of each file that keeps its mode.
     modes: NameMap<u32>,
     /// The folders that are not empty.
@@ -33,9 +28,9 @@ pub(super) struct Modes {
 }
 
 impl Modes {
-    pub(super) fn new(of_manifest: u32) -> Self {
+    pub(super) fn new(usual: UsualMode) -> Self {
         Self {
-            usual: of_manifest & 0o644,
+            usual,
             modes: NameMap::default(),
             filled: NameSet::default(),
         }
@@ -43,7 +38,7 @@ impl Modes {
 
     pub(super) fn add_file(&mut self, path: &str, mode: u32) {
         self.add_parents(path);
-        if self.usual & !mode != 0 {
+        if self.usual.is_carried(mode) {
             self.modes.insert(path.into(), mode & 0o755);
         }
     }
@@ -55,10 +50,10 @@ impl Modes {
         self.add_parents(path);
         let mode = if mode & STICKY != 0 {
             mode
-        } else if self.usual & !mode == 0 {
-            0o755
-        } else {
+        } else if self.usual.is_carried(mode) {
             mode & 0o755
+        } else {
+            0o755
         };
         self.modes.insert(format!("{path}/").into(), mode);
     }
@@ -101,18 +96,22 @@ impl Modes {
 
 /// Gives the files of a verified bundle the modes in `text`, before its symlinks are created.
 pub(super) fn restore(text: &str, tree: &mut Unpacked) -> Result<()> {
+    let mut modes = NameMap::default();
     for line in text.lines() {
         let (mode, name) = parse(line)?;
-        // The owner must still be able to read and remove everything.
-        let mut needed = 0o400;
         if line.ends_with('/') {
             tree.directory(name)?;
-            needed = 0o700;
         }
-        let kept = if mode & STICKY == 0 { 0o755 } else { 0o1777 };
-        let mode = Permissions::from_mode(mode & kept | needed);
-        fs::set_permissions(tree.folder().join(name), mode)
-            .map_err(|error| io_fault("chmod", name, &error))?;
+        tree.set_mode(name, mode)?;
+        modes.insert(name.into(), mode);
+    }
+    // The sender has listed only what is more private than the rest of the site.
+    let of_folder = |name: &str| {
+        let listed = modes.get(name).filter(|mode| **mode != PARTLY_SENT);
+        Some(listed.map_or(0o755, |mode| *mode))
+    };
+    for (name, usual) in tree.usual_modes(&modes, &of_folder) {
+        tree.file(&name, usual.0, &mut |_| Ok(()))?;
     }
     Ok(())
 }

@@ -40,6 +40,7 @@ use ccm_core::resource::setuid;
 use ccm_core::text::address::SENT_WHOLE;
 use ccm_core::text::bytes::are_equal;
 use ccm_core::text::hex;
+use ccm_core::text::modes::USUAL_MODE_FILE;
 use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::fcntl::OFlag;
@@ -209,7 +210,9 @@ impl Files for Linux {
             );
         }
         if self.confined.has(path) {
-            names.retain(|name| ![setuid::LIST, SENT_WHOLE, PATTERNS_FILE].contains(&&**name));
+            names.retain(|name| {
+                ![setuid::LIST, SENT_WHOLE, PATTERNS_FILE, USUAL_MODE_FILE].contains(&&**name)
+            });
         }
         names.sort_unstable();
         Ok(names)

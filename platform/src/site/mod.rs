@@ -12,6 +12,7 @@ use ccm_core::remote::Origin;
 use ccm_core::resource::setuid::{self, Ids};
 use ccm_core::resource::submodule;
 use ccm_core::text::address::{SENT_WHOLE, looks_partly_sent};
+use ccm_core::text::modes::{STICKY, USUAL_MODE_FILE, UsualMode, is_closed, is_document};
 use ccm_core::text::path::{self, relative};
 use ccm_core::text::site_links;
 use ccm_core::value::NameMap;
@@ -21,7 +22,7 @@ use crate::bundle::{LeftOut, PATTERNS_FILE, SecretKey, members, named_members, p
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
 use crate::source::encrypted::is_identity;
-use crate::unpack::{Limits, PrivateFolder, STICKY};
+use crate::unpack::{Limits, PrivateFolder};
 use crate::{Linux, read_up_to, source};
 
 mod stream;
@@ -227,6 +228,36 @@ impl Site {
             self.links.get(&in_site(below)).cloned()
         });
         Ok(in_site(&end?))
+    }
+
+    /// The usual mode beside the manifest `name`, if that is a local file. `folder` is the absolute
+    /// folder of the top manifest.
+    ///
+    /// # Errors
+    /// As [`Site::follow`].
+    pub(crate) fn usual_beside(&self, folder: &str, name: &str) -> Result<Option<UsualMode>> {
+        let end = self.follow(folder, name)?;
+        let is_it = |entry: &&Entry| entry.name == end && matches!(entry.content, Content::File(_));
+        let found = self.entries.iter().find(is_it);
+        Ok(found.map(|file| UsualMode::of(file.mode, mode_of_parent(folder, name))))
+    }
+
+    /// Adds a [`USUAL_MODE_FILE`] beside each closed document whose folder is open. `folder` is the
+    /// absolute folder of the manifest.
+    pub fn add_usual_modes(&mut self, folder: &str) {
+        let mut files = Vec::new();
+        for Entry { name, content, .. } in self.entries.iter().filter(|it| is_document(&it.name)) {
+            if matches!(content, Content::File(_) | Content::Link(_))
+                && let Ok(meta) = std::fs::metadata(path::join(&[folder, name]))
+                && is_closed(meta.mode())
+                && let UsualMode(usual) = UsualMode::of(meta.mode(), mode_of_parent(folder, name))
+                && !is_closed(usual)
+            {
+                let name = path::join(&[&path::parent(name), USUAL_MODE_FILE]);
+                files.push(Entry::new(name, usual & 0o777, Content::Bytes(Vec::new())));
+            }
+        }
+        files.into_iter().for_each(|file| self.push(file));
     }
 
     /// The highest folder of the site, relative to that of the manifest.
@@ -561,6 +592,12 @@ impl Site {
     pub fn content_size(&self) -> u64 {
         self.entries.iter().map(|entry| entry.size).sum()
     }
+}
+
+/// The mode of the local folder of the entry `name`.
+fn mode_of_parent(folder: &str, name: &str) -> Option<u32> {
+    let meta = std::fs::metadata(path::parent(&path::join(&[folder, name]))).ok()?;
+    Some(meta.mode())
 }
 
 fn target_of(link: &str) -> Result<String> {

@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use ccm_core::error::{Cause, Kind};
 use ccm_core::resource::setuid::{self, Ids};
 use ccm_core::text::address::{SENT_WHOLE, looks_partly_sent};
+use ccm_core::text::modes::{STICKY, USUAL_MODE_FILE, UsualMode, is_document};
 use ccm_core::text::path;
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
@@ -67,6 +68,8 @@ pub struct Unpacked {
     ///
     /// Each name is a real file or folder below real folders, since a symlink replaces nothing.
     modes: NameMap<u32>,
+    /// The folders that have a member of their own.
+    listed_folders: NameSet,
     links: Links,
     /// The files that were setuid or setgid. `None` if a later member has replaced the file.
     setuid: NameMap<Option<Ids>>,
@@ -98,6 +101,7 @@ impl Unpacked {
             nearest: None,
             manifest: None,
             modes: NameMap::default(),
+            listed_folders: NameSet::default(),
             links: Links::default(),
             setuid: NameMap::default(),
             exposed: NameSet::default(),
@@ -245,6 +249,9 @@ impl Unpacked {
         for mark in Vec::from_iter(marked.map(|(name, _)| path::join(&[name, SENT_WHOLE]))) {
             self.file(&mark, USUAL, &mut |_| Ok(()))?;
         }
+        for (name, usual) in self.usual_modes(&self.modes, &|folder| self.mode_of_folder(folder)) {
+            self.file(&name, usual.0, &mut |_| Ok(()))?;
+        }
         let is_exposed = |name: &str| {
             let mut above = Path::new(name).ancestors().filter_map(Path::to_str);
             above.any(|folder| self.exposed.contains(folder))
@@ -269,24 +276,60 @@ impl Unpacked {
         self.links.names().map(String::from).collect()
     }
 
+    /// The mode of a folder in the archive, if it is a member.
+    fn mode_of_folder(&self, name: &str) -> Option<u32> {
+        let mode = self.modes.get(name).map_or(0o755, |mode| mode & 0o1755);
+        self.listed_folders.contains(name).then_some(mode)
+    }
+
+    /// Each [`USUAL_MODE_FILE`] that the site needs, with its mode. `modes` has those of the closed
+    /// files, and `of_folder` gives that of a folder.
+    pub(crate) fn usual_modes(
+        &self,
+        modes: &NameMap<u32>,
+        of_folder: &dyn Fn(&str) -> Option<u32>,
+    ) -> Vec<(String, UsualMode)> {
+        let names = modes
+            .iter()
+            .map(|(name, _)| &**name)
+            .chain(self.links.names());
+        let beside = |name: &str| {
+            let (mode, folder) = (*modes.get(&self.links.follow(name).ok()?)?, folder_of(name));
+            let usual = UsualMode::of(mode, of_folder(folder));
+            (usual.0 != mode).then(|| (path::join(&[folder, USUAL_MODE_FILE]), usual))
+        };
+        names
+            .filter(|name| is_document(name))
+            .filter_map(beside)
+            .collect()
+    }
+
     /// Restores the mode of each sticky folder that is not above `manifest`, and of each member that
-    /// lacks a permission which `manifest` has. Other differences may come from the umask of whoever
-    /// packed the archive.
+    /// is private or read-only. Other differences may come from the umask of whoever packed the
+    /// archive.
     pub(crate) fn restore_modes(&self, manifest: &str) -> Result<()> {
-        let of_manifest = self.modes.get(&self.links.follow(manifest)?);
-        let usual = of_manifest.map_or(USUAL, |mode| mode & USUAL);
+        let of_manifest = self
+            .modes
+            .get(&self.links.follow(manifest)?)
+            .unwrap_or(&USUAL);
+        let usual = UsualMode::of(*of_manifest, self.mode_of_folder(folder_of(manifest)));
         for (name, mode) in self.modes.iter().filter(|(name, _)| !name.is_empty()) {
             let is_sticky = mode & STICKY != 0 && !Path::new(manifest).starts_with(&**name);
-            if is_sticky || usual & !mode != 0 {
-                let path = self.folder().join(&**name);
-                // The owner must still be able to read and remove everything.
-                let needed = if path.is_dir() { 0o700 } else { 0o400 };
-                let kept = if is_sticky { 0o1777 } else { 0o755 };
-                fs::set_permissions(&path, Permissions::from_mode(mode & kept | needed))
-                    .map_err(|error| io_fault("chmod", &**name, &error))?;
+            if is_sticky || usual.is_carried(*mode) {
+                self.set_mode(name, if is_sticky { *mode } else { mode & !STICKY })?;
             }
         }
         Ok(())
+    }
+
+    /// Gives a member its own mode. Only a sticky folder may be writable for other users.
+    pub(crate) fn set_mode(&self, name: &str, mode: u32) -> Result<()> {
+        let path = self.folder().join(name);
+        // The owner must still be able to read and remove everything.
+        let needed = if path.is_dir() { 0o700 } else { 0o400 };
+        let kept = if mode & STICKY == 0 { 0o755 } else { 0o1777 };
+        fs::set_permissions(&path, Permissions::from_mode(mode & kept | needed))
+            .map_err(|error| io_fault("chmod", name, &error))
     }
 
     /// The path of the shallowest `manifest.yaml`. If several are equally deep, the first one wins.
@@ -327,6 +370,7 @@ impl Tree for Unpacked {
 
     fn add_directory(&mut self, name: &str, mode: u32) -> Result<()> {
         self.note_mode(name, mode);
+        self.listed_folders.add(name);
         self.directory(name)
     }
 
@@ -366,18 +410,13 @@ impl Tree for Unpacked {
     }
 }
 
-/// Whether a member may be a manifest, data or a template of resources.
-fn is_document(name: &str) -> bool {
-    matches!(
-        name.rsplit_once('.'),
-        Some((_, "yaml" | "yml" | "json" | "jet"))
-    )
+/// The folder of a member, which is empty at the top.
+fn folder_of(name: &str) -> &str {
+    name.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
 /// The permissions that most files have.
 const USUAL: u32 = 0o644;
-/// The bit of a folder such as /tmp, in which users cannot remove each other's files.
-pub(crate) const STICKY: u32 = 0o1000;
 
 #[cfg(test)]
 pub(crate) mod tests;

@@ -491,7 +491,9 @@ impl<'a> Walk<'a> {
                 if self.only_counts() && resource.kind.name != "apply" {
                     continue;
                 }
-                let unsatisfied = self.earlier.unsatisfied(resource, &all, self.session);
+                let unsatisfied = self
+                    .earlier
+                    .unsatisfied(resource, &all, self.session, self.host);
                 self.mistakes(unsatisfied);
                 self.resource(resource, env, run);
                 self.earlier.add(resource, env);
@@ -636,7 +638,7 @@ impl<'a> Walk<'a> {
                 preview.map_or(Vec::new(), |it| self.conflicts.add(&it, self.host, false))
             }
         };
-        if let Some(conflict) = found.first() {
+        if let Some(conflict) = found.iter().find(|conflict| !conflict.is_avoided) {
             let error =
                 Error::invalid(self.conflicts.message(conflict)).named(Lint::ResourceConflict);
             self.blame(resource, error.into());

@@ -148,6 +148,11 @@ impl Retiring {
                 stage.session.private.add(text);
             }
         }
+        let files = judgement
+            .retired
+            .iter()
+            .filter(|thing| thing.found.is_whole_file);
+        view.site.retired_files = files.map(|thing| (*thing.entry.name).into()).collect();
         let resources = self.build(
             phase,
             &mut judgement,

@@ -154,7 +154,7 @@ impl<'a> Survey<'a> {
             self.roles.add(path::name(pattern::role(&shown)));
         }
         let outlook = announce::outlook(apply, &env);
-        let is_skipped = is_in_skipped || outlook != Outlook::MayRun;
+        let is_skipped = is_in_skipped || outlook.is_skipped();
         let mut child = if is_skipped {
             let has_looked = outlook == Outlook::NotNow;
             Child::Skipped { has_looked }

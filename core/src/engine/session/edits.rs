@@ -14,6 +14,7 @@ use crate::engine::event::{Properties, Record};
 use crate::engine::id::EventId;
 use crate::engine::{Event, Note, Plan, Run, Stage, wildcard};
 use crate::error::{Lint, Result};
+use crate::host::{Files, Host};
 use crate::parts::WRITES_FILES;
 use crate::resource::system::manifests::{Manifest, is_seed};
 use crate::resource::undo::Stored;
@@ -125,12 +126,40 @@ fn placed(place: &str, name: &str) -> String {
 }
 
 impl Session {
-    /// The further names of a change that the current manifest is about to make, or has made.
-    pub(in crate::engine) fn edit_names(&mut self, resource: &Ready, deltas: &Deltas) -> Vec<Text> {
+    /// The [`edits::keys`] of a change with these differences.
+    pub(in crate::engine) fn edit_keys(
+        &self,
+        resource: &Ready,
+        deltas: &Deltas,
+        host: &dyn Host,
+    ) -> Vec<String> {
         if !WRITES_FILES {
             return Vec::new();
         }
-        let keys = edits::keys(resource, deltas);
+        edits::keys(resource, deltas, &self.cache, host)
+    }
+
+    /// Finds the paths in the `subscribe` of a resource that only the source of a copy has.
+    pub(in crate::engine) fn find_copied(&mut self, subscriber: &Ready, files: &dyn Files) {
+        let common = &subscriber.common;
+        for to in common
+            .subscribe
+            .iter()
+            .filter(|to| !wildcard::is_in(to.name()))
+        {
+            if !self.knows(to)
+                && self
+                    .editable
+                    .is_copied(to, common, subscriber.reboots(), files)
+            {
+                self.editable.add_copied(to);
+            }
+        }
+    }
+
+    /// The further names of a change with these `keys`, which the current manifest is about to make,
+    /// or has made.
+    pub(in crate::engine) fn edit_names(&mut self, resource: &Ready, keys: &[String]) -> Vec<Text> {
         if keys.is_empty() {
             return Vec::new();
         }
@@ -145,7 +174,7 @@ impl Session {
             own.extend(all.iter().map(|manifest| placed(&manifest.place, &name)));
         }
         drop(manifests);
-        self.followed_names(resource.kind, &keys, own)
+        self.followed_names(resource.kind, keys, own)
     }
 
     /// The further names for those `keys` that are no exceptions. `own` names their editor.
@@ -174,21 +203,22 @@ impl Session {
         let Some(Properties::Resolved(resource)) = &event.properties else {
             return Vec::new();
         };
-        // A resource that has failed may still have changed its file.
-        if !WRITES_FILES || !(event.outcome.changed || event.outcome.failed) {
+        if event.edits.is_empty() {
             return Vec::new();
         }
         if event.outcome.changed {
-            for key in edits::keys(resource, &event.deltas) {
-                self.edits.by_key.or_default(&key).push(Edit {
+            for key in &event.edits {
+                self.edits.by_key.or_default(key).push(Edit {
                     name: resource.id(),
                     event: event.id,
                     is_dry: event.noop,
                 });
-                self.edits.by_end.insert(reversed(&key).into(), key.into());
+                self.edits
+                    .by_end
+                    .insert(reversed(key).into(), key.as_str().into());
             }
         }
-        let names = self.edit_names(resource, &event.deltas);
+        let names = self.edit_names(resource, &event.edits);
         self.remember_edits(&event.record(), &names, event.noop, Identity::default());
         names
     }

@@ -282,7 +282,8 @@ impl Session {
             self.unreadable.is_some() && written.iter().any(|it| self.is_wildcard(it));
         let followed = self.followed(subscriber, is_dry);
         let (mut failed, mut unwritten) = (NameSet::default(), None);
-        let (mut events, mut causes) = (NameSet::default(), Vec::new());
+        let (mut events, mut named, mut causes) =
+            (NameSet::default(), NameSet::default(), Vec::new());
         for (reference, history, turn) in &followed {
             changed |= self.is_awaited(reference, is_dry)
                 || self.has_changed_since(reference, history, *turn)?;
@@ -292,11 +293,20 @@ impl Session {
                 unwritten =
                     unwritten.or_else(|| past.failures().find_map(|id| self.unwritten.get(id)));
             }
-            // Count each event once: a `*` can match the name and the alias of one resource.
-            if let Some(change) = past.and_then(|past| past.change_since(*turn))
-                && events.insert(format!("{change}").into())
-            {
-                causes.push(hide_credentials(edits::as_written(reference.as_str())).into_owned());
+            // Count each event once: a `*` can match the name and the alias of one resource. But each
+            // path of a tree counts, since a unit among them needs a restart.
+            if let Some(change) = past.and_then(|past| past.change_since(*turn)) {
+                let (event, name) = (format!("{change}"), reference.as_str());
+                let is_new = if edits::is_name(name) && !named.contains(&event) {
+                    events.add(&event);
+                    events.insert([&event, reference.name()].concat().into())
+                } else {
+                    named.add(&event);
+                    events.insert(event.into())
+                };
+                if is_new {
+                    causes.push(hide_credentials(edits::as_written(name)).into_owned());
+                }
             }
         }
         let mut is_pending = self.pending.is_due(&subscriber.common, &failed);

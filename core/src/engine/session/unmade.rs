@@ -4,7 +4,7 @@
 //! required the command. A path that exists still gets its owner and mode.
 
 use super::Session;
-use crate::engine::announce::{Outlook, outlook};
+use crate::engine::announce::outlook;
 use crate::engine::event::Properties;
 use crate::engine::{Event, Plan, Stage};
 use crate::host::Host;
@@ -26,7 +26,7 @@ pub(in crate::engine) fn note_unmade(
     let host = &*stage.host;
     // The requirement may be what makes the commands of its templates safe.
     let _permit = plan.world.commands.permit(Permission::Refused);
-    if event.is_none() && outlook(resource, &plan.env(host)) != Outlook::MayRun {
+    if event.is_none() && outlook(resource, &plan.env(host)).is_skipped() {
         return;
     }
     let ready = match event.and_then(|event| event.properties.as_ref()) {

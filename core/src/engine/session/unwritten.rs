@@ -56,7 +56,8 @@ pub(in crate::engine) fn note_unwritten(
         session.remember_contents(&record, true, event.noop);
     }
     if let Some(ready) = ready {
-        let names = session.edit_names(&ready, &Deltas::default());
+        let keys = session.edit_keys(&ready, &Deltas::default(), &*stage.host);
+        let names = session.edit_names(&ready, &keys);
         // The edits that succeed have the attempt 0, so they do not cancel this failure.
         let identity = Identity {
             attempt: identity(event).attempt.max(1),

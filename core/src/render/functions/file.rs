@@ -85,7 +85,7 @@ impl Env<'_> {
         let slips = &self.world.slips;
         if let Some(found) = found.filter(|found| found.mode & 0o044 != 0o044)
             && !(self.machine)
-                .is_some_and(|host| slips.is_as_open_as_manifest(full, found.mode, host))
+                .is_some_and(|host| self.world.is_as_open_as_manifest(full, found.mode, host))
         {
             slips.secret_reads.note_file(full);
         }

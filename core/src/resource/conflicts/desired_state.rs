@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use crate::text::modes::STICKY;
 use crate::text::path;
 use crate::value::Text;
 
@@ -84,6 +85,13 @@ pub(super) struct Setting {
     pub(super) spares_private: bool,
 }
 
+impl Setting {
+    /// Whether the setting says if a path is a file or a link, or where the link leads.
+    pub(super) fn is_of_content(&self) -> bool {
+        [KIND, LINK].contains(&&*self.name)
+    }
+}
+
 /// How a resource changes the content of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Edit {
@@ -150,6 +158,14 @@ impl DesiredState {
         })
     }
 
+    /// The target of the symlink that the resource enforces.
+    pub(crate) fn link_target(&self) -> Option<&str> {
+        self.wants.iter().find_map(|want| match want {
+            Want::Link(_, target) => Some(&**target),
+            _ => None,
+        })
+    }
+
     /// Records the desired value of a machine-wide setting, such as `the host name`.
     pub(crate) fn value(&mut self, name: impl Into<String>, value: impl Into<String>) {
         self.value_in("", name, value);
@@ -213,7 +229,7 @@ impl DesiredState {
 
     pub(crate) fn link(&mut self, path: &str, target: &str) {
         self.exists(path, true);
-        self.value_in(path, "the link", target);
+        self.value_in(path, LINK, target);
         self.value_in(path, KIND, "link");
         self.wants.push(Want::Link(path.into(), target.into()));
     }
@@ -300,8 +316,7 @@ fn setting(path: &str, name: impl Into<String>) -> Setting {
 pub(super) const ACCOUNTS: [&str; 2] = ["the owner", "the group"];
 /// The name of the setting for a file's mode. Its value is decimal.
 pub(super) const MODE: &str = "the mode";
-/// The sticky bit of a mode.
-pub(crate) const STICKY: u32 = 0o1000;
+const LINK: &str = "the link";
 const KIND: &str = "the type of the file";
 /// The prefix for the name of a setting that represents a managed block of lines in a file. The
 /// setting's value is the block's content.

@@ -14,8 +14,9 @@ use super::system::managed::with_parents;
 use crate::error::Lint;
 use crate::host::Files;
 use crate::resource::system::privacy;
+use crate::text::modes::STICKY;
 use crate::text::path;
-use crate::value::{NameMap, PathMap};
+use crate::value::{NameMap, NameSet, PathMap};
 
 mod desired_state;
 mod paths;
@@ -25,7 +26,7 @@ mod run;
 
 pub(crate) use desired_state::DesiredState;
 use desired_state::{ACCOUNTS, Detail, Setting, Want};
-pub(crate) use desired_state::{BLOCK, Copied, Edit, STICKY};
+pub(crate) use desired_state::{BLOCK, Copied, Edit};
 use paths::NeededPaths;
 use postponed::Postponed;
 pub(crate) use run::RunConflicts;
@@ -61,6 +62,24 @@ pub(crate) struct Conflict {
     pub(crate) earlier: usize,
     /// The part of the warning that follows the name of the earlier resource.
     text: String,
+    /// The path of the conflict, if that is about a whole file or its attributes.
+    path: String,
+    /// Whether the latest resource gives that path other content.
+    replaces: bool,
+    /// Whether the earlier resource is a copy, which skips the path if it knows of the latest one.
+    pub(crate) is_avoided: bool,
+}
+
+impl Conflict {
+    fn new(earlier: usize, text: String) -> Self {
+        Self {
+            earlier,
+            text,
+            path: String::new(),
+            replaces: false,
+            is_avoided: false,
+        }
+    }
 }
 
 /// The value that a resource gives to a setting.
@@ -80,11 +99,17 @@ impl Desired {
         let is_sticky = |mode: u32| mode & STICKY != 0;
         let is_kept = |found: u32| {
             let own = self.value.parse();
-            own.is_ok_and(|own| privacy::unopened_bits(own, found, false) == found)
+            own.is_ok_and(|own| privacy::over_file(own, found) == found)
         };
         self.value == other.value
             || (self.spares_sticky && other.value.parse().is_ok_and(is_sticky))
             || (self.spares_private && other.value.parse().is_ok_and(is_kept))
+    }
+
+    /// Whether both are modes from the sources of copies, and only one is that of a program.
+    fn has_other_x(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|it| it.value.parse::<u32>().unwrap_or_default());
+        self.spares_private && other.spares_private && (own ^ others) & 0o100 != 0
     }
 }
 
@@ -158,7 +183,28 @@ impl Conflicts {
         found.retain(|conflict| {
             conflict.earlier != own && !allows(own) && !allows(conflict.earlier)
         });
+        self.judge_copies(&mut found, own);
         found
+    }
+
+    /// Marks the conflicts that a copy avoids by skipping a path. If the copy comes second, adds the
+    /// advice to change the order.
+    fn judge_copies(&self, found: &mut [Conflict], own: usize) {
+        let kind = |at: usize| self.resources[at].0.kind;
+        let can_own = |at: usize| kind(at).interaction.is_file || kind(at).name == "link";
+        let is_copy = |at: usize| is_copy(&self.resources[at].0);
+        let key = |conflict: &Conflict| format!("{} {}", conflict.earlier, conflict.path);
+        let replaced = found.iter().filter(|conflict| conflict.replaces);
+        let replaced: NameSet = replaced.map(|conflict| key(conflict).into()).collect();
+        for conflict in found {
+            if !replaced.contains(&key(conflict)) || !can_own(own) || !can_own(conflict.earlier) {
+                continue;
+            }
+            conflict.is_avoided = is_copy(conflict.earlier);
+            if !conflict.is_avoided && is_copy(own) {
+                conflict.text += ": move that resource below the copy";
+            }
+        }
     }
 
     /// Records the desired state of the resource `own`, and returns what that state undoes.
@@ -181,12 +227,12 @@ impl Conflicts {
                 Want::Member(list, item, is_member) => self.member(&list, item, is_member, own),
                 Want::Only(list, items) => self.only(&list, items, own),
                 Want::Exists(path, exists) => self.exists(&path, exists, own),
-                Want::Empties(path) => self.user_of(&path).map(|earlier| Conflict {
-                    earlier,
-                    text: format!(
+                Want::Empties(path) => self.user_of(&path).map(|earlier| {
+                    let text = format!(
                         "needs {path}, which this resource removes: move the link \
                          earlier in the manifest"
-                    ),
+                    );
+                    Conflict::new(earlier, text)
                 }),
                 Want::OwnsTree(path, name) => {
                     self.trees
@@ -241,7 +287,7 @@ impl Conflicts {
                         "sets {name} of a new {written} only in the next run: put the resource \
                          with `recurse` last"
                     );
-                    return Some(Conflict { earlier, text });
+                    return Some(Conflict::new(earlier, text));
                 }
             }
         }
@@ -307,7 +353,11 @@ impl Conflicts {
             Some(old) if (new.spares_sticky || new.spares_private) && new.accepts(old) => {
                 return None;
             }
-            Some(old) if !old.accepts(&new) => Some(disagreement(setting, old.resource)),
+            Some(old) if !old.accepts(&new) => Some(Conflict {
+                replaces: setting.is_of_content() || old.has_other_x(&new),
+                path,
+                ..disagreement(setting, old.resource)
+            }),
             _ => None,
         };
         self.values.insert(key.into(), new);
@@ -355,23 +405,23 @@ impl Conflicts {
         let path = self.resolve(written, false);
         if !exists {
             self.absent.insert(path.as_str().into(), own);
-            return Some(Conflict {
-                earlier: self.present.user_of(&path)?,
-                text: format!(
+            return Some(Conflict::new(
+                self.present.user_of(&path)?,
+                format!(
                     "needs {written}, which this resource removes in each run: {}",
                     if_temporary(written)
                 ),
-            });
+            ));
         }
         self.present.add(&path, own);
         let (removed, earlier) = with_parents(&path).find_map(|it| self.absent.get_full(it))?;
-        Some(Conflict {
-            earlier: *earlier,
-            text: format!(
+        Some(Conflict::new(
+            *earlier,
+            format!(
                 "removes {removed}, which this resource creates again in each run: {}",
                 if_temporary(removed)
             ),
-        })
+        ))
     }
 
     fn link(&mut self, written: &str, target: &str) -> Option<Conflict> {
@@ -380,13 +430,13 @@ impl Conflicts {
         self.links.insert(link.as_str().into(), target);
         let file = self.files.get(&link)?;
         let followed = file.whole.as_ref().filter(|it| it.edit == Edit::Followed);
-        Some(Conflict {
-            earlier: followed.or(file.parts.first())?.resource,
-            text: format!(
+        Some(Conflict::new(
+            followed.or(file.parts.first())?.resource,
+            format!(
                 "edits {written}, which this resource replaces: move the link earlier \
                  in the manifest"
             ),
-        })
+        ))
     }
 
     fn content(&mut self, later: Editor, files: &dyn Files) -> Option<Conflict> {
@@ -445,8 +495,9 @@ impl Conflicts {
             ),
         };
         Some(Conflict {
-            earlier: earlier.resource,
-            text,
+            path: path.into(),
+            replaces: earlier.is_whole() && later.is_whole() && later.path == path,
+            ..Conflict::new(earlier.resource, text)
         })
     }
 
@@ -525,6 +576,11 @@ impl Editor {
     }
 }
 
+fn is_copy(resource: &Ready) -> bool {
+    let interaction = &resource.kind.interaction;
+    interaction.is_file && (interaction.copied_directory)(resource).is_some()
+}
+
 /// The advice for a path that each run creates and removes. A resource whose `control` looks at the
 /// machine is not compared.
 fn if_temporary(path: &str) -> String {
@@ -538,7 +594,7 @@ fn disagreement(setting: &Setting, earlier: usize) -> Conflict {
     } else {
         format!("sets {name} to a different value, so each run changes it twice")
     };
-    Conflict { earlier, text }
+    Conflict::new(earlier, text)
 }
 
 /// The longest chain of symlinks that is followed.

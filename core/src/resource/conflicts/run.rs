@@ -8,11 +8,12 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Conflicts;
 use super::private_files::PrivateFiles;
+use super::{Conflict, Conflicts, is_copy};
 use crate::error::Lint;
 use crate::host::Files;
 use crate::render::{Env, World};
+use crate::resource::types::file::CopiedFiles;
 use crate::resource::{Planned, Ready};
 use crate::text::secret::Secrets;
 use crate::value::{Text, Value};
@@ -125,6 +126,7 @@ impl RunConflicts {
         resource: &Ready,
         has_changed: bool,
         is_dry: bool,
+        copied: &CopiedFiles,
         files: &dyn Files,
     ) -> Option<String> {
         if self.may_run_once || resource.common.is_retirement {
@@ -143,7 +145,14 @@ impl RunConflicts {
         // later one cannot see that change.
         let is_real =
             |earlier: usize| has_changed || (is_dry && group.changed.get(earlier) == Some(&true));
-        let conflict = found.iter().find(|it| is_real(it.earlier))?;
+        // A copy cannot skip the paths of a role that is not known at its turn.
+        let has_happened = |it: &&Conflict| {
+            !it.is_avoided || copied.writes(&it.path) > u8::from(is_copy(resource))
+        };
+        let conflict = found
+            .iter()
+            .filter(has_happened)
+            .find(|it| is_real(it.earlier))?;
         let place = alloc::format!("{}", resource.common.site);
         let text = alloc::format!("{} ({place})", group.conflicts.message(conflict));
         let warning = resource

@@ -10,7 +10,7 @@ use crate::host::{FileKind, Host};
 use crate::resource::review::{finding, is_parked};
 use crate::resource::system::{real_path, text_file};
 use crate::resource::types::file::File;
-use crate::resource::{Ready, RunCache};
+use crate::resource::{Common, Ready, RunCache};
 use crate::text::{folder, lines, path};
 
 /// Whether a line of a crontab is neither empty, nor a comment, nor a variable.
@@ -72,17 +72,67 @@ pub(crate) fn unread(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec
     let has_mode = resource.common.gives("mode") || resource.common.gives("into");
     let writes = resource.writes(cache, host);
     let unread = writes.files().filter_map(|file| {
-        let text = format!(
-            "cron skips {file}, because {}",
-            remedy(file, has_mode, host)?
-        );
+        let (reason, remedy) = flaw(file, has_mode, host)?.explain(file, &resource.common);
+        let text = format!("cron skips {file}, because {reason}: {remedy}");
         Some(finding(Lint::UnreadDropIn, text, true))
     });
     unread.collect()
 }
 
-/// Why cron skips a file, and what to do. `has_mode` says that its mode is on purpose.
-fn remedy(file: &str, has_mode: bool, host: &dyn Host) -> Option<&'static str> {
+/// Why cron skips a file.
+#[derive(Clone, Copy)]
+enum Flaw {
+    Name,
+    NotExecutable,
+    NoLineEnd,
+    Writable,
+    Owner,
+}
+
+impl Flaw {
+    /// The reason and the remedy. A property would apply to all files of a copy or scaffold, so it is
+    /// advised only for the resource's own path.
+    fn explain(self, file: &str, resource: &Common) -> (&'static str, &'static str) {
+        let is_own =
+            &*resource.ensure != "directory" && !folder::is_in(&path::parent(file), &resource.name);
+        let choose = |own: &'static str, copied: &'static str| if is_own { own } else { copied };
+        match self {
+            Self::Name => (
+                "its name has more than letters, digits, `_` and `-`",
+                "rename it",
+            ),
+            Self::NotExecutable => (
+                "it is not executable",
+                choose("write `mode: \"0755\"`", "run `chmod +x` on its source"),
+            ),
+            Self::NoLineEnd => (
+                "its last job has no line end",
+                "add one, as `content: |` does",
+            ),
+            Self::Writable if resource.gives("mode") && !is_own => (
+                "its group or everybody can write it",
+                "take that permission out of `mode`",
+            ),
+            Self::Writable => (
+                "its group or everybody can write it",
+                choose("write `mode: \"0644\"`", "run `chmod go-w` on its source"),
+            ),
+            Self::Owner if resource.gives("owner") && !is_own => {
+                ("it does not belong to root", "remove `owner`")
+            }
+            Self::Owner => (
+                "it does not belong to root",
+                choose(
+                    "write `owner: root`",
+                    "give it a `file` of its own with `owner: root`",
+                ),
+            ),
+        }
+    }
+}
+
+/// Why cron skips a file. `has_mode` says that its mode is on purpose.
+fn flaw(file: &str, has_mode: bool, host: &dyn Host) -> Option<Flaw> {
     let (folder, name) = (path::parent(file), path::name(file));
     let is_table = folder == FOLDER || file == TABLE;
     if is_parked(name) || name.ends_with('~') || !(is_table || SCRIPTS.contains(&&*folder)) {
@@ -90,32 +140,32 @@ fn remedy(file: &str, has_mode: bool, host: &dyn Host) -> Option<&'static str> {
     }
     let text = text_file::read(file, host).ok()?;
     if is_table {
-        remedy_for_table(file, &text, host)
+        flaw_of_table(file, &text, host)
     } else if !text.starts_with(b"#!") {
         None
     } else if !name.bytes().all(is_name_letter) {
-        (!is_called(file, host)).then_some(RENAME)
+        (!is_called(file, host)).then_some(Flaw::Name)
     } else {
         (!has_mode && host.stat_target(file).ok()??.mode & 0o111 == 0)
-            .then_some("it is not executable: write `mode: \"0755\"`")
+            .then_some(Flaw::NotExecutable)
     }
 }
 
-/// As [`remedy`], for a system crontab with this `text`.
-fn remedy_for_table(file: &str, text: &[u8], host: &dyn Host) -> Option<&'static str> {
+/// As [`flaw`], for a system crontab with this `text`.
+fn flaw_of_table(file: &str, text: &[u8], host: &dyn Host) -> Option<Flaw> {
     let (found, last) = (host.stat_target(file).ok()??, lines::split(text).last()?);
     let has_time = |line: &[u8]| matches!(line.trim_ascii(), [b'0'..=b'9' | b'*' | b'@', ..]);
     if !last.ends_with(b"\n") && is_job(&lines::text(last)) {
-        Some("its last job has no line end: add one, as `content: |` does")
+        Some(Flaw::NoLineEnd)
     } else if !lines::split(text).any(has_time) {
         None
     } else if found.mode & 0o022 != 0 {
-        Some("its group or everybody can write it: write `mode: \"0644\"`")
+        Some(Flaw::Writable)
     } else if found.uid != 0 && host.current().0 == 0 {
-        Some("it does not belong to root: write `owner: root`")
+        Some(Flaw::Owner)
     } else {
         let is_plain = path::name(file).bytes().all(is_name_letter);
-        (!is_plain && has_usual_names(host) && !is_called(file, host)).then_some(RENAME)
+        (!is_plain && has_usual_names(host) && !is_called(file, host)).then_some(Flaw::Name)
     }
 }
 
@@ -139,8 +189,6 @@ fn is_called(script: &str, host: &dyn Host) -> bool {
             || String::from_utf8_lossy(&text).contains(path::name(script))
     })
 }
-
-const RENAME: &str = "its name has more than letters, digits, `_` and `-`: rename it";
 
 pub(crate) const DEBIAN: &str = "/usr/sbin/cron";
 /// The directory of system crontabs, whose jobs can run as any user.

@@ -16,7 +16,7 @@ use super::{Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::secret::Secrets;
-use crate::value::NameMap;
+use crate::value::{NameMap, NameSet};
 
 mod editors;
 mod entry;
@@ -87,6 +87,8 @@ pub(crate) struct Site {
     pub(crate) things: Things,
     /// Whether the resources have had their turn, and so put nothing back.
     pub(crate) is_after_run: bool,
+    /// The whole files that are about to be retired.
+    pub(crate) retired_files: NameSet,
     /// The digest of each own thing that a verdict may ask for, by its type, name and part.
     own: NameMap<Option<String>>,
     editors: Editors,

@@ -16,8 +16,8 @@ use crate::text::sha256;
 /// The largest file that is compared line by line.
 pub(crate) const LARGEST: u64 = 1 << 20;
 
-/// The maximum number of removed paths, and of written paths, that a directory diff lists.
-const LISTED: usize = 20;
+/// The size from which the diff of a directory only names its further files.
+const MOST_BYTES: usize = 1 << 20;
 
 /// The placeholder for the content of a private file.
 pub(crate) const PRIVATE: &str =
@@ -155,20 +155,24 @@ impl Side {
 
 impl Difference {
     /// Describes the changes in a directory: first the removed paths, then the written paths, each
-    /// formatted by `show`. Long lists are truncated.
+    /// formatted by `show`. Once that is long, only the `path` of each is listed.
     pub(crate) fn in_directory<P>(
         removed: &[String],
         written: &[P],
-        show: impl FnMut(&P) -> Self,
+        path: &dyn Fn(&P) -> String,
+        mut show: impl FnMut(&P) -> Self,
     ) -> Self {
-        let remove = |path: &String| Self::of_path("remove", path);
-        Self::joined(
-            [
-                list("remove", removed, remove),
-                list("write", written, show),
-            ]
-            .into(),
-        )
+        let mut all = Vec::from_iter(removed.iter().map(|path| Self::of_path("remove", path)));
+        let mut bytes = 0;
+        for file in written {
+            let shown = match bytes {
+                ..MOST_BYTES => show(file),
+                _ => Self::of_path("write", &path(file)),
+            };
+            bytes += shown.0.iter().map(Part::len).sum::<usize>();
+            all.push(shown);
+        }
+        Self::joined(all)
     }
 
     /// The diff for writing `new` to a file, or for removing the file if `new` is `None`. Empty if
@@ -250,15 +254,10 @@ impl From<FileChange> for Difference {
     }
 }
 
-fn list<P>(verb: &str, all: &[P], show: impl FnMut(&P) -> Difference) -> Difference {
-    let mut shown: Vec<_> = all.iter().take(LISTED).map(show).collect();
-    if all.len() > LISTED {
-        shown.push(Difference::of_path(
-            verb,
-            &format!("{} more", all.len() - LISTED),
-        ));
+impl Part {
+    fn len(&self) -> usize {
+        self.head.len() + self.content.as_ref().map_or(0, |(_, lines)| lines.len())
     }
-    Difference::joined(shown)
 }
 
 /// Whether the file at `path` is not world-readable, by its own mode or that of a directory.

@@ -52,7 +52,7 @@ pub(crate) fn is_created_empty(path: &str, cache: &RunCache, host: &dyn Host) ->
 
 /// Whether the run gives the file `path` a mode, or closes a directory above it. A resource that
 /// has failed or is left out does not count.
-pub(super) fn decides(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
+pub(crate) fn decides(path: &str, cache: &RunCache, host: &dyn Host) -> bool {
     any(path, cache, host, &|manifest, given, below| {
         let closes = given.is_directory() && given.lets_others_enter() == Some(false);
         let manifests = cache.run.manifests.borrow();

@@ -9,6 +9,7 @@
 //! Paths and files:
 //!
 //! - `paths` has the rules for a resource's path; `real_path` resolves its symlinks
+//! - `numbered` finds an init script that BusyBox has disabled by another name
 //! - `optional` reads files that need not exist
 //! - `owner` finds the owner and group of a new file, and `privacy` its mode; `given_modes` has
 //!   the modes that the run gives
@@ -63,6 +64,7 @@ pub(crate) mod layout;
 pub(crate) mod managed;
 pub(crate) mod manifests;
 pub(crate) mod next_boot;
+pub(crate) mod numbered;
 pub(crate) mod optional;
 pub(crate) mod owner;
 pub(crate) mod parsed;

@@ -3,7 +3,7 @@
 //! - A new file is closed if its template reads a secret, or if its source is private.
 //! - A secret is not written into an existing file that everybody can read. Closing that file could
 //!   stop the daemon that reads it. So it is closed only if this run has created it, or is
-//!   going to close it. A private file of the machine, unlike one of the site, counts as a secret here.
+//!   going to close it. A private `source`, and any private file of the machine, counts as a secret here.
 //! - An existing private path is never opened.
 //!
 //! The rules for secrets hold neither on FAT nor below a directory that others cannot enter, unless
@@ -22,6 +22,7 @@ use crate::error::{Error, Result};
 use crate::host::{Attributes, FileKind, Host, Stat};
 use crate::render::Env;
 use crate::resource::{Deltas, RunCache};
+use crate::text::modes::UsualMode;
 use crate::text::{folder, path};
 use crate::value::{NameMap, Text};
 
@@ -32,6 +33,8 @@ pub(crate) struct Privacy {
     pub(crate) is_secret: bool,
     /// The paths of the sources and templates.
     files: Option<Arc<Vec<Text>>>,
+    /// Whether the content is a copy of the one file that `source` names.
+    is_copy: bool,
 }
 
 /// The mode of a new file.
@@ -65,8 +68,18 @@ impl Privacy {
         let privacy = Self {
             is_secret: slips.secret_reads.has_secret(count),
             files: (!files.is_empty()).then(|| Arc::new(files.iter().cloned().collect())),
+            is_copy: false,
         };
         (result, privacy)
+    }
+
+    /// The privacy of a copy of the file `path`.
+    pub(crate) fn of_source(path: &Text) -> Self {
+        Self {
+            is_secret: false,
+            files: Some(Arc::new([path.clone()].into())),
+            is_copy: true,
+        }
     }
 
     pub(crate) fn add_file(&mut self, path: &str) {
@@ -114,15 +127,10 @@ impl Privacy {
     /// The mode of the sources that are more private than their manifest. Another difference comes
     /// from the umask of a checkout.
     fn mode_of_private_source(&self, cache: &RunCache, host: &dyn Host) -> Option<u32> {
-        let (files, usual) = (self.files.as_ref()?, mode_of_manifest(cache, host));
+        let files = self.files.as_ref()?;
         let mode_if_private = |file: &Text| {
             let source = host.stat_target(file).ok()??;
-            let usual = if usual != USUAL && is_far_from_site(file, cache, host) {
-                USUAL
-            } else {
-                usual
-            };
-            (usual & 0o044 & !source.mode != 0).then_some(source)
+            is_private_source(file, source.mode, cache, host).then_some(source)
         };
         let private = files.iter().filter_map(mode_if_private);
         private.fold(None, |bits, source| {
@@ -151,19 +159,24 @@ impl Privacy {
 
     /// The mode of the file, if the content is secret and that mode lets everybody read.
     fn readable_mode(&self, path: &str, cache: &RunCache, host: &dyn Host) -> Option<u32> {
-        let is_secret = self.is_secret || self.reads_private_file_of_machine(cache, host);
+        let is_secret = self.is_secret || self.private_file(cache, host).is_some();
         let found = is_secret.then(|| host.stat_target(path).ok()?)??;
         (found.kind == FileKind::Regular && found.mode & 0o004 != 0).then_some(found.mode)
     }
 
-    /// The mode of a file of the site may be an accident of its checkout. Those of the kernel and
-    /// of FAT say nothing about the content.
-    fn reads_private_file_of_machine(&self, cache: &RunCache, host: &dyn Host) -> bool {
-        self.files.iter().flat_map(|all| all.iter()).any(|file| {
-            is_far_from_site(file, cache, host)
-                && !is_named_from_site(file, cache)
+    /// The private file whose content counts as a secret. What a template reads of the site may be
+    /// closed by accident. The modes of the kernel and of FAT say nothing about the content.
+    fn private_file(&self, cache: &RunCache, host: &dyn Host) -> Option<&Text> {
+        self.files.iter().flat_map(|all| all.iter()).find(|file| {
+            let is_of_machine =
+                is_far_from_site(file, cache, host) && !is_named_from_site(file, cache);
+            let counts = |source: Stat| {
+                source.mode & 0o004 == 0
+                    && (is_of_machine || is_private_source(file, source.mode, cache, host))
+            };
+            (is_of_machine || self.is_copy)
                 && !["/sys", "/proc"].iter().any(|top| folder::is_in(file, top))
-                && has_private_mode(file, host)
+                && host.stat_target(file).ok().flatten().is_some_and(counts)
                 && host.modeless(&path::parent(file)).is_none()
         })
     }
@@ -219,15 +232,32 @@ impl Privacy {
         if !self.is_exposed(path, cache, host) {
             return Ok(());
         }
-        Err(Error::invalid(format!(
-            "everybody can read {path}, so the secret is not written: {REMEDY}"
-        )))
+        Err(Error::invalid(match self.named_file(cache, host) {
+            Some(file) => format!(
+                "everybody can read {path}, so the content of the private file {file} is not \
+                 written: {REMEDY_FOR_FILE}"
+            ),
+            None => format!("everybody can read {path}, so the secret is not written: {REMEDY}"),
+        }))
     }
 
     /// The warning for a file that needs no change, and [`Privacy::is_exposed`].
     pub(crate) fn warning(&self, path: &str, cache: &RunCache, host: &dyn Host) -> Option<String> {
-        (self.is_exposed(path, cache, host))
-            .then(|| format!("everybody can read the secret in {path}: {REMEDY}"))
+        if !self.is_exposed(path, cache, host) {
+            return None;
+        }
+        Some(match self.named_file(cache, host) {
+            Some(file) => format!(
+                "everybody can read the content of the private file {file} in {path}: \
+                 {REMEDY_FOR_FILE}"
+            ),
+            None => format!("everybody can read the secret in {path}: {REMEDY}"),
+        })
+    }
+
+    /// The file that a message names, if it is the only reason for privacy.
+    fn named_file(&self, cache: &RunCache, host: &dyn Host) -> Option<&Text> {
+        self.private_file(cache, host).filter(|_| !self.is_secret)
     }
 }
 
@@ -266,8 +296,14 @@ pub(crate) fn unopened(mode: u32, found: &Stat) -> u32 {
     unopened_bits(mode, found.mode, found.kind == FileKind::Directory)
 }
 
+/// The mode that a copy gives a file with the mode `found`. It opens no private file, and gives
+/// the group and others no write permission that they lack.
+pub(crate) fn over_file(mode: u32, found: u32) -> u32 {
+    unopened_bits(mode, found, false) & (found | !0o022)
+}
+
 /// As [`unopened`], for a path with the mode `found`.
-pub(crate) fn unopened_bits(mode: u32, found: u32, is_directory: bool) -> u32 {
+fn unopened_bits(mode: u32, found: u32, is_directory: bool) -> u32 {
     let denied = if is_directory { 0o055 } else { 0o044 } & !found;
     if denied & 0o007 == 0 || denied & mode == 0 {
         return mode;
@@ -303,12 +339,27 @@ pub(crate) fn in_place_of_link(
     wanted
 }
 
-/// The mode of the running manifest. Without a file, it is the mode that a new one would get.
-pub(crate) fn mode_of_manifest(cache: &RunCache, host: &dyn Host) -> u32 {
+/// The usual mode beside the running manifest. Without a file, it is the mode that a new one would
+/// get.
+pub(crate) fn usual_mode(cache: &RunCache, host: &dyn Host) -> UsualMode {
     let manifests = cache.run.manifests.borrow();
     let world = manifests.running.last().map(|manifest| &manifest.world);
-    let found = world.and_then(|world| world.slips.mode_of_manifest(host));
-    found.unwrap_or_else(|| USUAL & !host.umask())
+    let found = world.and_then(|world| world.usual_mode(host));
+    found.unwrap_or_else(|| UsualMode(USUAL & !host.umask()))
+}
+
+/// The usual mode for a source, which may lie outside the site.
+pub(crate) fn usual_mode_at(source: &str, cache: &RunCache, host: &dyn Host) -> UsualMode {
+    match usual_mode(cache, host) {
+        usual if usual.0 == USUAL || !is_far_from_site(source, cache, host) => usual,
+        _ => UsualMode::OF_MACHINE,
+    }
+}
+
+/// Whether a source with this `mode` is private on purpose.
+fn is_private_source(source: &str, mode: u32, cache: &RunCache, host: &dyn Host) -> bool {
+    // Most sources are readable for all, whatever their manifest has.
+    UsualMode::OF_MACHINE.is_private(mode) && usual_mode_at(source, cache, host).is_private(mode)
 }
 
 /// Whether a file cannot have come with the checkout of a running manifest.
@@ -342,3 +393,5 @@ pub(crate) const USUAL: u32 = 0o644;
 
 const REMEDY: &str = "give that path a `mode` with `file`, such as \"0600\", or \"0640\" and the \
     `group` of its reader. \"0644\" keeps it readable";
+const REMEDY_FOR_FILE: &str = "if it is no secret, open that file with `chmod a+r`, or give the path \
+    `mode: \"0644\"` with `file`. Otherwise give it \"0600\", or \"0640\" and the `group` of its reader";

@@ -11,9 +11,9 @@ use super::managed::{Managed, with_parents};
 use super::real_path;
 use crate::error::{Error, Result};
 use crate::host::{Host, Stat};
-use crate::resource::conflicts::STICKY;
 use crate::text::address::SENT;
 use crate::text::folder::is_in;
+use crate::text::modes::STICKY;
 use crate::text::path;
 use crate::value::NameMap;
 

@@ -86,8 +86,8 @@ impl<'a> Stage<'a, '_> {
                 let directory = openat(&self.tree, name, DIRECTORY, Mode::empty()).map_err(fail)?;
                 self.set_attributes(change, &directory.into())
             }
-            Operation::Copy { directory, .. } => {
-                let source = &change.source_in(directory);
+            Operation::Copy { .. } => {
+                let source = &change.source().unwrap_or_default();
                 self.machine.reach(source)?;
                 let (source, status) = open_examined(source)?;
                 let flags = OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_EXCL | OFlag::O_CLOEXEC;
@@ -134,13 +134,12 @@ impl<'a> Stage<'a, '_> {
     /// Compares a flushed file on the disk with its source, which finds a failed write without
     /// another flush.
     fn read_back(&self, change: &PathChange, name: &str) -> Result<()> {
-        let Operation::Copy { directory, .. } = &change.operation else {
+        let Some(source) = change.source() else {
             return Ok(());
         };
         let fail = |errno| fault("write", &*change.path, errno);
         let file = openat(&self.tree, name, OFlag::O_CLOEXEC, Mode::empty()).map_err(fail)?;
         drop_cache(&file).map_err(fail)?;
-        let source = change.source_in(directory);
         let is_same = self.machine.has_content_of(&file, &change.path, &source)?;
         is_same.then_some(()).ok_or_else(|| fail(Errno::EIO))
     }

@@ -138,7 +138,7 @@ impl Tables {
     pub(crate) fn difference(&self, old: &Self, host: &dyn Host) -> Difference {
         let mut files = File::ALL.to_vec();
         files.retain(|file| self.differs(*file, old));
-        Difference::in_directory(&[], &files, |&file| {
+        Difference::in_directory(&[], &files, &|file| file.path().into(), |&file| {
             let mut entries = self.entries(file).chain(old.entries(file));
             let is_private = !file.is_public()
                 || (file == File::Passwd && entries.any(|user| user.text(PASSWORD).len() > 2));

@@ -224,7 +224,13 @@ impl Resource for Archive {
         Ok(done)
     }
 
-    fn verify(&self, cx: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
+    fn verify(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Self::Action,
+        done: &Done,
+        host: &dyn Host,
+    ) -> Result<State> {
         // Ignore an outdated record: a failure to write it was already reported as a warning.
         let seen = self.observe_files(cx, host)?;
         match (self.creates.as_deref(), seen.is_created) {

@@ -331,7 +331,13 @@ impl Resource for Exec {
         undo::plan(self, &cx.common.name, *action, *cx.provider, host)
     }
 
-    fn verify(&self, _: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
+    fn verify(
+        &self,
+        _: &Context<'_, Self>,
+        _: &Self::Action,
+        done: &Done,
+        host: &dyn Host,
+    ) -> Result<State> {
         verify(self, done, host)
     }
 

@@ -73,15 +73,15 @@ pub(super) fn carry_out(
             require_usable_root(path, &attributes)?;
             done.had_no_effect = !host.set_attributes(path, &attributes)?;
         }
-        Action::ReplaceLink => host.replace_link_by_directory(path, &attributes)?,
-        Action::MakeDirectory => {
+        Action::ReplaceLink(_) => host.replace_link_by_directory(path, &attributes)?,
+        Action::MakeDirectory(_) => {
             cache
                 .run
                 .early_homes
                 .note(path, wanted.owner.is_some(), host);
             make_parents(path, &attributes, host)?;
             let inherited = Inherited::at(path, host)?;
-            let copied = tree::copied_mode(wanted, managed, host)?;
+            let copied = tree::mode_of_new_top(wanted, cache, host)?;
             let mode = (attributes.mode).or(Some(copied.unwrap_or(0o755) | inherited.setgid));
             host.make_directory(path, &inherited.owning(Attributes { mode, ..attributes }))?;
         }
@@ -124,7 +124,15 @@ pub(super) fn carry_out(
     }
     cache.run.copied.report(wanted, path, host);
     if wanted.manages_entries() {
-        tree::copy(wanted, path, &attributes, cache, host)?;
+        let changes = match action {
+            Action::Copy(changes) => changes,
+            // New paths inherit from the directory, which has just changed.
+            _ => {
+                let (top, is_new) = (path, false);
+                &tree::compare(wanted, tree::Target { name, top, is_new }, cache, host)?
+            }
+        };
+        tree::write(wanted, changes, cache, host)?;
     }
     Ok(done)
 }
@@ -151,7 +159,7 @@ pub(super) fn difference(
 ) -> Option<Difference> {
     let path = &*common.name;
     if wanted.manages_entries() {
-        return tree::difference(wanted, path, cache, host).ok();
+        return tree::difference(wanted, path, action.inside()?, cache, host).ok();
     }
     let is_private = || {
         wanted.mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
@@ -218,7 +226,7 @@ pub(super) fn prepare(
         wanted.privacy.require_closable(path, cache, host)?;
     }
     let attributes = with_defaults(attributes, wanted, path, action, cache, host)?;
-    if !matches!(action, Action::MakeDirectory | Action::Write { .. }) {
+    if !matches!(action, Action::MakeDirectory(_) | Action::Write { .. }) {
         return Ok(attributes);
     }
     if let Action::Write {
@@ -375,7 +383,7 @@ fn with_defaults(
 ) -> Result<Attributes> {
     let has_group = wanted.group.is_some();
     let inherited = match action {
-        Action::ReplaceLink
+        Action::ReplaceLink(_)
         | Action::Write {
             change: Change::Create | Change::CreateEmpty | Change::ReplaceLink,
             ..
@@ -388,7 +396,7 @@ fn with_defaults(
         _ => return Ok(given),
     };
     if given.mode.is_none() {
-        let mode = if *action == Action::ReplaceLink {
+        let mode = if matches!(action, Action::ReplaceLink(_)) {
             0o755 | inherited.setgid
         } else {
             wanted.privacy.new_mode(path, has_group, cache, host).bits

@@ -17,27 +17,41 @@ use crate::value::{NameSet, PathMap};
 /// Files of one run, by their real paths.
 #[derive(Debug, Default)]
 pub(crate) struct CopiedFiles {
-    /// What copies have written, and whether each file is still to be reported.
-    written: RefCell<PathMap<bool>>,
+    written: RefCell<PathMap<Written>>,
     rejected: RefCell<NameSet>,
+}
+
+/// A file that copies have written.
+#[derive(Debug, Default)]
+struct Written {
+    count: u8,
+    is_unreported: bool,
 }
 
 impl CopiedFiles {
     pub(super) fn add(&self, real: &str) {
-        *self.written.borrow_mut().or_default(real) = true;
+        let mut all = self.written.borrow_mut();
+        let written = all.or_default(real);
+        (written.count, written.is_unreported) = (written.count.saturating_add(1), true);
+    }
+
+    /// How often copies have written a file.
+    pub(crate) fn writes(&self, real: &str) -> u8 {
+        self.written.borrow().get(real).map_or(0, |file| file.count)
     }
 
     /// The real path of a `file` that has new content of a copy to report.
     pub(super) fn unreported(&self, wanted: &File, path: &str, host: &dyn Host) -> Option<String> {
         let is_whole = wanted.ensure == Ensure::Present && wanted.into.is_none() && wanted.replace;
         let all = Some(self.written.borrow()).filter(|all| is_whole && !all.is_empty())?;
-        (real_path::of(path, host).ok()).filter(|real| all.get(real) == Some(&true))
+        (real_path::of(path, host).ok())
+            .filter(|real| all.get(real).is_some_and(|file| file.is_unreported))
     }
 
     /// Notes that a `file` reports a change of `path`.
     pub(super) fn report(&self, wanted: &File, path: &str, host: &dyn Host) {
         if let Some(real) = self.unreported(wanted, path, host) {
-            *self.written.borrow_mut().or_default(&real) = false;
+            self.written.borrow_mut().or_default(&real).is_unreported = false;
         }
     }
 

@@ -11,10 +11,10 @@ use crate::value::Text;
 /// The action that brings the path to its desired state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Action {
-    /// Make a directory.
-    MakeDirectory,
-    /// Replace a symlink by an empty directory.
-    ReplaceLink,
+    /// Make a directory, and fill it.
+    MakeDirectory(tree::Changes),
+    /// Replace a symlink by a directory, and fill it.
+    ReplaceLink(tree::Changes),
     /// Remove a file, a symlink, a FIFO, a device.
     RemoveFile,
     /// Remove a directory that must be empty.
@@ -61,12 +61,27 @@ impl Action {
         }
     }
 
+    /// What changes inside a directory.
+    pub(super) fn inside(&self) -> Option<&tree::Changes> {
+        match self {
+            Self::MakeDirectory(changes)
+            | Self::ReplaceLink(changes)
+            | Self::SetAttributes(changes)
+            | Self::Copy(changes) => Some(changes),
+            Self::RemoveFile
+            | Self::RemoveDirectory
+            | Self::RemoveTree
+            | Self::ReportCopy
+            | Self::Write { .. } => None,
+        }
+    }
+
     /// What a dry run says.
     #[must_use]
     pub(crate) fn would(&self) -> Cow<'static, str> {
         let text = match self {
-            Self::MakeDirectory => "Would have created directory",
-            Self::ReplaceLink => "Would have replaced the symlink by a directory",
+            Self::MakeDirectory(_) => "Would have created directory",
+            Self::ReplaceLink(_) => "Would have replaced the symlink by a directory",
             Self::RemoveFile => "Would have removed the file",
             Self::RemoveDirectory => "Would have removed the directory",
             Self::RemoveTree => "Would have recursively removed the directory",
@@ -108,16 +123,18 @@ pub(super) fn difference(wanted: &File, seen: &State) -> Option<(Action, Differe
                     match attributes_differ(wanted, seen, met) {
                         Some(differs) => differs,
                         None if seen.tree.is_empty() => return None,
-                        None => return Some((Action::Copy(seen.tree), Difference::Content)),
+                        None => {
+                            return Some((Action::Copy(seen.tree.clone()), Difference::Content));
+                        }
                     }
                 }
                 Some(_) => Difference::NotDirectory,
                 None => Difference::Missing,
             };
             let action = match &seen.found {
-                _ if seen.is_link() => Action::ReplaceLink,
-                Some(_) => Action::SetAttributes(seen.tree),
-                None => Action::MakeDirectory,
+                _ if seen.is_link() => Action::ReplaceLink(seen.tree.clone()),
+                Some(_) => Action::SetAttributes(seen.tree.clone()),
+                None => Action::MakeDirectory(seen.tree.clone()),
             };
             Some((action, differs))
         }
@@ -143,7 +160,7 @@ pub(super) fn difference(wanted: &File, seen: &State) -> Option<(Action, Differe
             let action = if seen.is_link() && seen.content == Bytes::Same {
                 write(change)
             } else {
-                Action::SetAttributes(seen.tree)
+                Action::SetAttributes(seen.tree.clone())
             };
             Some((action, differs))
         }

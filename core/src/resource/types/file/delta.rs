@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::shared::SharedFile;
 use super::values::Setting;
-use super::{Action, Bytes, Change, Ensure, File, State, place, settings};
+use super::{Action, Bytes, Change, Ensure, File, State, place, settings, tree};
 use crate::host::Host;
 use crate::resource::{Context, Deltas};
 
@@ -19,11 +19,24 @@ pub(super) fn list(
     host: &dyn Host,
     deltas: &mut Deltas,
 ) {
+    summarise(wanted, cx, seen, action, host, deltas);
+    tree::list_paths(&seen.tree, &cx.common.name, deltas);
+}
+
+/// Lists the differences of the path itself, and counts those inside a directory.
+fn summarise(
+    wanted: &File,
+    cx: &Context<'_, File>,
+    seen: &State,
+    action: &Action,
+    host: &dyn Host,
+    deltas: &mut Deltas,
+) {
     let (path, has_group) = (&*cx.common.name, wanted.group.is_some());
     match action {
-        Action::MakeDirectory => return deltas.act("create", ""),
+        Action::MakeDirectory(_) => return deltas.act("create", ""),
         Action::ReportCopy => return deltas.name("content"),
-        Action::ReplaceLink => return deltas.value("type", "link", "directory"),
+        Action::ReplaceLink(_) => return deltas.value("type", "link", "directory"),
         Action::RemoveFile | Action::RemoveDirectory | Action::RemoveTree => {
             return deltas.act("remove", "");
         }
@@ -84,7 +97,7 @@ fn keys(
     host: &dyn Host,
     deltas: &mut Deltas,
 ) {
-    let found = place::followed(wanted, cx.common, host)
+    let found = place::of(wanted, cx.common, cx.cache, host)
         .and_then(|it| Ok((SharedFile::at(&it.name, cx.cache, host)?, it)));
     let (Some(keys), Ok((file, common))) = (single_keys(values), found) else {
         return deltas.name("values");

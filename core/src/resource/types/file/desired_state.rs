@@ -12,6 +12,7 @@ use crate::error::Result;
 use crate::host::{FileKind, Files};
 use crate::resource::conflicts::{self, BLOCK, Copied};
 use crate::resource::{Common, DesiredState};
+use crate::text::modes::STICKY;
 use crate::text::{path, sha256};
 
 pub(super) fn list(file: &File, common: &Common, files: Option<&dyn Files>, to: &mut DesiredState) {
@@ -102,10 +103,29 @@ fn list_tree(file: &File, top: &str, files: &dyn Files, to: &mut DesiredState) -
             return to.copy(copied, path::name(&path));
         }
         to.exists(&path, true);
-        to.attributes(&path, owners(file), None);
-        let spares_sticky = file.mode.is_none() && found.kind == FileKind::Directory;
-        to.mode(&path, mode, spares_sticky);
+        let is_onto_system = tree::is_system(top);
+        if !is_onto_system {
+            to.attributes(&path, owners(file), None);
+        }
+        let is_enforced = match file.mode {
+            Some(_) => !is_onto_system,
+            None => mode & STICKY != 0 || hides_an_entry(file, below, mode, files),
+        };
+        if is_enforced {
+            to.mode(&path, mode, file.mode.is_none());
+        }
     })
+}
+
+/// Whether the source directory `below` has this `mode`, and an entry that more users could read.
+fn hides_an_entry(file: &File, below: &str, mode: u32, files: &dyn Files) -> bool {
+    let Some(directory) = source_of(file, below).filter(|_| mode & 0o044 != 0o044) else {
+        return false;
+    };
+    let names = files.list(&directory).unwrap_or_default().into_iter();
+    let mut entries =
+        names.filter_map(|name| files.stat(&path::join(&[&directory, &name])).ok()?);
+    entries.any(|entry| entry.kind != FileKind::Symlink && entry.mode & 0o044 & !mode != 0)
 }
 
 /// The source path for the entry at the relative path `below`, or `source` itself if `below` is

@@ -15,7 +15,8 @@ use crate::resource::system::optional::unless_refused;
 use crate::resource::{Common, RunCache};
 use crate::text::sha256;
 
-/// Reads the state of the path.
+/// Reads the state of the path, and of what is in it. `name` is the path before `follow` has
+/// resolved it.
 ///
 /// # Errors
 /// The state cannot be read, or the change is one that ccm never makes: replacing a directory with
@@ -24,11 +25,71 @@ use crate::text::sha256;
 pub(super) fn observe(
     wanted: &File,
     common: &Common,
+    name: &str,
     may_write: bool,
     cache: &RunCache,
     host: &dyn Host,
 ) -> Result<State> {
     let (path, managed) = (&*common.name, &cache.run.managed);
+    let mut state = observe_path(wanted, common, cache, host)?;
+    if wanted.ensure == Ensure::Absent {
+        return Ok(state);
+    }
+    if wanted.manages_entries() {
+        let action = difference(wanted, &state).map(|(action, _)| action);
+        let is_new = matches!(
+            action,
+            Some(Action::MakeDirectory(_) | Action::ReplaceLink(_))
+        );
+        let target = tree::Target {
+            name,
+            top: path,
+            is_new,
+        };
+        state.tree = tree::compare(wanted, target, cache, host)?;
+        state.tree_warnings =
+            tree::require_sound(wanted, common, &state.tree, may_write, cache, host)?;
+    } else if wanted.owns_tree() {
+        state.owners = owners::survey(wanted, path, &state, managed, host)?;
+        state.tree.written = state.owners.differing.count;
+    }
+    match difference(wanted, &state) {
+        None if state.is_link() && wanted.is_flat_purge() => {
+            return Err(Error::invalid(format!(
+                "{path} is a symlink, which `purge` does not follow: set `follow: true`, or manage \
+                 its target"
+            )));
+        }
+        Some((Action::SetAttributes(_), _)) if state.is_link() => {
+            return Err(Error::invalid(format!(
+                "{path} is a symlink; attributes are not set through it: manage its target"
+            )));
+        }
+        Some((Action::ReplaceLink(_), differs)) if !wanted.force => {
+            let target = host.read_link(path)?;
+            return Err(Error::invalid(format!(
+                "{path} is a symlink to {target}, where {differs}: manage {target} itself, or set \
+                 `force: true` to replace the symlink by an empty directory"
+            )));
+        }
+        Some((Action::Write { .. }, _)) if may_write => {
+            if let Some(Source(source)) = &wanted.source {
+                wanted.refuse_stand_in(source, common.allowed, host)?;
+            }
+        }
+        _ => {}
+    }
+    Ok(state)
+}
+
+/// Reads the state of the path itself.
+pub(super) fn observe_path(
+    wanted: &File,
+    common: &Common,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Result<State> {
+    let path = &*common.name;
     let found = match host.stat(path) {
         // A path below a regular file cannot exist, so it counts as absent.
         Err(error) if wanted.ensure == Ensure::Absent && caused_by(&error, Cause::NotDirectory) => {
@@ -79,38 +140,6 @@ pub(super) fn observe(
         .is_some_and(|met| attributes_differ(wanted, &state, met).is_some())
     {
         state.modeless = host.modeless(path);
-    }
-    if wanted.manages_entries() {
-        (state.tree, state.tree_warnings) = tree::compare(wanted, common, may_write, cache, host)?;
-    } else if wanted.owns_tree() {
-        state.owners = owners::survey(wanted, path, &state, managed, host)?;
-        state.tree.written = state.owners.differing.count;
-    }
-    match difference(wanted, &state) {
-        None if state.is_link() && wanted.is_flat_purge() => {
-            return Err(Error::invalid(format!(
-                "{path} is a symlink, which `purge` does not follow: set `follow: true`, or manage \
-                 its target"
-            )));
-        }
-        Some((Action::SetAttributes(_), _)) if state.is_link() => {
-            return Err(Error::invalid(format!(
-                "{path} is a symlink; attributes are not set through it: manage its target"
-            )));
-        }
-        Some((Action::ReplaceLink, differs)) if !wanted.force => {
-            let target = host.read_link(path)?;
-            return Err(Error::invalid(format!(
-                "{path} is a symlink to {target}, where {differs}: manage {target} itself, or set \
-                 `force: true` to replace the symlink by an empty directory"
-            )));
-        }
-        Some((Action::Write { .. }, _)) if may_write => {
-            if let Some(Source(source)) = &wanted.source {
-                wanted.refuse_stand_in(source, common.allowed, host)?;
-            }
-        }
-        _ => {}
     }
     Ok(state)
 }

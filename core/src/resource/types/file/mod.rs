@@ -4,7 +4,7 @@
 //! symlink is replaced by the file, or the resource fails if that could hide data. FIFOs and
 //! devices are never opened.
 //!
-//! - `place` resolves symlinks for `follow: true`.
+//! - `place` finds the path that is written, as for `follow: true`.
 //! - `read` checks the properties of a manifest, `look` compares them with the machine and
 //!   gives a `state`.
 //! - `decide` chooses an action, and `act` carries it out.
@@ -35,7 +35,7 @@ use crate::resource::property::{
 use crate::resource::system::download::Digest;
 use crate::resource::system::optional::caused_by;
 use crate::resource::system::sweep::Sweep;
-use crate::resource::system::{ignored, real_path, submodule};
+use crate::resource::system::{ignored, numbered, real_path, submodule};
 use crate::resource::things::{Detail, Things};
 use crate::resource::undo::Undo;
 use crate::resource::{
@@ -73,7 +73,7 @@ mod values;
 mod words;
 
 pub(crate) use copied::CopiedFiles;
-use decide::{attributes_differ, difference, if_accepted};
+use decide::{Difference, attributes_differ, difference, if_accepted};
 use state::Bytes;
 
 use crate::resource::property::Mode;
@@ -81,6 +81,7 @@ use crate::resource::system::validate::Validate;
 pub(crate) use decide::{Action, Change};
 pub(crate) use source::Source;
 pub(crate) use state::State;
+pub(crate) use tree::list_source;
 pub(crate) use values::Values;
 
 properties! {
@@ -309,9 +310,10 @@ impl Resource for File {
     }
 
     fn observe(&self, cx: &Context<'_, Self>, host: &dyn Host) -> Result<State> {
-        let common = place::followed(self, cx.common, host)?;
+        let common = place::of(self, cx.common, cx.cache, host)?;
         block::claim(self, &common, &cx.cache.run.managed)?;
-        look::observe(self, &common, !cx.options.is_in_dry_child, cx.cache, host)
+        let may_write = !cx.options.is_in_dry_child;
+        look::observe(self, &common, &cx.common.name, may_write, cx.cache, host)
     }
 
     fn decide(&self, _: &Context<'_, Self>, seen: &State) -> Option<Action> {
@@ -357,7 +359,7 @@ impl Resource for File {
         action: &Action,
         host: &mut dyn Host,
     ) -> Result<Done> {
-        let common = place::followed(self, cx.common, host)?;
+        let common = place::of(self, cx.common, cx.cache, host)?;
         act::carry_out(self, &common, &cx.common.name, action, cx.cache, host)
     }
 
@@ -367,7 +369,7 @@ impl Resource for File {
         action: &Action,
         host: &dyn Host,
     ) -> Result<()> {
-        let common = place::followed(self, cx.common, host)?;
+        let common = place::of(self, cx.common, cx.cache, host)?;
         if matches!(action, Action::RemoveTree) {
             cx.cache
                 .run
@@ -384,7 +386,7 @@ impl Resource for File {
         action: &Action,
         host: &dyn Host,
     ) -> Option<crate::resource::Difference> {
-        let common = place::followed(self, cx.common, host).ok()?;
+        let common = place::of(self, cx.common, cx.cache, host).ok()?;
         if self.owns_tree() {
             return Some(owners::difference(&self.observe(cx, host).ok()?.owners));
         }
@@ -402,11 +404,27 @@ impl Resource for File {
         change.into()
     }
 
-    fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {
-        let state = self.observe(cx, host)?;
-        match difference(self, &state) {
+    fn verify(
+        &self,
+        cx: &Context<'_, Self>,
+        action: &Action,
+        _: &Done,
+        host: &dyn Host,
+    ) -> Result<State> {
+        let (state, differs) = match action {
+            Action::Copy(changes) if self.manages_entries() => {
+                let common = place::of(self, cx.common, cx.cache, host)?;
+                let state = look::observe_path(self, &common, cx.cache, host)?;
+                (
+                    state,
+                    (!tree::are_made(changes, host)?).then_some(Difference::Content),
+                )
+            }
+            _ => (self.observe(cx, host)?, None),
+        };
+        match differs.or_else(|| Some(difference(self, &state)?.1)) {
             None => Ok(state),
-            Some((_, differs)) => Err(Error::invalid(format!(
+            Some(differs) => Err(Error::invalid(format!(
                 "failed to reach desired state: {}: {differs}",
                 self.ensure.word()
             ))),
@@ -456,7 +474,7 @@ impl Resource for File {
         }
         match (&self.source, &self.content) {
             (Some(source), _) if source.address().is_some() => {}
-            (Some(Source(source)), _) => self.privacy.add_file(source),
+            (Some(Source(source)), _) => self.privacy = Privacy::of_source(source),
             (None, content) => {
                 self.privacy = privacy;
                 if let Some(RawText(content)) = content {
@@ -486,7 +504,10 @@ impl Interaction for File {
     }
 
     fn needs_later(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
-        self.privacy.needs_later(&common.name, cache, host)
+        // A later resource may own a path of a copy, or subscribe to it.
+        self.is_tree()
+            || numbered::service_of(&common.name).is_some()
+            || self.privacy.needs_later(&common.name, cache, host)
     }
 
     fn things(&self, common: &Common, detail: Detail, files: &dyn Files, to: &mut Things) {
@@ -502,8 +523,8 @@ impl Interaction for File {
     }
 
     fn sweeps_nothing(&self, common: &Common, cache: &RunCache, host: &dyn Host) -> bool {
-        place::followed(self, common, host)
-            .and_then(|common| look::observe(self, &common, false, cache, host))
+        place::of(self, common, cache, host)
+            .and_then(|place| look::observe(self, &place, &common.name, false, cache, host))
             .is_ok_and(|seen| seen.tree.removed == 0 && seen.owners.differing.count == 0)
     }
 
@@ -549,7 +570,7 @@ impl Interaction for File {
             return Ok(());
         }
         to.add(name, extent);
-        let top = &*place::followed(self, cx.common, host)?.name.clone();
+        let top = &*place::of(self, cx.common, cx.cache, host)?.name.clone();
         if top != name {
             to.add(top, extent);
         }
@@ -572,6 +593,7 @@ impl Interaction for File {
                 Extent::File
             };
             let path = path::join(&[top, below]);
+            let path = numbered::disabled(&path, cx.cache, host).unwrap_or(path);
             to.own(&path, owner, group);
             to.add(path, extent);
         })?;

@@ -1,12 +1,29 @@
-//! `follow: true`: manages a symlink's target, for example a file on a persistent partition.
+//! Finds the path that a resource writes. With `follow: true` that is a symlink's target, for example
+//! a file on a persistent partition.
 
 use alloc::borrow::Cow;
 
-use super::File;
+use super::{Ensure, File};
 use crate::error::Result;
 use crate::host::Host;
-use crate::resource::Common;
-use crate::resource::system::real_path;
+use crate::resource::system::{numbered, real_path};
+use crate::resource::{Common, RunCache};
+
+/// As [`followed`], and gives a disabled init script the name that it has now.
+pub(super) fn of<'a>(
+    wanted: &File,
+    common: &'a Common,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Result<Cow<'a, Common>> {
+    let is_file = wanted.ensure == Ensure::Present;
+    let Some(script) = numbered::disabled(&common.name, cache, host).filter(|_| is_file) else {
+        return followed(wanted, common, host);
+    };
+    let mut common = common.clone();
+    common.name = script.into();
+    Ok(Cow::Owned(followed(wanted, &common, host)?.into_owned()))
+}
 
 /// Returns `common` with the symlinks in its name resolved, if `follow` is set.
 ///

@@ -16,7 +16,7 @@ use crate::resource::retire::{
     BLOCK, CONTENT, Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire,
     Site, Verdict, digest,
 };
-use crate::resource::system::real_path;
+use crate::resource::system::{numbered, real_path};
 use crate::resource::things::{LINE, TEXT, Things, key};
 use crate::resource::{Planned, Resource};
 use crate::text::lines;
@@ -39,7 +39,10 @@ impl Retire for File {
             .is_some_and(|it| to.may_have_secret(&it.0));
         match self.into {
             None if self.ensure == Ensure::Present && self.manages_content() && self.replace => {
-                let is_missing = |it: &Finder<'_>| matches!(stat(path, self.follow, it), Ok(None));
+                let is_missing = |finder: &Finder<'_>| {
+                    let script = numbered::disabled(path, finder.cache, finder.host);
+                    script.is_none() && matches!(stat(path, self.follow, finder), Ok(None))
+                };
                 to.add(Listed {
                     origin: to.origin(is_missing),
                     is_secret,
@@ -71,13 +74,7 @@ impl Retire for File {
 
     fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
         let path = &*entry.name;
-        if stat(
-            if path.is_empty() { "/" } else { path },
-            follows(entry),
-            finder,
-        )?
-        .is_none()
-        {
+        if stat(&place_of(entry, finder), follows(entry), finder)?.is_none() {
             return Ok(None);
         }
         let found = match entry.word(0) {
@@ -94,19 +91,20 @@ impl Retire for File {
         if !matches!(entry.word(0), CONTENT | BLOCK | SEED) {
             return Ok(None);
         }
-        let found = stat(&entry.name, follows(entry), finder)?;
+        let path = &*place_of(entry, finder);
+        let found = stat(path, follows(entry), finder)?;
         if found.is_none_or(|found| found.kind != FileKind::Regular) {
             return Ok(Some(String::new()));
         }
         if entry.word(0) != CONTENT {
             return Ok(block_of(entry, finder)?.map(|content| digest(&content)));
         }
-        let mut whole = finder.host.digest(&entry.name)?;
+        let mut whole = finder.host.digest(path)?;
         whole.truncate(DIGITS);
         // A symlink may later lead to somebody else's file with the same content.
         let is_link = |found: Stat| found.kind == FileKind::Symlink;
-        if follows(entry) && finder.host.stat(&entry.name)?.is_some_and(is_link) {
-            let real = real_path::of(&entry.name, finder.host)?;
+        if follows(entry) && finder.host.stat(path)?.is_some_and(is_link) {
+            let real = real_path::of(path, finder.host)?;
             whole = digest(key(&[&real, &whole]).as_bytes());
         }
         Ok(Some(whole))
@@ -130,7 +128,8 @@ impl Retire for File {
         finder: &Finder<'_>,
     ) -> Result<Planned> {
         let entry = &thing.entry;
-        let mut given = Vec::from([("ensure", "absent".into())]);
+        let name = (&*place_of(entry, finder)).into();
+        let mut given = Vec::from([("name", name), ("ensure", "absent".into())]);
         if entry.is_block() {
             given.extend([("into", BLOCK.into()), ("comment", entry.word(1).into())]);
             given.extend((entry.word(2) != entry.name).then(|| ("alias", entry.word(2).into())));
@@ -180,6 +179,15 @@ fn block_of(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Vec<u8>>> {
     };
     let file = SharedFile::at(real, finder.cache, host)?;
     Ok(region::content(file.bytes(), &region)?.map(<[u8]>::to_vec))
+}
+
+/// The path at which the file of an entry is now.
+fn place_of<'a>(entry: &'a Entry, finder: &Finder<'_>) -> Cow<'a, str> {
+    match numbered::renamed(&entry.name, finder.host) {
+        Some(script) if entry.word(0) == CONTENT => script.into(),
+        _ if entry.name.is_empty() => "/".into(),
+        _ => (&*entry.name).into(),
+    }
 }
 
 fn follows(entry: &Entry) -> bool {

@@ -21,7 +21,7 @@ pub(crate) struct State {
     pub(super) ids: (Option<u32>, Option<u32>),
     /// Set when owner, group or mode differ and the file system cannot store them.
     pub(super) modeless: Option<Modeless>,
-    /// The number of pending changes inside a directory with `recurse` or `purge`.
+    /// The pending changes inside a directory with `recurse` or `purge`.
     pub(super) tree: tree::Changes,
     /// The warnings about these changes.
     pub(super) tree_warnings: Vec<String>,

@@ -362,7 +362,13 @@ impl Resource for Package {
 
     /// Checks that the desired state was reached. The error includes the package manager's output,
     /// because apk exits successfully even when it keeps a package that others need.
-    fn verify(&self, cx: &Context<'_, Self>, done: &Done, host: &dyn Host) -> Result<State> {
+    fn verify(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Self::Action,
+        done: &Done,
+        host: &dyn Host,
+    ) -> Result<State> {
         let seen = self.observe(cx, host)?;
         let more = match (action::needed(self, &seen), &seen.available) {
             (None, _) => return Ok(seen),

@@ -277,7 +277,8 @@ impl Resource for Scaffold {
             let is_private = self.privacy(name).is_private(cx.cache, host);
             FileChange::new(&path, old, new, is_private, host).into()
         };
-        Some(Difference::in_directory(&removed, &written, show))
+        let path = |name: &String| path::join(&[target, name]);
+        Some(Difference::in_directory(&removed, &written, &path, show))
     }
 
     fn deltas(
@@ -458,7 +459,7 @@ impl Scaffold {
         let origin = self.source.origins().get(name).cloned().unwrap_or_default();
         let mut mode = origin.privacy.new_mode(path, false, cache, host);
         // On FAT, each file is executable, and so is the manifest.
-        if origin.is_program && privacy::mode_of_manifest(cache, host) & 0o100 == 0 {
+        if origin.is_program && privacy::usual_mode(cache, host).0 & 0o100 == 0 {
             mode.bits |= (mode.bits & 0o444) >> 2;
         }
         mode

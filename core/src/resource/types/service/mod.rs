@@ -344,7 +344,13 @@ impl Resource for Service {
         Ok(Undo::by(Step::Service(before.with_triggers(host))))
     }
 
-    fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<State> {
+    fn verify(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Self::Action,
+        _: &Done,
+        host: &dyn Host,
+    ) -> Result<State> {
         let mut wanted = self.clone();
         if later::of(cx.cache).is_postponed() {
             wanted.ensure = None;

@@ -14,6 +14,7 @@ use crate::host::Host;
 use crate::resource::retire::{
     Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, SUBSCRIBER, Site, Verdict,
 };
+use crate::resource::system::numbered;
 use crate::resource::things::key;
 use crate::resource::{Planned, Reference, Resource, access, provider};
 
@@ -106,12 +107,18 @@ impl Retire for Service {
     fn retirement(
         thing: &Dropped,
         _: &[Dropped],
-        _: &Site,
+        site: &Site,
         finder: &Finder<'_>,
     ) -> Result<Planned> {
         let mut given = Vec::from([("ensure", "stopped".into())]);
+        // Disabling would rename such a script ahead of its own retirement.
+        let is_removed = |path: &String| {
+            numbered::service_of(path).is_some() && site.retired_files.contains(path)
+        };
         // A static unit cannot be disabled.
-        if observe_entry(&thing.entry, finder.host)?.boots.answer != Answer::Always {
+        if !thing.found.needs.iter().any(is_removed)
+            && observe_entry(&thing.entry, finder.host)?.boots.answer != Answer::Always
+        {
             given.push(("enable", false.into()));
         }
         thing.entry.retirement(&given, finder.host)
@@ -151,7 +158,8 @@ fn definitions(name: &str, init: &'static Init, host: &dyn Host) -> Vec<String> 
     let Ok(unit) = Unit::find(name, init, host) else {
         return Vec::new();
     };
-    let mut paths = Vec::from([unit.script, format!("/etc/sv/{name}/run")]);
+    let mut paths = Vec::from_iter(numbered::enabled_path(&unit.script));
+    paths.extend([unit.script, format!("/etc/sv/{name}/run")]);
     // An instance, such as `a@b.service`, may come from the template `a@.service`.
     let template = name.split_once('@').map(|(start, instance)| {
         let suffix = instance.rfind('.').and_then(|at| instance.get(at..));

@@ -71,7 +71,10 @@ impl Unit {
         if init.has_scripts {
             let is_its_script = |entry: &String| entry == name || order(entry, name).is_some();
             let scripts = host.list(SCRIPTS)?;
-            let Some(entry) = scripts.iter().find(|entry| is_its_script(entry)) else {
+            // The boot starts an `S` script, also if there is a `K` beside it.
+            let started = scripts.iter().find(|entry| order(entry, name) == Some('S'));
+            let Some(entry) = started.or_else(|| scripts.iter().find(|entry| is_its_script(entry)))
+            else {
                 let text = format!("service {name} not found: {SCRIPTS}/{name} does not exist");
                 return Err(Error::invalid(text).lacking(LackKind::Program, name));
             };

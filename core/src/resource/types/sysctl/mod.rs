@@ -150,7 +150,13 @@ impl Resource for Sysctl {
         Ok(done)
     }
 
-    fn verify(&self, cx: &Context<'_, Self>, _: &Done, host: &dyn Host) -> Result<Self::State> {
+    fn verify(
+        &self,
+        cx: &Context<'_, Self>,
+        _: &Self::Action,
+        _: &Done,
+        host: &dyn Host,
+    ) -> Result<Self::State> {
         let (live, wrong) = self.observe(cx, host)?;
         if wrong.file {
             let text =

@@ -14,7 +14,7 @@ use crate::host::{Host, Timestamp};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::real_path;
 use crate::resource::system::related::visit_paths;
-use crate::resource::types::service::unit::{Unit, text_of};
+use crate::resource::types::service::unit::Unit;
 use crate::resource::{Common, Deltas, Extent, Reference, RunCache, Writes};
 use crate::text::{path, wildcard};
 use crate::value::NameMap;
@@ -46,29 +46,23 @@ impl WrittenUnits {
         }
     }
 
-    /// Notes the paths of a resource whose change a dry run has left out. `source` is the directory
-    /// that it copies.
-    pub(crate) fn predict(
-        &self,
-        writes: &Writes,
-        deltas: &Deltas,
-        source: Option<&str>,
-        host: &dyn Host,
-    ) {
-        let tops = writes
-            .iter()
-            .filter(|(_, extent)| *extent == Extent::Directory);
-        let top = tops.last().map_or("", |(top, _)| top);
+    /// Notes the paths of a resource whose change a dry run has left out.
+    pub(crate) fn predict(&self, writes: &Writes, deltas: &Deltas) {
+        let tops = || (writes.iter()).filter(|(_, extent)| *extent == Extent::Directory);
+        // With `follow`, the last top is the target of the first.
+        let (name, top) = (tops().next(), tops().last());
+        let [name, top] = [name, top].map(|top| top.map_or("", |(top, _)| top));
         let differs = |path: &str| {
             let below = path
                 .strip_prefix(top)
                 .unwrap_or(path)
                 .trim_start_matches('/');
-            let text = |path: &str| text_of(path, host).unwrap_or_default();
-            match source {
-                Some(source) => text(&path::join(&[source, below])) != text(path),
-                None => deltas.0.iter().any(|delta| delta.what == below),
-            }
+            // A scaffold lists relative paths, and a copy absolute ones.
+            let copied = path::join(&[name, below]);
+            let mut all = deltas.0.iter();
+            all.any(|delta| {
+                delta.what == below || (delta.what == copied && delta.action != "change")
+            })
         };
         for (path, written) in changes(writes, deltas) {
             let is_due =

@@ -4,20 +4,24 @@
 //! An `apply` is identified by its *place*: the path of resource indices that leads to it from the
 //! top manifest, such as `3/0/`.
 
+mod index;
+
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::cell::{Cell, OnceCell, RefCell};
+use core::cell::{Cell, OnceCell, Ref, RefCell};
 
+use self::index::Index;
+pub(crate) use self::index::Listed;
 use super::given_modes::{GivenModes, has_mode};
 use super::managed::with_parents;
 use super::sweep::Sweep;
 use crate::host::Host;
 use crate::render::World;
-use crate::resource::{Planned, RunCache};
+use crate::resource::{Planned, Reference, RunCache};
 use crate::text::address::has_scheme;
 use crate::text::path;
 use crate::value::{NameMap, Text};
@@ -41,6 +45,9 @@ pub(crate) struct Manifests {
     deferred: BTreeSet<Text>,
     /// The number of resources in all manifests that are known.
     pub(crate) size: usize,
+    /// The index of the current resource in the innermost manifest.
+    pub(crate) turn: usize,
+    index: RefCell<Index>,
 }
 
 /// One instance of a manifest in a run. A manifest that is applied twice has two.
@@ -56,8 +63,15 @@ pub(crate) struct Manifest {
     /// only in the present state of the machine; with `--select`, not only the seeds. Sweeps spare
     /// all of them, but a guard that relies on one must ask [`Manifest::will_run`].
     pub(crate) resources: Vec<Planned>,
+    /// The index in the plan of each of `resources`.
+    pub(crate) indices: Vec<usize>,
     /// The [`address`] of each resource that may not get its turn, sorted.
     pub(crate) idle: Vec<usize>,
+    /// The same for each resource that may make no change even in a whole run, since a `control`
+    /// looks at the machine, or a role is only tried.
+    pub(crate) unsure: Vec<usize>,
+    /// What any resource of the plan subscribes to, whatever its `control` says.
+    pub(crate) subscriptions: Vec<Reference>,
     /// Whether all resources of the manifest and its descendants are selected.
     pub(crate) is_whole: bool,
     /// Whether such a `control` skips the whole manifest, so that only its seeds are listed.
@@ -68,6 +82,8 @@ pub(crate) struct Manifest {
     pub(crate) size: usize,
     /// Whether this is an early reading that the turn of its `apply` has replaced.
     pub(crate) is_discarded: Cell<bool>,
+    /// Whether the manifest has been read again, for any reason.
+    pub(crate) is_outdated: Cell<bool>,
     /// Whether the manifest may change the machine.
     pub(crate) changes: bool,
     /// Whether the manifest has run, to its end or to a failure.
@@ -129,6 +145,66 @@ pub(crate) fn address(resource: &Planned) -> usize {
     Arc::as_ptr(&resource.common).addr()
 }
 
+/// The files, links and copies for the path `real` that are certain to come after the current
+/// resource. Those that `--select` leaves out count too.
+pub(crate) fn later_at(real: &str, cache: &RunCache, host: &dyn Host) -> Vec<Listed> {
+    let manifests = cache.run.manifests.borrow();
+    let Some(current) = manifests.running.last() else {
+        return Vec::new();
+    };
+    let is_later = |manifest: &Manifest, at: usize| {
+        !manifest.is_outdated.get()
+            && manifest.is_sure(&manifest.resources[at])
+            && manifest.position(manifest.indices[at]) > current.position(manifests.turn)
+    };
+    let index = manifests.index(host);
+    let mut all = index.single_at(real, &is_later, host);
+    all.append(&mut index.copies_above(real, &is_later));
+    all
+}
+
+/// Whether a `file` of the run manages all of the path `real`, and so reports its changes.
+pub(crate) fn has_whole_file(real: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    let is_whole = |manifest: &Manifest, at: usize| {
+        let resource = &manifest.resources[at];
+        resource.kind.interaction.is_file
+            && !resource.common.gives("into")
+            && !is_seed(resource)
+            && !manifest.is_outdated.get()
+            && manifest.will_run(resource)
+    };
+    let manifests = cache.run.manifests.borrow();
+    !manifests
+        .index(host)
+        .single_at(real, &is_whole, host)
+        .is_empty()
+}
+
+/// Whether a subscription of the run may match the reference `name`. A wildcard counts if `counts`
+/// accepts it. A role that is not known yet may subscribe to anything.
+pub(crate) fn may_follow(
+    name: &str,
+    counts: &dyn Fn(&str) -> bool,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> bool {
+    let manifests = cache.run.manifests.borrow();
+    let mut unknown = manifests.gaps.iter().chain(&manifests.deferred);
+    let is_to_come = |place: &Text| manifests.children.get(place).is_some_and(|it| !it.is_final);
+    unknown.any(is_to_come) || manifests.index(host).is_followed(name, counts)
+}
+
+/// Whether a `service` of this name sets `enable`.
+pub(super) fn sets_enable(service: &str, cache: &RunCache, host: &dyn Host) -> bool {
+    cache
+        .run
+        .manifests
+        .borrow()
+        .index(host)
+        .switched
+        .contains(service)
+}
+
 impl Child {
     fn is_in(&self, directory: &str) -> bool {
         let name = &self.apply.common.name;
@@ -150,6 +226,17 @@ impl Manifest {
         self.idle.binary_search(&address(resource)).is_err()
     }
 
+    /// Whether `resource` is certain to get its turn in a whole run without failures.
+    pub(crate) fn is_sure(&self, resource: &Planned) -> bool {
+        self.unsure.binary_search(&address(resource)).is_err()
+    }
+
+    /// The indices that lead from the top manifest to the resource at `index` of this one.
+    fn position(&self, index: usize) -> Vec<usize> {
+        let applies = self.place.split('/').filter_map(|index| index.parse().ok());
+        applies.chain([index]).collect()
+    }
+
     /// The resources whose `ensure` is not `absent`.
     pub(crate) fn present(&self) -> impl Iterator<Item = &Planned> {
         let all = self.resources.iter();
@@ -163,6 +250,11 @@ impl Manifests {
         self.set(&manifest.place, Content::Read(manifest.clone()), true);
         self.running.push(manifest.clone());
         self.begun.push(manifest);
+    }
+
+    fn index(&self, host: &dyn Host) -> Ref<'_, Index> {
+        self.index.borrow_mut().update(host);
+        self.index.borrow()
     }
 
     /// Ends the innermost manifest that is running.
@@ -215,6 +307,7 @@ impl Manifests {
     fn add(&mut self, manifest: &Rc<Manifest>) {
         self.size += manifest.size;
         self.unlisted.push(manifest.clone());
+        self.index.get_mut().waiting.push(manifest.clone());
         for (index, apply) in &manifest.applies {
             let child = Child {
                 parent: manifest.clone(),
@@ -242,6 +335,7 @@ impl Manifests {
         if let Content::Read(old) = core::mem::replace(&mut child.content, Content::None) {
             self.size -= old.size;
             old.is_discarded.set(is_turn && !has_run);
+            old.is_outdated.set(true);
             for (index, _) in &old.applies {
                 self.forget(&old.place_of(*index), is_turn);
             }
