@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::host::Host;
 use crate::resource::RunCache;
-use crate::resource::system::{text_file, uci};
+use crate::resource::system::{manifests, text_file, uci};
 use crate::text::{lines, path};
 
 /// Whether `file` is dnsmasq's main file, or a drop-in of Debian or OpenWrt.
@@ -75,16 +75,8 @@ fn settings(file: &str, key: &str, cache: &RunCache, host: &dyn Host) -> Vec<Str
         (name.trim() == key).then(|| value.trim().trim_matches(['"', '\'']).into())
     };
     let mut text = text_file::read(file, host).unwrap_or_default();
-    for manifest in cache.run.manifests.borrow().all() {
-        for resource in &manifest.resources {
-            let entry_file = resource.entry_file(cache, host);
-            if entry_file.as_deref().unwrap_or(&resource.common.name) == file
-                && manifest.will_run(resource)
-                && let Ok(ready) = resource.preview(&manifest.world.for_content(), host)
-            {
-                text = ready.edited(file, &text, Some(host)).unwrap_or(text);
-            }
-        }
+    for editor in manifests::editors_of(&|path| path == file, cache, host) {
+        text = editor.edited(file, &text, Some(host)).unwrap_or(text);
     }
     lines::split(&text).filter_map(value).collect()
 }

@@ -6,7 +6,7 @@ use super::{DROP_INS, Entry, has_line, wants_of};
 use crate::host::Host;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::sweep::Sweep;
-use crate::resource::system::text_file;
+use crate::resource::system::{manifests, text_file};
 use crate::resource::types::file::File;
 use crate::resource::{Ready, RunCache};
 use crate::text::ssh_config::Setting;
@@ -17,9 +17,9 @@ impl Entry {
     pub(crate) fn is_removed(&self, cache: &RunCache, host: &dyn Host) -> bool {
         let path = &*self.path;
         let old = text_file::read(path, host).unwrap_or_default();
-        let any = |test: &dyn Fn(&Ready) -> bool| {
-            any_resource(&|target| is_within(path, target), test, cache, host)
-        };
+        if !has_line(&old, &self.line) {
+            return false;
+        }
         let removes = |resource: &Ready| {
             let desired_state = wants_of(resource, host);
             let new = desired_state
@@ -35,8 +35,9 @@ impl Entry {
             }
         };
         let spares = |resource: &Ready| resource.writes(cache, host).covers(path);
-        has_line(&old, &self.line)
-            && (any(&removes) || (any(&|resource| purges(resource, path)) && !any(&spares)))
+        let editors = manifests::editors_of(&|target| is_within(path, target), cache, host);
+        editors.iter().any(removes)
+            || (editors.iter().any(|editor| purges(editor, path)) && !editors.iter().any(spares))
     }
 
     /// Whether the run writes the line, or a drop-in that sets the keyword even earlier.
@@ -62,28 +63,9 @@ impl Entry {
                 || contents.any(|content| has_keyword(&content))
         };
         let is_near = |target: &str| is_within(path, target) || is_earlier(target);
-        any_resource(&is_near, &decides, cache, host)
+        let editors = manifests::editors_of(&is_near, cache, host);
+        editors.iter().any(decides)
     }
-}
-
-/// Whether a resource that gets its turn passes `test`. Only those whose path `is_near` are
-/// evaluated.
-fn any_resource(
-    is_near: &dyn Fn(&str) -> bool,
-    test: &dyn Fn(&Ready) -> bool,
-    cache: &RunCache,
-    host: &dyn Host,
-) -> bool {
-    let manifests = cache.run.manifests.borrow();
-    manifests.all().any(|manifest| {
-        manifest.resources.iter().any(|resource| {
-            let entry_file = resource.entry_file(cache, host);
-            let preview = || resource.preview(&manifest.world.for_content(), host);
-            is_near(entry_file.as_deref().unwrap_or(&resource.common.name))
-                && manifest.will_run(resource)
-                && preview().is_ok_and(|ready| test(&ready))
-        })
-    })
 }
 
 /// Whether a resource above `path` removes that file if no resource names it.

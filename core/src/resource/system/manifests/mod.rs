@@ -21,7 +21,7 @@ use super::managed::with_parents;
 use super::sweep::Sweep;
 use crate::host::Host;
 use crate::render::World;
-use crate::resource::{Planned, Reference, RunCache};
+use crate::resource::{Planned, Ready, Reference, RunCache};
 use crate::text::address::has_scheme;
 use crate::text::path;
 use crate::value::{NameMap, Text};
@@ -192,6 +192,26 @@ pub(crate) fn may_follow(
     let mut unknown = manifests.gaps.iter().chain(&manifests.deferred);
     let is_to_come = |place: &Text| manifests.children.get(place).is_some_and(|it| !it.is_final);
     unknown.any(is_to_come) || manifests.index(host).is_followed(name, counts)
+}
+
+/// The resources that get their turn and whose file `is_wanted`, evaluated with their content.
+pub(crate) fn editors_of(
+    is_wanted: &dyn Fn(&str) -> bool,
+    cache: &RunCache,
+    host: &dyn Host,
+) -> Vec<Ready> {
+    let mut editors = Vec::new();
+    for manifest in cache.run.manifests.borrow().all() {
+        for resource in &manifest.resources {
+            let entry_file = resource.entry_file(cache, host);
+            if is_wanted(entry_file.as_deref().unwrap_or(&resource.common.name))
+                && manifest.will_run(resource)
+            {
+                editors.extend(resource.preview(&manifest.world.for_content(), host).ok());
+            }
+        }
+    }
+    editors
 }
 
 /// Whether a `service` of this name sets `enable`.

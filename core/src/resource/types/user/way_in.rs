@@ -30,13 +30,28 @@ use crate::text::passwd::NAME;
 pub(crate) struct Logins<'a> {
     finder: &'a Finder<'a>,
     tables: Tables,
-    /// The new content of files, by their real paths. That of a removed path is empty.
-    files: BTreeMap<String, Vec<u8>>,
+    /// The files that the retirements change, by their real paths.
+    files: BTreeMap<String, FileChange>,
     servers: Servers,
     /// Whether sshd had a host key before the retirements. In a new image it has none yet.
     had_host_key: bool,
-    /// For each of `WAYS`, an account that has it. The next search starts there.
-    open: [Option<String>; WAYS.len()],
+    /// For each of `WAYS`, what keeps it open. The next search starts there.
+    open: [Option<Opening>; WAYS.len()],
+}
+
+/// What a retirement does to a file.
+enum FileChange {
+    Removed,
+    /// The file gets this content.
+    Edited(Vec<u8>),
+}
+
+/// What lets somebody log in.
+#[derive(Clone)]
+enum Opening {
+    Account(String),
+    /// sshd has a source of keys that are in no file of an account.
+    OtherKeys,
 }
 
 /// A way to log in that some account must keep.
@@ -102,12 +117,12 @@ impl<'a> Logins<'a> {
                     "sshd refuses all keys without this file: remove its `RevokedKeys` first",
                 ));
             }
-            None if is_whole_file => [(self.finder.real(name), Vec::new())].into(),
+            None if is_whole_file => [(self.finder.real(name), FileChange::Removed)].into(),
             None if resource.kind.is_path
                 && (name.contains("/authorized_keys") || is_for_ssh(name, self.finder)) =>
             {
                 let new = resource.edited(name, &self.content(name), None);
-                Vec::from_iter(new.map(|new| (self.finder.target(name), new)))
+                Vec::from_iter(new.map(|new| (self.finder.target(name), FileChange::Edited(new))))
             }
             None => return Ok(()),
         };
@@ -115,7 +130,7 @@ impl<'a> Logins<'a> {
         let replaced = self.replace(files.into_iter().map(|(path, new)| (path, Some(new))));
         let mut open = self.open.clone();
         for (known, (way, standard)) in open.iter_mut().zip(WAYS).filter(|it| it.0.is_some()) {
-            *known = self.search(way, standard, known.as_deref());
+            *known = self.search(way, standard, known.as_ref());
             if known.is_none() {
                 self.tables = tables;
                 self.replace(replaced.into_iter());
@@ -139,7 +154,7 @@ impl<'a> Logins<'a> {
         user: &User,
         name: &str,
         tables: &mut Tables,
-    ) -> Result<Vec<(String, Vec<u8>)>> {
+    ) -> Result<Vec<(String, FileChange)>> {
         let host = self.finder.host;
         let Some(retirement) = user.retirement.get() else {
             return Ok(Vec::new());
@@ -154,7 +169,7 @@ impl<'a> Logins<'a> {
         retirement.change(user, name, tables, host)?;
         let edited = |file: &Revocation| {
             let left = file.keys_left(&self.content(&file.path));
-            (self.finder.target(&file.path), left)
+            (self.finder.target(&file.path), FileChange::Edited(left))
         };
         Ok(retirement.files.iter().map(edited).collect())
     }
@@ -166,15 +181,15 @@ impl<'a> Logins<'a> {
         lists.any(|list| self.finder.real(list) == path || self.finder.target(list) == path)
     }
 
-    /// Sets or forgets the content of some files, and returns what the model had before.
+    /// Sets or forgets the changes of some files, and returns what the model had before.
     fn replace(
         &mut self,
-        files: impl Iterator<Item = (String, Option<Vec<u8>>)>,
-    ) -> Vec<(String, Option<Vec<u8>>)> {
+        files: impl Iterator<Item = (String, Option<FileChange>)>,
+    ) -> Vec<(String, Option<FileChange>)> {
         let mut replaced = Vec::new();
-        for (path, content) in files {
-            let old = match content {
-                Some(content) => self.files.insert(path.clone(), content),
+        for (path, change) in files {
+            let old = match change {
+                Some(change) => self.files.insert(path.clone(), change),
                 None => self.files.remove(&path),
             };
             // Two paths may lead to one file, so the oldest content must be put back last.
@@ -185,7 +200,7 @@ impl<'a> Logins<'a> {
             .any(|(path, _)| is_for_ssh(path, self.finder))
         {
             let Finder { cache, host, .. } = *self.finder;
-            self.servers = Servers::read(&|path| self.changed(path).cloned(), cache, host);
+            self.servers = Servers::read(&|path| self.changed(path).map(Vec::from), cache, host);
             if self.had_host_key && !self.has_host_key() {
                 self.servers.stop_openssh();
             }
@@ -193,18 +208,21 @@ impl<'a> Logins<'a> {
         replaced
     }
 
-    /// An account that has a way to log in. `known` is tried first.
-    fn search(&self, way: Way, standard: Standard, known: Option<&str>) -> Option<String> {
+    /// Finds what keeps a way to log in open. `known` is tried first.
+    fn search(&self, way: Way, standard: Standard, known: Option<&Opening>) -> Option<Opening> {
         match way {
             Way::Ssh if self.finder.host.is_in_chroot() => return None,
-            Way::Ssh if self.has_other_keys() => return Some(String::new()),
+            Way::Ssh if self.has_other_keys() => return Some(Opening::OtherKeys),
             Way::Ssh | Way::Any => {}
         }
+        let known = match known {
+            Some(Opening::Account(name)) => Some(name.as_str()),
+            Some(Opening::OtherKeys) | None => None,
+        };
         let all = self.tables.entries(File::Passwd).map(|it| it.text(NAME));
-        let mut names = known.filter(|name| !name.is_empty()).into_iter().chain(all);
-        names
-            .find(|name| self.has(way, standard, name))
-            .map(Into::into)
+        let mut names = known.into_iter().chain(all);
+        let name = names.find(|name| self.has(way, standard, name))?;
+        Some(Opening::Account(name.into()))
     }
 
     fn has(&self, way: Way, standard: Standard, name: &str) -> bool {
@@ -259,16 +277,18 @@ impl<'a> Logins<'a> {
 
     fn content(&self, path: &str) -> Vec<u8> {
         let on_disk = || text_file::read(path, self.finder.host).unwrap_or_default();
-        self.changed(path).cloned().unwrap_or_else(on_disk)
+        self.changed(path).map_or_else(on_disk, Vec::from)
     }
 
-    /// The new content of a file, which is also empty if a symlink on the way to it is removed.
-    fn changed(&self, path: &str) -> Option<&Vec<u8>> {
+    /// What a reader will find in a file that the retirements change. A removed file has no bytes,
+    /// and neither has one behind a removed symlink.
+    fn changed(&self, path: &str) -> Option<&[u8]> {
         let (real, links) = real_path::with_links(path, self.finder.host).ok()?;
-        links
-            .iter()
-            .chain([&real])
-            .find_map(|path| self.files.get(path))
+        let mut paths = links.iter().chain([&real]);
+        Some(match paths.find_map(|path| self.files.get(path))? {
+            FileChange::Removed => &[],
+            FileChange::Edited(content) => content,
+        })
     }
 }
 
