@@ -100,11 +100,8 @@ pub(super) fn make(
             Ending::UnderWay => (result.would, result.refreshed) = (None, false),
         }
     }
-    if !run.mode.noop && !matches!(refresh, Refresh::Later(_)) {
-        after(resource, stage);
-    }
     if !matches!(refresh, Refresh::Later(_)) {
-        retire::end_refresh(resource, stage.session);
+        after(resource, run, stage);
     }
     if let (true, Refresh::Yes { causes, .. }) = (result.refreshed, refresh) {
         deltas.explain(causes);
@@ -131,8 +128,13 @@ fn before(resource: &Ready, run: &Run, stage: &mut Stage<'_>) -> Result<Refresh>
 }
 
 /// Clears the pending refresh of `resource`, unless its change was deferred to the end of the run.
-fn after(resource: &Ready, stage: &mut Stage<'_>) {
-    if !stage.session.cache.owes_command() {
+fn after(resource: &Ready, run: &Run, stage: &mut Stage<'_>) {
+    if run.mode.noop {
+        // A dry run saves nothing, and must still show such a refresh only once.
+        if !stage.session.is_in_dry_child() {
+            stage.session.pending.settle(resource);
+        }
+    } else if !stage.session.cache.owes_command() {
         let saved = stage.session.pending.done(resource, &mut *stage.host);
         pending::warn(saved, stage.observer);
     }
@@ -174,6 +176,9 @@ impl Listener for Change<'_> {
         let name = contents::name(self.resource.kind, &self.resource.common);
         let name = name.filter(|_| contents::differ(deltas));
         self.changes_contents = name.is_some();
+        if !self.event.noop {
+            retire::note_differences(self.resource, deltas, self.session);
+        }
         let keys = self.session.edit_keys(self.resource, deltas, host);
         self.edits = self.session.edit_names(self.resource, &keys);
         let removes = deltas.0.iter().any(|delta| delta.action == "remove");

@@ -49,7 +49,7 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
         return;
     };
     let follows =
-        !resource.common.subscribe.is_empty() || retire::may_be_late(resource, stage.session);
+        !resource.common.subscribe.is_empty() || retire::may_refresh_late(resource, stage.session);
     let (turns, outcome) = (&mut stage.session.turns, event.outcome);
     if follows {
         turns.push(Turn::Subscriber(index, resource.clone()));
@@ -103,7 +103,7 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
         core::mem::take(&mut stage.session.turns),
         stage.session.begin_second_turns(),
     );
-    if !due.is_empty() || retire::has_late_refresh(stage.session) {
+    if !due.is_empty() || stage.session.pending.has_late_retirement() {
         let mut were_running = NameMap::default();
         observe(&mut turns, &mut were_running, &RunCache::default(), stage);
         stage.session.recorder.is_second_turn = true;
@@ -141,10 +141,7 @@ impl Pass<'_, '_> {
         turns.into_iter().try_for_each(|turn| match turn {
             Turn::Role(role) => self.role(*role),
             Turn::Subscriber(index, first) => match plan.resources.get(index) {
-                Some(resource)
-                    if self.due.contains(&address(resource))
-                        || retire::is_late(&first, self.stage.session) =>
-                {
+                Some(resource) if self.has_missed_a_change(resource, &first) => {
                     self.stage.session.follow_subscriptions(resource, index);
                     self.subscriber(resource, &first, plan, run)
                 }
@@ -161,6 +158,11 @@ impl Pass<'_, '_> {
             }
             Turn::Service(..) | Turn::Files(..) => ControlFlow::Continue(()),
         })
+    }
+
+    fn has_missed_a_change(&self, subscriber: &Planned, first: &Ready) -> bool {
+        let retired = self.stage.session.pending.owed_to(first);
+        self.due.contains(&address(subscriber)) || retired.is_some_and(|owed| owed.is_late)
     }
 
     fn may_repeat(&self) -> bool {

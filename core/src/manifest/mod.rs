@@ -46,7 +46,7 @@ pub(crate) use given::{GivenLists, is_all_data};
 pub use handover::Handover;
 pub use needs::{Need, Needs};
 pub use paths::{add_named_files, applied_by};
-pub(crate) use retire::Retire;
+pub(crate) use retire::{Ownership, Retire};
 pub use secrets::SecretFile;
 pub use shared::SharedFiles;
 pub use slips::resolve_data;

@@ -26,6 +26,28 @@ pub(crate) struct Retire {
     pub(super) place: Location,
 }
 
+/// When a thing is its site's own, and so is retired once it is dropped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Ownership {
+    Always,
+    /// If the site has created the thing.
+    IfCreated,
+    Never,
+    /// The resource only relies on the thing. An entry stays as it is, and none is added.
+    Unchanged,
+}
+
+impl Ownership {
+    /// Whether a thing is own. `is_created` says that the site has created it.
+    pub(crate) fn is_own(self, is_created: bool) -> bool {
+        match self {
+            Self::Always => true,
+            Self::IfCreated | Self::Unchanged => is_created,
+            Self::Never => false,
+        }
+    }
+}
+
 pub(super) const KEY: &str = "retire";
 
 impl Retire {
@@ -82,16 +104,19 @@ impl Retire {
         map.into()
     }
 
-    /// The mark that the patterns give a thing with these names, if they match any. `keep` wins.
-    pub(crate) fn mark(&self, ids: &[&str]) -> Option<bool> {
+    /// The ownership that the patterns give a thing with these names. `keep` wins over `adopt`.
+    pub(crate) fn ownership(&self, ids: &[&str]) -> Ownership {
         let has_match = |patterns: &[String]| {
             let mut patterns = patterns.iter();
             patterns.any(|pattern| ids.iter().any(|id| wildcard::matches(pattern, id)))
         };
         if has_match(&self.keep) {
-            return Some(false);
+            Ownership::Never
+        } else if has_match(&self.adopt) {
+            Ownership::Always
+        } else {
+            Ownership::IfCreated
         }
-        has_match(&self.adopt).then_some(true)
     }
 }
 

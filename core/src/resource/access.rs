@@ -413,6 +413,16 @@ pub(crate) fn has_network(programs: Programs) -> bool {
     programs & !SSH != 0
 }
 
+/// The programs of the network among these programs.
+pub(crate) fn networks(programs: Programs) -> Programs {
+    programs & !SSH & !FIREWALLS
+}
+
+/// The firewalls among these programs.
+pub(crate) fn firewalls(programs: Programs) -> Programs {
+    programs & FIREWALLS
+}
+
 /// The warning, if any, for a trial that changed these resources without running a command or
 /// reloading a service.
 pub(crate) fn idle_warning(resources: &[&str]) -> Option<&'static str> {

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::fault::{Fault, without_slips};
 use super::{Check, Load, Walk};
-use crate::engine::retire::Reach;
+use crate::engine::retire::Scope;
 use crate::engine::{Run, Session, control, each, limit};
 use crate::host::Host;
 use crate::manifest::Item;
@@ -64,7 +64,7 @@ pub(super) struct Lister {
     is_old: bool,
     things: Things,
     /// For the old revision: what a run of the new one retires.
-    reach: ForRetire<Reach>,
+    scope: ForRetire<Scope>,
     /// Whether a resource of the current item could not be listed.
     has_gap: bool,
     /// The number of resources that were read again as outlines.
@@ -80,7 +80,7 @@ impl Listener for Lister {
     }
 
     fn restart(&mut self) {
-        *self = Self::new(self.is_old, core::mem::take(&mut self.reach));
+        *self = Self::new(self.is_old, core::mem::take(&mut self.scope));
     }
 
     fn resource(&mut self, resource: &Planned, ready: Option<&Ready>, cx: &Context<'_>) {
@@ -125,18 +125,18 @@ impl Listener for Lister {
 }
 
 impl Lister {
-    pub(super) fn new(is_old: bool, reach: ForRetire<Reach>) -> Self {
+    pub(super) fn new(is_old: bool, scope: ForRetire<Scope>) -> Self {
         Self {
             is_old,
-            reach,
+            scope,
             ..Self::default()
         }
     }
 
     fn add(&mut self, resource: &Ready, detail: Detail, host: &dyn Host) {
         self.things.add(resource, detail, host);
-        if let Some(reach) = self.reach.get() {
-            self.things.set_endings(&reach.endings(resource));
+        if let Some(scope) = self.scope.get() {
+            scope.set_endings(resource, &mut self.things);
         }
     }
 

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::listing::Lister;
 use super::{Check, Finding, Load};
-use crate::engine::retire::Reach;
+use crate::engine::retire::Scope;
 use crate::engine::{Loaded, Run};
 use crate::error::{Error, Result};
 use crate::host::Host;
@@ -66,14 +66,14 @@ impl Since {
         has_sample_facts: bool,
         host: &dyn Host,
     ) {
-        let reach = Reach::between(&old.loaded.source, &new.loaded.source);
+        let scope = Scope::between(&old.loaded.source, &new.loaded.source);
         let new = self.list(
             new,
             Lister::new(false, ForRetire::default()),
             has_sample_facts,
             host,
         );
-        let old = self.list(old, Lister::new(true, reach), has_sample_facts, host);
+        let old = self.list(old, Lister::new(true, scope), has_sample_facts, host);
         if let (Some(old), Some(new)) = (old, new) {
             for remains in old.remains(new) {
                 if let Some(message) = remains.message {

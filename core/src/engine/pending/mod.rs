@@ -18,13 +18,15 @@
 //! have since been removed from the manifest, such as an entry of `each`.
 //!
 //! Several resources can have one name. If one of them changes after a subscriber has run,
-//! the refresh is due again. The same holds for a change that `late` has found.
+//! the refresh is due again. The same holds for a change that `late` has found. `retired` has the
+//! refreshes for things that have left the site.
 
 mod due;
 mod follow;
 mod late;
 mod numbered;
 mod redaction;
+mod retired;
 mod route;
 mod save;
 mod store;
@@ -41,6 +43,7 @@ use alloc::vec::Vec;
 use self::due::{Changes, scoped};
 use self::numbered::Numbered;
 use self::redaction::{IMAGE, Redacted};
+use self::retired::Retired;
 use self::route::{Application, Index};
 use self::store::Store;
 use self::subscribers::{Followed, Subscriber};
@@ -76,6 +79,7 @@ pub(super) struct Pending {
     owed: BTreeSet<Text>,
     /// The subscribers that ran before a change that they would have followed, by its name.
     late: NameMap<BTreeSet<Text>>,
+    retired: Retired,
     /// The changes that other top-level manifests have left pending. They apply to subscribers
     /// anywhere in this run.
     others: NameMap<Changes>,
@@ -305,7 +309,7 @@ impl Pending {
         let all: Vec<_> = plan
             .resources
             .iter()
-            .filter(|it| !it.common.subscribe.is_empty())
+            .filter(|resource| resource.awaits_refresh())
             .collect();
         let suffixes = subscribers::suffixes(&all);
         let redacted = Redacted::of(&all, &suffixes, private);
@@ -544,6 +548,9 @@ impl Pending {
     /// # Errors
     /// When a file cannot be written.
     pub(super) fn done(&mut self, resource: &Ready, files: &mut dyn Files) -> Result<()> {
+        if self.settle(resource) {
+            self.write_owed(&[], files)?;
+        }
         let Some(&at) = self.by_address.get(&address(&resource.common)) else {
             return Ok(());
         };

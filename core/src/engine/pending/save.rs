@@ -127,6 +127,7 @@ impl Pending {
         may_exist: &dyn Fn(&str) -> bool,
         files: &mut dyn Files,
     ) -> Result<()> {
+        self.write_owed(&[], files)?;
         if self.changed.iter().all(|(_, change)| change.is_none())
             && self.store.written().is_empty()
             && self.late.is_empty()
@@ -142,7 +143,9 @@ impl Pending {
 
     fn save_others(&mut self, files: &mut dyn Files) -> Result<()> {
         for (manifest, changes) in self.others.iter() {
-            self.store.write(manifest, &self.redacted(changes), files)?;
+            if !self.is_file_of_site(manifest) {
+                self.store.write(manifest, &self.redacted(changes), files)?;
+            }
         }
         Ok(())
     }

@@ -1,19 +1,33 @@
-//! Decides what becomes of each entry that no resource names. Nothing is changed here.
+//! Decides what becomes of each orphan that no resource has named. Nothing is changed here.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Retiring, View};
+use super::inventory::Inventory;
+use super::needs::Needs;
+use super::prescan::Prescan;
+use super::view::View;
 use crate::error::{Error, Result};
 use crate::resource::retire::{
-    Dropped, Entry, Finder, Found, LEFT, Table, Verdict, is_read_for_access, start_of_lines,
+    Dropped, Entry, Finder, Found, LEFT, SourceGap, Table, Verdict, start_of_lines,
 };
-use crate::resource::system::text_file;
 use crate::resource::things::{Detail, Fate, LINE, Mark, key};
 use crate::resource::{Ready, TYPES, Type};
 use crate::value::NameSet;
+
+/// Judges the orphans in one phase.
+pub(super) struct Judge<'a> {
+    pub(super) inventory: &'a Inventory,
+    pub(super) prescan: &'a Prescan,
+    pub(super) view: &'a mut View,
+    pub(super) finder: &'a Finder<'a>,
+    /// Whether a resource has failed, or was skipped for `require`.
+    pub(super) has_failure: bool,
+    /// The variables for whose lack a thing may only seem dropped.
+    pub(super) missing_variables: Vec<String>,
+}
 
 /// The entries that a phase must act on.
 #[derive(Default)]
@@ -23,14 +37,240 @@ pub(super) struct Judgement {
     pub(super) retired: Vec<Dropped>,
     /// The entries that leave the record without a retirement.
     pub(super) released: Vec<Entry>,
-    /// The dropped ssh servers that had subscriptions.
+    /// The entries of the dropped services that follow their retired things.
     pub(super) subscribers: Vec<Entry>,
     /// For each thing that stays, its resource and the reason.
     pub(super) staying: Vec<(String, String)>,
-    /// The keys of the things that a staying thing needs.
-    needed: NameSet,
-    /// The variables for whose lack a thing may only seem dropped.
-    missing_variables: Vec<String>,
+    /// The copies whose empty sources hold own files.
+    pub(super) empty_copies: NameSet,
+}
+
+/// What becomes of a dropped thing, if no other thing needs it.
+enum Decision {
+    Retire,
+    /// The thing stays and leaves the record, as `keep` asks.
+    Keep,
+    /// The thing stays for this reason, and leaves the record.
+    Forget(String),
+    /// As `Forget`, for this part of a resource that the site may still have.
+    ForgetPart(String, &'static str),
+    /// The thing stays for this reason, and the next run judges it again.
+    Postpone(String),
+    /// The thing shares the fate of another.
+    Follow,
+}
+
+impl Judge<'_> {
+    pub(super) fn judge(mut self) -> Judgement {
+        self.spare_foreign();
+        let (mut judgement, mut found) = (Judgement::default(), Vec::new());
+        for entry in self.unnamed() {
+            match (Table::named(&entry.kind).find)(&entry, self.finder) {
+                Ok(Some(thing)) => found.push(Dropped {
+                    entry,
+                    found: thing,
+                }),
+                Ok(None) => judgement.released.push(entry),
+                Err(error) => judgement.stays(&entry, unreadable(&error)),
+            }
+        }
+        self.find_own(&found);
+        let (mut needs, mut decided) = (Needs::default(), Vec::new());
+        for thing in self.dropped(found, &mut judgement) {
+            decided.push((self.decide(&thing, &mut needs), thing));
+        }
+        self.keep_needed(&mut decided, needs);
+        for (decision, thing) in decided {
+            judgement.add(decision, thing);
+        }
+        judgement
+    }
+
+    /// The orphans that wait for a decision, in the order of retirement.
+    fn unnamed(&self) -> Vec<Entry> {
+        let mut entries = Vec::from_iter(self.inventory.record.open(&self.prescan.orphans).rev());
+        // A symlink may lead to the other things.
+        entries.sort_by_key(|entry| (!is_service(entry), is_link(entry)));
+        entries
+    }
+
+    /// Marks in the view what other sites still need, so that it is not retired.
+    fn spare_foreign(&mut self) {
+        let (slots, record) = (self.prescan.foreign.iter(), &self.inventory.record);
+        let entries = slots.filter_map(|slot| record.entry(*slot));
+        // Finding a service would start a program.
+        for entry in entries.filter(|entry| !is_service(entry)) {
+            if let Ok(Some(found)) = (Table::named(&entry.kind).find)(&entry, self.finder) {
+                spare(&entry, &found, self.view);
+            }
+        }
+    }
+
+    /// Adds to the view the own things that a verdict may depend on. These are the other parts of
+    /// each unnamed thing, the former homes of an account, and the files of a service.
+    fn find_own(&mut self, unnamed: &[Dropped]) {
+        let mut starts = NameSet::default();
+        for Dropped { entry, found } in unnamed {
+            starts.add(&start_of_lines(&entry.kind, Some(&entry.name)));
+            if Table::named(&entry.kind).joins {
+                starts.add(&start_of_lines(LEFT, Some(&entry.name)));
+            }
+            for path in found.needs.iter().filter(|_| is_service(entry)) {
+                for kind in TYPES.iter().filter(|kind| kind.is_path) {
+                    starts.add(&start_of_lines(kind.name, Some(path)));
+                }
+            }
+        }
+        let Inventory { scope, record, .. } = self.inventory;
+        let slots = starts.iter().flat_map(|start| record.starting_with(start));
+        for entry in slots.filter_map(|slot| record.entry(slot)) {
+            if scope.has(&entry) && scope.is_own(&entry) {
+                self.view.site.add_own(&entry);
+            }
+        }
+    }
+
+    /// Returns the things that the site neither names nor covers, and judges the others.
+    fn dropped(&mut self, unnamed: Vec<Dropped>, to: &mut Judgement) -> Vec<Dropped> {
+        let (view, finder, mut dropped) = (&mut *self.view, self.finder, Vec::new());
+        if !unnamed.is_empty() {
+            view.site.resolve_links(finder);
+        }
+        let keys: Vec<&[String]> = unnamed.iter().map(|thing| &*thing.found.keys).collect();
+        let fates = view.site.things.fates(&keys, &view.settled);
+        for (thing, fate) in unnamed.into_iter().zip(fates) {
+            if fate != Fate::Handled
+                && let Some((gap, copy)) = view.site.gap_for(&thing.entry, finder.host)
+            {
+                if gap == SourceGap::Empty && thing.entry.is_own {
+                    to.empty_copies.add(copy);
+                }
+                continue;
+            }
+            let is_idle = || thing.found.keys.iter().any(|key| view.idle.handles(key));
+            match fate {
+                _ if is_displaced(&thing, view, finder) => dropped.push(thing),
+                Fate::Stays if thing.entry.is_subscriber() => to.subscribers.push(thing.entry),
+                Fate::Stays => dropped.push(thing),
+                // The resource that takes the thing over may be the one that has failed.
+                Fate::Handled | Fate::Unknown if self.has_failure => {}
+                Fate::Handled if !thing.entry.is_own || !is_idle() => {
+                    if keeps_grants(&thing, view, finder) {
+                        to.stays(&thing.entry, PARTLY_MANAGED);
+                    }
+                    to.released.push(thing.entry);
+                }
+                Fate::Handled | Fate::Unknown => {
+                    if thing.entry.is_own && thing.is_login(finder) {
+                        to.stays(&thing.entry, "it waits for a resource that was skipped");
+                    }
+                }
+            }
+        }
+        dropped
+    }
+
+    fn decide(&mut self, thing: &Dropped, needs: &mut Needs) -> Decision {
+        let (Dropped { entry, found }, finder) = (thing, self.finder);
+        let (scope, table) = (&self.inventory.scope, Table::named(&entry.kind));
+        if scope.keeps(entry) {
+            if table.joins {
+                spare(entry, found, self.view);
+            } else if is_service(entry) {
+                needs.add_service(found, &self.view.site, finder);
+            }
+            return Decision::Keep;
+        }
+        if let Some(other) = entry.sites.iter().find(|site| !scope.has_site(site)) {
+            spare(entry, found, self.view);
+            let (path, site) = (&self.inventory.record.path, scope.site());
+            return Decision::Forget(format!(
+                "the site {other} still has it. If that site is gone, replace its name with {site} \
+                 in {path}"
+            ));
+        }
+        let failed = &self.view.failed_files;
+        if !failed.is_empty() && failed.contains(&finder.target(&entry.name)) {
+            return Decision::Postpone(AFTER_FAILURE.into());
+        }
+        match (table.verdict)(thing, &self.view.site, finder) {
+            Verdict::Retire => self.decide_own(thing),
+            Verdict::Stays(reason) => Decision::Forget(reason.into()),
+            Verdict::PartStays(part, reason) => Decision::ForgetPart(part, reason),
+            Verdict::IsNeeded(reason) => {
+                needs.add_service(found, &self.view.site, finder);
+                Decision::Forget(reason.into())
+            }
+            Verdict::Follows => Decision::Follow,
+        }
+    }
+
+    /// Decides about a thing that its type would retire.
+    fn decide_own(&self, thing: &Dropped) -> Decision {
+        let (entry, finder, scope) = (&thing.entry, self.finder, &self.inventory.scope);
+        if let Some(reason) = thing.need_of_program(finder) {
+            return Decision::Forget(reason.into());
+        }
+        let mut missing = self.missing_variables.iter();
+        if let Some(name) = missing.find(|name| !entry.without.contains(name)) {
+            return Decision::Postpone(scope.or_keep(&format!(
+                "the variable {name} is missing, and may be what named it. Set {name} for one run"
+            )));
+        }
+        if let Some(other) = self.view.site.relying_on(thing, finder) {
+            let reason = format!("{other} relies on it");
+            // The other lines of a block must still go.
+            if entry.is_block() {
+                return Decision::Postpone(reason);
+            }
+            return Decision::Forget(reason);
+        }
+        match (Table::named(&entry.kind).digest)(entry, finder) {
+            Ok(now) if now == entry.digest && now.as_deref() != Some("") => Decision::Retire,
+            Ok(_) if entry.digest.as_deref() == Some("") => {
+                Decision::Postpone(scope.or_keep("its content was never recorded. Remove it"))
+            }
+            Ok(_) => Decision::Postpone(scope.or_keep("it was edited. Remove it")),
+            Err(error) => Decision::Postpone(unreadable(&error)),
+        }
+    }
+
+    /// Keeps the things that a staying thing needs. What these need in turn is not asked.
+    fn keep_needed(&self, decided: &mut [(Decision, Dropped)], mut needs: Needs) {
+        let (site, finder) = (&self.view.site, self.finder);
+        let may_be_needed = |(decision, thing): &(Decision, Dropped)| {
+            matches!(decision, Decision::Retire)
+                && (thing.found.is_whole_file || thing.found.serves != 0)
+        };
+        if !decided.iter().any(may_be_needed) {
+            return;
+        }
+        for (decision, thing) in &*decided {
+            match decision {
+                Decision::Keep | Decision::Forget(_) => needs.add(thing, false, site, finder),
+                Decision::Postpone(_) => needs.add(thing, true, site, finder),
+                Decision::Retire | Decision::ForgetPart(..) | Decision::Follow => {}
+            }
+        }
+        let mut forgotten = NameSet::default();
+        for (decision, thing) in decided.iter_mut().filter(|pair| may_be_needed(pair)) {
+            match needs.of(&thing.found).filter(|_| !site.displaces(thing)) {
+                Some(need) if need.may_end => *decision = Decision::Postpone(need.reason.clone()),
+                Some(need) => {
+                    *decision = Decision::Forget(need.reason.clone());
+                    thing.found.keys.iter().for_each(|key| forgotten.add(key));
+                }
+                None => {}
+            }
+        }
+        // The options of a section stay with it.
+        for (decision, thing) in decided {
+            let is_forgotten = |key: &String| forgotten.contains(key);
+            if matches!(decision, Decision::Follow) && thing.found.needs.iter().any(is_forgotten) {
+                *decision = Decision::Keep;
+            }
+        }
+    }
 }
 
 impl Judgement {
@@ -44,243 +284,55 @@ impl Judgement {
         format!(". These logins stay: {}", Vec::from_iter(ids).join(", "))
     }
 
-    /// Keeps the unit or script of a service that stays. If the site wrote it, the files that it
-    /// mentions stay too, except those of ssh, sudo and doas.
-    fn add_needs(&mut self, service: &Found, view: &View, finder: &Finder<'_>) {
-        for path in &service.needs {
-            self.needed.add(path);
-            if view.site.is_own_file(path) {
-                let text = text_file::read(path, finder.host).unwrap_or_default();
-                let text = String::from_utf8_lossy(&text);
-                let words = text.split(|it: char| it.is_whitespace() || "=\"';".contains(it));
-                (words.map(|word| word.trim_start_matches(['-', '+', '!', '@'])))
-                    .filter(|word| word.starts_with('/') && !is_read_for_access(word, finder))
-                    .for_each(|path| self.needed.add(path));
-            }
-        }
+    pub(super) fn stays(&mut self, entry: &Entry, reason: impl Into<String>) {
+        self.staying.push((entry.id(), reason.into()));
     }
 
-    fn stays(&mut self, entry: &Entry, reason: impl Into<String>) {
-        self.staying.push((entry.id(), reason.into()));
+    fn add(&mut self, decision: Decision, thing: Dropped) {
+        let entry = &thing.entry;
+        match decision {
+            Decision::Retire => return self.retired.push(thing),
+            Decision::Postpone(reason) => return self.stays(entry, reason),
+            // The entry is released once the other thing is gone, and matters again if that stays.
+            Decision::Follow => return,
+            Decision::Keep => {}
+            Decision::Forget(reason) => self.stays(entry, reason),
+            Decision::ForgetPart(part, reason) => {
+                let id = format!("{part} of {}", entry.id());
+                self.staying.push((id, reason.into()));
+            }
+        }
+        self.released.push(thing.entry);
     }
 }
 
-impl Retiring {
-    pub(super) fn judge(&self, view: &mut View, finder: &Finder<'_>) -> Judgement {
-        self.spare_foreign(view, finder);
-        let (mut judgement, mut unnamed) = (Judgement::default(), Vec::new());
-        judgement.missing_variables = self.missing_variables();
-        for entry in self.unnamed() {
-            match (Table::named(&entry.kind).find)(&entry, finder) {
-                Ok(Some(found)) => unnamed.push(Dropped { entry, found }),
-                Ok(None) => judgement.released.push(entry),
-                Err(error) => judgement.stays(&entry, unreadable(&error)),
-            }
-        }
-        self.find_own(&unnamed, view);
-        if !unnamed.is_empty() {
+/// Fails for a resource that would write through an own link which it displaces. Such a link is
+/// still there if its retirement has failed, or waits for the end of the run.
+pub(super) fn require_no_old_link(
+    resource: &Ready,
+    inventory: &mut Inventory,
+    prescan: &Prescan,
+    view: &mut View,
+    finder: &Finder<'_>,
+) -> Result<()> {
+    let is_whole = resource.kind.is_path && !resource.kind.interaction.is_part;
+    for (slot, path) in prescan.links.iter().filter(|_| is_whole) {
+        let rest = resource.common.name.strip_prefix(path);
+        if rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            && !inventory.record.slot(*slot).is_named
+            && let Some(entry) = inventory.record.entry(*slot)
+            && let Some(found) = (Table::named(&entry.kind).find)(&entry, finder)?
+        {
+            (view.site.things).add_marks(resource, Detail::All, finder.host);
             view.site.resolve_links(finder);
-        }
-        let keys: Vec<&[String]> = unnamed.iter().map(|it| &*it.found.keys).collect();
-        let fates = view.site.things.fates(&keys, &view.settled);
-        for (thing, fate) in unnamed.into_iter().zip(fates) {
-            let is_idle = || thing.found.keys.iter().any(|key| view.idle.handles(key));
-            match fate {
-                _ if is_displaced(&thing, view, finder) => {
-                    self.judge_dropped(thing, view, finder, &mut judgement);
-                }
-                Fate::Stays if thing.entry.is_subscriber() => {
-                    judgement.subscribers.push(thing.entry)
-                }
-                Fate::Stays => self.judge_dropped(thing, view, finder, &mut judgement),
-                // The resource that takes the thing over may be the one that has failed.
-                Fate::Handled | Fate::Unknown if self.has_failure => {}
-                Fate::Handled if !thing.entry.is_own || !is_idle() => {
-                    if keeps_grants(&thing, view, finder) {
-                        judgement.stays(&thing.entry, PARTLY_MANAGED);
-                    }
-                    judgement.released.push(thing.entry);
-                }
-                Fate::Handled | Fate::Unknown => {
-                    if thing.entry.is_own && thing.is_login(finder) {
-                        judgement.stays(&thing.entry, "it waits for a resource that was skipped");
-                    }
-                }
-            }
-        }
-        judgement
-    }
-
-    /// Fails for a resource that would write through an own link which it displaces. Such a link is
-    /// still there if its retirement has failed, or waits for the end of the run.
-    pub(super) fn require_no_old_link(
-        &mut self,
-        resource: &Ready,
-        finder: &Finder<'_>,
-    ) -> Result<()> {
-        let is_whole = resource.kind.is_path && !resource.kind.interaction.is_part;
-        let Some(view) = self
-            .view
-            .as_mut()
-            .filter(|_| is_whole && self.gap.is_none())
-        else {
-            return Ok(());
-        };
-        for (slot, path) in &self.ahead.links {
-            let rest = resource.common.name.strip_prefix(path);
-            if rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-                && !self.record.slot(*slot).is_named
-                && let Some(entry) = self.record.entry(*slot)
-                && let Some(found) = (Table::named(&entry.kind).find)(&entry, finder)?
-            {
-                (view.site.things).add_marks(resource, Detail::All, finder.host);
-                view.site.resolve_links(finder);
-                if is_displaced(&Dropped { entry, found }, view, finder) {
-                    let text = format!("the dropped link {path} is not retired yet");
-                    let hint = "apply the site again, or list the link in `retire.keep`";
-                    return Err(Error::invalid(text).with_hint(hint));
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// The slots of the site's things that no resource has named, and that wait for a decision.
-    pub(super) fn open_slots(&self) -> impl DoubleEndedIterator<Item = usize> {
-        let slots = self.ahead.unforeseen.iter().copied();
-        slots.filter(|slot| self.record.is_open(*slot))
-    }
-
-    /// The entries of [`Retiring::open_slots`], in the order of retirement.
-    fn unnamed(&self) -> Vec<Entry> {
-        let slots = self.open_slots().rev();
-        let mut entries: Vec<Entry> = slots.filter_map(|slot| self.record.entry(slot)).collect();
-        // A symlink may lead to the other things.
-        entries.sort_by_key(|entry| (!is_service(entry), is_link(entry)));
-        entries
-    }
-
-    /// Marks in `view` what other sites still need, so that it is not retired.
-    fn spare_foreign(&self, view: &mut View, finder: &Finder<'_>) {
-        let slots = self.ahead.foreign.iter();
-        // Finding a service would start a program.
-        for entry in slots
-            .filter_map(|slot| self.record.entry(*slot))
-            .filter(|it| !is_service(it))
-        {
-            if let Ok(Some(found)) = (Table::named(&entry.kind).find)(&entry, finder) {
-                spare(&entry, &found, view);
+            if is_displaced(&Dropped { entry, found }, view, finder) {
+                let text = format!("the dropped link {path} is not retired yet");
+                let hint = "apply the site again, or list the link in `retire.keep`";
+                return Err(Error::invalid(text).with_hint(hint));
             }
         }
     }
-
-    /// Adds to `view` the own things that a verdict may depend on. These are the other parts of each
-    /// unnamed thing, the former homes of an account, and the files of a service.
-    fn find_own(&self, unnamed: &[Dropped], view: &mut View) {
-        let mut starts = NameSet::default();
-        for Dropped { entry, found } in unnamed {
-            starts.add(&start_of_lines(&entry.kind, Some(&entry.name)));
-            if Table::named(&entry.kind).joins {
-                starts.add(&start_of_lines(LEFT, Some(&entry.name)));
-            }
-            for path in found.needs.iter().filter(|_| is_service(entry)) {
-                for kind in TYPES.iter().filter(|kind| kind.is_path) {
-                    starts.add(&start_of_lines(kind.name, Some(path)));
-                }
-            }
-        }
-        let slots = starts
-            .iter()
-            .flat_map(|start| self.record.starting_with(start));
-        for entry in slots.filter_map(|slot| self.record.entry(slot)) {
-            if self.reach.has(&entry) && self.reach.mark_of_entry(&entry).unwrap_or(entry.is_own) {
-                view.site.add_own(&entry);
-            }
-        }
-    }
-
-    fn judge_dropped(
-        &self,
-        thing: Dropped,
-        view: &mut View,
-        finder: &Finder<'_>,
-        to: &mut Judgement,
-    ) {
-        let (entry, table) = (&thing.entry, Table::named(&thing.entry.kind));
-        let other = entry.sites.iter().find(|site| !self.reach.has_site(site));
-        if self.reach.mark_of_entry(entry) == Some(false) {
-            if table.joins {
-                spare(entry, &thing.found, view);
-            } else if is_service(entry) {
-                to.add_needs(&thing.found, view, finder);
-            }
-        } else if let Some(other) = other {
-            let (path, site) = (&self.record.path, self.reach.site());
-            let reason = format!(
-                "the site {other} still has it. If that site is gone, replace its name with {site} \
-                 in {path}"
-            );
-            to.stays(entry, reason);
-            spare(entry, &thing.found, view);
-        } else if thing.found.is_whole_file && to.needed.contains(&entry.name) {
-            to.stays(entry, "a service that stays needs it");
-        } else if !view.failed_files.is_empty()
-            && view.failed_files.contains(&finder.target(&entry.name))
-        {
-            return to.stays(entry, AFTER_FAILURE);
-        } else {
-            match (table.verdict)(&thing, &view.site, finder) {
-                Verdict::Retire if let Some(reason) = thing.need_of_program(finder) => {
-                    to.stays(entry, reason)
-                }
-                Verdict::Retire => {
-                    let mut missing = to.missing_variables.iter();
-                    if let Some(name) = missing.find(|name| !entry.without.contains(name)) {
-                        let reason = format!(
-                            "the variable {name} is missing, and may be what named it. Set {name} for \
-                             one run"
-                        );
-                        return to.stays(entry, self.reach.or_keep(&reason));
-                    }
-                    let Some(other) = view.site.relying_on(&thing, finder) else {
-                        return self.judge_content(thing, finder, to);
-                    };
-                    to.stays(entry, format!("{other} relies on it"));
-                    // The other lines of a block must still go.
-                    if entry.is_block() {
-                        return;
-                    }
-                }
-                Verdict::Stays(reason) => to.stays(entry, reason),
-                Verdict::PartStays(part, reason) => {
-                    to.staying
-                        .push((format!("{part} of {}", entry.id()), reason.into()));
-                }
-                Verdict::IsNeeded(reason) => {
-                    to.stays(entry, reason);
-                    to.add_needs(&thing.found, view, finder);
-                }
-                // The entry is released once the other thing is gone, and matters again if that stays.
-                Verdict::Follows => return,
-            }
-        }
-        to.released.push(thing.entry);
-    }
-
-    /// Retires an own thing, unless its content is no longer what the site has written.
-    fn judge_content(&self, thing: Dropped, finder: &Finder<'_>, to: &mut Judgement) {
-        let entry = &thing.entry;
-        match (Table::named(&entry.kind).digest)(entry, finder) {
-            Ok(now) if now == entry.digest && now.as_deref() != Some("") => to.retired.push(thing),
-            Ok(_) if entry.digest.as_deref() == Some("") => to.stays(
-                entry,
-                self.reach
-                    .or_keep("its content was never recorded. Remove it"),
-            ),
-            Ok(_) => to.stays(entry, self.reach.or_keep("it was edited. Remove it")),
-            Err(error) => to.stays(entry, unreadable(&error)),
-        }
-    }
+    Ok(())
 }
 
 /// Whether an own, unedited thing must make way for another kind of thing at its path. A login does
@@ -309,7 +361,7 @@ fn keeps_grants(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
         && matches!(content(), Ok(Some(digest)) if !digest.is_empty())
 }
 
-fn is_service(entry: &Entry) -> bool {
+pub(super) fn is_service(entry: &Entry) -> bool {
     Type::from_name(&entry.kind).is_some_and(|kind| kind.interaction.restarts)
 }
 

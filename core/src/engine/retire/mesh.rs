@@ -6,13 +6,15 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
-use super::{Retiring, record};
+use super::inventory::Inventory;
+use super::record;
 use crate::engine::{Note, Run, Session, Stage};
 use crate::host::Files;
 use crate::need;
 use crate::resource::contents;
-use crate::resource::retire::{MESH, digest, start_of_lines};
+use crate::resource::retire::{Entry, MESH, digest, start_of_lines};
 
 impl Session {
     /// Sets what identifies the run's mesh, if the identity of its top manifest does not.
@@ -37,35 +39,23 @@ pub fn has_mesh_blocks(files: &dyn Files) -> bool {
     entries.iter().any(|entry| entry.mesh().is_some())
 }
 
-impl Retiring {
-    /// Whether the record has a block of the mesh with this site.
-    pub(super) fn has_blocks_of(&self, site: &str) -> bool {
-        let start = start_of_lines(contents::KIND, None);
-        let mut slots = self.record.starting_with(&start);
-        slots.any(|slot| self.record.line(slot).contains(site))
+/// Warns once of each `foreign` block of another mesh, which may be this one from another place.
+pub(super) fn report_others(foreign: &[usize], inventory: &mut Inventory, stage: &mut Stage<'_>) {
+    let Inventory { scope, record, .. } = inventory;
+    if scope.mesh.is_none() {
+        return;
     }
-
-    /// Warns once of each block of another mesh, which may be this one from another place.
-    pub(super) fn report_other_meshes(&mut self, stage: &mut Stage<'_>) {
-        if self.reach.mesh.is_none() {
-            return;
-        }
-        for slot in core::mem::take(&mut self.ahead.foreign) {
-            let entry = self.record.entry(slot).filter(|entry| !entry.is_reported);
-            let entry = entry.filter(|entry| entry.mesh().is_some() && !self.reach.has(entry));
-            let Some(mut entry) = entry.filter(|_| self.record.is_open(slot)) else {
-                continue;
-            };
-            let (private, id) = (stage.private(), entry.id());
-            let text = format!(
-                "{id} keeps its block {}, which came from another roster, or from another place. \
-                 If no mesh needs that block, remove it",
-                entry.word(2)
-            );
-            let (title, text) = (&*private.hide(&id), &*private.hide(&text));
-            stage.observer.note(&Note::Warning { title, text });
-            entry.is_reported = true;
-            self.record.put(&entry);
-        }
+    let is_new = |entry: &Entry| !entry.is_reported && entry.mesh().is_some() && !scope.has(entry);
+    for mut entry in Vec::from_iter(record.open(foreign).filter(is_new)) {
+        let (private, id) = (stage.private(), entry.id());
+        let text = format!(
+            "{id} keeps its block {}, which came from another roster, or from another place. If no \
+             mesh needs that block, remove it",
+            entry.word(2)
+        );
+        let (title, text) = (&*private.hide(&id), &*private.hide(&text));
+        stage.observer.note(&Note::Warning { title, text });
+        entry.is_reported = true;
+        record.put(&entry);
     }
 }

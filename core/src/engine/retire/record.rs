@@ -6,6 +6,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::Cell;
 use core::ops::Range;
 
 use crate::error::{Error, Result};
@@ -26,6 +27,8 @@ pub(super) struct Record {
     /// The first version of each new line. They have the further slots.
     added: NameSet,
     slots: Vec<Slot>,
+    /// The slot after the latest that was found. The files of a copy mostly come in that order.
+    next: Cell<usize>,
     is_changed: bool,
     /// Whether the file is damaged, so that none of its lines may be kept.
     is_damaged: bool,
@@ -37,8 +40,8 @@ pub(super) struct Record {
 pub(super) struct Slot {
     /// The new line, which is empty if the entry was removed.
     line: Option<Text>,
-    /// Whether reading ahead has found a resource that names the thing.
-    pub(super) is_foreseen: bool,
+    /// Whether the prescan has found a resource that declares the thing.
+    pub(super) is_declared: bool,
     /// Whether a resource has named the thing at its turn.
     pub(super) is_named: bool,
     /// Whether this run has taken the thing's digest.
@@ -111,7 +114,10 @@ impl Record {
 
     /// The slot of the line that starts with an identity.
     pub(super) fn find(&self, identity: &str) -> Option<usize> {
-        self.starting_with(identity).next()
+        let guess = Some(self.next.get()).filter(|slot| self.has_start(*slot, identity));
+        let slot = guess.or_else(|| self.starting_with(identity).next())?;
+        self.next.set(slot + 1);
+        Some(slot)
     }
 
     /// The slots of the lines that start with a part of an identity.
@@ -119,15 +125,28 @@ impl Record {
         let (text, bytes) = (self.text.as_bytes(), start.as_bytes());
         let first =
             (self.stored).partition_point(|line| is_before(&text[line.start..line.end], bytes));
-        let has_start = move |slot: &usize| {
-            let line = &text[self.stored[*slot].clone()];
-            (line.get(..bytes.len())).is_some_and(|line| are_equal(line, bytes))
-        };
         let added = self.added.starting_with(start);
         let added = added.filter_map(|line| Some(self.stored.len() + self.added.index_of(line)?));
         (first..self.stored.len())
-            .take_while(has_start)
+            .take_while(move |slot| self.has_start(*slot, start))
             .chain(added)
+    }
+
+    /// Whether the stored line of a slot has this start.
+    fn has_start(&self, slot: usize, start: &str) -> bool {
+        let line = self
+            .stored
+            .get(slot)
+            .map(|line| self.stored_line(line).as_bytes());
+        let own = line.and_then(|line| line.get(..start.len()));
+        own.is_some_and(|own| are_equal(own, start.as_bytes()))
+    }
+
+    /// Whether the file has had this text as a JSON string, before the run.
+    pub(super) fn has_stored(&self, text: &str) -> bool {
+        let mut quoted = String::new();
+        json::quote(&mut quoted, text, false);
+        self.text.contains(&quoted)
     }
 
     fn stored_line(&self, line: &Range<usize>) -> &str {
@@ -157,6 +176,12 @@ impl Record {
     /// Whether no resource has named the thing at its turn, and no phase has tried to retire it.
     pub(super) fn is_open(&self, slot: usize) -> bool {
         !self.slots[slot].is_named && !self.slots[slot].is_tried
+    }
+
+    /// The entries of those `slots` that are [open](Record::is_open).
+    pub(super) fn open<'a>(&'a self, slots: &'a [usize]) -> impl DoubleEndedIterator<Item = Entry> {
+        let open = slots.iter().filter(|slot| self.is_open(**slot));
+        open.filter_map(|slot| self.entry(*slot))
     }
 
     /// Stores an entry, or removes it if no site names it. Returns its slot.

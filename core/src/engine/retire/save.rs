@@ -3,9 +3,9 @@
 
 use alloc::string::String;
 
-use super::Retiring;
+use super::inventory::Inventory;
 use super::record::{self, Record};
-use crate::engine::Stage;
+use crate::engine::{Session, Stage};
 use crate::error::Result;
 use crate::host::Files;
 use crate::need;
@@ -16,31 +16,24 @@ use crate::value::Map;
 #[derive(Debug, Default)]
 pub(super) struct Saves {
     count: usize,
-    /// The number of marks, digests and refreshes that a power cut would lose.
+    /// The number of own things and digests that a power cut would lose.
     pub(super) waiting: usize,
     is_in_journal: bool,
 }
 
-impl Retiring {
-    /// Saves the record if that is due before a step that may take long, or end the run.
-    pub(super) fn save_early(&mut self, stage: &mut Stage<'_>) {
+impl Inventory {
+    /// Whether the record should be saved before a step that may take long, or end the run.
+    pub(super) fn is_save_due(&self, session: &Session) -> bool {
         let Saves { count, waiting, .. } = self.saves;
         // Each save writes all lines, so a long run must not save after each resource.
         let is_due = waiting > 0 && (count < FREE_SAVES || waiting * 8 >= self.record.len());
         // A journal that has no change yet could not take the new record back.
-        let recorder = &stage.session.recorder;
-        if is_due && (recorder.policy.is_none() || recorder.changes > 0) {
-            // An error is reported at the end, if the record cannot be saved then either.
-            let _ = self.save(stage);
-        }
+        is_due && (session.recorder.policy.is_none() || session.recorder.changes > 0)
     }
 
+    /// Writes the record, if it has changed.
     pub(super) fn save(&mut self, stage: &mut Stage<'_>) -> Result<()> {
-        if !self.is_real {
-            return Ok(());
-        }
         (self.saves.count, self.saves.waiting) = (self.saves.count + 1, 0);
-        self.record_facts(stage.session);
         let host = &mut *stage.host;
         if let Some(text) = self.record.changed_text(host)? {
             host.make_writable()?;

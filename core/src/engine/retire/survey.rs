@@ -145,8 +145,8 @@ impl<'a, 's> Survey<'a, 's> {
             Moment::Turn => self.stage.session.cache.new_names(host),
             Moment::Glance | Moment::Early => self.new_name.clone().map(|it| [it.clone(), it]),
         };
-        let is_needed =
-            self.moment != Moment::Glance || Table::named(resource.kind.name).names_by_templates;
+        let needs_evaluation = Table::named(resource.kind.name).needs_evaluation;
+        let is_needed = self.moment != Moment::Glance || needs_evaluation(&resource.common);
         let resolve = || env.observe(|| slips::resolve_renamed(resource, names, &env).0);
         let whole = is_needed.then(|| world.early.during(resolve).result.ok());
         let ready = whole.flatten().map(|it| (it, Detail::All)).or_else(|| {

@@ -10,7 +10,7 @@ use crate::engine::event::{Outcome, Record};
 use crate::engine::history::{History, Subscription};
 use crate::engine::id::EventId;
 use crate::engine::pending::Resolved;
-use crate::engine::{Event, Plan, retire, wildcard};
+use crate::engine::{Event, Plan, wildcard};
 use crate::error::{Error, Result};
 use crate::host::{Files, Host};
 use crate::resource::programs::Hooks;
@@ -310,11 +310,12 @@ impl Session {
             }
         }
         let mut is_pending = self.pending.is_due(&subscriber.common, &failed);
-        if let Some(retired) = retire::causes(subscriber, self) {
-            (changed, is_pending) = (true, is_pending || retired.is_empty());
+        if let Some(owed) = self.pending.owed_to(subscriber) {
+            (changed, is_pending) = (true, is_pending || owed.is_left);
             // A wildcard may have found the same retirements.
             let known: NameSet = causes.iter().map(|cause| (**cause).into()).collect();
-            causes.extend(retired.iter().filter(|it| !known.contains(it)).cloned());
+            let others = owed.causes.iter().filter(|cause| !known.contains(cause));
+            causes.extend(others.map(|cause| String::from(&**cause)));
         }
         let has_others = is_pending || causes.is_empty();
         Ok(match (changed || is_pending, unwritten) {

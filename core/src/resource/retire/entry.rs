@@ -7,12 +7,13 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::Listed;
+use super::{Content, Declaration, Ownership, digest};
 use crate::error::Result;
 use crate::host::Host;
 use crate::render::{Env, World};
+use crate::resource::types::{file::File, link::Link, service::Service};
 use crate::resource::undo::Stored;
-use crate::resource::{Planned, Reading, Type};
+use crate::resource::{Planned, Reading, Resource, Type};
 use crate::span::{Source, Span};
 use crate::value::{Map, Value, json};
 use crate::yaml::Node;
@@ -30,18 +31,26 @@ pub(crate) struct Entry {
     pub(crate) resource: Option<String>,
     /// The properties that the retirement must repeat.
     pub(crate) properties: Vec<(String, String)>,
-    /// The mark: whether a site has created the thing.
+    /// Whether a site has created or adopted the thing.
     pub(crate) is_own: bool,
     /// Whether a text for which a digest stands has or had a secret.
     pub(crate) is_secret: bool,
     /// The digest of what the site has written.
     pub(crate) digest: Option<String>,
-    /// The services that subscribe to the thing by name, sorted.
+    /// The subscribers of the thing, sorted. Each has the key by which `engine::pending` knows it.
     pub(crate) subscribers: Vec<String>,
     /// Whether another mesh has warned of the block.
     pub(crate) is_reported: bool,
     /// The variables that were missing in a run which has named the thing.
     pub(crate) without: Vec<String>,
+}
+
+/// The place of a resource among those that declare one thing in a run. Only the first describes the
+/// thing, or they would rewrite the record in turn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Rank {
+    First,
+    Later,
 }
 
 impl Entry {
@@ -75,7 +84,9 @@ impl Entry {
             is_own: stored.flag("own")?,
             is_secret: stored.flag("secret") == Some(true),
             digest: stored.text("digest").map(Into::into),
-            subscribers: stored.texts("subscribers"),
+            subscribers: (stored.texts("subscribers").into_iter())
+                .map(subscriber_key)
+                .collect(),
             is_reported: stored.flag("reported") == Some(true),
             without: stored.texts("without"),
         };
@@ -102,7 +113,7 @@ impl Entry {
             json::quote(&mut line, digest, false);
         }
         if !self.subscribers.is_empty() {
-            line += ",\"subscribers\":";
+            line += SUBSCRIBERS;
             push_list(&mut line, &words(&self.subscribers));
         }
         if self.is_reported {
@@ -115,19 +126,40 @@ impl Entry {
         line + "}"
     }
 
+    /// Whether a line lists exactly these subscribers.
+    pub(crate) fn has_subscribers(line: &str, keys: &[&str]) -> bool {
+        // Only a list ends a line with a bracket, which saves most searches.
+        if keys.is_empty() {
+            return !line.ends_with("]}") || !line.contains(SUBSCRIBERS);
+        }
+        let mut member = String::from(SUBSCRIBERS);
+        push_list(&mut member, keys);
+        line.contains(&member)
+    }
+
+    /// The name in a line if that is a path, with the escapes of JSON.
+    pub(crate) fn path_in(line: &str) -> Option<&str> {
+        line.split('"').nth(7).filter(|name| name.starts_with('/'))
+    }
+
+    /// The `type#name` of the resource in a line that has one, with the escapes of JSON.
+    pub(crate) fn resource_in(line: &str) -> Option<&str> {
+        line.split_once(RESOURCE)?.1.split('"').nth(1)
+    }
+
     /// Takes what a resource of `site` says about the thing.
-    pub(crate) fn describe(&mut self, thing: &Listed<'_>, site: &str) {
+    pub(crate) fn describe(&mut self, thing: &Declaration<'_>, site: &str, rank: Rank) {
         // A block has one content, so it belongs to one mesh.
         if site.starts_with(MESH) && self.mesh() != Some(site) {
             self.sites.retain(|other| !other.starts_with(MESH));
             self.is_reported = false;
         }
         // Two sites with different words would rewrite the record in turn.
-        if self.sites.iter().all(|other| other == site) {
+        if rank == Rank::First && self.sites.iter().all(|other| other == site) {
             let properties = thing.properties.iter();
             let properties = properties.map(|&(key, value)| (key.into(), value.into()));
             self.properties = properties.collect();
-            self.resource.clone_from(&thing.resource);
+            self.resource = thing.resource.map(Into::into);
         }
         self.is_secret |= thing.is_secret;
         self.add_site(site);
@@ -174,6 +206,13 @@ impl Entry {
         self.word(0) == SUBSCRIBER
     }
 
+    /// Whether the thing is a file or link of a copied directory.
+    pub(crate) fn is_copied(&self) -> bool {
+        let is_of_file = |id: &str| id.split('#').next() == Some(File::NAME);
+        (self.kind == Link::NAME || self.word(0) == CONTENT)
+            && self.resource.as_deref().is_some_and(is_of_file)
+    }
+
     pub(crate) fn property(&self, name: &str) -> Option<&str> {
         let mut all = self.properties.iter();
         all.find(|(key, _)| key == name).map(|(_, value)| &**value)
@@ -184,9 +223,10 @@ impl Entry {
         [&self.kind, "#", &self.name].concat()
     }
 
-    /// The `type#name` of the thing's resource.
+    /// The `type#name` by which users know the thing: that of its resource, unless that is a copy.
     pub(crate) fn id(&self) -> String {
-        self.resource.clone().unwrap_or_else(|| self.own_id())
+        let resource = self.resource.clone().filter(|_| !self.is_copied());
+        resource.unwrap_or_else(|| self.own_id())
     }
 
     /// Reads the retiring resource, which has the entry's properties and those `given`. No text in it
@@ -219,27 +259,66 @@ impl Entry {
     }
 }
 
-impl Listed<'_> {
+impl Declaration<'_> {
     /// The start of the thing's line.
     pub(crate) fn identity(&self) -> String {
         identity(self.kind, self.name, self.part)
     }
 
-    /// Whether the `rest` of a line, after its identity, needs no change. A line that several sites
-    /// share never does.
-    pub(crate) fn is_described_by(&self, rest: &str, site: &str, mark: Option<bool>) -> bool {
-        let mut details = String::with_capacity(64);
-        push_details(
-            &mut details,
-            &[site],
-            self.resource.as_deref(),
-            self.properties,
-        );
-        let own = rest.strip_prefix(&*details);
-        let own = own.filter(|own| !own.starts_with(OWN_WITHOUT_DIGEST));
-        let own = own.filter(|own| !self.is_secret || own.contains(SECRET));
-        own.is_some_and(|own| mark.is_none_or(|mark| own.starts_with("true") == mark))
+    /// The rank of the thing's resource, if an earlier resource `is_declared` to have the thing too.
+    /// Only whole files and links are that likely to have several resources.
+    pub(crate) fn rank(&self, is_declared: bool) -> Rank {
+        if is_declared && (self.kind == Link::NAME || self.part == [CONTENT]) {
+            return Rank::Later;
+        }
+        Rank::First
     }
+
+    /// Whether the `rest` of a line, after its identity, needs no change. A line that several sites
+    /// share always may.
+    pub(crate) fn is_described_by(
+        &self,
+        rest: &str,
+        site: &str,
+        ownership: Ownership,
+        rank: Rank,
+    ) -> bool {
+        let mut details = String::with_capacity(64);
+        let state = match rank {
+            Rank::First => {
+                push_details(&mut details, &[site], self.resource, self.properties);
+                rest.strip_prefix(&*details)
+            }
+            Rank::Later => {
+                push_list(&mut details, &[site]);
+                let rest = rest.strip_prefix(&*details);
+                rest.and_then(|rest| Some(rest.split_once(OWN)?.1))
+            }
+        };
+        state.is_some_and(|state| {
+            let is_own = state.starts_with("true");
+            ownership.is_own(is_own) == is_own
+                && (!self.is_secret || state.contains(SECRET))
+                && (!is_own || self.has_digest_of(state))
+        })
+    }
+
+    /// Whether the digest in the end of an own thing's line is known to be right.
+    fn has_digest_of(&self, state: &str) -> bool {
+        match self.content {
+            Content::Unverified => !state.starts_with(OWN_WITHOUT_DIGEST),
+            Content::InMemory(bytes) => state.contains(&digest(bytes)),
+            Content::OnMachine => false,
+        }
+    }
+}
+
+/// The key of a stored subscriber. ccm 0.11.0 has stored services, by their bare names.
+pub(crate) fn subscriber_key(stored: String) -> String {
+    if stored.contains('#') {
+        return stored;
+    }
+    [Service::NAME, "#", &stored].concat()
 }
 
 /// The start of the site of a mesh. No manifest can give its site such a name.
@@ -250,7 +329,10 @@ pub(crate) const CONTENT: &str = "content";
 /// See [`Entry::is_subscriber`].
 pub(crate) const SUBSCRIBER: &str = "subscriber";
 const SECRET: &str = r#","secret":true"#;
-/// The mark of an own thing whose digest could not be taken.
+const SUBSCRIBERS: &str = r#","subscribers":"#;
+const RESOURCE: &str = r#","resource":"#;
+const OWN: &str = r#","own":"#;
+/// What follows [`OWN`] for an own thing whose digest could not be taken.
 const OWN_WITHOUT_DIGEST: &str = r#"true,"digest":"""#;
 
 /// The identity with which a line starts.
@@ -274,7 +356,7 @@ fn identity(kind: &str, name: &str, part: &[&str]) -> String {
     identity + END_OF_IDENTITY
 }
 
-/// Appends what lies between the identity and the value of the mark.
+/// Appends what lies between the identity and the value of `own`.
 fn push_details(
     line: &mut String,
     sites: &[&str],
@@ -283,7 +365,7 @@ fn push_details(
 ) {
     push_list(line, sites);
     if let Some(resource) = resource {
-        *line += ",\"resource\":";
+        *line += RESOURCE;
         json::quote(line, resource, false);
     }
     for (at, (key, value)) in properties.iter().enumerate() {
@@ -293,7 +375,7 @@ fn push_details(
         json::quote(line, value, false);
     }
     line.extend((!properties.is_empty()).then_some('}'));
-    *line += ",\"own\":";
+    *line += OWN;
 }
 
 fn push_list(line: &mut String, words: &[&str]) {

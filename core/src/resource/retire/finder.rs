@@ -6,6 +6,7 @@ use core::cell::RefCell;
 
 use crate::error::Result;
 use crate::host::Host;
+use crate::resource::access::{self, Programs};
 use crate::resource::system::real_path;
 use crate::resource::{RunCache, things};
 use crate::text::{path, sha256};
@@ -33,6 +34,10 @@ pub(crate) struct Found {
     pub(crate) is_whole_file: bool,
     /// Whether a retirement only disables the thing, so that it is own again if it returns.
     pub(crate) outlasts_retirement: bool,
+    /// The programs of the network and the firewalls that stay as they are if the thing stays.
+    pub(crate) configures: Programs,
+    /// Those that need the thing if they stay.
+    pub(crate) serves: Programs,
 }
 
 impl<'a> Finder<'a> {
@@ -102,9 +107,13 @@ impl Found {
 
     /// A whole file or a symlink.
     pub(crate) fn at(path: &str, finder: &Finder<'_>) -> Self {
+        let readers = access::of_file(path);
+        let readers = access::networks(readers) | access::firewalls(readers);
         Self {
             needs: [path.into()].into(),
             is_whole_file: true,
+            configures: readers,
+            serves: readers,
             ..Self::with([path.into(), finder.real(path)])
         }
     }

@@ -12,36 +12,44 @@ use super::interaction::Interaction;
 use super::programs::{sshd, sudo};
 use super::things::{Detail, Ending, Mark, Noun, Things, key, path_key};
 use super::types::{cron, file, group, line, link, service, sysctl, uci, user};
-use super::{Planned, Ready, Resource, RunCache, Type, access};
+use super::{Common, Planned, Ready, Resource, RunCache, Type, access};
 use crate::error::Result;
 use crate::host::Host;
 use crate::text::secret::Secrets;
 use crate::value::{NameMap, NameSet};
 
+mod declaration;
 mod editors;
 mod entry;
 mod finder;
-mod list;
 mod plain;
 
+pub(crate) use crate::manifest::Ownership;
+pub(crate) use declaration::{Access, Collector, Content, Declaration, HIDDEN, Origin, collect};
 use editors::Editors;
-pub(crate) use entry::{BLOCK, CONTENT, Entry, MESH, SUBSCRIBER, identity_in, start_of_lines};
+pub(crate) use entry::{
+    BLOCK, CONTENT, Entry, MESH, Rank, SUBSCRIBER, identity_in, start_of_lines, subscriber_key,
+};
+pub(crate) use file::SourceGap;
 pub(crate) use finder::{DIGITS, Finder, Found, digest};
-pub(crate) use list::{Claim, HIDDEN, Listed, Lister, Origin};
+pub(crate) use service::Service;
 pub(crate) use user::{LEFT, Logins, opens_login};
 
 /// How the things of a type are recorded and retired.
 pub(crate) trait Retire: Interaction {
     /// Whether one resource retires all things of one name.
     const JOINS: bool = false;
-    /// Whether templates that wait for the resource's turn can name things.
-    const NAMES_BY_TEMPLATES: bool = false;
     /// Whether other resources create the things, so that their [`Origin`] must be observed before
     /// the run, and not before the change.
     const IS_OBSERVED_FIRST: bool = false;
 
-    /// Lists the things that the resource names, its main thing first.
-    fn list(&self, to: &mut Lister<'_>);
+    /// Whether only a fully evaluated resource knows its things, so that a preview is not enough.
+    fn needs_evaluation(_common: &Common) -> bool {
+        false
+    }
+
+    /// Declares the things of the resource, its main thing first.
+    fn declare(&self, to: &mut Collector<'_>);
 
     /// Looks for a recorded thing on the machine. `None` if it is gone.
     ///
@@ -92,6 +100,9 @@ pub(crate) struct Site {
     /// The digest of each own thing that a verdict may ask for, by its type, name and part.
     own: NameMap<Option<String>>,
     editors: Editors,
+    /// The copies whose sources are yet to be examined. Most runs drop no copied file.
+    copies: Vec<Ready>,
+    sources: Vec<file::CopySource>,
 }
 
 /// What becomes of a dropped thing.
@@ -111,9 +122,9 @@ pub(crate) enum Verdict {
 pub(crate) struct Table {
     name: &'static str,
     pub(crate) joins: bool,
-    pub(crate) names_by_templates: bool,
+    pub(crate) needs_evaluation: fn(&Common) -> bool,
     pub(crate) is_observed_first: bool,
-    list: fn(&Ready, &mut Lister<'_>),
+    declare: fn(&Ready, &mut Collector<'_>),
     pub(crate) find: fn(&Entry, &Finder<'_>) -> Result<Option<Found>>,
     pub(crate) digest: fn(&Entry, &Finder<'_>) -> Result<Option<String>>,
     pub(crate) verdict: fn(&Dropped, &Site, &Finder<'_>) -> Verdict,
@@ -135,11 +146,11 @@ impl Table {
         Some(Self {
             name: R::NAME,
             joins: R::JOINS,
-            names_by_templates: R::NAMES_BY_TEMPLATES,
+            needs_evaluation: R::needs_evaluation,
             is_observed_first: R::IS_OBSERVED_FIRST,
-            list: |resource, to| {
+            declare: |resource, to| {
                 if let Some(own) = resource.own::<R>() {
-                    own.list(to);
+                    own.declare(to);
                 }
             },
             find: R::find,
@@ -151,12 +162,13 @@ impl Table {
 }
 
 impl Dropped {
-    /// The verdict for a thing that is retired if it has the mark.
+    /// The verdict for a thing that is retired if it is own.
     pub(crate) fn if_own(&self) -> Verdict {
-        if self.entry.is_own {
-            return Verdict::Retire;
+        match (self.entry.is_own, self.found.is_whole_file) {
+            (true, _) => Verdict::Retire,
+            (false, true) => Verdict::Stays(REPLACED),
+            (false, false) => Verdict::Stays(NOT_OWN),
         }
-        Verdict::Stays(NOT_OWN)
     }
 
     /// Why an installed program needs the thing: it is sshd's main file, or a symlink on the way to it.
@@ -177,7 +189,7 @@ impl Dropped {
 }
 
 impl Site {
-    /// Notes that a thing has the mark.
+    /// Notes that a thing is own.
     pub(crate) fn add_own(&mut self, entry: &Entry) {
         let part = entry.part.join("\0");
         let digest = self
@@ -186,7 +198,7 @@ impl Site {
         digest.clone_from(&entry.digest);
     }
 
-    /// Whether the thing with this type, name and part has the mark.
+    /// Whether the thing with this type, name and part is own.
     pub(crate) fn is_own(&self, kind: &str, name: &str, part: &str) -> bool {
         self.own.contains_key(&key(&[kind, name, part]))
     }
@@ -224,6 +236,17 @@ impl Site {
             || (!self.is_after_run && has(&[Mark::HasParents, Mark::File, Mark::Filled]))
     }
 
+    /// Why a copied thing may only seem dropped, with the `type#name` of the copy that cannot tell.
+    pub(crate) fn gap_for(&mut self, entry: &Entry, host: &dyn Host) -> Option<(SourceGap, &str)> {
+        if !entry.is_copied() {
+            return None;
+        }
+        let copies = self.copies.drain(..);
+        (self.sources).extend(copies.filter_map(|copy| file::CopySource::of(&copy, host)));
+        let mut sources = self.sources.iter();
+        sources.find_map(|source| Some((source.gap_at(&entry.name)?, &*source.id)))
+    }
+
     /// Lets the site also have its things under the paths to which its symlinks lead.
     pub(crate) fn resolve_links(&mut self, finder: &Finder<'_>) {
         self.editors.find_files(&mut self.things, finder);
@@ -240,6 +263,9 @@ impl Site {
     ) {
         self.things.add_marks(resource, detail, host);
         plain::name(resource, &mut self.things);
+        if detail == Detail::All && recorded_source(resource).is_some() {
+            self.copies.push(resource.clone());
+        }
         if self.is_after_run {
             self.editors.add(resource);
         }
@@ -268,39 +294,51 @@ pub(crate) fn is_for_login(resource: &Ready, cache: &RunCache, host: &dyn Host) 
         || (kind.is_path && resource.writes(cache, host).files().any(is_login))
 }
 
-/// Says for `check --since` what becomes of each thing of a dropped resource. `mark` is the answer of
-/// the site's patterns for a `type#name`, and `is_recorded` whether the record lists a thing at all.
-pub(crate) fn endings(
+/// The source of a resource that copies a directory, if the record lists its files.
+pub(crate) fn recorded_source(resource: &Ready) -> Option<&str> {
+    resource.own::<file::File>()?.recorded_source()
+}
+
+/// Says for `check --since` what becomes of the things of a dropped resource, which are the latest in
+/// `things`. `by_patterns` is the answer of `keep` and `adopt` for some names, and `is_recorded`
+/// whether the record lists a thing at all.
+pub(crate) fn set_endings(
     resource: &Ready,
-    mark: &dyn Fn(&str) -> Option<bool>,
-    is_recorded: &dyn Fn(&Listed<'_>) -> bool,
-) -> impl Fn(Noun) -> Ending + use<> {
-    let (mut is_first_retired, mut is_any_retired) = (None, false);
-    let mut marks = [mark(&resource.id()), None];
-    Lister::list(
+    by_patterns: &dyn Fn(&[&str]) -> Ownership,
+    is_recorded: &dyn Fn(&Declaration<'_>) -> bool,
+    things: &mut Things,
+) {
+    let (id, mut main, mut is_any_retired) = (resource.id(), None, false);
+    let receive = &mut |thing: Declaration<'_>| {
+        let can_be_own = matches!(thing.ownership, Ownership::Always | Ownership::IfCreated);
+        let is_retired = can_be_own && is_recorded(&thing);
+        main.get_or_insert_with(|| ([thing.kind, "#", thing.name].concat(), is_retired));
+        is_any_retired |= is_retired;
+    };
+    collect(
         resource,
         Detail::All,
-        None,
+        Access::Nothing,
         &Secrets::default(),
-        &mut |thing| {
-            let is_retired =
-                matches!(thing.claim, Claim::Always | Claim::IfCreated) && is_recorded(&thing);
-            if is_first_retired.is_none() {
-                marks[1] = mark(&[thing.kind, "#", thing.name].concat());
-            }
-            is_first_retired.get_or_insert(is_retired);
-            is_any_retired |= is_retired;
-        },
+        receive,
     );
-    move |noun| match noun {
-        _ if marks.contains(&Some(false)) => Ending::Kept,
-        Noun::The(_) if is_first_retired == Some(true) && marks.contains(&Some(true)) => {
-            Ending::Adopted
+    let (main_id, is_main_retired) = main.unwrap_or_else(|| (id.clone(), false));
+    let any_file = Declaration::new(file::File::NAME, "", &[CONTENT], Ownership::IfCreated);
+    let are_paths_retired = recorded_source(resource).is_some() && is_recorded(&any_file);
+    things.set_endings(&|noun, key| {
+        let (own_id, is_retired) = match noun {
+            Noun::Path if are_paths_retired => ([file::File::NAME, "#", key].concat(), true),
+            Noun::The(_) => (main_id.clone(), is_main_retired),
+            Noun::A(_) => (main_id.clone(), is_any_retired),
+            Noun::Path | Noun::Unknown => (main_id.clone(), false),
+        };
+        match by_patterns(&[&id, &own_id]) {
+            Ownership::Never => Ending::Kept,
+            _ if !is_retired => Ending::Stays,
+            Ownership::Always if !matches!(noun, Noun::A(_)) => Ending::Adopted,
+            Ownership::Always | Ownership::IfCreated | Ownership::Unchanged => Ending::Retired,
         }
-        Noun::The(_) if is_first_retired == Some(true) => Ending::Retired,
-        Noun::A(_) if is_any_retired => Ending::Retired,
-        Noun::The(_) | Noun::A(_) | Noun::Path | Noun::Unknown => Ending::Stays,
-    }
+    });
 }
 
 /// The patterns for the lines of the files that a pattern names by their path.
@@ -333,7 +371,10 @@ pub(crate) fn is_read_for_access(path: &str, finder: &Finder<'_>) -> bool {
         || user::is_for_ssh(path, finder)
 }
 
-/// The reason for a thing without the mark.
+/// The reason for a file or link that is not own.
+const REPLACED: &str = "the site has not created it, and ccm cannot bring back what was there. To \
+                        retire it, `adopt` it in a revision that still names it";
+/// The reason for another thing that is not own.
 pub(crate) const NOT_OWN: &str =
     "the site has not created it. To retire it, `adopt` it in a revision that still names it";
 /// The reason for a thing that no site retires.
@@ -345,7 +386,7 @@ static TABLES: [Option<Table>; 9] = [
     Table::of::<group::Group>(),
     Table::of::<line::Line>(),
     Table::of::<link::Link>(),
-    Table::of::<service::Service>(),
+    Table::of::<Service>(),
     Table::of::<sysctl::Sysctl>(),
     Table::of::<uci::Uci>(),
     Table::of::<user::User>(),

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Claim, Entry, Finder, Found, Listed, Lister, NEVER, Table, Verdict};
+use super::{Collector, Declaration, Entry, Finder, Found, NEVER, Ownership, Table, Verdict};
 use crate::error::{Error, Result};
 use crate::resource::Ready;
 use crate::resource::things::{Things, has_things, key, path_key};
@@ -11,21 +11,26 @@ use crate::resource::things::{Things, has_things, key, path_key};
 pub(super) static TABLE: Table = Table {
     name: "",
     joins: false,
-    names_by_templates: false,
+    needs_evaluation: |_| false,
     is_observed_first: false,
-    list,
+    declare,
     find,
     digest: |_, _| Ok(None),
     verdict: |_, _, _| Verdict::Stays(NEVER),
     retirement: |_, _, _, _| Err(Error::invalid(NEVER)),
 };
 
-fn list(resource: &Ready, to: &mut Lister<'_>) {
+fn declare(resource: &Ready, to: &mut Collector<'_>) {
     let Ready { kind, common, .. } = resource;
     let is_removed = matches!(&*common.ensure, "absent" | "purged");
     let is_all = kind.interaction.ensure_of_all.is_some() && &*common.name == "*";
     if has_things(kind) && !is_removed && !is_all {
-        to.add(Listed::new(kind.name, &common.name, &[], Claim::Never));
+        to.add(Declaration::new(
+            kind.name,
+            &common.name,
+            &[],
+            Ownership::Never,
+        ));
     }
 }
 

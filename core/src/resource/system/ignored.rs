@@ -14,6 +14,7 @@ use crate::resource::{Common, RunCache, Writes};
 use crate::text::address::has_scheme;
 use crate::text::{folder, path};
 use crate::value::NameSet;
+use crate::yaml::Node;
 
 /// The endings of files that editors and other tools leave behind. They are copied all the same.
 /// `.git` is the file of a submodule, and matches nothing in a repository.
@@ -90,12 +91,18 @@ fn describe(
 fn site(common: &Common, source: &str, cache: &RunCache, host: &dyn Host) -> Option<String> {
     let manifests = cache.run.manifests.borrow();
     let directory = &real_path::absolute(manifests.running.last()?.world.directory(), host);
-    let written = common.node("source")?.text()?;
-    let is_relative = if written.starts_with(['{', '$']) {
-        folder::is_in(source, directory)
-    } else {
-        !written.starts_with(['/', '~']) && !has_scheme(written)
-    };
     let above = path::highest(directory, &path::relative(directory, source));
-    is_relative.then(|| path::clean(above.as_deref().unwrap_or(directory)))
+    is_of_site(common, source, directory)
+        .then(|| path::clean(above.as_deref().unwrap_or(directory)))
+}
+
+/// Whether the located `source` of a resource travels with its manifest, which is in `directory`.
+pub(crate) fn is_of_site(common: &Common, source: &str, directory: &str) -> bool {
+    match common.node("source").and_then(Node::text) {
+        Some(written) if written.starts_with(['{', '$']) => {
+            !path::is_absolute(source) || folder::is_in(source, directory)
+        }
+        Some(written) => !written.starts_with(['/', '~']) && !has_scheme(written),
+        None => false,
+    }
 }

@@ -258,13 +258,31 @@ impl Things {
         self.marks_mut(key, marks);
     }
 
-    /// Sets the ending of each thing of the current resource.
-    pub(crate) fn set_endings(&mut self, ending: &dyn Fn(Noun) -> Ending) {
+    /// Sets the ending of each thing of the current resource. `ending` gets its noun and its key.
+    pub(crate) fn set_endings(&mut self, ending: &dyn Fn(Noun, &str) -> Ending) {
         let current = self.resources.len().saturating_sub(1);
         let own = self.list.iter_mut().rev();
         for thing in own.take_while(|thing| thing.resource == current) {
-            thing.ending = ending(thing.noun);
+            let is_directory = |marks: &Marks| marks.has(Mark::Directory);
+            thing.ending = match ending(thing.noun, &thing.key) {
+                // The directories of a copy stay without a word when its files go.
+                Ending::Retired | Ending::Adopted
+                    if self.marks.get(&thing.key).is_some_and(is_directory) =>
+                {
+                    Ending::Kept
+                }
+                ending => ending,
+            };
         }
+    }
+
+    /// The paths that resources name.
+    pub(crate) fn named_paths(&self) -> impl Iterator<Item = &str> {
+        let named = self
+            .marks
+            .iter()
+            .filter(|(_, marks)| marks.has(Mark::Named));
+        named.map(|(key, _)| &**key).filter(|key| is_path(key))
     }
 
     /// The keys of the things, in their order.

@@ -12,7 +12,7 @@ use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, properties};
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire, Site, Verdict,
+    Collector, Declaration, Dropped, Entry, Finder, Found, NEVER, Ownership, Retire, Site, Verdict,
 };
 use crate::resource::system::accounts::{Action, File, Rules, Tables, check_name};
 use crate::resource::system::manifests::Manifests;
@@ -270,10 +270,10 @@ impl Interaction for Group {
 
 /// The group itself always stays, so that its number does. `user` retires the memberships.
 impl Retire for Group {
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         let name = &*to.common().name;
         if self.ensure == Ensure::Present {
-            to.add(Listed::new(Self::NAME, name, &[], Claim::Never));
+            to.add(Declaration::new(Self::NAME, name, &[], Ownership::Never));
             (self.members.iter()).for_each(|user| to.add_membership(user, name));
         }
     }

@@ -12,7 +12,7 @@ use crate::resource::interaction::Interaction;
 use crate::resource::property::read::Block;
 use crate::resource::property::{Ensure, Path, properties};
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, Site, digest,
+    Collector, Declaration, Dropped, Entry, Finder, Found, Ownership, Retire, Site, digest,
 };
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::owner::Inherited;
@@ -312,13 +312,15 @@ impl Interaction for Link {
 }
 
 impl Retire for Link {
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         let path = &*path_key(&to.common().name);
         if self.ensure == Ensure::Present {
-            to.add(Listed {
+            let target = self.target.as_deref().unwrap_or_default();
+            to.add(Declaration {
                 origin: to.origin(|finder| matches!(finder.host.stat(path), Ok(None))),
-                is_secret: self.target.as_deref().is_some_and(|it| to.has_secret(it)),
-                ..Listed::new(Self::NAME, path, &[], Claim::IfCreated)
+                content: to.content(target.as_bytes()),
+                is_secret: to.has_secret(target),
+                ..Declaration::new(Self::NAME, path, &[], Ownership::IfCreated)
             });
         }
     }

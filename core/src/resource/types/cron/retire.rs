@@ -11,20 +11,18 @@ use crate::error::Result;
 use crate::resource::programs::cron::FOLDER;
 use crate::resource::property::Ensure;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, Site, digest,
+    Collector, Content, Declaration, Dropped, Entry, Finder, Found, Ownership, Retire, Site, digest,
 };
 use crate::resource::things::key;
 use crate::resource::{Planned, Resource};
 
 impl Retire for Cron {
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         if self.ensure == Ensure::Present {
-            to.add(Listed::new(
-                Self::NAME,
-                &to.common().name,
-                &[],
-                Claim::Always,
-            ));
+            to.add(Declaration {
+                content: Content::OnMachine,
+                ..Declaration::new(Self::NAME, &to.common().name, &[], Ownership::Always)
+            });
         }
     }
 

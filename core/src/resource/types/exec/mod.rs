@@ -18,8 +18,8 @@ use crate::resource::property::{
 };
 use crate::resource::things::{Detail, Things, path_key};
 use crate::resource::{
-    Common, Context, Deltas, Details, Done, Doubt, Provider, ProviderInfo, Resource, Undo, Writes,
-    member,
+    Common, Context, Deltas, Details, Done, Doubt, Planned, Provider, ProviderInfo, Resource, Undo,
+    Writes, member,
 };
 use crate::text::shell::MISUNDERSTOOD;
 use crate::text::{operators, path};
@@ -215,6 +215,14 @@ impl Provider for &'static dyn Shell {
             needs: self.needs(),
             home: &[],
         }
+    }
+}
+
+impl Planned {
+    /// Whether a change of another resource can refresh this one. A command with `refreshonly`
+    /// counts without `subscribe`, since all that it has followed may have been retired.
+    pub(crate) fn awaits_refresh(&self) -> bool {
+        !self.common.subscribe.is_empty() || self.own::<Exec>().is_some_and(|exec| exec.refreshonly)
     }
 }
 

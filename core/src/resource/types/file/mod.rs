@@ -81,7 +81,7 @@ use crate::resource::system::validate::Validate;
 pub(crate) use decide::{Action, Change};
 pub(crate) use source::Source;
 pub(crate) use state::State;
-pub(crate) use tree::list_source;
+pub(crate) use tree::{CopySource, SourceGap, list_source};
 pub(crate) use values::Values;
 
 properties! {
@@ -243,6 +243,8 @@ properties! {
     }
     /// What the content is made of, if `mode` is not given.
     derived privacy: Privacy = Privacy::default();
+    /// Whether the source of a copy travels with the manifest.
+    derived is_of_site: bool = false;
 }
 
 keywords! {
@@ -302,6 +304,8 @@ impl Resource for File {
     }
 
     fn render(&mut self, common: &Common, env: &Env<'_>) -> Result<()> {
+        let is_of_site = |source| ignored::is_of_site(common, source, env.world().directory());
+        self.is_of_site = self.copied_directory().is_some_and(is_of_site);
         self.excuse_unwritten(common, env);
         settings::check(self)?;
         self.check_copied(common, env)?;

@@ -1,64 +1,72 @@
 //! Records and retires the things of a `file`.
 //!
 //! The part of an entry is `content`, `block` with the marks, a format with the name of a setting,
-//! or `path` for whatever else always stays.
+//! or `path` for whatever else always stays. `tree` declares the files of a copy.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::shared::SharedFile;
-use super::{Ensure, File, Part, block, things};
+use super::{Ensure, File, Part, block, things, tree};
 use crate::error::Result;
-use crate::host::{FileKind, Stat};
+use crate::host::{FileKind, Host, Stat};
 use crate::resource::diff::LARGEST;
 use crate::resource::retire::{
-    BLOCK, CONTENT, Claim, DIGITS, Dropped, Entry, Finder, Found, Listed, Lister, NEVER, Retire,
-    Site, Verdict, digest,
+    BLOCK, CONTENT, Collector, Content, DIGITS, Declaration, Dropped, Entry, Finder, Found, NEVER,
+    Ownership, Retire, Site, Verdict, digest,
 };
 use crate::resource::system::{numbered, real_path};
 use crate::resource::things::{LINE, TEXT, Things, key};
-use crate::resource::{Planned, Resource};
+use crate::resource::{Common, Planned, Resource};
 use crate::text::lines;
 use crate::text::region::{self, Position, Region};
 
 impl Retire for File {
-    fn list(&self, to: &mut Lister<'_>) {
+    fn needs_evaluation(common: &Common) -> bool {
+        common.gives("recurse")
+    }
+
+    fn declare(&self, to: &mut Collector<'_>) {
+        if self.recorded_source().is_some() {
+            return tree::declare(self, to);
+        }
         if self.ensure == Ensure::Absent {
             return;
         }
         // The name of a resource is a clean path.
         let path = to.common().name.trim_end_matches('/');
-        let listed = |part, claim| Listed {
+        let declared = |part, ownership| Declaration {
             properties: if self.follow { &[FOLLOW] } else { &[] },
-            ..Listed::new(Self::NAME, path, part, claim)
+            ..Declaration::new(Self::NAME, path, part, ownership)
         };
-        let is_secret = self
-            .content
-            .as_ref()
-            .is_some_and(|it| to.may_have_secret(&it.0));
+        let text = self.content.as_ref().map(|content| &*content.0);
+        let is_secret = text.is_some_and(|text| to.may_have_secret(text));
         match self.into {
             None if self.ensure == Ensure::Present && self.manages_content() && self.replace => {
                 let is_missing = |finder: &Finder<'_>| {
                     let script = numbered::disabled(path, finder.cache, finder.host);
                     script.is_none() && matches!(stat(path, self.follow, finder), Ok(None))
                 };
-                to.add(Listed {
+                to.add(Declaration {
                     origin: to.origin(is_missing),
+                    content: self.whole_content(path, to),
                     is_secret,
-                    ..listed(&[CONTENT], Claim::IfCreated)
+                    ..declared(&[CONTENT], Ownership::IfCreated)
                 });
             }
-            None => to.add(listed(&["path"], Claim::Never)),
+            None => to.add(declared(&["path"], Ownership::Never)),
             Some(Part::Block) => {
                 let Region { id, comment, .. } = block::region_of(self, to.common());
                 if self.replace {
-                    to.add(Listed {
+                    let inside = [text.unwrap_or_default().trim_end_matches('\n'), "\n"].concat();
+                    to.add(Declaration {
+                        content: to.content(inside.as_bytes()),
                         is_secret,
-                        ..listed(&[BLOCK, comment, id], Claim::Always)
+                        ..declared(&[BLOCK, comment, id], Ownership::Always)
                     });
                 } else {
-                    to.add(listed(&[SEED, comment, id], Claim::Never));
+                    to.add(declared(&[SEED, comment, id], Ownership::Never));
                 }
             }
             Some(Part::Ini | Part::Json | Part::Words) => {
@@ -66,7 +74,7 @@ impl Retire for File {
                 things::list(self, to.common(), None, &mut settings);
                 for setting in settings.keys() {
                     let part: Vec<&str> = setting.split('\0').skip(1).collect();
-                    to.add(Listed::new(Self::NAME, path, &part, Claim::Never));
+                    to.add(Declaration::new(Self::NAME, path, &part, Ownership::Never));
                 }
             }
         }
@@ -74,11 +82,19 @@ impl Retire for File {
 
     fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
         let path = &*entry.name;
-        if stat(&place_of(entry, finder), follows(entry), finder)?.is_none() {
+        let place = place_of(entry, finder);
+        if stat(&place, follows(entry), finder)?.is_none() {
             return Ok(None);
         }
         let found = match entry.word(0) {
-            CONTENT | "path" => Some(Found::at(path, finder)),
+            CONTENT | "path" => {
+                let mut found = Found::at(path, finder);
+                // The site may now ship a script under its disabled name.
+                found
+                    .keys
+                    .extend(numbered::enabled_path(&place).map(|_| place.into()));
+                Some(found)
+            }
             BLOCK | SEED => Self::digest(entry, finder)?
                 .map(|_| Found::part(&key(&[path, BLOCK, entry.word(1), entry.word(2)]), finder)),
             _ => Some(Found::with([key(&[path, &entry.part.join("\0")])]).within(path)),
@@ -149,6 +165,20 @@ impl Retire for File {
     }
 }
 
+impl File {
+    /// How the digest of the whole file at `path` is verified.
+    fn whole_content(&self, path: &str, to: &Collector<'_>) -> Content<'_> {
+        let is_small = |host: &dyn Host| matches!(host.stat(path), Ok(Some(found)) if found.size <= LARGEST_VERIFIED);
+        match &self.content {
+            // The symlink may now lead to somebody else's file with the same content.
+            _ if self.follow => Content::Unverified,
+            Some(content) => to.content(content.0.as_bytes()),
+            None if to.host().is_some_and(is_small) => Content::OnMachine,
+            None => Content::Unverified,
+        }
+    }
+}
+
 /// The content of an entry with a secret, if a diff would show it. The run may no longer know the
 /// secret itself.
 fn secret_content(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
@@ -201,6 +231,8 @@ fn stat(path: &str, follows: bool, finder: &Finder<'_>) -> Result<Option<Stat>> 
     finder.host.stat(path)
 }
 
+/// The largest file with a `source` that is hashed in a run without changes, in bytes.
+const LARGEST_VERIFIED: u64 = 64 << 10;
 /// A block with `replace: false`.
 const SEED: &str = "seed";
 const FOLLOW: (&str, &str) = ("follow", "true");

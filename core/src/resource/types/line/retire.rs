@@ -9,38 +9,40 @@ use super::{Ensure, Line};
 use crate::error::Result;
 use crate::render::has_expression;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Origin, Retire, Site, Verdict, digest,
+    Collector, Declaration, Dropped, Entry, Finder, Found, Origin, Ownership, Retire, Site,
+    Verdict, digest,
 };
 use crate::resource::system::text_file::TextFile;
 use crate::resource::things::{Detail, LINE, PATTERN, TEXT, key, path_key};
-use crate::resource::{Context, Planned, Resource};
+use crate::resource::{Common, Context, Planned, Resource};
 use crate::text::lines;
 
 impl Retire for Line {
-    const NAMES_BY_TEMPLATES: bool = true;
+    fn needs_evaluation(_: &Common) -> bool {
+        true
+    }
 
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         let (Ensure::Present, Some(text)) = (self.ensure, &self.line) else {
             return;
         };
         let (text, file) = (&*text.0, self.path.as_deref().unwrap_or(&to.common().name));
-        let (form, text, claim) = match &self.pattern {
+        let (form, text, ownership) = match &self.pattern {
             Some(pattern) if self.backrefs == Some(true) => {
-                (PATTERN, pattern.0.source(), Claim::Never)
+                (PATTERN, pattern.0.source(), Ownership::Never)
             }
             _ if to.detail != Detail::All && !matches!(has_expression(text), Ok(false)) => return,
-            _ => (TEXT, text, Claim::IfCreated),
+            _ => (TEXT, text, Ownership::IfCreated),
         };
-        let origin = to.before.and_then(|finder| self.origin(to, finder));
-        to.add(Listed {
-            origin: origin.unwrap_or(Origin::Found),
+        let origin = to.before().and_then(|finder| self.origin(to, finder));
+        to.add(Declaration {
+            origin: origin.unwrap_or(Origin::Existing),
             is_secret: self.privacy.is_secret || to.has_secret(text),
-            is_by_digest: true,
-            ..Listed::new(
+            ..Declaration::new(
                 Self::NAME,
                 &path_key(file),
                 &[form, &digest(text.as_bytes())],
-                claim,
+                ownership,
             )
         });
     }
@@ -92,7 +94,7 @@ impl Retire for Line {
 
 impl Line {
     /// Whether the coming change adds the line, or replaces one other line.
-    fn origin(&self, to: &Lister<'_>, finder: &Finder<'_>) -> Option<Origin> {
+    fn origin(&self, to: &Collector<'_>, finder: &Finder<'_>) -> Option<Origin> {
         let cx = Context::after_run(to.common(), finder.cache);
         let Some(file) = self.lines(&cx, finder.host).ok()? else {
             return Some(Origin::Created);

@@ -102,6 +102,7 @@ pub(super) fn decide(wanted: &Service, seen: &State, options: StepOptions) -> Op
         seen.runs.answer
     };
     let run = match verb(wanted, runs, options.refresh) {
+        run if wanted.only_reloads => run.filter(|verb| *verb == Verb::Reload),
         Some(Verb::Reload) if seen.needs_restart => Some(Verb::Restart),
         run => run,
     };

@@ -15,6 +15,7 @@ pub(crate) fn capture(name: &str, host: &dyn Host, answer: &mut Answer<'_>) -> R
         mask: None,
         has_status: None,
         on_change: OnChange::Restart,
+        only_reloads: false,
     };
     let init = choose(inits::INITS, None, host)?;
     let seen = state::observe(&unmanaged, name, init, Reported::default(), host)?;

@@ -176,6 +176,8 @@ properties! {
         /// what a change in `subscribe` does to the running service
         on_change: OnChange = OnChange::Restart,
     }
+    /// Whether a refresh must not restart the service, since the site has dropped it.
+    derived only_reloads: bool = false;
 }
 
 keywords! {

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::all::Reported;
@@ -12,7 +13,8 @@ use super::{Ensure, OnChange, Service, State, state};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, SUBSCRIBER, Site, Verdict,
+    Collector, Declaration, Dropped, Entry, Finder, Found, Ownership, Retire, SUBSCRIBER, Site,
+    Verdict,
 };
 use crate::resource::system::numbered;
 use crate::resource::things::key;
@@ -21,7 +23,7 @@ use crate::resource::{Planned, Reference, Resource, access, provider};
 impl Retire for Service {
     const IS_OBSERVED_FIRST: bool = true;
 
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         let common = to.common();
         let (name, provider) = (common.name.trim_end_matches(".service"), &common.provider);
         let has_status = self
@@ -30,25 +32,35 @@ impl Retire for Service {
         let mut properties = Vec::from_iter(has_status.map(|word| ("has_status", word)));
         properties.extend(provider.as_deref().map(|provider| ("provider", provider)));
         let is_on = self.ensure == Some(Ensure::Running) || self.enable == Some(true);
-        let claim = match access::of_service(name) {
-            _ if !is_on => Claim::Unchanged,
-            0 => Claim::IfCreated,
-            _ => Claim::Never,
+        let ownership = match access::of_service(name) {
+            _ if !is_on => Ownership::Unchanged,
+            0 => Ownership::IfCreated,
+            _ => Ownership::Never,
         };
         let is_missing = |finder: &Finder<'_>| {
             let observe = || observe(name, provider.as_deref(), self.has_status, finder.host);
-            claim == Claim::IfCreated && observe().is_ok_and(|seen| is_gone(&seen))
+            ownership == Ownership::IfCreated && observe().is_ok_and(|seen| is_gone(&seen))
         };
-        to.add(Listed {
+        to.add(Declaration {
             properties: &properties,
             origin: to.origin(is_missing),
-            ..Listed::new(Self::NAME, name, &[], claim)
+            ..Declaration::new(Self::NAME, name, &[], ownership)
         });
         if self.mask == Some(true) {
-            to.add(Listed::new(Self::NAME, name, &[MASK], Claim::Never));
+            to.add(Declaration::new(
+                Self::NAME,
+                name,
+                &[MASK],
+                Ownership::Never,
+            ));
         }
-        let is_server = access::has_server(access::of_service(name));
-        if is_server && !common.subscribe.is_empty() && self.ensure != Some(Ensure::Stopped) {
+        // A restart without its file may cut a device off, and so may a reload of its uplink. An
+        // instance may have only that one file.
+        let is_refreshed = match access::of_service(name) {
+            0 => self.on_change == OnChange::Reload && !name.contains('@'),
+            programs => access::has_server(programs),
+        };
+        if is_refreshed && !common.subscribe.is_empty() && self.ensure != Some(Ensure::Stopped) {
             // With these properties, a service that runs is refreshed, and nothing else happens.
             properties.push(("ensure", "unmanaged"));
             properties
@@ -65,9 +77,9 @@ impl Retire for Service {
                     .map(Reference::as_str)
                     .filter(is_stored),
             );
-            to.add(Listed {
+            to.add(Declaration {
                 properties: &properties,
-                ..Listed::new(Self::NAME, name, &part, Claim::Never)
+                ..Declaration::new(Self::NAME, name, &part, Ownership::Never)
             });
         }
     }
@@ -75,7 +87,16 @@ impl Retire for Service {
     fn find(entry: &Entry, finder: &Finder<'_>) -> Result<Option<Found>> {
         let seen = observe_entry(entry, finder.host)?;
         let is_there = !is_gone(&seen) && (entry.word(0) != MASK || seen.is_masked());
+        let is_in_use =
+            entry.part.is_empty() && (seen.runs.answer == Answer::Yes || seen.is_enabled());
+        let programs = if is_in_use {
+            access::of_service(&entry.name)
+        } else {
+            0
+        };
         Ok(is_there.then(|| Found {
+            // A firewall's service keeps no rule, or the port of a dropped role would stay open.
+            configures: access::networks(programs),
             needs: definitions(&entry.name, seen.init, finder.host),
             ..Found::with([key(&[Self::NAME, &entry.name])])
         }))
@@ -125,6 +146,23 @@ impl Retire for Service {
     }
 }
 
+impl Service {
+    /// The resource that only refreshes the dropped service of a subscriber's entry.
+    ///
+    /// # Errors
+    /// When the entry does not describe a valid resource.
+    pub(crate) fn refresh_of(entry: &Entry, host: &dyn Host) -> Result<Planned> {
+        let id = entry.id();
+        let name = id.split_once('#').unwrap_or_default().1;
+        let mut resource = entry.retirement(&[("name", name.into())], host)?;
+        if let Some(mut service) = resource.own::<Self>().cloned() {
+            service.only_reloads = access::of_service(name) == 0;
+            resource.own = Arc::new(service);
+        }
+        Ok(resource)
+    }
+}
+
 fn observe_entry(entry: &Entry, host: &dyn Host) -> Result<State> {
     let has_status = entry.property("has_status").map(|word| word == "true");
     observe(&entry.name, entry.property("provider"), has_status, host)
@@ -143,6 +181,7 @@ fn observe(
         mask: None,
         has_status,
         on_change: OnChange::Restart,
+        only_reloads: false,
     };
     let init = provider::choose(INITS, provider, host)?;
     state::observe(&stopped, name, init, Reported::default(), host)

@@ -7,7 +7,7 @@ use super::file::Parameters;
 use crate::error::Result;
 use crate::resource::property::Ensure;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Retire, Site, Verdict,
+    Collector, Declaration, Dropped, Entry, Finder, Found, Ownership, Retire, Site, Verdict,
 };
 use crate::resource::system::text_file::TextFile;
 use crate::resource::things::{key, path_key};
@@ -15,13 +15,18 @@ use crate::resource::{Planned, Resource};
 use crate::text::kernel_parameter;
 
 impl Retire for Sysctl {
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         let name = &*to.common().name;
         if self.ensure != Ensure::Present {
             return;
         }
         if !self.persist {
-            return to.add(Listed::new(Self::NAME, name, &[LIVE], Claim::Never));
+            return to.add(Declaration::new(
+                Self::NAME,
+                name,
+                &[LIVE],
+                Ownership::Never,
+            ));
         }
         // `absent` also removes the line from the file that is read last.
         let is_missing = |finder: &Finder<'_>| {
@@ -29,13 +34,13 @@ impl Retire for Sysctl {
             let layout = finder.cache.layout(finder.host);
             lacks(&self.file) && layout.is_ok_and(|layout| lacks(layout.last_parameters))
         };
-        to.add(Listed {
+        to.add(Declaration {
             origin: to.origin(is_missing),
-            ..Listed::new(
+            ..Declaration::new(
                 Self::NAME,
                 name,
                 &["line", &path_key(&self.file)],
-                Claim::IfCreated,
+                Ownership::IfCreated,
             )
         });
     }

@@ -13,17 +13,20 @@ use super::things::{of_kind, section_key};
 use super::{Ensure, Uci};
 use crate::error::Result;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, Listed, Lister, Origin, Retire, Site, Verdict, digest,
+    Collector, Declaration, Dropped, Entry, Finder, Found, Origin, Ownership, Retire, Site,
+    Verdict, digest,
 };
 use crate::resource::system::uci::{self, Config, Section, Selector, UciFile, Wanted};
 use crate::resource::things::key;
-use crate::resource::{Planned, Resource};
+use crate::resource::{Common, Planned, Resource, access};
 use crate::value::{NameSet, Value};
 
 impl Retire for Uci {
-    const NAMES_BY_TEMPLATES: bool = true;
+    fn needs_evaluation(_: &Common) -> bool {
+        true
+    }
 
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         let Some(path) = Path::parse(&to.common().name) else {
             return;
         };
@@ -32,25 +35,25 @@ impl Retire for Uci {
             return;
         };
         let name = &*format!("{}.{}", path.file, path.section);
-        let config = to.before.and_then(|finder| read(&path, finder).ok());
+        let config = to.before().and_then(|finder| read(&path, finder).ok());
         let section = config.as_ref().and_then(|it| it.find(path.section));
         let created_unless = |is_there: bool| match config {
             Some(_) if !is_there => Origin::Created,
-            _ => Origin::Found,
+            _ => Origin::Existing,
         };
-        let claim = kind.map_or(Claim::Unchanged, |_| Claim::IfCreated);
-        to.add(Listed {
+        let ownership = kind.map_or(Ownership::Unchanged, |_| Ownership::IfCreated);
+        to.add(Declaration {
             origin: match (&config, section) {
                 (Some(config), Some(_)) => Origin::Edits(content(&path, config)),
                 _ => created_unless(kind.is_none()),
             },
-            ..Listed::new(Self::NAME, name, &[SECTION], claim)
+            ..Declaration::new(Self::NAME, name, &[SECTION], ownership)
         });
         let conditions = path.section.conditions();
         let of_option = match path.section {
-            Selector::Numbered(..) => Claim::Never,
+            Selector::Numbered(..) => Ownership::Never,
             Selector::Named(_) | Selector::ByOption(..) | Selector::ByOptions(..) => {
-                Claim::IfCreated
+                Ownership::IfCreated
             }
         };
         for (option, setting) in options.iter().filter(|_| self.ensure == Ensure::Present) {
@@ -60,20 +63,19 @@ impl Retire for Uci {
                 let old: NameSet = old.iter().map(|value| (**value).into()).collect();
                 for value in &self.values {
                     let part = [VALUE, option, &digest(value.as_bytes())];
-                    to.add(Listed {
+                    to.add(Declaration {
                         origin: created_unless(old.contains(value)),
                         is_secret: to.has_secret(value),
-                        is_by_digest: true,
-                        ..Listed::new(Self::NAME, name, &part, Claim::IfCreated)
+                        ..Declaration::new(Self::NAME, name, &part, Ownership::IfCreated)
                     });
                 }
             } else if !setting.statements().is_empty()
                 // Without such an option, the name would no longer find the section.
                 && !conditions.iter().any(|(key, _)| key == option)
             {
-                to.add(Listed {
+                to.add(Declaration {
                     origin: created_unless(!old.is_empty()),
-                    ..Listed::new(Self::NAME, name, &[OPTION, option], of_option)
+                    ..Declaration::new(Self::NAME, name, &[OPTION, option], of_option)
                 });
             }
         }
@@ -107,8 +109,20 @@ impl Retire for Uci {
         if entry.word(0) == SECTION {
             keys.push(key(&[&of_kind(path.file, &section.kind), ""]));
         }
+        // An option may name a device, a VLAN or an interface of another section.
+        let is_network = path.file == "network";
+        let is_link = is_network && entry.word(0) == SECTION && LINKS.contains(&&*section.kind);
+        let network_if = |holds| {
+            if holds {
+                access::of_file(&uci::path(path.file))
+            } else {
+                0
+            }
+        };
         Ok(Some(Found {
             texts,
+            configures: network_if(is_link || (is_network && entry.word(0) == OPTION)),
+            serves: network_if(is_link),
             ..Found::with(keys).within(&holder)
         }))
     }
@@ -176,6 +190,8 @@ fn content(path: &Path<'_>, config: &Config) -> Option<String> {
     (!lines.is_empty()).then(|| digest(lines.join("\n").as_bytes()))
 }
 
+/// The types of the sections in /etc/config/network that other sections build on.
+const LINKS: [&str; 4] = ["device", "bridge-vlan", "switch_vlan", "interface"];
 const SECTION: &str = "section";
 const OPTION: &str = "option";
 const VALUE: &str = "value";

@@ -15,8 +15,8 @@ use super::{Ensure, State, User};
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::retire::{
-    Claim, Dropped, Entry, Finder, Found, HIDDEN, Listed, Lister, NOT_OWN, Origin, Retire, Site,
-    Verdict, digest,
+    Collector, Declaration, Dropped, Entry, Finder, Found, HIDDEN, NOT_OWN, Origin, Ownership,
+    Retire, Site, Verdict, digest,
 };
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::things::{LINE, TEXT, Things, key};
@@ -38,33 +38,35 @@ pub(crate) struct Retirement {
 impl Retire for User {
     const JOINS: bool = true;
 
-    fn list(&self, to: &mut Lister<'_>) {
+    fn declare(&self, to: &mut Collector<'_>) {
         if self.ensure == Ensure::Absent {
             return;
         }
         let name = &*to.common().name;
         let stored = &*to.account(name);
-        let origin = to.before.and_then(|finder| {
+        let origin = to.before().and_then(|finder| {
             let number = number_of(name, &Tables::read(finder.cache, finder.host).ok()?);
             Some(number.map_or(Origin::Created, |it| Origin::Edits(Some(it))))
         });
-        let claim = match name {
-            "root" => Claim::Never,
-            _ => Claim::IfCreated,
+        let ownership = match name {
+            "root" => Ownership::Never,
+            _ => Ownership::IfCreated,
         };
-        to.add(Listed {
-            origin: origin.unwrap_or(Origin::Found),
+        to.add(Declaration {
+            origin: origin.unwrap_or(Origin::Existing),
             is_secret: stored != name,
-            ..Listed::new(Self::NAME, stored, &[ACCOUNT], claim)
+            ..Declaration::new(Self::NAME, stored, &[ACCOUNT], ownership)
         });
-        let tables = (to.before).and_then(|finder| Tables::read(finder.cache, finder.host).ok());
+        let tables = to
+            .before()
+            .and_then(|finder| Tables::read(finder.cache, finder.host).ok());
         let home = tables
             .as_ref()
             .and_then(|it| it.entry(File::Passwd, name)?.home());
         if let Some(old) = home.filter(|old| self.home.as_deref().is_some_and(|new| new != *old)) {
-            to.add(Listed {
-                origin: Origin::Left,
-                ..Listed::new(LEFT, stored, &[HOME, old], Claim::Always)
+            to.add(Declaration {
+                origin: Origin::Leftover,
+                ..Declaration::new(LEFT, stored, &[HOME, old], Ownership::Always)
             });
         }
         for group in &self.groups {
@@ -72,10 +74,9 @@ impl Retire for User {
         }
         for public in self.key_lines().filter_map(Key::parse) {
             let part = [KEY, &digest(public.encoded.as_bytes())];
-            to.add(Listed {
+            to.add(Declaration {
                 is_secret: stored != name,
-                is_by_digest: true,
-                ..Listed::new(Self::NAME, stored, &part, Claim::Always)
+                ..Declaration::new(Self::NAME, stored, &part, Ownership::Always)
             });
         }
     }

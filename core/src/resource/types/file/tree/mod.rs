@@ -6,11 +6,13 @@
 //! - `owners` finds the paths that belong to a later resource.
 //! - `report` lists the changes for the event and for `--diff`.
 //! - `write` makes the changes, and verifies them.
+//! - `retire` records the files, so that they go when the source drops them.
 
 mod compare;
 mod modes;
 mod owners;
 mod report;
+mod retire;
 mod surplus;
 mod write;
 
@@ -22,6 +24,8 @@ use alloc::vec::Vec;
 pub(super) use self::compare::{Target, compare, require_sound};
 pub(super) use self::modes::{is_system, mode_of_copy, mode_of_new_top};
 pub(super) use self::report::{difference, list_paths};
+pub(super) use self::retire::declare;
+pub(crate) use self::retire::{CopySource, SourceGap};
 pub(super) use self::write::{are_made, write};
 use super::{File, Source};
 use crate::error::Result;

@@ -12,14 +12,24 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Retiring, record};
+use super::inventory::Inventory;
+use super::record;
 use crate::engine::{Run, Session};
 use crate::host::Files;
 use crate::need;
-use crate::resource::retire::start_of_lines;
+use crate::resource::retire::{Entry, start_of_lines};
 use crate::roster::is_of_mesh;
 use crate::span::Source;
-use crate::value::NameSet;
+use crate::value::{Map, NameSet};
+
+/// The facts and variables of a run.
+#[derive(Debug)]
+pub(super) struct Inputs {
+    /// The facts that the last run had, and this one lacks.
+    vanished: Vec<Entry>,
+    /// The run's `Environ`, which knows the variables that were read.
+    environ: Map,
+}
 
 /// Whether a top manifest may have the key `retire`, or is that of a mesh. Only then does a run need
 /// [`recorded_facts`] and [`recorded_variables`].
@@ -51,23 +61,28 @@ impl Session {
     }
 }
 
-impl Retiring {
-    /// Notes which of the recorded facts have vanished.
-    pub(super) fn find_vanished_facts(&mut self, session: &Session) {
+impl Inputs {
+    /// Finds the recorded facts that have vanished.
+    pub(super) fn begin(inventory: &Inventory, run: &Run, session: &Session) -> Self {
+        let mut vanished = Vec::new();
         if let Some(own) = session.own_facts.get() {
-            self.vanished = self.entries_of(KIND);
-            self.vanished.retain(|entry| !own.contains(&entry.name));
+            vanished = inventory.entries_of(KIND);
+            vanished.retain(|entry| !own.contains(&entry.name));
+        }
+        Self {
+            vanished,
+            environ: run.environ.clone(),
         }
     }
 
     /// Records the facts and variables of this run. A mesh without blocks needs no record.
-    pub(super) fn record_facts(&mut self, session: &Session) {
+    pub(super) fn record(&self, inventory: &mut Inventory, session: &Session) {
         if let Some(own) = session.own_facts.get()
-            && (self.reach.key.is_some() || self.has_blocks_of(self.reach.site()))
+            && (inventory.scope.key.is_some() || inventory.has_blocks_of(inventory.scope.site()))
         {
-            own.iter().for_each(|name| self.claim(KIND, name));
+            own.iter().for_each(|name| inventory.add(KIND, name));
             for name in self.variables_read(true) {
-                self.claim(VARIABLE, &name);
+                inventory.add(VARIABLE, &name);
             }
         }
     }
@@ -82,24 +97,24 @@ impl Retiring {
     }
 
     /// The variables that the site has had before, and that this run has tried to read in vain.
-    pub(super) fn missing_variables(&self) -> Vec<String> {
+    pub(super) fn missing_variables(&self, inventory: &Inventory) -> Vec<String> {
         let mut names = self.variables_read(false);
-        let had = self.entries_of(VARIABLE);
+        let had = inventory.entries_of(VARIABLE);
         names.retain(|name| had.iter().any(|entry| entry.name == *name));
         names
     }
 
     /// Notes that the things of this run do not depend on the missing variables.
-    pub(super) fn record_missing_variables(&mut self) {
-        for name in self.missing_variables() {
-            for slot in 0..self.record.len() {
-                let known = self.record.slot(slot);
-                if (known.is_named || known.is_foreseen)
-                    && let Some(mut entry) = self.record.entry(slot)
+    pub(super) fn record_missing_variables(&self, inventory: &mut Inventory) {
+        for name in self.missing_variables(inventory) {
+            for slot in 0..inventory.record.len() {
+                let known = inventory.record.slot(slot);
+                if (known.is_named || known.is_declared)
+                    && let Some(mut entry) = inventory.record.entry(slot)
                     && !entry.without.contains(&name)
                 {
                     entry.without.push(name.clone());
-                    self.record.put(&entry);
+                    inventory.record.put(&entry);
                 }
             }
         }
@@ -112,10 +127,10 @@ impl Retiring {
     }
 
     /// Forgets the facts that have vanished, unless the site still reads them.
-    pub(super) fn forget_unread_facts(&mut self, run: &Run) {
+    pub(super) fn forget_unread_facts(&mut self, run: &Run, inventory: &mut Inventory) {
         for entry in core::mem::take(&mut self.vanished) {
             if !was_read(&entry.name, run) {
-                self.release(entry);
+                inventory.release(entry);
             }
         }
     }
