@@ -18,7 +18,7 @@ use super::{Verdict, holds_for, real, tries_all};
 
 /// What happens to the second of three revisions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Story {
+pub(crate) enum Story {
     Applied,
     Skipped,
     Failed,

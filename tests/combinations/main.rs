@@ -10,6 +10,7 @@
 
 mod closed;
 mod commands;
+mod copies;
 #[path = "../support/dice.rs"]
 mod dice;
 mod effect;
@@ -20,6 +21,7 @@ mod laws;
 mod lockout;
 mod machine;
 mod memory;
+mod mode_table;
 mod output;
 mod overlays;
 mod planted;
@@ -39,6 +41,7 @@ mod site;
 #[allow(dead_code, unreachable_pub)]
 mod support;
 mod templates;
+mod tree;
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -157,8 +160,14 @@ fn a_tarball_a_repository_and_another_root_give_the_same_machine() {
 
 #[test]
 #[ignore = "needs root, mounts, netns, ip, tar"]
-fn a_tree_with_links_and_odd_modes_is_the_same_on_each_road() {
-    real::enter(|_| seeds(20).for_each(overlays::arrives_on_each_road));
+fn a_tree_with_links_and_odd_modes_follows_the_table_on_each_road() {
+    real::enter(|_| seeds(40).for_each(overlays::arrives_on_each_road));
+}
+
+#[test]
+#[ignore = "needs root, mounts, netns, ip, tar"]
+fn a_machine_follows_the_history_of_its_overlay() {
+    real::enter(|_| seeds(80).for_each(copies::follows_its_overlay));
 }
 
 #[test]

@@ -1,16 +1,18 @@
-//! The law that a copied tree is the same on each road.
+//! The law that a copied tree follows the table of modes on each road.
 //!
-//! A seed gives a tree with symlinks, hard links, odd names and odd modes. A local run copies it
-//! first. Each other road must give that copy, apart from the modes that `Road::arriving` changes as
-//! docs/reference/bundles.md describes.
+//! A seed gives a checkout under some umask, with symlinks, hard links, odd names and odd modes, and
+//! a machine that has some of its paths. Besides the table, no road may show a private file to other
+//! users, close what its source does not close, or report other paths than it has changed.
 
-use std::collections::BTreeMap;
-use std::fs::{self, Permissions};
-use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
+use std::collections::BTreeSet;
+use std::fs;
+use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::{Path, PathBuf};
 
 use super::dice::Dice;
-use super::real::{ccm, command, printed, to_this_machine};
+use super::mode_table::{Checkout, is_readable};
+use super::real::{ccm, command, events, printed, to_this_machine};
+use super::tree::{self, Found, Tree, set_mode};
 
 const MANIFEST: &str = "ccm: {resources: [file: {name: /out, ensure: directory, recurse: true, \
                         source: current}]}\n";
@@ -46,17 +48,14 @@ const FOLDER_MODES: [u32; 9] = [
     0o755, 0o700, 0o750, 0o775, 0o1777, 0o1770, 0o1700, 0o1733, 0o2755,
 ];
 
-#[derive(Clone, Debug, PartialEq)]
-enum Found {
-    File(u32, Vec<u8>),
-    Folder(u32),
-    Link(PathBuf),
-}
-
-type Tree = BTreeMap<PathBuf, Found>;
+const UMASKS: [u32; 4] = [0o002, 0o022, 0o027, 0o077];
+/// The modes of the paths that the machine has before.
+const OLD_FILE_MODES: [u32; 5] = [0o644, 0o755, 0o664, 0o640, 0o600];
+const OLD_FOLDER_MODES: [u32; 4] = [0o755, 0o775, 0o750, 0o700];
 
 #[derive(Clone, Copy, Debug)]
-enum Road {
+pub(crate) enum Road {
+    Local,
     Tarball,
     Bundle,
     Host,
@@ -76,24 +75,12 @@ impl Road {
                 let arguments = [&create[..], &["--key", "/tmp/key"]].concat();
                 ("ccm", arguments, vec!["/tmp/site.ccm", "--key", "/tmp/pub"])
             }
+            Self::Local => return vec![manifest],
             Self::Host => return [&[manifest][..], &to_this_machine()].concat(),
         };
         let output = command(program, &arguments).output().unwrap();
         assert!(output.status.success(), "{}", printed(&output));
         apply
-    }
-
-    /// What arrives of an entry of the local copy.
-    fn arriving(self, found: &Found) -> Found {
-        let is_private = |mode: u32| 0o644 & !mode != 0;
-        match (self, found.clone()) {
-            (_, link @ Found::Link(_)) | (Self::Host, link @ Found::File(..)) => link,
-            (Self::Host, Found::Folder(mode)) => Found::Folder(mode & 0o1777),
-            (_, Found::Folder(mode)) if mode & 0o1000 != 0 => Found::Folder(mode & 0o1777),
-            (_, Found::Folder(mode)) if is_private(mode) => Found::Folder(mode & 0o755),
-            (_, Found::Folder(_)) => Found::Folder(0o755),
-            (_, Found::File(mode, bytes)) => Found::File(mode & 0o755, bytes),
-        }
     }
 }
 
@@ -108,27 +95,96 @@ pub(crate) fn arrives_on_each_road(seed: u64) {
         );
         assert!(made.status.success(), "{}", printed(&made));
     }
-    generate(dice);
+    let checkout = generate(dice);
+    let old = machine_for(&checkout.tree, dice);
     // The second is sent without its folder.
     let manifest = dice.pick(&["manifest.yaml", "alone.yaml"]);
-    let local = copy(&[manifest], seed);
-    for road in [Road::Tarball, Road::Bundle, Road::Host] {
-        let wanted = local.iter();
-        let wanted = wanted.map(|(path, found)| (path.clone(), road.arriving(found)));
-        let found = copy(&road.pack(manifest, dice), seed);
-        assert_eq!(found, wanted.collect(), "seed {seed} by {road:?}");
+    for road in [Road::Local, Road::Tarball, Road::Bundle, Road::Host] {
+        let about = format!("seed {seed} by {road:?}, beside {:o}", checkout.usual);
+        let apply = ["apply", "--detailed-exitcodes", "--format", "json"];
+        let arguments = [&apply[..], &road.pack(manifest, dice)].concat();
+        tree::write("/out", &old);
+        let output = ccm(&arguments, "");
+        let (new, about) = (tree::read("/out"), format!("{about}: {}", printed(&output)));
+        let Ok(wanted) = checkout.by(road).copied_onto(&old) else {
+            assert_eq!(output.status.code(), Some(4), "{about}");
+            assert!(about.contains("would close /out/") && new == old, "{about}");
+            continue;
+        };
+        if let Some(path) = tree::differences(&new, &wanted).first() {
+            let mode = |tree: &Tree| tree.get(path).map(|found| format!("{:o}", found.mode()));
+            let [source, old, new, wanted] = [&checkout.tree, &old, &new, &wanted].map(mode);
+            panic!("{path:?} from {source:?} over {old:?} is {new:?}, not {wanted:?}: {about}");
+        }
+        keeps_its_readers(&checkout, &old, &new, &about);
+        assert_eq!(output.status.code(), Some(2), "{about}");
+        let reported = reported_paths(&String::from_utf8_lossy(&output.stdout));
+        assert_eq!(reported, tree::differences(&old, &new), "{about}");
+        assert_eq!(ccm(&arguments, "").status.code(), Some(0), "{about}");
     }
 }
 
+/// A copy shows no private file to other users, and hides only a file that its author has hidden.
+fn keeps_its_readers(checkout: &Checkout, old: &Tree, new: &Tree, about: &str) {
+    for path in checkout.tree.keys() {
+        let sources = || path.ancestors().filter_map(|above| checkout.tree.get(above));
+        let is_private = sources().any(|source| checkout.is_private(source.mode()));
+        let is_open = is_readable(path, &checkout.tree);
+        let is_leak = is_private && !is_open && is_readable(path, new);
+        assert!(!is_leak, "{path:?} is readable: {about}");
+        let is_sticky = sources().any(|source| source.mode() & 0o1000 != 0);
+        let is_closed = is_readable(path, old) && !is_readable(path, new);
+        assert!(!is_closed || (!is_open && (is_private || is_sticky)), "{path:?} is closed: {about}");
+    }
+}
+
+fn reported_paths(output: &str) -> BTreeSet<PathBuf> {
+    let events = events(output);
+    let differences = events[0]["differences"].as_array().unwrap().iter();
+    let paths = differences.filter_map(|change| change["what"].as_str()?.strip_prefix("/out/"));
+    paths.map(PathBuf::from).collect()
+}
+
+/// A machine that has about half of the files and folders of a source.
+fn machine_for(source: &Tree, dice: &mut Dice) -> Tree {
+    let mut old = Tree::new();
+    for (path, found) in source {
+        let is_in_new = |above: &Path| source.contains_key(above) && !old.contains_key(above);
+        let found = match found {
+            _ if dice.roll(2) == 0 || path.parent().is_some_and(is_in_new) => continue,
+            Found::File(_, bytes) => {
+                let bytes = if dice.roll(2) == 0 { bytes.clone() } else { b"old".into() };
+                Found::File(dice.pick(&OLD_FILE_MODES), bytes)
+            }
+            Found::Folder(_) => Found::Folder(dice.pick(&OLD_FOLDER_MODES)),
+            Found::Link(_) => continue,
+        };
+        old.insert(path.clone(), found);
+    }
+    old
+}
+
 /// Fills /site. The source `current` is a symlink to the tree.
-fn generate(dice: &mut Dice) {
+fn generate(dice: &mut Dice) -> Checkout {
+    let umask = dice.pick(&UMASKS);
     fs::remove_dir_all("/site").unwrap();
     fs::create_dir_all("/site/tree").unwrap();
     symlink("tree", "/site/current").unwrap();
+    for folder in ["/site", "/site/tree"] {
+        set_mode(folder.as_ref(), 0o777 & !umask);
+    }
+    // A closed manifest says nothing of the umask if its folder is open.
+    let manifest = if dice.roll(4) == 0 { 0o600 } else { 0o666 & !umask };
+    let usual = if umask & 0o004 == 0 { 0o666 & !umask } else { manifest };
     for name in ["/site/manifest.yaml", "/site/alone.yaml"] {
         fs::write(name, MANIFEST).unwrap();
-        set_mode(name.as_ref(), 0o644);
+        set_mode(name.as_ref(), manifest);
     }
+    // Every second path has the mode that git gives it.
+    let mode = |dice: &mut Dice, of_git: u32, odd: &[u32]| match dice.roll(2) {
+        0 => of_git & !umask,
+        _ => dice.pick(odd),
+    };
     let (mut folders, mut others) = (vec![PathBuf::from("/site/tree")], Vec::new());
     for _ in 0..30 {
         let path = folders[dice.roll(folders.len())].join(dice.pick(&NAMES));
@@ -140,7 +196,7 @@ fn generate(dice: &mut Dice) {
         match dice.roll(8) {
             0 | 1 => {
                 fs::create_dir(&path).unwrap();
-                set_mode(&path, dice.pick(&FOLDER_MODES));
+                set_mode(&path, mode(dice, 0o777, &FOLDER_MODES));
                 folders.push(path);
                 continue;
             }
@@ -152,51 +208,11 @@ fn generate(dice: &mut Dice) {
             }
             _ => {
                 fs::write(&path, "text".repeat(dice.roll(300))).unwrap();
-                set_mode(&path, dice.pick(&FILE_MODES));
+                set_mode(&path, mode(dice, 0o666, &FILE_MODES));
             }
         }
         others.extend(may_be_linked.then_some(path));
     }
-}
-
-fn set_mode(path: &Path, mode: u32) {
-    fs::set_permissions(path, Permissions::from_mode(mode)).unwrap();
-}
-
-/// Applies a site twice to an empty /out, and returns the copy.
-fn copy(arguments: &[&str], seed: u64) -> Tree {
-    if Path::new("/out").exists() {
-        fs::remove_dir_all("/out").unwrap();
-    }
-    for code in [2, 0] {
-        let output = ccm(
-            &[&["apply", "--detailed-exitcodes"], arguments].concat(),
-            "",
-        );
-        let printed = printed(&output);
-        assert_eq!(
-            output.status.code(),
-            Some(code),
-            "seed {seed}, {arguments:?}: {printed}"
-        );
-    }
-    let mut tree = Tree::new();
-    list("/out".as_ref(), &mut tree);
-    tree
-}
-
-fn list(folder: &Path, tree: &mut Tree) {
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        let meta = path.symlink_metadata().unwrap();
-        let found = if meta.is_symlink() {
-            Found::Link(fs::read_link(&path).unwrap())
-        } else if meta.is_dir() {
-            list(&path, tree);
-            Found::Folder(meta.mode() & 0o7777)
-        } else {
-            Found::File(meta.mode() & 0o7777, fs::read(&path).unwrap())
-        };
-        tree.insert(path, found);
-    }
+    let tree = tree::read("/site/tree");
+    Checkout { usual, tree }
 }

@@ -12,7 +12,8 @@ use crate::machine::Case;
 const KEY: &str =
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/// Pairs of resources. `!` is between two that disagree, and `=` between two that converge.
+/// Pairs of resources. `!` is between two that disagree, and `=` between two that converge. With `<`,
+/// they converge only in the order shown.
 const PAIRS: &str = r#"
 file /a present, content: a ! file /a present, content: b
 file /a present, content: a = file /a present, content: "{{ 'a' }}"
@@ -25,7 +26,7 @@ file /a present, owner: root = file /a present, owner: '0'
 file /a present, owner: root ! file /a present, owner: '1000'
 file /a present ! file /a absent
 file /d/a present, parents: true ! file /d absent, force: true
-file /d directory, source: other, recurse: true ! file /d/a present, content: b, parents: true
+file /d directory, source: other, recurse: true < file /d/a present, content: b, parents: true
 file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true
 file /d directory, source: other, recurse: true ! file /d/a absent
 file /d directory, source: other, recurse: true = file /d/a present, content: a, parents: true, mode: '0600'
@@ -34,7 +35,7 @@ file /d directory, source: other, recurse: true, owner: root ! file /d/a present
 file /d directory, source: other, recurse: true ! line /d/a absent, line: a
 file /d directory, source: other, recurse: true = file /d directory, source: other, recurse: true
 file /d directory, source: tree, recurse: true = file /d/spool directory, mode: '1777'
-file /d directory, source: tree, recurse: true ! file /d/spool directory, mode: '0777'
+file /d directory, source: tree, recurse: true = file /d/spool directory, mode: '0777'
 file /d directory, source: tree, recurse: true, mode: '0755' ! file /d/spool directory, mode: '1777'
 scaffold /d present, source: other ! line /d/a absent, line: a
 file /d/a present, content: b, parents: true ! scaffold /d absent, source: other
@@ -182,13 +183,13 @@ fn conflicts(text: &str, child: &str) -> Vec<String> {
 fn the_second_run_changes_something_only_if_both_resources_were_reported() {
     let mut wrong = Vec::new();
     for pair in PAIRS.lines().skip(1) {
-        let disagree = pair.contains(" ! ");
+        let sign = [" ! ", " < "].into_iter().find(|sign| pair.contains(sign));
         // A value can have ` = ` too, but no type follows it then.
         let is_middle = |(at, _): &(usize, &str)| pair[at + 3..].starts_with(char::is_lowercase);
-        let mut middles = pair.match_indices(if disagree { " ! " } else { " = " });
+        let mut middles = pair.match_indices(sign.unwrap_or(" = "));
         let (at, _) = middles.find(is_middle).unwrap();
         let (a, b) = (&pair[..at], &pair[at + 3..]);
-        for order in [[a, b], [b, a]] {
+        for (order, disagree) in [([a, b], sign == Some(" ! ")), ([b, a], sign.is_some())] {
             let (text, mut host) = (manifest(&order), system());
             let found = conflicts(&text, "");
             let names_both = |it: &String| it.contains("m.yaml:3:") && it.contains("m.yaml:4:");

@@ -137,7 +137,7 @@ const CASES: &[(&str, &str)] = &[
     ),
     (
         "file: {name: /opt, ensure: directory, source: /templates, recurse: true, purge: true}",
-        "update 1 path, remove 1 path",
+        "update 1 path, remove 1 path, create /opt/a, remove /opt/a.tgz",
     ),
     (
         "group: {name: wheel, gid: 11, members: [ann]}",

@@ -1,7 +1,7 @@
 # The source of a copied tree is closed to other users, and opened again. Then the copy gets a `mode`.
 # Right: the copy is closed too, and only `mode` opens it again. Neither gives a warning.
 . "$LIB/slips.sh"
-mkdir -p tree/sub && touch tree/{tool,key}
+mkdir -p tree/sub && touch tree/{tool,key,sub/note}
 echo '- file: [/srv/tree: {ensure: directory, source: tree, recurse: true}]' | manifest
 applies
 chmod 755 tree/tool && chmod 600 tree/key && chmod 700 tree/sub

@@ -3,7 +3,7 @@
 . "$LIB/copies.sh"
 manifest <<<'- file: [/srv/www: {ensure: directory, source: www, recurse: true, purge: true}]'
 fill_tree www 3 20 old; cp -a www /srv/www; listing /srv/www >before
-chmod -R go= www/d1; rm www/d2/*; fill_tree www/d3 1 20 new; ln -s d1 www/link
+chmod go= www/d1/*; rm www/d2/*; fill_tree www/d3 1 20 new; ln -s d1 www/link
 flushes 30 --undoable --info m.yaml
 diff <(listing www) <(listing /srv/www) || fail "wrong copy"
 [ "$(grep -c 'file written.*/srv/www' out.txt)" = 20 ] || fail "the log lacks files"

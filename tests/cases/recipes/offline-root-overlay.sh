@@ -1,11 +1,11 @@
 # The root overlay of docs/offline.md is shipped to a used machine.
-# Right: its file, its link and its sticky folder arrive, and nothing else changes.
+# Right: the board's file, the link and the sticky folder arrive. The deleted file goes, and nothing else changes.
 # Tier: slow
 . "$LIB/recipes.sh"
 used_machine; unplug
 
 recipe offline 'Ship a root overlay'
 follow
-has_text /etc/gateway/gateway.conf 'mode = bridge'; has_modes 1777 /var/spool/gateway
-holds [ "$(readlink /etc/gateway/resolv.conf)" = /run/resolv.conf ]
-changed_only 'added /etc/gateway?(/gateway.conf|/resolv.conf)' 'added /var/spool/gateway'
+has_text /etc/gateway.conf 'mode = router'; has_modes 1777 /var/spool/gateway
+holds [ "$(readlink /etc/resolv.gateway)" = /run/resolv.conf ]
+changed_only 'added /etc/@(gateway.conf|resolv.gateway)' 'added /var/spool/gateway' 'added /var/lib/ccm?(/sites)'

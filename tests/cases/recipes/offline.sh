@@ -16,6 +16,8 @@ changed_only
 unplug
 recipe offline 'A tarball'
 site=$PWD/site
+# The commands run under the umask 077, which would make this file more private than its manifest.
+touch site/motd
 follow
 edited /etc/motd '-Old news' +Welcome
 changed_only

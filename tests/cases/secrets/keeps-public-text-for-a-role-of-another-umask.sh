@@ -2,7 +2,7 @@
 mkdir /srv/role; manifest /srv/role/r.yaml <<'E'
 - file: [{/srv/new: {content: "{{ Data.banner }}"}}]
 E
-umask 077
+umask 077; chmod 700 .
 echo welcome >banner.txt
 manifest <<'E'
 - apply: [{/srv/role/r.yaml: {data: {banner: "{{ file('banner.txt') }}"}}}]

@@ -1,5 +1,5 @@
 # A private key of the machine goes into files that exist already, and that everybody can read.
-# Right: each resource fails and writes nothing, until the path gets a `mode`. A private file of the site is written.
+# Right: each resource fails and writes nothing, until the path gets a `mode`. That holds for a private file of the site too.
 . "$LIB/secret-data.sh"
 mkdir -p /srv/site/hosts/one; cd /srv/site/hosts/one || fail 'no folder'
 (umask 077; echo correct-horse >/etc/tunnel.key; echo welcome >../../motd)
@@ -19,7 +19,7 @@ for ending in conf ini env pem; do
     grep -q "everybody can read /etc/tunnel.$ending" out.txt || fail "not refused: $ending: $(cat out.txt)"
     [ ! -s /etc/tunnel.$ending ] || fail "tunnel.$ending was written"
 done
-[ "$(cat /etc/motd)" = welcome ] || fail "the file of the site was not written"
-chmod 600 /etc/tunnel.{conf,ini,env,pem}
-applies m.yaml
+has_text /etc/motd old
+chmod 600 /etc/tunnel.{conf,ini,env,pem}; chmod a+r ../../motd
+applies m.yaml; has_text /etc/motd welcome
 for ending in conf ini env pem; do is_private /etc/tunnel.$ending; done

@@ -2,7 +2,7 @@
 # Right: both new files are private. A file beside a checkout in /srv stays public.
 mkdir -p /etc/ccm /etc/app /srv/site /srv/role
 echo '- file: [/srv/of-role: {content: "{{ Data.key }}"}]' | manifest /srv/role/r.yaml
-umask 077
+umask 077; chmod 700 /srv/site
 echo keykeykey >/etc/app/key; echo welcome >/srv/banner.txt
 manifest /etc/ccm/m.yaml <<'END'
 - file: [/srv/direct: {content: "{{ file('/etc/app/key') }}"}]

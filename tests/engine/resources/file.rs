@@ -129,10 +129,9 @@ fn a_dry_run_shows_the_changes_in_a_directory_first_what_is_removed() {
     let lines: Vec<&str> = diff.lines().collect();
     assert_eq!(lines[..2], ["remove /opt/t/old", "remove /opt/t/x00"]);
     assert_eq!(
-        lines[19..],
+        lines[24..],
         [
-            "remove /opt/t/x18",
-            "remove 5 more",
+            "remove /opt/t/x23",
             "--- /dev/null",
             "+++ /opt/t/run (new)",
             "--- /dev/null",

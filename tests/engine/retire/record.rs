@@ -169,22 +169,21 @@ fn an_undo_brings_the_record_back_with_the_things() {
 }
 
 #[test]
-fn no_secret_is_stored_or_shown() {
+fn no_secret_content_is_stored_or_shown() {
     let mut host = host()
         .with_file("/etc/a", "")
         .with_key_value("B", "k", "hunter22");
     let secret = "{{ kvGet(\"B\", \"k\") }}";
     let line = format!("line: [token: {{path: /etc/a, line: 'token {secret}'}}]");
-    let file = format!("file: ['/srv/{secret}': {{content: x}}]");
-    let told = apply(
+    let directory = format!("file: ['/srv/{secret}': {{ensure: directory}}]");
+    apply(
         &[
             "file: [/etc/a: {ensure: present, mode: '0644'}]",
             &line,
-            &file,
+            &directory,
         ],
         &mut host,
     );
-    assert!(says(&told, &["has a secret in its name"]));
     assert!(!host.text(RECORD).unwrap().contains("hunter22"));
 
     // Another process does not know the secret.
@@ -203,4 +202,14 @@ fn no_secret_is_stored_or_shown() {
     );
     apply(&[], &mut later);
     assert_eq!(later.text("/etc/a"), Some(""));
+}
+
+#[test]
+fn a_file_with_a_secret_in_its_name_is_retired() {
+    let mut host = host().with_key_value("B", "k", "hunter22");
+    let file = "file: ['/srv/{{ kvGet(\"B\", \"k\") }}': {content: x}]";
+    assert_eq!(apply(&[file], &mut host).notes, [""; 0]);
+    assert_eq!(host.text("/srv/hunter22"), Some("x"));
+    apply(&[], &mut host);
+    assert_eq!(host.text("/srv/hunter22"), None);
 }
