@@ -32,7 +32,7 @@ pub(crate) fn follows_its_overlay(seed: u64) {
     let story = STORIES[(seed % 4) as usize];
     let (start, revisions) = history(story, dice);
     let [first, second, last] = &revisions;
-    let about = format!("seed {seed}, {story:?}, from {start:?}: {revisions:#?}");
+    let about = format!("seed {seed}, {story:?}, from {start:?}: {revisions:?}");
     let _ = fs::remove_dir_all("/var/lib/ccm");
     tree::write("/out", &start);
     let apply = |revision: &Revision, flags: &[&str], kill: Option<usize>| {
@@ -68,15 +68,25 @@ pub(crate) fn follows_its_overlay(seed: u64) {
         // The record may lack what a killed run has written.
         let is_unsaved = story == Story::Killed && second.files().get(&path) == found.get(&path);
         let is_excused = !wanted.contains_key(&path) && (start.contains_key(&path) || is_unsaved);
-        assert!(is_excused, "{path:?} is {:?}: {warnings}{about}", found.get(&path));
-        let was_named = applied.iter().any(|revision| revision.files().contains_key(&path));
+        assert!(
+            is_excused,
+            "{path:?} is {:?}: {warnings}{about}",
+            found.get(&path)
+        );
+        let was_named = applied
+            .iter()
+            .any(|revision| revision.files().contains_key(&path));
         let warning = format!("#/out/{} is no longer managed", path.display());
-        assert!(!was_named || warnings.contains(&warning), "{path:?}: {warnings}{about}");
+        assert!(
+            !was_named || warnings.contains(&warning),
+            "{path:?}: {warnings}{about}"
+        );
     }
-    let record = fs::read("/var/lib/ccm/sites").unwrap();
+    let record = || fs::read_to_string("/var/lib/ccm/sites").unwrap();
+    let before = record();
     apply(last, &["--detailed-exitcodes"], None);
     assert_eq!(files(), found, "{about}");
-    assert!(fs::read("/var/lib/ccm/sites").unwrap() == record, "the record changes again: {about}");
+    assert_eq!(record(), before, "{about}");
 }
 
 /// The files and links of the machine. Emptied folders stay.
@@ -89,7 +99,10 @@ fn files() -> Tree {
 /// The machine before the site, and three revisions.
 fn history(story: Story, dice: &mut Dice) -> (Tree, [Revision; 3]) {
     let (mut start, mut revisions) = (Tree::new(), <[Revision; 3]>::default());
-    for path in FOLDERS.iter().flat_map(|folder| NAMES.map(|name| Path::new(folder).join(name))) {
+    for path in FOLDERS
+        .iter()
+        .flat_map(|folder| NAMES.map(|name| Path::new(folder).join(name)))
+    {
         // A folder cannot become a file again, and only what is recorded makes way for a folder.
         let mut folder_from = 1 + dice.roll(8);
         if dice.roll(5) == 0 {
@@ -104,7 +117,9 @@ fn history(story: Story, dice: &mut Dice) -> (Tree, [Revision; 3]) {
         }
     }
     for revision in &mut revisions {
-        revision.common.insert("rest".into(), Found::File(0o644, Vec::new()));
+        revision
+            .common
+            .insert("rest".into(), Found::File(0o644, Vec::new()));
     }
     (start, revisions)
 }
@@ -113,14 +128,21 @@ impl Revision {
     /// Gives the revision a file or link at a path, or nothing.
     fn add(&mut self, path: &Path, dice: &mut Dice) {
         let (file, link) = (file(dice), link(dice));
-        let copied = if dice.roll(3) == 0 { link } else { self::file(dice) };
+        let copied = if dice.roll(3) == 0 {
+            link
+        } else {
+            self::file(dice)
+        };
         let (common, later) = match dice.roll(10) {
             0..3 => return,
             3..6 => (true, None),
             6 => (false, Some((&mut self.board, copied.clone()))),
             7 => (true, Some((&mut self.board, file))),
             8 => (false, Some((&mut self.single, file))),
-            _ => (matches!(copied, Found::File(..)), Some((&mut self.single, file))),
+            _ => (
+                matches!(copied, Found::File(..)),
+                Some((&mut self.single, file)),
+            ),
         };
         if let Some((tree, found)) = later {
             tree.insert(path.into(), found);
@@ -131,7 +153,8 @@ impl Revision {
     /// What a new machine gets.
     fn files(&self) -> Tree {
         let all = self.common.iter().chain(&self.board).chain(&self.single);
-        all.map(|(path, found)| (path.clone(), found.clone())).collect()
+        all.map(|(path, found)| (path.clone(), found.clone()))
+            .collect()
     }
 
     /// Fills /site. With `kill`, ccm is killed before or after the first copy.
@@ -147,8 +170,10 @@ impl Revision {
         }
         for (path, found) in &self.single {
             if let Found::File(_, bytes) = found {
-                let (name, content) = (Path::new("/out").join(path), str::from_utf8(bytes).unwrap());
-                resources.push(json!({"file": {"name": name, "content": content, "parents": true}}));
+                let (name, content) =
+                    (Path::new("/out").join(path), str::from_utf8(bytes).unwrap());
+                resources
+                    .push(json!({"file": {"name": name, "content": content, "parents": true}}));
             }
         }
         let command = "sh -c 'kill -9 $PPID'";

@@ -7,7 +7,6 @@ use super::overlays::Road;
 use super::tree::{Found, Tree};
 
 const STICKY: u32 = 0o1000;
-const SETGID: u32 = 0o2000;
 
 /// A source with the mode of an ordinary file beside it.
 pub(crate) struct Checkout {
@@ -42,7 +41,9 @@ impl Checkout {
                 Road::Tarball => self.usual & 0o755,
                 Road::Bundle => 0o644,
             },
-            tree: tree.map(|(path, found)| (path.clone(), arriving(found))).collect(),
+            tree: tree
+                .map(|(path, found)| (path.clone(), arriving(found)))
+                .collect(),
         }
     }
 
@@ -51,11 +52,7 @@ impl Checkout {
         let mut new = old.clone();
         for (path, source) in &self.tree {
             let copy = match (source, old.get(path)) {
-                (Found::Folder(mode), None) => {
-                    let above = path.parent().and_then(|above| new.get(above));
-                    let setgid = above.map_or(0, |above| above.mode() & SETGID);
-                    Found::Folder(self.of_new(*mode) | setgid)
-                }
+                (Found::Folder(mode), None) => Found::Folder(self.of_new(*mode)),
                 (Found::Folder(mode), Some(old)) => {
                     Found::Folder(self.over_folder(path, *mode, old.mode()))
                 }
@@ -83,9 +80,13 @@ impl Checkout {
     }
 
     fn over_folder(&self, path: &Path, source: u32, old: u32) -> u32 {
-        let mut entries = self.tree.iter().filter(|(entry, _)| entry.parent() == Some(path));
+        let mut entries = self
+            .tree
+            .iter()
+            .filter(|(entry, _)| entry.parent() == Some(path));
         let is_public = |(_, entry): (_, &Found)| {
-            !matches!(entry, Found::Link(_)) && !self.is_private(entry.mode())
+            !matches!(entry, Found::Link(_))
+                && (!self.is_private(entry.mode()) || entry.mode() & 0o005 != 0)
         };
         if source & STICKY != 0 {
             unopened(source, old, 0o055)

@@ -105,10 +105,16 @@ pub(crate) fn arrives_on_each_road(seed: u64) {
         let arguments = [&apply[..], &road.pack(manifest, dice)].concat();
         tree::write("/out", &old);
         let output = ccm(&arguments, "");
-        let (new, about) = (tree::read("/out"), format!("{about}: {}", printed(&output)));
+        let (new, about) = (
+            tree::read("/out"),
+            format!("{about}: {:.600}", printed(&output)),
+        );
         let Ok(wanted) = checkout.by(road).copied_onto(&old) else {
             assert_eq!(output.status.code(), Some(4), "{about}");
-            assert!(about.contains("would close /out/") && new == old, "{about}");
+            assert!(
+                printed(&output).contains("would close /out/") && new == old,
+                "{about}"
+            );
             continue;
         };
         if let Some(path) = tree::differences(&new, &wanted).first() {
@@ -127,14 +133,30 @@ pub(crate) fn arrives_on_each_road(seed: u64) {
 /// A copy shows no private file to other users, and hides only a file that its author has hidden.
 fn keeps_its_readers(checkout: &Checkout, old: &Tree, new: &Tree, about: &str) {
     for path in checkout.tree.keys() {
-        let sources = || path.ancestors().filter_map(|above| checkout.tree.get(above));
+        let sources = || {
+            path.ancestors()
+                .filter_map(|above| checkout.tree.get(above))
+        };
         let is_private = sources().any(|source| checkout.is_private(source.mode()));
+        let is_hidden = sources().any(|source| {
+            let access = if matches!(source, Found::Folder(_)) {
+                0o001
+            } else {
+                0o004
+            };
+            checkout.is_private(source.mode()) && source.mode() & access == 0
+        });
+        assert!(
+            !is_hidden || !is_readable(path, new),
+            "{path:?} is readable: {about}"
+        );
         let is_open = is_readable(path, &checkout.tree);
-        let is_leak = is_private && !is_open && is_readable(path, new);
-        assert!(!is_leak, "{path:?} is readable: {about}");
         let is_sticky = sources().any(|source| source.mode() & 0o1000 != 0);
         let is_closed = is_readable(path, old) && !is_readable(path, new);
-        assert!(!is_closed || (!is_open && (is_private || is_sticky)), "{path:?} is closed: {about}");
+        assert!(
+            !is_closed || (!is_open && (is_private || is_sticky)),
+            "{path:?} is closed: {about}"
+        );
     }
 }
 
@@ -153,7 +175,11 @@ fn machine_for(source: &Tree, dice: &mut Dice) -> Tree {
         let found = match found {
             _ if dice.roll(2) == 0 || path.parent().is_some_and(is_in_new) => continue,
             Found::File(_, bytes) => {
-                let bytes = if dice.roll(2) == 0 { bytes.clone() } else { b"old".into() };
+                let bytes = if dice.roll(2) == 0 {
+                    bytes.clone()
+                } else {
+                    b"old".into()
+                };
                 Found::File(dice.pick(&OLD_FILE_MODES), bytes)
             }
             Found::Folder(_) => Found::Folder(dice.pick(&OLD_FOLDER_MODES)),
@@ -174,8 +200,16 @@ fn generate(dice: &mut Dice) -> Checkout {
         set_mode(folder.as_ref(), 0o777 & !umask);
     }
     // A closed manifest says nothing of the umask if its folder is open.
-    let manifest = if dice.roll(4) == 0 { 0o600 } else { 0o666 & !umask };
-    let usual = if umask & 0o004 == 0 { 0o666 & !umask } else { manifest };
+    let manifest = if dice.roll(4) == 0 {
+        0o600
+    } else {
+        0o666 & !umask
+    };
+    let usual = if umask & 0o004 == 0 {
+        0o666 & !umask
+    } else {
+        manifest
+    };
     for name in ["/site/manifest.yaml", "/site/alone.yaml"] {
         fs::write(name, MANIFEST).unwrap();
         set_mode(name.as_ref(), manifest);

@@ -128,9 +128,10 @@ pub(crate) const ROWS: &[Row] = &[
                 let emptied = json!({"name": file.name(), "ensure": "present"});
                 return vec![Resource::new("file", &emptied)];
             }
-            let is_whole = (file.has("content") || file.has("source"))
-                && !file.has("replace")
-                && !file.has("recurse");
+            if file.has("recurse") {
+                return vec![with(file, &json!({"recurse": null, "source": null}))];
+            }
+            let is_whole = (file.has("content") || file.has("source")) && !file.has("replace");
             unless(is_whole && !before.contains_key(file.name()), file)
         },
     },

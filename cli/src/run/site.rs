@@ -32,8 +32,8 @@ pub(crate) struct Collection {
     pub(crate) origin: Origin,
     /// The absolute path of the manifest's folder.
     folder: String,
-    /// See [`Unsent::may_purge`].
-    may_purge: bool,
+    /// See [`Unsent::may_remove`].
+    may_remove: bool,
 }
 
 impl Collection {
@@ -53,7 +53,7 @@ impl Collection {
             site,
             origin,
             folder,
-            may_purge: false,
+            may_remove: false,
         })
     }
 
@@ -68,7 +68,7 @@ impl Collection {
             site,
             origin,
             folder,
-            may_purge,
+            may_remove,
         } = self;
         if !origin.is_alone {
             *site = Site::of_folder(host, &path::clean(&origin.shown), left_out)?;
@@ -89,7 +89,7 @@ impl Collection {
                 site.add_bytes(path::join(&[name, SENT_PATTERNS]), patterns.clone().into());
             }
         }
-        *may_purge |= unsent.may_purge;
+        *may_remove |= unsent.may_remove;
         site.add_missing_submodules(host, folder);
         site.lacks_computed = unsent.computed > 0;
         site.shown.clone_from(&origin.shown);
@@ -268,7 +268,7 @@ impl Collection {
                 return Err(last);
             }
         }
-        if self.may_purge {
+        if self.may_remove {
             self.site.add_patterns(host, &self.folder, &self.origin)?;
         }
         let main = self.name_of(top.source.name())?;

@@ -20,8 +20,8 @@ pub struct Unsent {
     pub patterns: NameMap<String>,
     /// The plain warnings that the top manifest of the run allows.
     pub allowed: Allowed,
-    /// Whether a resource has `purge`, or the search has not seen all resources.
-    pub may_purge: bool,
+    /// Whether the site has `retire` or `purge`, or the search has not seen all resources.
+    pub may_remove: bool,
     /// See [`Unsent::is_literal`].
     pub(super) literal: NameSet,
     /// The first fault in a manifest that every run applies.

@@ -1,4 +1,5 @@
-//! The patterns of `.ccmignore` as they travel in a bundle, so that `purge` can spare what they list.
+//! The patterns of `.ccmignore` as they travel in a bundle, so that `purge` and `retire` can spare what
+//! they list.
 //!
 //! The file has three fields for each `.ccmignore`, and a NUL ends each field. They are those of
 //! [`List`].

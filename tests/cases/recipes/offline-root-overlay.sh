@@ -5,6 +5,8 @@
 used_machine; unplug
 
 recipe offline 'Ship a root overlay'
+# The commands run under the umask 077, which would make these folders more private than their manifest.
+mkdir -p gateway/common/var/spool
 follow
 has_text /etc/gateway.conf 'mode = router'; has_modes 1777 /var/spool/gateway
 holds [ "$(readlink /etc/resolv.gateway)" = /run/resolv.conf ]

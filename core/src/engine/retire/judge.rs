@@ -65,6 +65,11 @@ impl Judge<'_> {
         self.spare_foreign();
         let (mut judgement, mut found) = (Judgement::default(), Vec::new());
         for entry in self.unnamed() {
+            // A later resource has had the path of this copied file for another kind of thing.
+            if entry.is_copied() && !entry.is_own && entry.digest.as_deref() == Some("") {
+                judgement.released.push(entry);
+                continue;
+            }
             match (Table::named(&entry.kind).find)(&entry, self.finder) {
                 Ok(Some(thing)) => found.push(Dropped {
                     entry,

@@ -66,7 +66,14 @@ impl Needs {
         let is_trusted = |uid| uid == 0 || uid == finder.host.current().0;
         match finder.host.stat(&entry.name) {
             Ok(Some(stat)) if is_trusted(stat.uid) && stat.kind == FileKind::Symlink => {
-                self.add_path(&entry.name, &need("leads to it"), finder);
+                if let Ok(target) = finder.host.read_link(&entry.name) {
+                    let folder = finder.target(&path::parent(&entry.name));
+                    self.add_path(
+                        &path::resolve(&folder, &target),
+                        &need("leads to it"),
+                        finder,
+                    );
+                }
             }
             Ok(Some(stat)) if is_trusted(stat.uid) && stat.kind == FileKind::Regular => {
                 self.add_named_in(&entry.name, &need("names it"), finder);

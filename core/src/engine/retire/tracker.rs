@@ -192,13 +192,8 @@ impl Tracker {
         let old_digest = entry.digest.clone();
         if is_written {
             entry.digest = self.digest(&entry, &step, finder);
-            // What a failed step has found is not the content of the site. And a later resource may
-            // have the path of a copied file for another kind of thing.
-            let is_foreign = match &entry.digest {
-                Some(digest) => !step.has_succeeded() || (thing.is_copied && digest.is_empty()),
-                None => false,
-            };
-            if is_foreign && !is_created && (is_new || !step.has_succeeded()) {
+            // What a failed step has found is not the content of the site.
+            if !step.has_succeeded() && !is_created && entry.digest.is_some() {
                 return None;
             }
         } else if was_edited {
@@ -209,6 +204,7 @@ impl Tracker {
             self.verify_digest(thing, &mut entry, &step, finder);
         }
         entry.is_own |= is_new && has_returned(&entry, record);
+        entry.is_own |= step.outcome.changed && takes_over_path(&entry, record);
         entry.is_own = (inventory.scope.ownership(thing)).is_own(entry.is_own || is_created);
         let is_news = is_new || is_created || entry.digest != old_digest;
         inventory.saves.waiting += usize::from(entry.is_own && is_news);
@@ -325,6 +321,24 @@ pub(super) fn is_current(
 
 fn new_entry(thing: &Declaration<'_>) -> Entry {
     Entry::new(thing.kind, thing.name, thing.part)
+}
+
+/// Whether a file has just replaced an own link, or a link an own file, and one of them is copied.
+/// The old thing is not retired first while an earlier overlay still has it.
+fn takes_over_path(entry: &Entry, record: &mut Record) -> bool {
+    let slot = entry
+        .of_other_kind()
+        .and_then(|other| record.find(&other.identity()));
+    let old = slot.and_then(|slot| record.entry(slot));
+    let Some(old) = old.filter(|old| old.is_own && (old.is_copied() || entry.is_copied())) else {
+        return false;
+    };
+    record.put(&Entry {
+        is_own: false,
+        digest: Some(String::new()),
+        ..old
+    });
+    true
 }
 
 /// Whether the thing of a new entry was own until it was retired. The record then forgets that.

@@ -177,6 +177,7 @@ impl<'a, 'b> Walk<'a, 'b> {
                 return Ok(());
             }
         };
+        self.unsent.may_remove |= document.retire.get().is_some();
         let folder = Folder::new(directory, false);
         let mut search = Search::for_paths(&folder, self.files);
         let mut at = Mention {
@@ -214,7 +215,7 @@ impl<'a, 'b> Walk<'a, 'b> {
                 self.path(file, true, &at)?;
                 search.templates(file);
                 at.always_runs = false;
-                self.unsent.may_purge = true;
+                self.unsent.may_remove = true;
                 self.items_of_template(&path::join(&[directory, file]), &at)?
             }
         };
@@ -286,7 +287,7 @@ impl<'a, 'b> Walk<'a, 'b> {
             self.unsent.plain_copies.push((folder, at.site.clone()));
         }
         let is_computed_role = &*item.kind == "apply" && literal_start(name).is_some();
-        self.unsent.may_purge |= is_computed_role || property(item, "purge").is_some();
+        self.unsent.may_remove |= is_computed_role || property(item, "purge").is_some();
         match &*item.kind {
             "apply" => self.child(name, at),
             "exec" => self.commands(item, name, at),

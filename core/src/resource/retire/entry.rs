@@ -213,6 +213,14 @@ impl Entry {
             && self.resource.as_deref().is_some_and(is_of_file)
     }
 
+    /// For a whole file, a new entry of the link at its path, and for a link that of the file.
+    pub(crate) fn of_other_kind(&self) -> Option<Self> {
+        if self.kind == Link::NAME {
+            return Some(Self::new(File::NAME, &self.name, &[CONTENT]));
+        }
+        (self.word(0) == CONTENT).then(|| Self::new(Link::NAME, &self.name, &[]))
+    }
+
     pub(crate) fn property(&self, name: &str) -> Option<&str> {
         let mut all = self.properties.iter();
         all.find(|(key, _)| key == name).map(|(_, value)| &**value)

@@ -106,6 +106,9 @@ properties! {
     /// `{{ Data.port }}`, unless you add `template: false`. With `recurse`, it looks only for
     /// the markers.
     ///
+    /// With `recurse`, `source` is a directory. The copy skips a file or link to which a later
+    /// `file`, `link` or copy gives other content, unless `control` may skip that resource.
+    ///
     /// If the path is a symlink to other content, ccm replaces the link with a file, and warns.
     /// A copy with `recurse` replaces it even if the content is equal. With `follow: true`, the
     /// link stays. `ccm status file` describes the link's target, and shows its path as
@@ -127,18 +130,35 @@ properties! {
     /// private parents. Existing parents do not change. A new directory without `mode` inherits
     /// setgid, as with mkdir.
     ///
-    /// In a copied directory, `mode` applies to all files, and executable ones also get x
-    /// wherever `mode` has r. Without `mode`, the copy keeps the modes of the source, with two
-    /// exceptions:
+    /// ## Modes of a copy
     ///
-    /// - An existing private path stays private.
-    /// - An existing sticky directory, such as /tmp, keeps its mode, unless its source is sticky
-    ///   too.
+    /// With `recurse`, `mode` applies to all files, and executable ones also get x wherever
+    /// `mode` has r. The existing directories below `/`, /bin, /etc, /home, /lib, /sbin, /usr
+    /// and /var get no `mode`, `owner` or `group` from a copy onto one of these.
+    ///
+    /// Without `mode`, a copy takes the modes that you have chosen, but not what the umask of your
+    /// checkout has added. This table holds locally, in a tarball or bundle, and with `--host`:
+    ///
+    /// | path | source | result |
+    /// |---|---|---|
+    /// | new | any | the source's mode, less each write permission for the group or others that the manifest has too |
+    /// | existing directory | sticky | the source's mode |
+    /// | existing directory, not sticky | private, with an entry that is not | closed like the source |
+    /// | existing directory | any other | unchanged |
+    /// | world-readable file | closed to others, but not private | the copy fails, since nothing tells a key from /etc/hosts |
+    /// | any other existing file | any | as a new one, but the group and others gain no write permission |
+    ///
+    /// A copy never opens a path that is closed to other users. It refuses to close one of the
+    /// system directories above, and its own existing top keeps its mode.
     ///
     /// ## Private files
     ///
     /// ccm keeps secrets out of files that everybody can read. These rules hold for `file`,
-    /// `line` and `scaffold`, unless you give a `mode`:
+    /// `line` and `scaffold`, unless you give a `mode`.
+    ///
+    /// A source is *private* if it lacks a read permission that its manifest has, or outside the
+    /// site one of 0644. A manifest with 0600 counts as 0644 if its directory is world-readable
+    /// and not sticky.
     ///
     /// - A new file gets 0600, or 0640 with `group`, if its template reads a value of
     ///   `secrets`, `kvGet` or an encrypted `--hiera`. If a daemon must read the file, set its
@@ -148,10 +168,10 @@ properties! {
     ///   that mode already. A secret that is already there only causes a warning.
     /// - Instead of failing, ccm makes the file private if a `file` or `line` created it in
     ///   this run, or a later `file` would make it private.
-    /// - A private source outside the site, such as a key of the machine, is not written into
+    /// - A private `source`, or a key of the machine that a template reads, is not written into
     ///   an existing world-readable file either.
-    /// - If fewer users may read a source or template than its manifest, a new file gets the
-    ///   source's mode. That includes files read with `file()`, even through `each` or a role's
+    /// - A new file gets the mode of a private source or template.
+    ///   That includes files read with `file()`, even through `each` or a role's
     ///   `data`. For /sys and /proc, it applies only if `content` has no other call.
     /// - A file that replaces a symlink is as private as the link's target.
     ///

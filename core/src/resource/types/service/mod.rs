@@ -97,6 +97,9 @@ properties! {
     /// With `sysv`, ccm [reads the script](../project/targets.md#init-scripts) to learn whether
     /// it has the action `status`. If that guess is wrong, set `has_status`.
     ///
+    /// BusyBox disables `S50name` by renaming it to `K50name`. While a `service` sets `enable`, a
+    /// `file` or a copy writes the script under whichever name it has.
+    ///
     /// ## Restart and reload
     ///
     /// A change to a resource in `subscribe` restarts the service. `on_change: reload` needs a

@@ -162,8 +162,11 @@ impl<'a> Modes<'a> {
         }
         for name in self.host.list(directory.from)? {
             let found = self.host.stat(&path::join(&[directory.from, &name]))?;
-            let is_public =
-                |found: Stat| found.kind != FileKind::Symlink && !self.usual.is_private(found.mode);
+            // A directory with 0711 is private, and still lets other users reach its files.
+            let is_public = |found: Stat| {
+                found.kind != FileKind::Symlink
+                    && (!self.usual.is_private(found.mode) || found.mode & 0o005 != 0)
+            };
             if found.is_some_and(is_public) {
                 return Ok(true);
             }
