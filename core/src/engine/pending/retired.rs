@@ -128,26 +128,17 @@ impl Pending {
         }
     }
 
-    /// Whether another command with the same name as that of `key` has become due in a phase.
-    pub(in crate::engine) fn has_namesake(&self, key: &str, phase: Phase) -> bool {
-        self.namesake(key, phase).is_some()
-    }
-
-    /// Makes a command due for the same reasons as such a namesake.
+    /// Makes a command due for the same reasons as the same command in another application of its
+    /// role, if that has become due in a phase.
     pub(in crate::engine) fn inherit(&mut self, key: &str, phase: Phase) {
-        if let Some(owed) = self.namesake(key, phase).cloned() {
-            self.retired.owed.entry(key.into()).or_insert(owed);
-        }
-    }
-
-    fn namesake(&self, key: &str, phase: Phase) -> Option<&Owed> {
-        let name = command_in(key)?;
-        let is_namesake = |(other, owed): &(&Text, &Owed)| {
-            ***other != *key
-                && command_in(other) == Some(name)
+        let is_same = |(other, owed): &(&Text, &Owed)| {
+            without_digests(other).eq(without_digests(key))
                 && (owed.is_late || phase == Phase::First)
         };
-        Some(self.retired.owed.iter().find(is_namesake)?.1)
+        if let Some((_, owed)) = self.retired.owed.iter().find(is_same) {
+            let owed = owed.clone();
+            self.retired.owed.entry(key.into()).or_insert(owed);
+        }
     }
 
     /// Saves who is due, together with the `expected` subscribers of the coming retirements.
@@ -188,10 +179,11 @@ impl Pending {
     }
 }
 
-/// The name of the command in a key, without its route and its suffix.
-fn command_in(key: &str) -> Option<&str> {
-    let (route, rest) = key.split_once("exec#")?;
-    (route.is_empty() || route.ends_with('\n')).then(|| rest.split('\t').next())?
+/// The roles that lead to the command of a key, and the command.
+fn without_digests(key: &str) -> impl Iterator<Item = &str> {
+    let (route, command) = key.rsplit_once('\n').unwrap_or(("", key));
+    let roles = route.lines().filter_map(|line| line.split('\t').next());
+    roles.chain([command])
 }
 
 /// The only record in the file of a site. No resource has this name.

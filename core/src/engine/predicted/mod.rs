@@ -172,8 +172,13 @@ impl PredictedState {
     /// the manifest.
     pub(super) fn explain(&self, error: &Error, is_local: bool, host: &dyn Host) -> Option<String> {
         let lack = error.lack()?;
+        let other_remover = || {
+            let others = error.alternatives().iter();
+            let mut removals = others.filter(|other| other.kind == LackKind::Removal);
+            removals.find_map(|other| self.remover(other.name()))
+        };
         if lack.kind == LackKind::Removal {
-            return self.remover(lack.name());
+            return self.remover(lack.name()).or_else(other_remover);
         }
         let missing = &*lack.text;
         let listed = self.listing(&lack, error.alternatives(), is_local, host);
@@ -192,11 +197,7 @@ impl PredictedState {
             Some(Creator::One(change)) => Some(once(change)),
             Some(Creator::Possibly(Change { title, .. })) => Some(format!("if {title} {BRINGS}")),
             Some(Creator::Unknown) => Some(format!("if an earlier resource {BRINGS}")),
-            None => error
-                .alternatives()
-                .iter()
-                .filter(|other| other.kind == LackKind::Removal)
-                .find_map(|other| self.remover(other.name())),
+            None => other_remover(),
         }
     }
 

@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::folders::{self, Folder};
 use super::inventory::Inventory;
 use super::needs::Needs;
 use super::prescan::Prescan;
@@ -35,6 +36,8 @@ pub(super) struct Judgement {
     /// The things to retire: services first and links last, otherwise in the reverse order of the
     /// record.
     pub(super) retired: Vec<Dropped>,
+    /// The directories that go after these.
+    pub(super) folders: Vec<Folder>,
     /// The entries that leave the record without a retirement.
     pub(super) released: Vec<Entry>,
     /// The entries of the dropped services that follow their retired things.
@@ -141,6 +144,8 @@ impl Judge<'_> {
         if !unnamed.is_empty() {
             view.site.resolve_links(finder);
         }
+        let may_go = |thing: &Dropped| can_make_way(thing, finder);
+        to.folders = folders::in_the_way(&unnamed, &may_go, &view.site, finder.host);
         let keys: Vec<&[String]> = unnamed.iter().map(|thing| &*thing.found.keys).collect();
         let fates = view.site.things.fates(&keys, &view.settled);
         for (thing, fate) in unnamed.into_iter().zip(fates) {
@@ -153,8 +158,11 @@ impl Judge<'_> {
                 continue;
             }
             let is_idle = || thing.found.keys.iter().any(|key| view.idle.handles(key));
+            let has_it = |folder: &Folder| folder.files.contains(&thing.entry.name);
             match fate {
-                _ if is_displaced(&thing, view, finder) => dropped.push(thing),
+                _ if is_displaced(&thing, view, finder) || to.folders.iter().any(has_it) => {
+                    dropped.push(thing)
+                }
                 Fate::Stays if thing.entry.is_subscriber() => to.subscribers.push(thing.entry),
                 Fate::Stays => dropped.push(thing),
                 // The resource that takes the thing over may be the one that has failed.
@@ -340,17 +348,18 @@ pub(super) fn require_no_old_link(
     Ok(())
 }
 
-/// Whether an own, unedited thing must make way for another kind of thing at its path. A login does
-/// not, since the new one may fail.
+/// Whether a thing must make way for another kind of thing at its path.
 fn is_displaced(thing: &Dropped, view: &View, finder: &Finder<'_>) -> bool {
+    view.site.displaces(thing) && can_make_way(thing, finder)
+}
+
+/// Whether a thing is own and unedited. A login makes no way, since the new one may fail.
+fn can_make_way(thing: &Dropped, finder: &Finder<'_>) -> bool {
     let (entry, table) = (&thing.entry, Table::named(&thing.entry.kind));
     let is_unedited = |digest: &String| {
         !digest.is_empty() && (table.digest)(entry, finder).is_ok_and(|now| now == entry.digest)
     };
-    entry.is_own
-        && view.site.displaces(thing)
-        && !thing.is_login(finder)
-        && entry.digest.as_ref().is_some_and(is_unedited)
+    entry.is_own && !thing.is_login(finder) && entry.digest.as_ref().is_some_and(is_unedited)
 }
 
 /// Whether the site has written a whole file for logins, and no longer decides about all of it.

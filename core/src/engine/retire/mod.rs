@@ -13,6 +13,7 @@
 //! file. Besides, `survey` evaluates resources outside of their turn, and `needs` keeps what a
 //! staying thing needs. What differs between the types is in `resource::retire`.
 
+mod folders;
 mod inputs;
 mod inventory;
 mod judge;

@@ -50,6 +50,9 @@ impl Needs {
     /// Keeps what a dropped thing that stays names, and what its program reads.
     pub(super) fn add(&mut self, thing: &Dropped, may_end: bool, site: &Site, finder: &Finder<'_>) {
         let Dropped { entry, found } = thing;
+        if found.is_whole_file && !found.has_own_text {
+            return;
+        }
         let need = |how: &str| Need {
             reason: format!("{} stays, and {how}", entry.id()),
             may_end,

@@ -38,7 +38,7 @@ pub(in crate::engine) fn retire(
         return ControlFlow::Continue(());
     }
     let refreshes = with_state(stage, |state, stage| {
-        (state.subscribers).end_last_phase(&state.inventory.record, stage)
+        state.subscribers.end_last_phase(stage)
     });
     take(refreshes, plan, run, tally, stage)
 }

@@ -142,13 +142,6 @@ impl Record {
         own.is_some_and(|own| are_equal(own, start.as_bytes()))
     }
 
-    /// Whether the file has had this text as a JSON string, before the run.
-    pub(super) fn has_stored(&self, text: &str) -> bool {
-        let mut quoted = String::new();
-        json::quote(&mut quoted, text, false);
-        self.text.contains(&quoted)
-    }
-
     fn stored_line(&self, line: &Range<usize>) -> &str {
         self.text.get(line.clone()).unwrap_or_default()
     }

@@ -15,7 +15,7 @@ use crate::error::{Error, Result};
 use crate::render::{Env, World};
 use crate::resource::retire::{Dropped, Entry, Finder, Logins, Table};
 use crate::resource::system::manifests::address;
-use crate::resource::{Planned, Ready, Reference};
+use crate::resource::{Planned, Ready, Reference, contents};
 use crate::value::{Map, NameMap, Value};
 
 /// The retirements of the current phase, by the address of their resource.
@@ -89,6 +89,19 @@ impl Retirements {
             }
             self.add(&resource, things, phase, refusal, inventory);
             resources.push(resource);
+        }
+        for folder in core::mem::take(&mut judgement.folders) {
+            let things = self.expected();
+            let going = things.filter(|thing| folder.files.contains(&thing.name));
+            if going.count() == folder.files.len() {
+                let remove = |path: &String| {
+                    let entry = Entry::new(contents::KIND, path, &[]);
+                    entry
+                        .retirement(&[("ensure", "absent".into())], finder.host)
+                        .ok()
+                };
+                resources.extend(folder.directories.iter().filter_map(remove));
+            }
         }
         resources
     }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::scope::is_of_module;
 use super::survey::{Moment, Seen, Survey};
-use super::{Phase, Retiring, subscribers, tracker, with_state};
+use super::{Phase, Retiring, tracker, with_state};
 use crate::engine::event::Properties;
 use crate::engine::{Event, Outcome, Plan, Run, Session, Stage, control};
 use crate::host::Host;
@@ -23,9 +23,9 @@ pub(in crate::engine) fn before_step(resource: &Planned, stage: &mut Stage<'_>) 
             state.subscribers.enter_role();
         } else if interaction.is_command || interaction.restarts || kind.installs {
             state.save_early(stage);
-            let (record, pending) = (&state.inventory.record, &mut stage.session.pending);
+            let pending = &mut stage.session.pending;
             if let Some(key) = pending.key(resource) {
-                subscribers::inherit(&key, Phase::First, record, pending);
+                state.subscribers.inherit(&key, Phase::First, pending);
             }
         }
     });

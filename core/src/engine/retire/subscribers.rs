@@ -49,7 +49,12 @@ pub(super) struct Subscribers {
     pub(super) dropped: Vec<Entry>,
     /// The names of the services that this run has retired.
     stopped: NameSet,
+    /// The keys of the commands in roles, as the record has had them before the run.
+    known_commands: NameSet,
 }
+
+/// The kind of the entry for such a key.
+const COMMAND: &str = "command";
 
 impl Subscriptions {
     pub(super) fn of(subscriber: &Common) -> Self {
@@ -80,8 +85,10 @@ impl Subscribers {
         if inventory.is_real && save(&keys, stage) {
             old.into_iter().for_each(|entry| inventory.release(entry));
         }
+        let commands = inventory.entries_of(COMMAND).into_iter();
         Self {
             subscriptions,
+            known_commands: commands.map(|entry| entry.name.into()).collect(),
             ..Self::default()
         }
     }
@@ -183,11 +190,19 @@ impl Subscribers {
         recorded.chain(by_type.into_iter().flatten().cloned())
     }
 
+    /// Gives a command with a new key the refreshes that are due under its old one. The key may change
+    /// with the data of its role.
+    pub(super) fn inherit(&self, key: &str, phase: Phase, pending: &mut Pending) {
+        if is_in_role(key) && !self.known_commands.contains(key) {
+            pending.inherit(key, phase);
+        }
+    }
+
     /// Settles who is due for the last phase. Returns the resources that refresh dropped services.
-    pub(super) fn end_last_phase(&self, record: &Record, stage: &mut Stage<'_>) -> Vec<Planned> {
+    pub(super) fn end_last_phase(&self, stage: &mut Stage<'_>) -> Vec<Planned> {
         let pending = &mut stage.session.pending;
         for key in self.followed.keys() {
-            inherit(key, Phase::Last, record, pending);
+            self.inherit(key, Phase::Last, pending);
         }
         pending.spare_reboots();
         let mut seen = NameSet::default();
@@ -212,6 +227,7 @@ impl Subscribers {
         pending: &mut Pending,
     ) {
         self.store(has_seen_all, inventory);
+        self.store_commands(has_seen_all, inventory);
         if has_seen_all {
             pending.retain_owed(&|key| self.followed.contains_key(key));
         }
@@ -226,6 +242,22 @@ impl Subscribers {
             };
             if !pending.is_owed(&key) && !things.any(waits) {
                 inventory.release(service);
+            }
+        }
+    }
+
+    fn store_commands(&self, has_seen_all: bool, inventory: &mut Inventory) {
+        let has_things =
+            inventory.scope.key.is_some() || inventory.has_blocks_of(inventory.scope.site());
+        let is_current = |key: &str| has_things && self.followed.contains_key(key);
+        for entry in inventory.entries_of(COMMAND) {
+            if has_seen_all && !is_current(&entry.name) {
+                inventory.release(entry);
+            }
+        }
+        for key in self.followed.keys().filter(|key| is_in_role(key)) {
+            if has_things && !self.known_commands.contains(key) {
+                inventory.add(COMMAND, key);
             }
         }
     }
@@ -258,12 +290,9 @@ impl Subscribers {
     }
 }
 
-/// Gives a command the refreshes that are due to others of its name, if the record has not known
-/// its key. That key changes when the command moves, and may change with the data of its role.
-pub(super) fn inherit(key: &str, phase: Phase, record: &Record, pending: &mut Pending) {
-    if pending.has_namesake(key, phase) && !record.has_stored(key) {
-        pending.inherit(key, phase);
-    }
+/// Whether a key is that of a command in a role.
+fn is_in_role(key: &str) -> bool {
+    key.contains('\n')
 }
 
 /// Adds each service whose wildcards have left the site to the subscribers of the orphans that these

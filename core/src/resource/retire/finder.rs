@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
+use super::Entry;
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::access::{self, Programs};
@@ -32,6 +33,8 @@ pub(crate) struct Found {
     /// The texts for which a digest in the entry stands.
     pub(crate) texts: Vec<String>,
     pub(crate) is_whole_file: bool,
+    /// Whether the site has given such a file its content, and not only its mode or owner.
+    pub(crate) has_own_text: bool,
     /// Whether a retirement only disables the thing, so that it is own again if it returns.
     pub(crate) outlasts_retirement: bool,
     /// The programs of the network and the firewalls that stay as they are if the thing stays.
@@ -86,6 +89,15 @@ impl<'a> Finder<'a> {
         real.clone()
     }
 
+    /// Ties the digest of a copied thing to the directory that it is in. A symlink above it may later
+    /// lead to somebody else's thing with the same content.
+    pub(crate) fn placed(&self, entry: &Entry, content: String) -> String {
+        match entry.is_copied().then(|| self.real(&entry.name)) {
+            Some(real) if real != entry.name => digest(things::key(&[&real, &content]).as_bytes()),
+            _ => content,
+        }
+    }
+
     /// The spelling of a key that all paths to its thing share. A part of a file is behind any
     /// symlink.
     pub(super) fn real_key(&self, key: &str) -> String {
@@ -112,6 +124,7 @@ impl Found {
         Self {
             needs: [path.into()].into(),
             is_whole_file: true,
+            has_own_text: true,
             configures: readers,
             serves: readers,
             ..Self::with([path.into(), finder.real(path)])

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::interaction::Interaction;
 use super::programs::{sshd, sudo};
+use super::system::accounts;
 use super::things::{Detail, Ending, Mark, Noun, Things, key, path_key};
 use super::types::{cron, file, group, line, link, service, sysctl, uci, user};
 use super::{Common, Planned, Ready, Resource, RunCache, Type, access};
@@ -171,10 +172,14 @@ impl Dropped {
         }
     }
 
-    /// Why an installed program needs the thing: it is sshd's main file, or a symlink on the way to it.
+    /// Why the machine needs the thing: it is a file of its accounts, sshd's main file, or a symlink on
+    /// the way to that.
     pub(crate) fn need_of_program(&self, finder: &Finder<'_>) -> Option<&'static str> {
-        (self.found.is_whole_file && sshd::needs(&finder.real(&self.entry.name), finder.host))
-            .then_some("sshd cannot start without it")
+        let path = self.found.is_whole_file.then_some(&*self.entry.name)?;
+        if accounts::File::ALL.iter().any(|file| file.path() == path) {
+            return Some("it has the accounts of the machine");
+        }
+        sshd::needs(&finder.real(path), finder.host).then_some("sshd cannot start without it")
     }
 
     /// Whether the thing is retired after the last resource, since a login may depend on it.
@@ -234,6 +239,12 @@ impl Site {
         // After its turn, a resource may rely on the content that it has found, or on a link above it.
         has(&[Mark::Link, Mark::Closed, Mark::Directory])
             || (!self.is_after_run && has(&[Mark::HasParents, Mark::File, Mark::Filled]))
+    }
+
+    /// Whether a resource that has not yet run makes a file or a link at a path, and none a directory.
+    pub(crate) fn displaces_directory(&self, path: &str) -> bool {
+        let other = [Mark::Link, Mark::File];
+        !self.is_after_run && (self.things).has_instead(&[path.into()], Mark::Directory, &other)
     }
 
     /// Why a copied thing may only seem dropped, with the `type#name` of the copy that cannot tell.

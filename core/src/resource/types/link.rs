@@ -338,9 +338,10 @@ impl Retire for Link {
 
     fn digest(entry: &Entry, finder: &Finder<'_>) -> Result<Option<String>> {
         Ok(Some(match finder.host.stat(&entry.name)? {
-            Some(found) if found.kind == FileKind::Symlink => {
-                digest(finder.host.read_link(&entry.name)?.as_bytes())
-            }
+            Some(found) if found.kind == FileKind::Symlink => finder.placed(
+                entry,
+                digest(finder.host.read_link(&entry.name)?.as_bytes()),
+            ),
             _ => String::new(),
         }))
     }

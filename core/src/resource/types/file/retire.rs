@@ -55,6 +55,14 @@ impl Retire for File {
                     ..declared(&[CONTENT], Ownership::IfCreated)
                 });
             }
+            None if self.manages_content() && !self.replace => to.add(Declaration {
+                properties: if self.follow {
+                    &[FOLLOW, IS_SEED]
+                } else {
+                    &[IS_SEED]
+                },
+                ..declared(&["path"], Ownership::Never)
+            }),
             None => to.add(declared(&["path"], Ownership::Never)),
             Some(Part::Block) => {
                 let Region { id, comment, .. } = block::region_of(self, to.common());
@@ -89,6 +97,8 @@ impl Retire for File {
         let found = match entry.word(0) {
             CONTENT | "path" => {
                 let mut found = Found::at(path, finder);
+                found.has_own_text =
+                    entry.word(0) == CONTENT || entry.property(IS_SEED.0).is_some();
                 // The site may now ship a script under its disabled name.
                 found
                     .keys
@@ -123,7 +133,7 @@ impl Retire for File {
             let real = real_path::of(path, finder.host)?;
             whole = digest(key(&[&real, &whole]).as_bytes());
         }
-        Ok(Some(whole))
+        Ok(Some(finder.placed(entry, whole)))
     }
 
     fn verdict(thing: &Dropped, _: &Site, finder: &Finder<'_>) -> Verdict {
@@ -235,4 +245,5 @@ fn stat(path: &str, follows: bool, finder: &Finder<'_>) -> Result<Option<Stat>> 
 const LARGEST_VERIFIED: u64 = 64 << 10;
 /// A block with `replace: false`.
 const SEED: &str = "seed";
+const IS_SEED: (&str, &str) = ("replace", "false");
 const FOLLOW: (&str, &str) = ("follow", "true");

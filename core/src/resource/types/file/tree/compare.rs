@@ -299,6 +299,10 @@ impl Walk<'_> {
         let leads_to_folder = matches!(host.stat_target(path), Ok(Some(end)) if is_directory(&end));
         let real = |path: &str| real_path::of(path, host).unwrap_or_else(|_| path.into());
         let (end, top) = (real(path), real(self.top));
+        let in_the_way = |text: String| {
+            let error = Error::invalid(text).lacking(LackKind::Removal, &format!("file#{path}"));
+            error.or_missing(LackKind::Removal, &format!("link#{path}"))
+        };
         let remedy = match &self.wanted.source {
             Some(Source(source)) if is_directory(entry.source) && leads_to_folder => {
                 let remedy = if folder::is_in(&end, top.trim_end_matches('/')) {
@@ -307,14 +311,14 @@ impl Walk<'_> {
                 } else {
                     format!("copy them to {end} with a further resource")
                 };
-                return Error::invalid(format!(
+                return in_the_way(format!(
                     "{path} is a symlink to {end}, and a copy enters no symlink for the files of \
                      {from}: {remedy}"
                 ));
             }
             Some(_) | None => "replace it with an earlier resource",
         };
-        Error::invalid(format!(
+        in_the_way(format!(
             "{path} and {from}: one is a directory, the other is not: {remedy}"
         ))
     }

@@ -244,8 +244,8 @@ impl<'a> Modes<'a> {
                     && !directories.iter().any(hides)
                     && !given_modes::decides(path, cache, host) =>
             {
-                "check the site out with the umask 022, or open it with `chmod -R o+rX`, and then \
-                 close only its keys"
+                "check the site out with the umask 022, or open all of it with `chmod -R o+rX`, its \
+                 manifest too, and then close only its keys"
             }
             _ => return Ok(()),
         };
