@@ -150,15 +150,18 @@ impl Collection {
 
     /// Adds the `secrets` of the run's top manifest as they are, for the machine to decrypt. Returns
     /// an error for each file that is not encrypted.
-    fn add_secrets(&mut self, top: &Loaded, host: &Linux) -> Result<Vec<Error>> {
+    fn add_secrets(&mut self, top: &Loaded, host: &Linux, console: &Console) -> Result<Vec<Error>> {
         let mut clear = Vec::new();
         for file in SecretFile::all_of(&top.source)? {
+            if path::is_absolute(&file.written) {
+                let text = format!(
+                    "{} is not packed, so each device must have it",
+                    file.written
+                );
+                problem::report(console, Level::Warn, &Error::invalid(text).at(file.site));
+                continue;
+            }
             let mut add = || {
-                if path::is_absolute(&file.written) {
-                    return Err(Error::invalid(
-                        "a bundle needs a relative path for `secrets`",
-                    ));
-                }
                 let path = path::join(&[&absolute(&top.directory)?, &file.written]);
                 let highest = path::highest(&absolute(&top.directory)?, &file.written);
                 for path in highest.iter().chain([&path]) {
@@ -258,7 +261,7 @@ impl Collection {
         host: &Linux,
         console: &Console,
     ) -> Result<Contents> {
-        let mut leaks = self.add_secrets(top, host)?;
+        let mut leaks = self.add_secrets(top, host, console)?;
         if !allowed_by(&top.source).has(Lint::PackedSecret) {
             leaks.extend(self.private_data(top, host));
             leaks.extend(self.secret_keys());

@@ -4,7 +4,7 @@
 //! They fail then, which changes only the result of the run: nothing is held back or undone. A run
 //! that has left out resources only warns. So does a dry run, at the turn of the resource.
 //!
-//! Files that the ssh server rejects are an exception: they are put back, so their resources always fail.
+//! Files that would lock somebody out are an exception: they are put back, so their resources always fail.
 //!
 //! [`crate::resource::review`] has the findings, and says how to add one.
 
@@ -76,14 +76,14 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
     if let Err(error) = stage.session.cache.load_new_units(&mut *stage.host) {
         stage.observer.note(&Note::Fault(&error));
     }
-    let (rejection, causes) = put_back.unzip();
-    let (causes, mut is_told) = (causes.unwrap_or_default(), false);
+    let mut are_told: Vec<bool> = put_back.iter().map(|_| false).collect();
     for (index, (mut reported, watch)) in all.into_iter().enumerate() {
-        if let Some(error) = &rejection
-            && causes.binary_search(&index).is_ok()
+        let mut rejections = put_back.iter().zip(&mut are_told);
+        if let Some(((error, _), is_told)) =
+            rejections.find(|((_, causes), _)| causes.contains(&index))
             && !reported.event.outcome.failed
         {
-            (reported.event.reached, is_told) = ("".into(), true);
+            (reported.event.reached, *is_told) = ("".into(), true);
             retire::note_late_failure(&reported.resource, stage.session);
             reported.fail([error.copy()].into(), tally, stage);
             continue;
@@ -110,8 +110,12 @@ pub(super) fn end(is_complete: bool, tally: &mut Tally, run: &Run, stage: &mut S
         }
     }
     // The resources that have changed the files may all have failed already.
-    if let Some(error) = rejection.filter(|_| !is_told) {
-        stage.observer.note(&Note::Fault(&error));
+    for ((error, _), _) in put_back
+        .iter()
+        .zip(are_told)
+        .filter(|(_, is_told)| !is_told)
+    {
+        stage.observer.note(&Note::Fault(error));
     }
 }
 

@@ -2,7 +2,8 @@
 //!
 //! Many machines get only one run, so such a refresh cannot wait for the next. After the last
 //! resource, each of these subscribers gets a second turn, in the order written and in the scope of
-//! its role. A change made by a second turn stays pending until the next run.
+//! its role. So does a subscriber further down that follows a second turn. One further up waits for
+//! the next run, so that no resource gets a third turn.
 //!
 //! A refresh may stop or start a service, or overwrite a file, that a later resource has settled. If
 //! it does, that resource runs again too, as it was evaluated in its first turn.
@@ -162,7 +163,9 @@ impl Pass<'_, '_> {
 
     fn has_missed_a_change(&self, subscriber: &Planned, first: &Ready) -> bool {
         let retired = self.stage.session.pending.owed_to(first);
-        self.due.contains(&address(subscriber)) || retired.is_some_and(|owed| owed.is_late)
+        self.due.contains(&address(subscriber))
+            || retired.is_some_and(|owed| owed.is_late)
+            || (self.has_refreshed && self.stage.session.has_missed_second_turn(subscriber))
     }
 
     fn may_repeat(&self) -> bool {

@@ -72,6 +72,12 @@ pub(crate) fn has_no_content(resource: &Ready) -> bool {
     &*resource.common.ensure != "absent" && file.is_some_and(|file| !file.manages_content())
 }
 
+/// Whether a resource is a regular `file` whose `mode` keeps other users from reading it.
+pub(crate) fn is_private_file(resource: &Ready) -> bool {
+    let mode = resource.own::<File>().and_then(|file| file.mode);
+    &*resource.common.ensure == "present" && mode.is_some_and(|mode| mode.bits() & 0o004 == 0)
+}
+
 fn excuses(
     name: &str,
     ensure: &str,

@@ -237,9 +237,10 @@ fn one_line(said: &str) -> String {
 }
 
 /// What age and sops say of a file that no key can decrypt. age has only one exit code.
-const DAMAGED: [&str; 10] = [
+const DAMAGED: [&str; 11] = [
     // age
     "failed to read header",
+    "invalid header intro",
     "bad header MAC",
     "failed to read nonce",
     "chunk",

@@ -1,5 +1,5 @@
 # Late changes concern subscribers in nested roles, by wildcard and by name. One has a subscriber of its own, and one fails at first.
-# Right: each is refreshed once more, in the order written and with its role's data. What that changes, and the failure, wait for the next run.
+# Right: each is refreshed once more, in the order written and with its role's data. So is the subscriber's own. The failure waits for the next run.
 mkdir /srv/conf; touch /srv/conf/a /srv/list
 note='provider: shell, refreshonly: true'
 manifest inner.yaml <<END
@@ -19,5 +19,5 @@ manifest <<END
 - line: [/srv/conf/a: {line: late}]
 END
 calls() { has_text <(xargs </srv/calls) "$1"; : >/srv/calls; }
-ends 4 ccm apply m.yaml; calls 'inner named'
-touch /srv/ready; applies; calls 'chained fragile'; stable; calls ''
+ends 4 ccm apply m.yaml; calls 'inner chained named'
+touch /srv/ready; applies; calls fragile; stable; calls ''

@@ -427,15 +427,34 @@ impl Pending {
         (self.missed()).map(|(subscriber, _, change)| (&subscriber.resource, change.by.as_ref()))
     }
 
+    /// Each name that has changed since a subscriber has run, with the resource of that change.
+    pub(super) fn missed_by(
+        &self,
+        subscriber: &Planned,
+    ) -> impl Iterator<Item = (&Text, Option<&Ready>)> {
+        let at = self.by_address.get(&address(&subscriber.common));
+        let missed = at
+            .into_iter()
+            .flat_map(|at| self.missed_of(&self.subscribers[*at]));
+        missed.map(|(_, name, change)| (name, change.by.as_ref()))
+    }
+
     /// Each subscriber that has run, with each name that has changed since.
     fn missed(&self) -> impl Iterator<Item = (&Subscriber, &Text, &Change)> {
-        let served = self.subscribers.iter().filter(|it| it.served_as.is_some());
-        served.flat_map(move |subscriber| {
-            let followed = subscriber.followed.iter();
-            followed.filter_map(move |(name, Followed { scope, .. })| {
-                let change = self.change(&scoped(&scope.route, name))?;
-                (!subscriber.has_handled(name, change)).then_some((subscriber, name, change))
-            })
+        (self.subscribers.iter()).flat_map(|subscriber| self.missed_of(subscriber))
+    }
+
+    fn missed_of<'a>(
+        &'a self,
+        subscriber: &'a Subscriber,
+    ) -> impl Iterator<Item = (&'a Subscriber, &'a Text, &'a Change)> {
+        let followed = subscriber
+            .followed
+            .iter()
+            .filter(|_| subscriber.served_as.is_some());
+        followed.filter_map(move |(name, Followed { scope, .. })| {
+            let change = self.change(&scoped(&scope.route, name))?;
+            (!subscriber.has_handled(name, change)).then_some((subscriber, name, change))
         })
     }
 

@@ -39,6 +39,8 @@ pub(super) struct LateChanges {
     by_name: NameMap<Vec<Range<usize>>>,
     /// The event up to which a second turn has handled the changes, by the subscriber's [`address`].
     handled: BTreeMap<usize, EventId>,
+    /// The number of `changes` before the second turns.
+    of_first_turns: usize,
 }
 
 #[derive(Debug)]
@@ -170,14 +172,14 @@ impl Session {
             }
         }
         let late = &mut self.late;
-        let is_unordered = |at: &usize| !depends_on(&resource.common, &late.subscribers[*at]);
-        missed_by.retain(is_unordered);
+        let is_independent = |at: &usize| !depends_on(&resource.common, &late.subscribers[*at]);
+        missed_by.retain(is_independent);
         // An `apply` gets its id before its children, and stands for their changes too.
         let newest_first = late.changes.iter().rev();
         let children = newest_first.take_while(|change| change.event > event.id);
         let start = late.changes.len() - children.count();
         for child in &mut late.changes[start..] {
-            child.missed_by.retain(is_unordered);
+            child.missed_by.retain(is_independent);
         }
         if !missed_by.is_empty() {
             late.changes.push(Change {
@@ -213,16 +215,30 @@ impl Session {
         let late = &mut self.late;
         // The second turn of one subscriber does not excuse the others.
         late.by_name = NameMap::default();
+        late.of_first_turns = late.changes.len();
         let missed = late.changes.iter().flat_map(|change| &change.missed_by);
         let missed = missed.map(|at| &late.subscribers[*at]);
-        let repeated = self.pending.late_subscribers().filter(|(subscriber, by)| {
-            by.is_none_or(|by| {
-                !removes_path(by.kind, &by.common) && !depends_on(&by.common, subscriber)
-            })
-        });
+        let repeated = self.pending.late_subscribers();
+        let repeated = repeated.filter(|(subscriber, by)| is_unordered(*by, subscriber));
         let all = missed.chain(repeated.map(|(subscriber, _)| subscriber));
         let due = all.filter(|subscriber| is_caught_up(subscriber));
         due.map(address).collect()
+    }
+
+    /// Whether the second turns so far have changed what a subscriber follows, other than by a bare
+    /// `*`.
+    pub(in crate::engine) fn has_missed_second_turn(&self, subscriber: &Planned) -> bool {
+        let changes = self.late.changes.iter().skip(self.late.of_first_turns);
+        let mut missed = changes.flat_map(|change| &change.missed_by);
+        let is_own = |at: &usize| address(&self.late.subscribers[*at]) == address(subscriber);
+        let is_named = |name: &str| {
+            let mut all = subscriber.common.subscribe.iter();
+            all.any(|to| to.name() != "*" && wildcard::matches(to.as_str(), name))
+        };
+        let mut repeated = self.pending.missed_by(subscriber);
+        is_caught_up(subscriber)
+            && (missed.any(is_own)
+                || repeated.any(|(name, by)| is_named(name) && is_unordered(by, subscriber)))
     }
 
     /// Notes that a subscriber has handled all changes before the event `id`.
@@ -371,6 +387,11 @@ fn all_names(kind: &Type, common: &Common, edits: &[Text]) -> Vec<String> {
 /// Whether a second turn or the next run does a refresh that this subscriber has missed.
 fn is_caught_up(subscriber: &Planned) -> bool {
     !subscriber.reboots() && !subscriber.common.allowed.has(Lint::LateChange)
+}
+
+/// Whether nothing shows that the resource `by` was meant to change a name after its subscriber.
+fn is_unordered(by: Option<&Ready>, subscriber: &Planned) -> bool {
+    by.is_none_or(|by| !removes_path(by.kind, &by.common) && !depends_on(&by.common, subscriber))
 }
 
 /// Whether a resource removes a whole path. A subscriber that has already seen that path may need

@@ -55,7 +55,7 @@ pub(super) use edits::{find_later_subscribers, warn_of_missed_edits};
 pub(super) use follow::Refresh;
 pub(super) use saved::SavedNames;
 pub(super) use scope::{Closed, Names};
-pub(super) use unmade::note_unmade;
+pub(super) use unmade::{Unmade, note_unmade};
 pub(super) use unwritten::note_unwritten;
 
 /// The state accumulated from earlier events, used by later resources and the summary.
@@ -102,8 +102,8 @@ pub struct Session {
     exceptions: edits::Exceptions,
     /// The titles of the resources whose files could not be written, by their events.
     unwritten: BTreeMap<EventId, String>,
-    /// The commands that have failed to create a path, by that path without symlinks.
-    unmade: NameMap<Reference>,
+    /// The paths without symlinks that their commands have not created.
+    unmade: NameMap<Unmade>,
     /// The paths that the resources so far may edit.
     pub(super) editable: Editable,
     /// The changes that a dry run would have made so far.

@@ -17,6 +17,7 @@ use crate::manifest::overlay;
 use crate::manifest::reads::Reads;
 use crate::names::Usage;
 use crate::render::{Env, Flaws, Slip};
+use crate::span::Source;
 use crate::text::nearest::{hint, is_misspelt_key};
 use crate::value::{Map, NameMap, NameSet, Text, Value, merge};
 
@@ -340,7 +341,7 @@ impl<'a> Builder<'_, '_, 'a> {
         let mistake = gap
             .as_ref()
             .and_then(|gap| self.describe(gap, node, part, text));
-        let hides_shared = gap.is_some() && self.hides_shared(node, &reads);
+        let hides_shared = gap.is_some() && self.hides_shared(node, &reads, part.source());
         let near = gap.as_ref().and_then(|gap| self.near(gap, node, text));
         let marks = self.marks_of(&reads);
         let has_data = node.unit != MANIFEST || !data.is_empty() || !marks.of_machine.is_empty();
@@ -435,12 +436,15 @@ impl<'a> Builder<'_, '_, 'a> {
 
     /// Whether a value of the manifest reads its own key, and so misses a shared value that it
     /// replaces.
-    fn hides_shared(&self, node: &Node<'_>, reads: &Reads) -> bool {
+    fn hides_shared(&self, node: &Node<'_>, reads: &Reads, manifest: &Source) -> bool {
         if node.unit != MANIFEST || !self.is_shared(&node.key) {
             return false;
         }
         let mut shared = Map::new();
-        let value = self.shared(&node.key, self.units.len(), None);
+        // A manifest that lists itself last has not yet built this value as a shared file.
+        let last = self.units.last().and_then(|unit| unit.view.as_ref());
+        let is_listed = last.is_some_and(|view| view.file.yaml.source().text() == manifest.text());
+        let value = self.shared(&node.key, self.units.len() - usize::from(is_listed), None);
         shared.insert(node.key.clone(), value.unwrap_or_default());
         let is_empty = |value: &Value| matches!(value, Value::List(items) if items.is_empty());
         let mut own = reads.0.iter().filter(|path| !path.is_empty());

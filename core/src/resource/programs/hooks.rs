@@ -25,6 +25,7 @@ impl Hooks {
     pub(crate) fn before_change(resource: &Ready, cache: &RunCache, host: &mut dyn Host) {
         cache.run.review.begin(cache, host);
         cache.run.review.sshd.before_change(resource, cache, host);
+        cache.run.review.sudo.before_change(resource, cache, host);
     }
 
     /// Whether a resource makes a reload that the end of the run may have to complete.
@@ -32,10 +33,15 @@ impl Hooks {
         netifd::can_reload(resource) || fw4::can_reload(resource)
     }
 
-    /// Puts back the files that a program rejects as a whole. Returns the error, with the numbers
-    /// of the resources that it concerns.
-    pub(crate) fn put_back(cache: &RunCache, host: &mut dyn Host) -> Option<(Error, Vec<usize>)> {
-        cache.run.review.sshd.put_back(host)
+    /// Puts back the files whose change would lock somebody out. Returns each error, with the
+    /// numbers of the resources that it concerns.
+    pub(crate) fn put_back(cache: &RunCache, host: &mut dyn Host) -> Vec<(Error, Vec<usize>)> {
+        let review = &cache.run.review;
+        let all = [
+            review.sshd.put_back(host),
+            review.sudo.put_back(cache, host),
+        ];
+        all.into_iter().flatten().collect()
     }
 }
 

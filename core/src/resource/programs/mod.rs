@@ -14,6 +14,7 @@ mod hooks;
 pub(crate) mod lbu;
 pub(crate) mod netifd;
 pub(crate) mod network_manager;
+mod saved;
 pub(crate) mod sshd;
 pub(crate) mod sudo;
 mod wireguard;

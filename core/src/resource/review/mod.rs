@@ -13,6 +13,7 @@
 //! - `ram`: changes to a system that lives in RAM, and with `lbu` what Alpine saves of them
 //! - `cloud_init`: the files that cloud-init writes at each boot
 //! - `sshd`: files that sshd rejects as a whole, which are also put back
+//! - `sudo`: retired files without which the caller has no sudo, which are put back too
 
 use alloc::format;
 use alloc::string::String;
@@ -65,6 +66,7 @@ pub(crate) struct Review {
     /// The accounts whose new home must get a key from a later resource, with the error otherwise.
     pub(super) keyless: RefCell<NameMap<(Vec<String>, Error)>>,
     pub(crate) sshd: sshd::Guard,
+    pub(crate) sudo: sudo::Guard,
 }
 
 /// A finding, with the number of the resource that has caused it.
@@ -158,6 +160,7 @@ impl Review {
         host: &mut dyn Host,
     ) -> bool {
         let mut is_cause = self.sshd.note_change(resource, number, host);
+        is_cause |= self.sudo.note_change(resource, number, cache, host);
         if let Some(netifd) = &mut *self.netifd.borrow_mut() {
             is_cause |= netifd.note_change(resource, deltas, number, host);
         }

@@ -324,14 +324,14 @@ fn runs_no_program(host: &dyn Host) -> bool {
 }
 
 /// Runs a check. The exit codes with which a loader or a shell gives up are errors too.
-fn ask(command: &Command, host: &dyn Host) -> Result<Output> {
+pub(crate) fn ask(command: &Command, host: &dyn Host) -> Result<Output> {
     match host.ask(command)? {
         output if matches!(output.code, 126 | 127) => judge(command, Ok(output)),
         output => Ok(output),
     }
 }
 
-fn command(program: &str, arguments: &[&str], host: &dyn Host) -> Command {
+pub(crate) fn command(program: &str, arguments: &[&str], host: &dyn Host) -> Command {
     Command {
         program: program.into(),
         arguments: arguments.iter().copied().map(String::from).collect(),

@@ -1,5 +1,6 @@
 # `ssh nas` from any machine of the mesh: as the account of that machine, and only if it proves the host key of the roster.
 # A machine with an `account_key` may log in to each machine that has an `account` and runs this module, from its own address only.
+# That needs OpenSSH there, since Dropbear ignores a key with `from=`.
 # /etc/ssh/ssh_config must include /etc/ssh/ssh_config.d/*.conf, as it does on Debian, Fedora and Alpine.
 facts:
   known-hosts:

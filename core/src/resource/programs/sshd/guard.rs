@@ -10,13 +10,13 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use crate::error::{Error, Result};
-use crate::host::{Attributes, Content, FileKind, Host};
+use crate::host::{FileKind, Host};
+use crate::resource::programs::saved::Saved;
 use crate::resource::programs::sshd;
 use crate::resource::system::command::locate;
 use crate::resource::system::default_validate::ask_sshd;
-use crate::resource::system::paths::make_parents;
 use crate::resource::system::validate::secrets_of;
-use crate::resource::system::{diff, real_path, text_file};
+use crate::resource::system::{diff, real_path};
 use crate::resource::types::line::Line;
 use crate::resource::{Ready, RunCache, access};
 use crate::text::folder::is_in;
@@ -36,13 +36,6 @@ pub(crate) struct Guard {
     old_keys: RefCell<Vec<String>>,
     /// The latest rejection. An interrupted run can start no program, and relies on it.
     rejection: RefCell<Option<String>>,
-}
-
-#[derive(Debug, PartialEq)]
-enum Saved {
-    Missing,
-    Link(String),
-    File(Vec<u8>, Attributes),
 }
 
 /// The answer of `sshd -t`.
@@ -249,38 +242,6 @@ impl Verdict {
                 )),
             },
         )
-    }
-}
-
-impl Saved {
-    /// `None` if the path cannot be read, or is neither a file nor a symlink.
-    fn read(path: &str, host: &dyn Host) -> Option<Self> {
-        let Some(found) = host.stat(path).ok()? else {
-            return Some(Self::Missing);
-        };
-        let attributes = Attributes {
-            uid: Some(found.uid),
-            gid: Some(found.gid),
-            mode: Some(found.mode),
-        };
-        match found.kind {
-            FileKind::Symlink => host.read_link(path).ok().map(Self::Link),
-            FileKind::Regular => Some(Self::File(text_file::read(path, host).ok()?, attributes)),
-            FileKind::Directory | FileKind::Special(_) => None,
-        }
-    }
-
-    fn restore(&self, path: &str, host: &mut dyn Host) -> Result<()> {
-        if *self != Self::Missing {
-            make_parents(path, &Attributes::of_mode(0o755), host)?;
-        }
-        match self {
-            Self::Missing => host.remove(path),
-            Self::Link(target) => host.make_link(path, target),
-            Self::File(content, attributes) => {
-                (host.write(path, Content::Bytes(content), attributes)).map(drop)
-            }
-        }
     }
 }
 

@@ -41,6 +41,7 @@ mod fstab;
 mod hook;
 mod init;
 mod inits;
+mod instances;
 pub(crate) mod later;
 mod links;
 mod log;

@@ -2,12 +2,13 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::init::{Answer, Question, Report, Sign};
-use super::mark;
 use super::script::{Script, Status};
 use super::unit::{POLL_INTERVAL, Unit, has_passed};
+use super::{instances, mark};
 use crate::error::Result;
 use crate::host::Host;
 use crate::resource::system::boot::start_ticks;
@@ -69,7 +70,11 @@ pub(super) fn runs_unaided(unit: &Unit, script: &Script, host: &dyn Host) -> Res
         None => {
             let mut processes = unit.clone();
             processes.name = names(unit, script).join(" ");
-            processes.ask(&BY_NAME, host)
+            let report = processes.ask(&BY_NAME, host)?;
+            if report.answer == Answer::Yes && instances::are_all_of_others(unit, script, host)? {
+                return Ok(Report::new("not running", Answer::No));
+            }
+            Ok(report)
         }
     }
 }
@@ -186,15 +191,21 @@ pub(super) fn living(unit: &Unit, host: &dyn Host) -> Result<Option<u32>> {
     if is_ssh_server(&script) || !script.has_daemon() {
         return Ok(None);
     }
+    let found = instances::without_others(by_name(unit, &script, host)?, unit, &script, host)?;
+    Ok(found.into_iter().min())
+}
+
+/// The processes that have a name of a script's daemon.
+pub(super) fn by_name(unit: &Unit, script: &Script, host: &dyn Host) -> Result<Vec<u32>> {
     // The script of an agent names the program that performs this run.
     let is_own = |name: &String| has_name("self", name, host);
     let is_daemon = |pid: &String| {
-        any(names(unit, &script), |name| {
+        any(names(unit, script), |name| {
             Ok(has_name(pid, name, host)? && !is_own(name)?)
         })
     };
     let found = filter(processes::list(host).unwrap_or_default(), is_daemon)?;
-    Ok(found.iter().filter_map(|pid| pid.parse().ok()).min())
+    Ok(found.iter().filter_map(|pid| pid.parse().ok()).collect())
 }
 
 /// Waits while the process `old` lives and the service has no other one, at most for `limit`. A

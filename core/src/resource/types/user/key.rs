@@ -9,7 +9,7 @@ use crate::value::Text;
 /// A public key with its options.
 pub(super) struct Key<'a> {
     options: &'a str,
-    kind: &'a str,
+    pub(super) kind: &'a str,
     /// The key itself, in base64.
     pub(super) encoded: &'a str,
 }
@@ -46,6 +46,12 @@ impl<'a> Key<'a> {
     pub(super) fn has_command(&self) -> bool {
         let mut options = split_unquoted(self.options, &[',']);
         options.any(|option| option.to_ascii_lowercase().starts_with("command="))
+    }
+
+    /// The names of the options.
+    pub(super) fn option_names(&self) -> impl Iterator<Item = &'a str> + use<'a> {
+        let options = split_unquoted(self.options, &[',']);
+        options.map(|option| option.split_once('=').map_or(option, |(name, _)| name))
     }
 
     /// Finds an invalid option, which would make SSH ignore the line.

@@ -21,7 +21,7 @@ use crate::value::{NameMap, NameSet};
 #[derive(Debug, PartialEq)]
 pub(super) struct KeyFile {
     pub(super) path: String,
-    content: Vec<u8>,
+    pub(super) content: Vec<u8>,
     attributes: Attributes,
     /// The path and attributes of the parent directory, if it must be created or corrected.
     directory: Option<(String, Attributes)>,

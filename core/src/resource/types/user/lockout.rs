@@ -1,7 +1,7 @@
 //! Refuses a change that would lock `--host` out, or close the machine's last way in over ssh.
 //!
 //! A [`Threat`] is a change that closes an account's login without saying so. `last_key` and
-//! `new_home` detect two of them, and `ssh_server` says who else can log in. A literal `[]`,
+//! `new_home` detect two of them, and `admission` says who else can log in. A literal `[]`,
 //! `nologin` and `ensure: absent` are what the author has asked for. `way_in` guards retirements.
 
 use alloc::format;
@@ -9,28 +9,34 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
+use super::admission::{
+    Admission, LoginFiles, Shell, Standard, Way, has_free_key, is_program, shell_of,
+};
 use super::key::Key;
 use super::last_key::{Side, any_on, gives_key, has_empty_key_list, will_give_key};
 use super::login::{Login, is_real_shell, is_refused_by_dropbear};
 use super::new_home::may_be_filled;
 use super::password::password_of;
-use super::ssh_server::{Account, Servers, lacks_pam};
+use super::ssh_server::{Servers, lacks_pam};
 use super::{Ensure, State, User};
 use crate::error::{Error, LackKind, Result};
-use crate::host::{FileKind, Host};
+use crate::host::Host;
 use crate::resource::programs::sshd;
 use crate::resource::system::accounts::{File, Tables};
+use crate::resource::system::command::locate;
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::{real_path, text_file};
 use crate::resource::{Common, Context, Extent, Ready, RunCache};
-use crate::text::passwd::{NAME, SHELL};
-use crate::text::{lines, path};
-use crate::value::NameSet;
+use crate::text::passwd::NAME;
+use crate::text::path;
+use crate::value::{NameMap, NameSet};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Threat {
     /// `only_keys` has no keys.
     NoKey,
+    /// Dropbear ignores each key that the account will have.
+    IgnoredKeys,
     /// The keys stay in the old home.
     NewHome,
     MissingShell,
@@ -58,7 +64,8 @@ impl User {
             tables.entry(File::Passwd, name).is_some()
                 && ((self.drops_keys(common) && has_key())
                     || self.missing_shell(name, &tables, host).is_some()
-                    || self.locks_keys(name, &tables, host))
+                    || self.locks_keys(name, &tables, host)
+                    || self.changes_keys_of_dropbear(name, &tables, cache, host))
         };
         self.ensure == Ensure::Present
             && (self.moves_without_keys(common, host)
@@ -83,6 +90,7 @@ impl User {
         };
         for threat in [
             Threat::NoKey,
+            Threat::IgnoredKeys,
             Threat::NewHome,
             Threat::MissingShell,
             Threat::Lock,
@@ -115,6 +123,39 @@ impl User {
         let is_new = shell_of(name, found) != shell && is_real_shell(shell);
         let is_refused = || is_refused_by_dropbear(shell, host).unwrap_or(false);
         (is_new && (!is_program(shell, host) || is_refused())).then_some(shell)
+    }
+
+    fn changes_keys_of_dropbear(
+        &self,
+        name: &str,
+        found: &Tables,
+        cache: &RunCache,
+        host: &dyn Host,
+    ) -> bool {
+        let changed = || self.key_files(&Login::of(name, found), cache, host);
+        self.has_keys()
+            && locate("dropbear", host).is_some()
+            && changed().is_ok_and(|files| !files.is_empty())
+    }
+
+    /// A warning if the resource writes a key that the machine's only server ignores.
+    pub(super) fn ignored_key_warning(
+        &self,
+        cx: &Context<'_, Self>,
+        seen: &State,
+        host: &dyn Host,
+    ) -> Option<String> {
+        if seen.key_files.is_empty() || locate("dropbear", host).is_none() {
+            return None;
+        }
+        let servers = Servers::read(&|_| None, cx.cache, host);
+        let mut keys = self.key_lines().filter_map(Key::parse);
+        let reason = keys.find_map(|key| servers.reason_to_ignore(&key, host))?;
+        Some(format!(
+            "this Dropbear does not know {reason}, so it ignores a key of {}: use another type of \
+             key, or leave the option out",
+            cx.common.name
+        ))
     }
 
     /// Whether the password gets a lock that makes sshd refuse keys too.
@@ -156,6 +197,11 @@ impl Guard<'_> {
                 let text = user.last_key_warning(cx, seen, host)?;
                 Some(Error::invalid(text).about("authorized_keys"))
             }
+            Threat::IgnoredKeys => {
+                let text = user.ignored_key_warning(cx, seen, host)?;
+                self.loses_sound_keys()
+                    .then(|| Error::invalid(text).about("authorized_keys"))
+            }
             Threat::NewHome => {
                 let text = user.new_home_warning(cx, seen, host)?;
                 Some(Error::invalid(text).about("home"))
@@ -180,7 +226,8 @@ impl Guard<'_> {
                 let uses_keys = || {
                     self.is_remote_login()
                         || user.has_keys()
-                        || self.has_key(name, &seen.found, &[])
+                        || (self.key_paths(name, &seen.found).iter())
+                            .any(|path| opens_shell(path, host))
                 };
                 let is_posed = user.locks_keys(name, &seen.found, host)
                     && !user.closes_on_purpose(cx.common)
@@ -205,7 +252,7 @@ impl Guard<'_> {
         let may_follow = match threat {
             Threat::NewHome => return false,
             Threat::NoKey => cx.common.node("authorized_keys").is_none(),
-            Threat::MissingShell => false,
+            Threat::IgnoredKeys | Threat::MissingShell => false,
             Threat::Lock => true,
         };
         let is_given = |other: &Ready| {
@@ -215,6 +262,18 @@ impl Guard<'_> {
             || (may_follow && any_on(Side::Later, cx, host, &|other| self.opens(threat, other)))
     }
 
+    /// Whether the account has a key that Dropbear accepts, and will have none.
+    fn loses_sound_keys(&self) -> bool {
+        let Self { cx, seen, host, .. } = *self;
+        let servers = Servers::read(&|_| None, cx.cache, host);
+        let has_key = |tables, files: &Foreseen<'_>| {
+            let admission = files.admission(&servers, tables);
+            let account = admission.account(self.name(), Standard::Sound);
+            account.is_some_and(|account| account.has_key_for_dropbear)
+        };
+        has_key(&seen.found, &Foreseen::now(self)) && !has_key(&seen.found, &Foreseen::after(self))
+    }
+
     /// Whether the account can log in now, and no account could after the run.
     fn is_last_way_in(&self, threat: Threat) -> bool {
         let Self { cx, seen, host, .. } = *self;
@@ -222,42 +281,59 @@ impl Guard<'_> {
             return false;
         }
         let servers = Servers::read(&|_| None, cx.cache, host);
-        let can_log_in = |name: &str, tables: &Tables, emptied: &[String]| {
-            let shell = shell_of(name, tables);
-            (shell.is_empty() || is_real_shell(shell))
-                && servers.admit(Account {
-                    name,
-                    tables,
-                    has_key: self.has_key(name, tables, emptied),
-                })
-                && (shell.is_empty() || self.will_start(shell))
-        };
-        if servers.has_other_keys() || !can_log_in(self.name(), &seen.found, &[]) {
+        if servers.has_other_keys() {
             return false;
         }
-        let mut emptied = Vec::new();
-        if threat == Threat::NoKey {
-            emptied.extend(seen.key_files.iter().map(|file| self.real(&file.path)));
+        let (now, mut later) = (Foreseen::now(self), Foreseen::after(self));
+        if threat == Threat::NewHome {
+            // The old keys count for nothing there, and the new home has none yet.
+            later.written = NameMap::default();
         }
-        let closed = self.close_pending(&mut emptied);
-        let mut names = (seen.wanted.entries(File::Passwd)).map(|entry| entry.text(NAME));
-        !names.any(|name| !closed.contains(name) && can_log_in(name, &seen.wanted, &emptied))
-            && !self.is_pending(&|other| {
-                self.opens(threat, other) || self.gives_password(other, &servers)
+        let closed = self.close_pending(&mut later.written);
+        let (before, after) = (
+            now.admission(&servers, &seen.found),
+            later.admission(&servers, &seen.wanted),
+        );
+        [Standard::Sound, Standard::Possible]
+            .into_iter()
+            .any(|standard| {
+                let is_open =
+                    |name| !closed.contains(name) && after.admits(name, Way::Ssh, standard);
+                let opens = |other: &Ready| {
+                    let is_ignored = || {
+                        standard == Standard::Sound && self.has_only_ignored_keys(other, &servers)
+                    };
+                    (self.opens(threat, other) && !is_ignored())
+                        || self.gives_password(other, after, standard)
+                };
+                let mut names = (seen.wanted.entries(File::Passwd)).map(|entry| entry.text(NAME));
+                before.admits(self.name(), Way::Ssh, standard)
+                    && !names.any(is_open)
+                    && !self.is_pending(&opens)
             })
     }
 
-    /// What the pending resources are going to close. Adds the key files to `emptied`, and returns
+    fn has_only_ignored_keys(&self, other: &Ready, servers: &Servers) -> bool {
+        other.own().is_some_and(|user: &User| {
+            let mut keys = user.key_lines().filter_map(Key::parse).peekable();
+            keys.peek().is_some()
+                && keys.all(|key| servers.reason_to_ignore(&key, self.host).is_some())
+        })
+    }
+
+    /// What the pending resources are going to close. Adds the emptied key files to `written`, and returns
     /// the accounts that are closed altogether. A later `only_keys` is left to its own guard.
-    fn close_pending(&self, emptied: &mut Vec<String>) -> NameSet {
-        let found = RefCell::new((NameSet::default(), emptied));
+    fn close_pending(&self, written: &mut NameMap<Vec<u8>>) -> NameSet {
+        let found = RefCell::new((NameSet::default(), written));
         let note = |other: &Ready, is_earlier: bool| {
-            let (closed, emptied) = &mut *found.borrow_mut();
+            let (closed, written) = &mut *found.borrow_mut();
             let (name, user) = (&*other.common.name, other.own::<User>()?);
             if user.ensure == Ensure::Absent || user.has_no_shell() {
                 closed.add(name);
             } else if is_earlier && user.only_keys && !user.has_keys() {
-                emptied.extend(self.key_paths(name, &self.seen.found));
+                for path in self.key_paths(name, &self.seen.found) {
+                    written.insert(path.into(), Vec::new());
+                }
             }
             Some(())
         };
@@ -306,7 +382,7 @@ impl Guard<'_> {
     }
 
     /// Whether a resource gives another account a password that a server accepts.
-    fn gives_password(&self, other: &Ready, servers: &Servers) -> bool {
+    fn gives_password(&self, other: &Ready, after: Admission<'_>, standard: Standard) -> bool {
         let name = &*other.common.name;
         other.own().is_some_and(|user: &User| {
             let mut tables = self.seen.wanted.clone();
@@ -315,12 +391,17 @@ impl Guard<'_> {
                 && !user.has_no_shell()
                 && name != self.name()
                 && (user.change(name, &mut tables, self.cx.cache, self.host)).is_ok()
-                && servers.admit(Account {
-                    name,
+                && Admission {
                     tables: &tables,
-                    has_key: false,
-                })
+                    ..after
+                }
+                .admits(name, Way::Ssh, standard)
         })
+    }
+
+    /// Whether the step gives the account this shell, and a login cannot start it.
+    fn is_new_and_refused(&self, shell: &str) -> bool {
+        (self.user).missing_shell(self.name(), &self.seen.found, self.host) == Some(shell)
     }
 
     /// Whether a login can start a shell after the run. Its package adds it to `/etc/shells`.
@@ -353,11 +434,6 @@ impl Guard<'_> {
             })
     }
 
-    fn has_key(&self, name: &str, tables: &Tables, emptied: &[String]) -> bool {
-        let paths = self.key_paths(name, tables);
-        (paths.iter()).any(|path| !emptied.contains(path) && opens_shell(path, self.host))
-    }
-
     /// The files with the keys of an account. Symlinks are resolved, since accounts can share a file.
     fn key_paths(&self, name: &str, tables: &Tables) -> Vec<String> {
         let paths = Login::of(name, tables).searched_paths(self.cx.cache, self.host);
@@ -373,26 +449,60 @@ impl Guard<'_> {
     }
 }
 
-/// Whether a path is an executable file. True if that cannot be checked.
-fn is_program(path: &str, host: &dyn Host) -> bool {
-    host.stat_target(path).map_or(true, |found| {
-        found.is_some_and(|file| file.kind == FileKind::Regular && file.mode & 0o111 != 0)
-    })
+/// The files of logins as the guard of a step foresees them. Pending resources bring their shells.
+struct Foreseen<'a> {
+    guard: &'a Guard<'a>,
+    /// The new contents of key files, by their real paths.
+    written: NameMap<Vec<u8>>,
 }
 
-pub(super) fn shell_of<'a>(name: &str, tables: &'a Tables) -> &'a str {
-    let entry = tables.entry(File::Passwd, name);
-    entry.unwrap_or_default().text(SHELL)
+impl<'a> Foreseen<'a> {
+    fn now(guard: &'a Guard<'a>) -> Self {
+        let written = NameMap::default();
+        Self { guard, written }
+    }
+
+    /// The files after the step.
+    fn after(guard: &'a Guard<'a>) -> Self {
+        let mut files = Self::now(guard);
+        for file in &guard.seen.key_files {
+            (files.written).insert(guard.real(&file.path).into(), file.content.clone());
+        }
+        files
+    }
+
+    fn admission<'b>(&'b self, servers: &'b Servers, tables: &'b Tables) -> Admission<'b> {
+        Admission {
+            servers,
+            tables,
+            files: self,
+            cache: self.guard.cx.cache,
+            host: self.guard.host,
+        }
+    }
 }
 
-/// Whether a file has a key without a forced command. That of root on a cloud image only prints
-/// the name of another account.
+impl LoginFiles for Foreseen<'_> {
+    fn content(&self, path: &str) -> Vec<u8> {
+        let on_disk = || text_file::read(path, self.guard.host).unwrap_or_default();
+        let written = self.written.get(&self.guard.real(path));
+        written.cloned().unwrap_or_else(on_disk)
+    }
+
+    fn shell(&self, path: &str) -> Shell {
+        match Shell::at(path, self.guard.host) {
+            Shell::Unlisted if self.guard.is_coming("/etc/shells") => Shell::Listed,
+            Shell::Missing | Shell::Unlisted if self.guard.is_coming(path) => Shell::Listed,
+            // A wrong guess about an old shell must not switch the guard off. The new one is certain.
+            Shell::Missing | Shell::Unlisted if self.guard.is_new_and_refused(path) => {
+                Shell::Removed
+            }
+            shell => shell,
+        }
+    }
+}
+
+/// Whether a file has a key without a forced command.
 fn opens_shell(path: &str, host: &dyn Host) -> bool {
     has_free_key(&text_file::read(path, host).unwrap_or_default())
-}
-
-/// As [`opens_shell`], for the content of a file.
-pub(super) fn has_free_key(content: &[u8]) -> bool {
-    let is_free = |key: Key<'_>| key.is_intact() && !key.has_command();
-    lines::split(content).any(|line| Key::parse(&lines::text(line)).is_some_and(is_free))
 }

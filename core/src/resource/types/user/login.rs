@@ -261,7 +261,8 @@ pub(super) fn default_shell(host: &dyn Host) -> Result<&'static str> {
     Ok(find(["/bin/sh", "/bin/ash"], works)?.unwrap_or("/bin/sh"))
 }
 
-fn is_listed(shell: &str, host: &dyn Host) -> Result<bool> {
+/// Whether `/etc/shells` has a shell.
+pub(super) fn is_listed(shell: &str, host: &dyn Host) -> Result<bool> {
     // If the file is missing, use the C library's built-in list.
     let shells = read_optional("/etc/shells", 1 << 16, host)?;
     let shells = shells.unwrap_or_else(|| "/bin/sh\n/bin/csh".into());

@@ -31,6 +31,7 @@ use crate::text::path;
 use crate::value::Text;
 
 mod account;
+mod admission;
 mod capture;
 mod delta;
 mod desired_state;
@@ -60,6 +61,7 @@ use password::is_hash;
 use retire::Retirement;
 pub(crate) use retire::{LEFT, name_keys};
 pub(crate) use ssh_files::is_for_ssh;
+pub(crate) use ssh_server::lacks_password;
 pub(crate) use way_in::{Logins, opens_login};
 
 properties! {
@@ -131,6 +133,7 @@ properties! {
     ///   another resource might copy them, ccm checks this at the end of the run.
     /// - The new `shell` is not an installed program, or with Dropbear is not in `/etc/shells`.
     ///   ccm accepts it if a later resource writes it, or installs a package of that name.
+    /// - Dropbear is the only server, and would ignore all keys that are left.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
     ///
     /// Usually ccm just warns, and for a locked password says nothing. The resource fails in
@@ -144,7 +147,9 @@ properties! {
     ///
     /// A way in over ssh is a password that the server accepts, a key that an account has or
     /// gets in this run, `AuthorizedKeysCommand` or `TrustedUserCAKeys`. A key with `command=`
-    /// does not count, nor does systemd's own `userdbctl` command.
+    /// does not count, nor does systemd's own `userdbctl` command. Dropbear ignores a key with an
+    /// option or a type that its build lacks, such as `from=`, or ECDSA on OpenWrt. It takes an
+    /// empty password only with `-B`, or for root on OpenWrt.
     ///
     /// To close a login on purpose, write a literal `authorized_keys: []` with `only_keys: true`, a
     /// `nologin` shell, or `ensure: absent`.
@@ -389,6 +394,7 @@ impl Resource for User {
             Ensure::Present => {
                 let mut warnings = self.login_warnings(entry.unwrap_or_default().text(SHELL), host);
                 warnings.extend(self.last_key_warning(cx, seen, host));
+                warnings.extend(self.ignored_key_warning(cx, seen, host));
                 warnings.extend(self.new_home_warning(cx, seen, host));
                 warnings.extend(home::group_warning(&cx.common.name, seen, host));
                 warnings.extend(self.lock_warning(&cx.common.name, seen));

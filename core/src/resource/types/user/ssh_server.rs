@@ -4,11 +4,13 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::OnceCell;
 
+use super::key::Key;
 use super::password::{SHADOWED, password_of};
 use crate::host::Host;
 use crate::resource::RunCache;
-use crate::resource::programs::dropbear::Dropbear;
+use crate::resource::programs::dropbear::{Client, Dropbear, Program};
 use crate::resource::programs::sshd::{Changed, Config};
 use crate::resource::system::accounts::{File, Tables};
 use crate::resource::system::command::locate;
@@ -22,6 +24,8 @@ pub(super) struct Servers {
     awaited: Option<Config>,
     /// One for each instance.
     dropbear: Vec<Dropbear>,
+    /// Dropbear's program, once a key has been judged.
+    program: OnceCell<Program>,
 }
 
 /// An account that tries to log in.
@@ -30,6 +34,10 @@ pub(super) struct Account<'a> {
     pub(super) name: &'a str,
     pub(super) tables: &'a Tables,
     pub(super) has_key: bool,
+    /// Dropbear knows fewer keys than sshd.
+    pub(super) has_key_for_dropbear: bool,
+    /// Whether `/etc/shells` has the account's shell, as Dropbear demands.
+    pub(super) has_listed_shell: bool,
 }
 
 impl Servers {
@@ -43,6 +51,7 @@ impl Servers {
             openssh,
             awaited: has_none.then(|| Config::assuming(changed, host)).flatten(),
             dropbear,
+            program: OnceCell::new(),
         }
     }
 
@@ -67,11 +76,45 @@ impl Servers {
 
     /// Whether a server lets an account in, with its key or its password.
     pub(super) fn admit(&self, account: Account<'_>) -> bool {
-        let (has_password, is_root) = (account.has_password(), account.is_root());
-        let by_dropbear = |server: &Dropbear| server.admits(is_root, account.has_key, has_password);
+        let password = account.password();
+        let client = Client {
+            name: account.name,
+            is_root: account.is_root(),
+            has_key: account.has_key_for_dropbear,
+            has_password: is_usable(&password),
+            has_empty_password: password.is_empty(),
+        };
+        let by_dropbear = |server: &Dropbear| account.has_listed_shell && server.admits(client);
         let by_openssh = |config: &Config| openssh_admits(account, config);
         self.openssh.iter().any(by_openssh) || self.dropbear.iter().any(by_dropbear)
     }
+
+    /// Whether Dropbear is installed, and knows the type and the options of a key.
+    pub(super) fn dropbear_knows(&self, key: &Key<'_>, host: &dyn Host) -> bool {
+        !self.dropbear.is_empty() && self.unknown_to_dropbear(key, host).is_none()
+    }
+
+    /// The option or the type of a key for which Dropbear ignores its line.
+    fn unknown_to_dropbear<'k>(&self, key: &Key<'k>, host: &dyn Host) -> Option<&'k str> {
+        let program = self.program.get_or_init(|| Program::read(host));
+        let option = key.option_names().find(|name| !program.has_option(name));
+        option.or(Some(key.kind).filter(|kind| !program.has_type(kind)))
+    }
+
+    /// The option or the type for which the machine's only server ignores a key, if that is certain.
+    pub(super) fn reason_to_ignore<'k>(&self, key: &Key<'k>, host: &dyn Host) -> Option<&'k str> {
+        if self.openssh.is_some() || self.dropbear.is_empty() {
+            return None;
+        }
+        let reason = self.unknown_to_dropbear(key, host);
+        reason.filter(|_| self.program.get().is_some_and(Program::is_readable))
+    }
+}
+
+/// Whether an account of the machine's own files has no password that could be typed.
+pub(crate) fn lacks_password(name: &str, tables: &Tables) -> bool {
+    let password = password_of(name, tables);
+    tables.entry(File::Passwd, name).is_some() && !password.is_empty() && !is_usable(&password)
 }
 
 /// Whether sshd has a configuration without PAM, and so refuses even the key of a locked account.
@@ -112,7 +155,7 @@ fn is_usable(password: &str) -> bool {
 }
 
 impl Account<'_> {
-    /// An empty password counts, since a console and OpenWrt's Dropbear accept it.
+    /// An empty password counts, since a console accepts it.
     pub(super) fn has_password(self) -> bool {
         let password = self.password();
         password.is_empty() || is_usable(&password)

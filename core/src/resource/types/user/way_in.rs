@@ -10,13 +10,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::User;
+use super::admission::{Admission, LoginFiles, Shell, Standard, Way, has_free_key};
 use super::last_key::will_give_key;
-use super::lockout::{has_free_key, shell_of};
-use super::login::{Login, is_real_shell};
-use super::password::has_expired;
 use super::revocation::Revocation;
 use super::ssh_files::{self, is_for_ssh};
-use super::ssh_server::{Account, Servers};
+use super::ssh_server::Servers;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::resource::programs::sshd::{AUTHORITIES, Config, KEY_COMMAND, REVOKED};
@@ -52,22 +50,6 @@ enum Opening {
     Account(String),
     /// sshd has a source of keys that are in no file of an account.
     OtherKeys,
-}
-
-/// A way to log in that some account must keep.
-#[derive(Clone, Copy)]
-enum Way {
-    Ssh,
-    /// Any password or key, which may be meant for the console or for a server yet to come.
-    Any,
-}
-
-/// Whether a login counts that looks broken: that of an expired account, or a key in a file with an
-/// unsafe mode. Such a login replaces no sound one. But it may work, so the last of them stays too.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Standard {
-    Sound,
-    Possible,
 }
 
 const WAYS: [(Way, Standard); 4] = [
@@ -221,37 +203,15 @@ impl<'a> Logins<'a> {
         };
         let all = self.tables.entries(File::Passwd).map(|it| it.text(NAME));
         let mut names = known.into_iter().chain(all);
-        let name = names.find(|name| self.has(way, standard, name))?;
+        let admission = Admission {
+            servers: &self.servers,
+            tables: &self.tables,
+            files: self,
+            cache: self.finder.cache,
+            host: self.finder.host,
+        };
+        let name = names.find(|name| admission.admits(name, way, standard))?;
         Some(Opening::Account(name.into()))
-    }
-
-    fn has(&self, way: Way, standard: Standard, name: &str) -> bool {
-        let (cache, host, tables) = (self.finder.cache, self.finder.host, &self.tables);
-        let shell = shell_of(name, tables);
-        if (!shell.is_empty() && (!is_real_shell(shell) || self.changed(shell).is_some()))
-            || (standard == Standard::Sound && has_expired(name, tables, host))
-        {
-            return false;
-        }
-        let (login, config) = (Login::of(name, tables), self.servers.config_for_keys());
-        let mut paths = login.paths_read_by(config, cache, host).unwrap_or_default();
-        if standard == Standard::Possible {
-            paths.extend(login.named_paths(config));
-        }
-        let is_strict = standard == Standard::Sound && config.is_none_or(Config::has_strict_modes);
-        let opens = |path: &String| {
-            has_free_key(&self.content(path))
-                && (!is_strict || login.is_safe(path, host).unwrap_or(false))
-        };
-        let account = Account {
-            name,
-            tables,
-            has_key: paths.iter().any(opens),
-        };
-        match way {
-            Way::Ssh => self.servers.admit(account),
-            Way::Any => account.has_key || account.has_password(),
-        }
     }
 
     /// Whether sshd has a source of keys that are in no file of an account.
@@ -275,11 +235,6 @@ impl<'a> Logins<'a> {
             .map_or_else(on_disk, |new| !new.is_empty())
     }
 
-    fn content(&self, path: &str) -> Vec<u8> {
-        let on_disk = || text_file::read(path, self.finder.host).unwrap_or_default();
-        self.changed(path).map_or_else(on_disk, Vec::from)
-    }
-
     /// What a reader will find in a file that the retirements change. A removed file has no bytes,
     /// and neither has one behind a removed symlink.
     fn changed(&self, path: &str) -> Option<&[u8]> {
@@ -289,6 +244,20 @@ impl<'a> Logins<'a> {
             FileChange::Removed => &[],
             FileChange::Edited(content) => content,
         })
+    }
+}
+
+impl LoginFiles for Logins<'_> {
+    fn content(&self, path: &str) -> Vec<u8> {
+        let on_disk = || text_file::read(path, self.finder.host).unwrap_or_default();
+        self.changed(path).map_or_else(on_disk, Vec::from)
+    }
+
+    fn shell(&self, path: &str) -> Shell {
+        match self.changed(path) {
+            Some(_) => Shell::Removed,
+            None => Shell::at(path, self.finder.host),
+        }
     }
 }
 

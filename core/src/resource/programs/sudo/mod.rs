@@ -1,7 +1,10 @@
 //! The files that sudo reads, and the drop-ins that it skips for their name, owner or mode.
 
+mod guard;
+
 use alloc::format;
 
+pub(crate) use self::guard::Guard;
 use crate::error::{Error, Lint};
 use crate::host::{FileKind, Host};
 use crate::resource::Ready;
