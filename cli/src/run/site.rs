@@ -153,7 +153,7 @@ impl Collection {
     fn add_secrets(&mut self, top: &Loaded, host: &Linux, console: &Console) -> Result<Vec<Error>> {
         let mut clear = Vec::new();
         for file in SecretFile::all_of(&top.source)? {
-            if path::is_absolute(&file.written) {
+            if path::is_absolute(&file.written) && !self.has(&file.written) {
                 let text = format!(
                     "{} is not packed, so each device must have it",
                     file.written
@@ -162,6 +162,9 @@ impl Collection {
                 continue;
             }
             let mut add = || {
+                if path::is_absolute(&file.written) {
+                    return is_encrypted(host, &file.written);
+                }
                 let path = path::join(&[&absolute(&top.directory)?, &file.written]);
                 let highest = path::highest(&absolute(&top.directory)?, &file.written);
                 for path in highest.iter().chain([&path]) {

@@ -478,6 +478,7 @@ impl Accounts for Traced<'_> {
         fn current(&self) -> (u32, u32);
         fn remote_login(&self) -> Option<String>;
         fn sudo_user(&self) -> Option<String>;
+        fn is_run_by_doas(&self) -> bool;
         fn login_address(&self) -> Option<IpAddr>;
         fn is_from_login(&self) -> bool;
         fn home(&self, uid: u32) -> Option<String>;

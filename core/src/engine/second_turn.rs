@@ -6,7 +6,8 @@
 //! the next run, so that no resource gets a third turn.
 //!
 //! A refresh may stop or start a service, or overwrite a file, that a later resource has settled. If
-//! it does, that resource runs again too, as it was evaluated in its first turn.
+//! it does, that resource runs again too, as it was evaluated in its first turn. After a subscriber
+//! that has only followed a second turn, the guards of the later commands are asked again too.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -30,6 +31,8 @@ pub(super) enum Turn {
     Service(usize, Ready),
     /// A resource that has settled its files after a subscriber, with its index in the manifest.
     Files(usize, Ready),
+    /// A command with a guard after a subscriber, with its index in the manifest.
+    Command(usize, Ready),
     Role(Box<Role>),
 }
 
@@ -67,7 +70,17 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
         && !event.may_run_once
     {
         turns.push(Turn::Files(index, resource.clone()));
+    } else if stage.session.has_subscriber && !follows && is_guarded(resource, outcome.changed) {
+        turns.push(Turn::Command(index, resource.clone()));
     }
+}
+
+/// Whether a command stays idle from now on, unless the machine changes.
+fn is_guarded(resource: &Ready, has_run: bool) -> bool {
+    let gives = |name| resource.common.gives(name);
+    resource.kind.interaction.is_command
+        && !resource.reboots()
+        && (gives("unless") || gives("creates") || (gives("onlyif") && !has_run))
 }
 
 /// Notes for each service whether it runs. Drops the resources whose files have changed already,
@@ -88,7 +101,7 @@ fn observe(
                     && unwritten::is_in_place(resource, cache, stage.host);
             }
             Turn::Role(role) => observe(&mut role.turns, running, cache, stage),
-            Turn::Subscriber(..) => {}
+            Turn::Subscriber(..) | Turn::Command(..) => {}
         }
         true
     });
@@ -112,6 +125,7 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
             due,
             were_running,
             has_refreshed: false,
+            has_chained: false,
             files: RunCache::default(),
             tally,
             stage,
@@ -129,6 +143,8 @@ struct Pass<'a, 's> {
     were_running: NameMap<bool>,
     /// Whether a subscriber has had its second turn.
     has_refreshed: bool,
+    /// Whether one has had it only for the second turn of another.
+    has_chained: bool,
     /// The files that were read since the latest turn, so that many edits of one file read it once.
     files: RunCache,
     tally: &'a mut Tally,
@@ -143,8 +159,14 @@ impl Pass<'_, '_> {
             Turn::Role(role) => self.role(*role),
             Turn::Subscriber(index, first) => match plan.resources.get(index) {
                 Some(resource) if self.has_missed_a_change(resource, &first) => {
-                    self.stage.session.follow_subscriptions(resource, index);
-                    self.subscriber(resource, &first, plan, run)
+                    self.subscriber(index, resource, &first, plan, run)
+                }
+                Some(resource)
+                    if self.has_refreshed
+                        && self.stage.session.has_missed_second_turn(resource) =>
+                {
+                    self.has_chained = true;
+                    self.subscriber(index, resource, &first, plan, run)
                 }
                 _ => ControlFlow::Continue(()),
             },
@@ -157,15 +179,16 @@ impl Pass<'_, '_> {
             {
                 self.repeat(index, &first, plan, run)
             }
-            Turn::Service(..) | Turn::Files(..) => ControlFlow::Continue(()),
+            Turn::Command(index, first) if self.has_chained && self.may_repeat() => {
+                self.repeat(index, &first, plan, run)
+            }
+            Turn::Service(..) | Turn::Files(..) | Turn::Command(..) => ControlFlow::Continue(()),
         })
     }
 
     fn has_missed_a_change(&self, subscriber: &Planned, first: &Ready) -> bool {
         let retired = self.stage.session.pending.owed_to(first);
-        self.due.contains(&address(subscriber))
-            || retired.is_some_and(|owed| owed.is_late)
-            || (self.has_refreshed && self.stage.session.has_missed_second_turn(subscriber))
+        self.due.contains(&address(subscriber)) || retired.is_some_and(|owed| owed.is_late)
     }
 
     fn may_repeat(&self) -> bool {
@@ -197,12 +220,14 @@ impl Pass<'_, '_> {
 
     fn subscriber(
         &mut self,
+        index: usize,
         resource: &Planned,
         first: &Ready,
         plan: &Plan,
         run: &Run,
     ) -> ControlFlow<()> {
         let stage = &mut *self.stage;
+        stage.session.follow_subscriptions(resource, index);
         if stage.host.stop_requested().is_some() {
             return ControlFlow::Break(());
         }
@@ -214,7 +239,6 @@ impl Pass<'_, '_> {
             stage.session.share_refresh(resource, first, run.mode.noop);
             return ControlFlow::Continue(());
         }
-        let index = stage.session.index;
         stage.show_begin(resource);
         let event = step::run(resource, plan, run, stage);
         self.has_refreshed = true;

@@ -84,6 +84,10 @@ pub trait Accounts {
     fn sudo_user(&self) -> Option<String> {
         None
     }
+    /// Whether that account has used doas.
+    fn is_run_by_doas(&self) -> bool {
+        false
+    }
 
     /// The client's address, if an ssh connection carries this run.
     fn login_address(&self) -> Option<core::net::IpAddr> {

@@ -94,6 +94,10 @@ impl ccm_core::host::Accounts for Linux {
         user.filter(|_| !root::is_entered())
     }
 
+    fn is_run_by_doas(&self) -> bool {
+        DOAS_USER.value().is_some() && SUDO_USER.value().is_none()
+    }
+
     fn login_address(&self) -> Option<IpAddr> {
         // A daemon that was started over ssh still has the variables of that login.
         let login = Login::own().filter(|it| !it.is_detached || received::request().is_some())?;

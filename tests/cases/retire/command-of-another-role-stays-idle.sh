@@ -1,4 +1,5 @@
-# Two roles each have a command with the name `init`, and one of them is dropped. So is one of two applications of a third role.
+# Two roles each have a command with the name `init`, and one of them is dropped. So is one of two applications of the second, while the other
+# gets new data.
 # Right: no other command runs.
 . "$LIB/retire.sh"
 for role in web app; do manifest $role.yaml <<END; done
@@ -8,4 +9,4 @@ for role in web app; do manifest $role.yaml <<END; done
 END
 apply() { echo "- apply: [$1.yaml: {data: {name: $2}}]"; }
 { apply web a; apply app b; apply app c; } | revision; applies; rm /srv/{a,b,c}.ran
-apply app b | revision; applies; gone /srv/{a,c}.conf /srv/b.ran
+apply app 'b, note: new' | revision; applies; gone /srv/{a,c}.conf /srv/b.ran

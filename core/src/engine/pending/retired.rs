@@ -14,7 +14,7 @@ use crate::engine::retire::Phase;
 use crate::error::{Error, Result};
 use crate::host::Files;
 use crate::resource::{Common, Planned, Ready, Type};
-use crate::value::Text;
+use crate::value::{NameSet, Text};
 
 /// The subscribers that must follow the retirements of one site.
 #[derive(Debug, Default)]
@@ -128,14 +128,23 @@ impl Pending {
         }
     }
 
-    /// Makes a command due for the same reasons as the same command in another application of its
-    /// role, if that has become due in a phase.
-    pub(in crate::engine) fn inherit(&mut self, key: &str, phase: Phase) {
-        let is_same = |(other, owed): &(&Text, &Owed)| {
-            without_digests(other).eq(without_digests(key))
-                && (owed.is_late || phase == Phase::First)
+    /// Makes a command with a new key due for the same reasons as under its old one, if that has
+    /// become due in a phase. The old key is among the `known`, and differs only in its digests.
+    pub(in crate::engine) fn inherit(&mut self, key: &str, known: &NameSet, phase: Phase) {
+        let is_alike = |other: &str| without_digests(other).eq(without_digests(key));
+        let is_due = |(other, owed): &(&Text, &Owed)| {
+            is_alike(other) && (owed.is_late || phase == Phase::First)
         };
-        if let Some((_, owed)) = self.retired.owed.iter().find(is_same) {
+        let Some((_, owed)) = self.retired.owed.iter().find(is_due) else {
+            return;
+        };
+        let is_in_use = |other: &Text| {
+            let mut all = self.subscribers.iter();
+            all.any(|subscriber| self.key(&subscriber.resource).as_ref() == Some(other))
+        };
+        // The old key may as well be that of another application, which is not due.
+        let mut alike = known.iter().filter(|other| is_alike(other));
+        if alike.all(|other| self.is_owed(other) || is_in_use(other)) {
             let owed = owed.clone();
             self.retired.owed.entry(key.into()).or_insert(owed);
         }

@@ -194,7 +194,7 @@ impl Subscribers {
     /// with the data of its role.
     pub(super) fn inherit(&self, key: &str, phase: Phase, pending: &mut Pending) {
         if is_in_role(key) && !self.known_commands.contains(key) {
-            pending.inherit(key, phase);
+            pending.inherit(key, &self.known_commands, phase);
         }
     }
 

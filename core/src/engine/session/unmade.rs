@@ -12,6 +12,7 @@ use crate::engine::event::Properties;
 use crate::engine::{Event, Plan, Stage};
 use crate::host::Host;
 use crate::render::Permission;
+use crate::resource::system::manifests::editors_of;
 use crate::resource::system::real_path;
 use crate::resource::{Planned, Ready, Reference, unwritten};
 
@@ -74,7 +75,13 @@ impl Session {
         }
         let path = real_path::of_source(&resource.common.name, host).ok()?;
         let unmade = self.unmade.get(&path)?;
-        let counts = matches!(unmade, Unmade::By(_)) || unwritten::is_private_file(resource);
+        // An edit would create the file without its mode.
+        let is_edited = || {
+            let all = editors_of(&|file| *file == *resource.common.name, &self.cache, host);
+            all.iter().any(|other| !unwritten::has_no_content(other))
+        };
+        let counts = matches!(unmade, Unmade::By(_))
+            || (unwritten::is_private_file(resource) && !is_edited());
         (counts && matches!(host.stat_target(&path), Ok(None))).then(|| unmade.clone())
     }
 }

@@ -241,10 +241,11 @@ impl Site {
             || (!self.is_after_run && has(&[Mark::HasParents, Mark::File, Mark::Filled]))
     }
 
-    /// Whether a resource that has not yet run makes a file or a link at a path, and none a directory.
+    /// Whether a resource that has not yet run writes a whole file or a link at a path, and none a directory.
     pub(crate) fn displaces_directory(&self, path: &str) -> bool {
-        let other = [Mark::Link, Mark::File];
-        !self.is_after_run && (self.things).has_instead(&[path.into()], Mark::Directory, &other)
+        let is_instead = |own, other| self.things.has_instead(&[path.into()], own, &[other]);
+        let has = |other| is_instead(Mark::Directory, other) && is_instead(Mark::Closed, other);
+        !self.is_after_run && (has(Mark::Link) || (has(Mark::File) && has(Mark::Covers)))
     }
 
     /// Why a copied thing may only seem dropped, with the `type#name` of the copy that cannot tell.

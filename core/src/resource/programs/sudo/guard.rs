@@ -40,8 +40,9 @@ impl Guard {
     pub(crate) fn before_change(&self, resource: &Ready, cache: &RunCache, host: &dyn Host) {
         for path in files_of(resource, cache, host) {
             let user = || {
-                host.sudo_user()
-                    .filter(|user| has_sudo(user, cache, host) == Some(true))
+                host.sudo_user().filter(|user| {
+                    !host.is_run_by_doas() && has_sudo(user, cache, host) == Some(true)
+                })
             };
             let mut files = self.files.borrow_mut();
             if self.user.get_or_init(user).is_some()
@@ -78,21 +79,23 @@ impl Guard {
         if has_sudo(user, cache, host) != Some(false) {
             return None;
         }
-        let mut files = self.files.take();
-        // One file is mostly enough, and the others may be revoked rules of her colleagues.
-        let is_enough = |file: &Retired| {
-            let Some(new) = Saved::read(&file.path, host) else {
-                return false;
-            };
-            let is_back = file.old.restore(&file.path, host).is_ok();
-            let has_sudo = is_back && has_sudo(user, cache, host) == Some(true);
-            // Ignore errors: if no file is enough, all are put back.
-            let _ = (!has_sudo).then(|| new.restore(&file.path, host));
-            has_sudo
-        };
-        if let Some(at) = files.iter().position(is_enough) {
-            files = [files.swap_remove(at)].into();
+        let (mut files, mut new) = (self.files.take(), Vec::new());
+        for file in &files {
+            new.push(Saved::read(&file.path, host));
+            // An error is reported below.
+            let _ = file.old.restore(&file.path, host);
         }
+        // Some of the files may be the revoked rules of her colleagues.
+        let mut new = new.into_iter();
+        files.retain(|file| {
+            let redo = |new: Saved| new.restore(&file.path, host).is_ok();
+            let is_needless =
+                new.next().flatten().is_some_and(redo) && has_sudo(user, cache, host) == Some(true);
+            if !is_needless {
+                let _ = file.old.restore(&file.path, host);
+            }
+            !is_needless
+        });
         let mut error = Error::invalid(format!(
             "refusing to take sudo from {user}, who runs ccm through it: give {user} another rule \
              first, or let another user apply the site"
@@ -117,13 +120,17 @@ fn files_of(resource: &Ready, cache: &RunCache, host: &dyn Host) -> Vec<String> 
     files.map(String::from).collect()
 }
 
+/// The settings with which sudo asks for no password, or for that of another account.
+const WITHOUT_OWN_PASSWORD: [&str; 4] = ["!authenticate", "rootpw", "runaspw", "targetpw"];
+
 /// Whether sudo lists a rule that a user can use. `None` if it cannot be asked.
 fn has_sudo(user: &str, cache: &RunCache, host: &dyn Host) -> Option<bool> {
     let program = locate("sudo", host).filter(|_| !host.is_offline())?;
     let output = ask(&command(&program, &["-l", "-U", user], host), host).ok()?;
     let listed = String::from_utf8_lossy(&output.stdout);
-    let needs_tag =
-        lacks_password(user, &Tables::read(cache, host).ok()?) && !listed.contains("!authenticate");
+    let mut settings = listed.split([' ', ',', '\n']);
+    let needs_tag = lacks_password(user, &Tables::read(cache, host).ok()?)
+        && !settings.any(|word| WITHOUT_OWN_PASSWORD.contains(&word));
     // A rule starts with the users as whom it runs.
     let mut rules = listed
         .lines()

@@ -226,6 +226,7 @@ impl Accounts for Preview<'_> {
         fn current(&self) -> (u32, u32);
         fn remote_login(&self) -> Option<String>;
         fn sudo_user(&self) -> Option<String>;
+        fn is_run_by_doas(&self) -> bool;
         fn login_address(&self) -> Option<core::net::IpAddr>;
         fn is_from_login(&self) -> bool;
         fn home(&self, uid: u32) -> Option<String>;

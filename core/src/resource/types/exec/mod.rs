@@ -99,7 +99,8 @@ properties! {
     /// A `file` resource without content could create the `creates` path empty, so the command
     /// would never run. ccm therefore skips that `file` if the command failed, had an unmet
     /// `require`, or was left out by `--select`. With `--root`, it also skips a `file` with a
-    /// private `mode` if the command has not run, so that the board makes its own key.
+    /// private `mode` if the command has not run, so that the board makes its own key,
+    /// unless another resource writes to that file.
     ///
     /// If that `file` has a `mode`, list it after the command, or the command fails. If
     /// `onlyif` or `unless` skips the command, the empty file is still created, and ccm warns

@@ -63,6 +63,7 @@ fn daemons_of_others(unit: &Unit, host: &dyn Host) -> Result<Vec<u32>> {
         let read = |text: &str| Script::read(text, &name, &|sourced| text_of(sourced, host));
         // A script that cannot be read claims no process.
         if path != unit.script
+            && matches!(host.stat_target(&path), Ok(Some(found)) if found.mode & 0o111 != 0)
             && let Ok(script) = text_of(&path, host).and_then(|text| read(&text))
         {
             for pid_file in &script.pid_files {

@@ -12,6 +12,8 @@ pub(super) struct Key<'a> {
     pub(super) kind: &'a str,
     /// The key itself, in base64.
     pub(super) encoded: &'a str,
+    /// Whether one space follows the type, and no tab the key. Dropbear demands that.
+    pub(super) has_plain_spaces: bool,
 }
 
 impl<'a> Key<'a> {
@@ -30,7 +32,12 @@ impl<'a> Key<'a> {
             )
         };
         let is_kind = KINDS.iter().any(|start| kind.starts_with(start));
+        let (before, after) = line.split_once(encoded)?;
         is_kind.then_some(Self {
+            has_plain_spaces: before
+                .strip_suffix(' ')
+                .is_some_and(|it| it.ends_with(kind))
+                && !after.starts_with('\t'),
             options,
             kind,
             encoded,

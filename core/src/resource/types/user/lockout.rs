@@ -17,7 +17,7 @@ use super::last_key::{Side, any_on, gives_key, has_empty_key_list, will_give_key
 use super::login::{Login, is_real_shell, is_refused_by_dropbear};
 use super::new_home::may_be_filled;
 use super::password::password_of;
-use super::ssh_server::{Servers, lacks_pam};
+use super::ssh_server::{Account, Servers, lacks_pam};
 use super::{Ensure, State, User};
 use crate::error::{Error, LackKind, Result};
 use crate::host::Host;
@@ -37,6 +37,8 @@ enum Threat {
     NoKey,
     /// Dropbear ignores each key that the account will have.
     IgnoredKeys,
+    /// Each key that the account will have has `command=`.
+    ForcedCommands,
     /// The keys stay in the old home.
     NewHome,
     MissingShell,
@@ -91,6 +93,7 @@ impl User {
         for threat in [
             Threat::NoKey,
             Threat::IgnoredKeys,
+            Threat::ForcedCommands,
             Threat::NewHome,
             Threat::MissingShell,
             Threat::Lock,
@@ -152,8 +155,8 @@ impl User {
         let mut keys = self.key_lines().filter_map(Key::parse);
         let reason = keys.find_map(|key| servers.reason_to_ignore(&key, host))?;
         Some(format!(
-            "this Dropbear does not know {reason}, so it ignores a key of {}: use another type of \
-             key, or leave the option out",
+            "this Dropbear does not know {reason}, so it ignores a key of {}: correct that key, or \
+             use another",
             cx.common.name
         ))
     }
@@ -199,7 +202,14 @@ impl Guard<'_> {
             }
             Threat::IgnoredKeys => {
                 let text = user.ignored_key_warning(cx, seen, host)?;
-                self.loses_sound_keys()
+                (self.loses_keys(|account| account.has_key_for_dropbear) && !self.gets_sshd())
+                    .then(|| Error::invalid(text).about("authorized_keys"))
+            }
+            Threat::ForcedCommands => {
+                let mut keys = user.key_lines().filter_map(Key::parse);
+                let is_forced = !seen.key_files.is_empty() && keys.any(|key| key.has_command());
+                let text = format!("each key of {name} would have command=, and give no shell");
+                (is_forced && self.loses_keys(|account| account.has_key))
                     .then(|| Error::invalid(text).about("authorized_keys"))
             }
             Threat::NewHome => {
@@ -252,7 +262,7 @@ impl Guard<'_> {
         let may_follow = match threat {
             Threat::NewHome => return false,
             Threat::NoKey => cx.common.node("authorized_keys").is_none(),
-            Threat::IgnoredKeys | Threat::MissingShell => false,
+            Threat::IgnoredKeys | Threat::ForcedCommands | Threat::MissingShell => false,
             Threat::Lock => true,
         };
         let is_given = |other: &Ready| {
@@ -262,14 +272,23 @@ impl Guard<'_> {
             || (may_follow && any_on(Side::Later, cx, host, &|other| self.opens(threat, other)))
     }
 
-    /// Whether the account has a key that Dropbear accepts, and will have none.
-    fn loses_sound_keys(&self) -> bool {
+    /// Whether a resource is going to install OpenSSH's server.
+    fn gets_sshd(&self) -> bool {
+        self.is_pending(&|other| {
+            let name = &*other.common.name;
+            let is_package = other.kind.name == "package" && name.starts_with("openssh");
+            &*other.common.ensure != "absent" && (is_package || name.ends_with("bin/sshd"))
+        })
+    }
+
+    /// Whether the account has a key that `counts`, and will have none.
+    fn loses_keys(&self, counts: fn(Account<'_>) -> bool) -> bool {
         let Self { cx, seen, host, .. } = *self;
         let servers = Servers::read(&|_| None, cx.cache, host);
         let has_key = |tables, files: &Foreseen<'_>| {
             let admission = files.admission(&servers, tables);
             let account = admission.account(self.name(), Standard::Sound);
-            account.is_some_and(|account| account.has_key_for_dropbear)
+            account.is_some_and(counts)
         };
         has_key(&seen.found, &Foreseen::now(self)) && !has_key(&seen.found, &Foreseen::after(self))
     }

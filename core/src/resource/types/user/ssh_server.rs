@@ -94,14 +94,15 @@ impl Servers {
         !self.dropbear.is_empty() && self.unknown_to_dropbear(key, host).is_none()
     }
 
-    /// The option or the type of a key for which Dropbear ignores its line.
+    /// The option, the spacing or the type of a key for which Dropbear ignores its line.
     fn unknown_to_dropbear<'k>(&self, key: &Key<'k>, host: &dyn Host) -> Option<&'k str> {
         let program = self.program.get_or_init(|| Program::read(host));
         let option = key.option_names().find(|name| !program.has_option(name));
-        option.or(Some(key.kind).filter(|kind| !program.has_type(kind)))
+        let spaces = (!key.has_plain_spaces).then_some("tabs or double spaces between the words");
+        (option.or(spaces)).or(Some(key.kind).filter(|kind| !program.has_type(kind)))
     }
 
-    /// The option or the type for which the machine's only server ignores a key, if that is certain.
+    /// The part for which the machine's only server ignores a key, if that is certain.
     pub(super) fn reason_to_ignore<'k>(&self, key: &Key<'k>, host: &dyn Host) -> Option<&'k str> {
         if self.openssh.is_some() || self.dropbear.is_empty() {
             return None;
