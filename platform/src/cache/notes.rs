@@ -9,7 +9,7 @@ use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 
 use super::{Cache, lock, write};
-use crate::files::flush_renames;
+use crate::files::{OldFile, flush_renames};
 use crate::os::errno::io_fault;
 use crate::writable::remount;
 use crate::{source, state, trusted};
@@ -51,6 +51,7 @@ impl Cache {
         let change = || {
             let directory = File::open(&self.0)?;
             let _lock = lock(&directory);
+            let _old = OldFile::hold(&directory, name);
             match text {
                 Some(text) => {
                     write(&new, text)?;

@@ -13,6 +13,7 @@ use nix::libc::{EBUSY, O_EXCL, O_NOFOLLOW, O_NONBLOCK};
 use nix::unistd::{SysconfVar, sysconf};
 use rustix::fs::{FallocateFlags, IFlags, fallocate, ioctl_getflags, ioctl_setflags};
 
+use super::fat::OldFile;
 use super::temporary::{Temporary, is_temporary};
 use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{fstatfs, statfs};
@@ -105,6 +106,7 @@ impl Disks for Linux {
         // Flush even without `sync`: the kernel reads a swap file from the disk.
         file.sync_all().map_err(fail)?;
         let directory = &target.directory;
+        let _old = OldFile::hold(directory, target.name);
         renameat(directory, temporary.name.as_str(), directory, target.name)
             .map_err(|errno| fault("rename into", path, errno))?;
         temporary.keep();

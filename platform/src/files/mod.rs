@@ -9,6 +9,7 @@
 //! - [`target`] holds the directory of a path open, so that a change cannot be redirected.
 //! - [`replace`] makes files and directories under a [`temporary`] name and renames them when they
 //!   are complete.
+//! - [`fat`] keeps a replaced file open until its successor is on the disk.
 //! - [`overwrite`] writes files that cannot be replaced.
 //! - [`unfinished`] records what the next run must repair if this one is killed.
 //! - [`staging`] fills a whole tree under a temporary name and merges it into a directory.
@@ -58,6 +59,7 @@ mod attributes;
 mod confined;
 mod disks;
 mod extended;
+mod fat;
 mod flock;
 mod group;
 pub mod journal;
@@ -81,6 +83,7 @@ use replace::NewContent;
 use target::Target;
 
 pub(crate) use confined::Confined;
+pub(crate) use fat::OldFile;
 pub(crate) use labels::Labels;
 pub(crate) use learned::Learned;
 pub(crate) use remove::{directory as remove_directory, empty as empty_directory};

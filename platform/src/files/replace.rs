@@ -14,6 +14,7 @@ use nix::unistd::{UnlinkatFlags, unlinkat};
 use rustix::fs::RenameFlags;
 
 use super::attributes::{Inode, Rights};
+use super::fat::OldFile;
 use super::target::Target;
 use super::temporary::{self, SecondName, Temporary};
 use super::{MAX_KEPT, contents, extended, kind, order, overwrite, remove, spares, unfinished};
@@ -100,7 +101,9 @@ pub(super) fn file(
         order::store_data(&temporary.file, target.path, File::sync_all)?;
     }
     let (directory, name) = (&target.directory, temporary.name.as_str());
-    let _old = (machine.sync && old.is_some()).then(|| SecondName::of(target));
+    let protects_old = machine.sync && old.is_some();
+    let _second_name = protects_old.then(|| SecondName::of(target));
+    let _old = protects_old.then(|| OldFile::hold(directory, target.name));
     match renameat(directory, name, directory, target.name) {
         Ok(()) => temporary.keep(),
         // With `--not-booted`, such a file belongs to the build machine or to its container engine.

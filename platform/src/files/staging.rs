@@ -18,6 +18,7 @@ use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, geteuid, linkat, symlinkat,
 use rustix::fs::{RenameFlags, renameat_with};
 
 use super::attributes::{Inode, Rights};
+use super::fat::OldFile;
 use super::target::Target;
 use super::temporary::Temporary;
 use super::{kind, remove, replace, unfinished};
@@ -280,7 +281,10 @@ impl Staging<'_> {
             nix::unistd::syncfs(&self.top).map_err(fail)?;
         }
         let moved = RefCell::new(Vec::new());
-        let pass = Pass::Move(self.machine.has_labels().then_some(&moved));
+        let pass = Pass::Move {
+            moved: self.machine.has_labels().then_some(&moved),
+            sync: self.machine.sync,
+        };
         let merged = merge(&self.top, &self.target.directory, place, last, pass);
         self.machine
             .label_all(crate::open::split(self.target.path).0, &moved.take());
@@ -407,8 +411,13 @@ fn below<'a>(path: &'a str, directory: &str) -> &'a str {
 enum Pass<'a> {
     /// Only looks for conflicts with existing files.
     Check,
-    /// Moves the files, and adds their paths to the list if there is one.
-    Move(Option<&'a RefCell<Vec<String>>>),
+    /// Moves the files.
+    Move {
+        /// The list that gets their paths.
+        moved: Option<&'a RefCell<Vec<String>>>,
+        /// Whether the changes must survive a power cut.
+        sync: bool,
+    },
 }
 
 /// Moves the entries of `from` into `to`, merging directories that exist in both. The relative path
@@ -470,10 +479,16 @@ fn merge_entry(
             let text = "the archive has a file there, but a directory exists";
             Err(refusal("replace", path, Cause::IsDirectory, text))
         }
-        _ if matches!(pass, Pass::Check) => Ok(()),
         _ => {
+            let Pass::Move { moved, sync } = pass else {
+                return Ok(());
+            };
+            let held = old.filter(|_| sync).and_then(|_| OldFile::hold(to, name));
             renameat(from, name, to, name).map_err(fail)?;
-            if let Pass::Move(Some(moved)) = pass {
+            if held.is_some() {
+                Target::of(&path)?.flush()?;
+            }
+            if let Some(moved) = moved {
                 moved.borrow_mut().push(path);
             }
             Ok(())

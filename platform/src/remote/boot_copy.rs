@@ -9,7 +9,7 @@ use std::path::Path;
 use ccm_core::{Error, Result};
 use nix::unistd::{AccessFlags, access};
 
-use crate::files::overlay;
+use crate::files::{OldFile, flush_renames, overlay};
 use crate::journal::boot_script;
 use crate::os::errno::io_fault;
 use crate::os::wide::statfs;
@@ -105,8 +105,10 @@ pub(crate) fn replace(content: &mut dyn Read) -> Result<()> {
             .open(&new)?;
         std::io::copy(content, &mut file)?;
         file.sync_all()?;
+        let directory = File::open(state())?;
+        let _old = OldFile::hold(&directory, crate::open::split(&program).1);
         fs::rename(&new, &program)?;
-        File::open(state())?.sync_all()
+        flush_renames(&directory)
     };
     if let Err(error) = copy() {
         // If this fails, the file goes with its directory.
