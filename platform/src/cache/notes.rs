@@ -51,12 +51,15 @@ impl Cache {
         let change = || {
             let directory = File::open(&self.0)?;
             let _lock = lock(&directory);
-            let _old = OldFile::hold(&directory, name);
+            let held = OldFile::hold(&directory, name);
             match text {
                 Some(text) => {
                     write(&new, text)?;
                     File::open(&new)?.sync_all()?;
                     fs::rename(&new, &path)?;
+                    if let Some(held) = &held {
+                        held.flush_source(&directory)?;
+                    }
                 }
                 None => fs::remove_file(&path)?,
             }

@@ -106,9 +106,13 @@ impl Disks for Linux {
         // Flush even without `sync`: the kernel reads a swap file from the disk.
         file.sync_all().map_err(fail)?;
         let directory = &target.directory;
-        let _old = OldFile::hold(directory, target.name);
+        let held = OldFile::hold(directory, target.name);
         renameat(directory, temporary.name.as_str(), directory, target.name)
             .map_err(|errno| fault("rename into", path, errno))?;
+        if let Some(held) = &held {
+            held.flush_source(directory)
+                .map_err(|errno| fault("fsync", path, errno))?;
+        }
         temporary.keep();
         self.label(path);
         target.flush()

@@ -5,6 +5,7 @@
 
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
+use nix::errno::Errno;
 use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
 use nix::unistd::{fsync, syncfs};
@@ -30,6 +31,18 @@ impl<'a> OldFile<'a> {
             directory: directory.as_fd(),
             file: Some(file),
         })
+    }
+
+    /// Flushes the directory that had the temporary name, before the new entry is flushed. If both
+    /// entries were on the disk, `fsck` would empty the later one.
+    ///
+    /// Call this before closing the new file: with the mount option `flush`, that writes its entry.
+    pub(crate) fn flush_source(&self, source: impl AsFd) -> nix::Result<()> {
+        match fsync(source) {
+            // Not every file system can flush a directory.
+            Err(Errno::EINVAL | Errno::EOPNOTSUPP) => Ok(()),
+            flushed => flushed,
+        }
     }
 }
 

@@ -103,9 +103,15 @@ pub(super) fn file(
     let (directory, name) = (&target.directory, temporary.name.as_str());
     let protects_old = machine.sync && old.is_some();
     let _second_name = protects_old.then(|| SecondName::of(target));
-    let _old = protects_old.then(|| OldFile::hold(directory, target.name));
+    let held = protects_old.then(|| OldFile::hold(directory, target.name));
     match renameat(directory, name, directory, target.name) {
-        Ok(()) => temporary.keep(),
+        Ok(()) => {
+            if let Some(Some(held)) = &held {
+                held.flush_source(directory)
+                    .map_err(|errno| fault("fsync", target.path, errno))?;
+            }
+            temporary.keep();
+        }
         // With `--not-booted`, such a file belongs to the build machine or to its container engine.
         Err(Errno::EBUSY) if root::is_assumed_not_booted() => {
             return Err(refusal("write", target.path, Cause::Busy, NOT_IN_THE_IMAGE));

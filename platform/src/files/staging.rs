@@ -17,7 +17,7 @@ use nix::sys::stat::{Mode, mkdirat};
 use nix::unistd::{Gid, Uid, UnlinkatFlags, fchownat, geteuid, linkat, symlinkat, unlinkat};
 use rustix::fs::{RenameFlags, renameat_with};
 
-use super::attributes::{Inode, Rights};
+use super::attributes::{Inode, Rights, may_be_fat};
 use super::fat::OldFile;
 use super::target::Target;
 use super::temporary::Temporary;
@@ -279,6 +279,10 @@ impl Staging<'_> {
         if self.machine.sync {
             // One `syncfs` is much faster than an `fsync` for each file.
             nix::unistd::syncfs(&self.top).map_err(fail)?;
+            if may_be_fat(&self.top) {
+                // There, `syncfs` leaves the files in the cache of the device.
+                self.target.flush_open(&self.top)?;
+            }
         }
         let moved = RefCell::new(Vec::new());
         let pass = Pass::Move {
@@ -485,7 +489,8 @@ fn merge_entry(
             };
             let held = old.filter(|_| sync).and_then(|_| OldFile::hold(to, name));
             renameat(from, name, to, name).map_err(fail)?;
-            if held.is_some() {
+            if let Some(held) = held {
+                held.flush_source(from).map_err(fail)?;
                 Target::of(&path)?.flush()?;
             }
             if let Some(moved) = moved {

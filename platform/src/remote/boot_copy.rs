@@ -106,8 +106,11 @@ pub(crate) fn replace(content: &mut dyn Read) -> Result<()> {
         std::io::copy(content, &mut file)?;
         file.sync_all()?;
         let directory = File::open(state())?;
-        let _old = OldFile::hold(&directory, crate::open::split(&program).1);
+        let held = OldFile::hold(&directory, crate::open::split(&program).1);
         fs::rename(&new, &program)?;
+        if let Some(held) = &held {
+            held.flush_source(File::open(in_folder(""))?)?;
+        }
         flush_renames(&directory)
     };
     if let Err(error) = copy() {
