@@ -13,7 +13,7 @@ use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
 
 use super::attributes::may_be_fat;
-use super::{kind, order, overlay};
+use super::{kind, order};
 use crate::open::{open_directory, open_regular_in, split};
 use crate::os::errno::fault;
 use crate::os::wide::{FileStat, fstatfs, lstatat, openat};
@@ -101,9 +101,7 @@ impl<'a> Target<'a> {
     /// As [`Target::commit_open`], for a directory in which a symlink was just created.
     pub(super) fn commit_symlink_in(&self, directory: impl AsFd) -> Result<()> {
         // A symlink cannot be flushed itself, and only a journal stores it with its directory.
-        let real = std::fs::canonicalize(split(self.path).0).unwrap_or_default();
-        let upper = overlay::upper(&real).and_then(|upper| open_directory(&upper.work).ok());
-        if order::may_lack_journal(upper.as_ref().map_or(directory.as_fd(), AsFd::as_fd)) {
+        if order::may_lack_journal(directory.as_fd()) {
             nix::unistd::syncfs(&directory).map_err(|errno| fault("syncfs", self.path, errno))?;
         }
         self.commit_open(directory)

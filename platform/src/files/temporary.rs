@@ -180,7 +180,7 @@ pub(super) struct SecondName<'a> {
 impl<'a> SecondName<'a> {
     /// `None` if the file system needs no such name, or if the link fails, as for a missing file.
     pub(super) fn of(target: &'a Target<'_>) -> Option<Self> {
-        if !order::may_lack_journal(target.directory.as_fd()) {
+        if !order::needs_second_name(target.directory.as_fd(), target.name) {
             return None;
         }
         let directory = &target.directory;

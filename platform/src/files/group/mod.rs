@@ -4,7 +4,7 @@
 //!
 //! 1. The journal saves all its paths, and is flushed.
 //! 2. [`stage`] creates the new files in a staging directory, flushes them, and moves them into
-//!    place.
+//!    place. Without a journal, it keeps the replaced files until the moves are flushed.
 //! 3. Modes are set and paths are removed.
 //! 4. The file system is flushed again.
 //!
@@ -50,7 +50,7 @@ pub(super) fn change_all(
     if !changes.is_empty() {
         unfinished::remove_partial();
     }
-    if !machine.sync || !plan::may_group(changes) {
+    if !machine.sync || !plan::may_group(machine, changes) {
         return singly(machine, changes, report);
     }
     while let Some((first, rest)) = changes.split_first() {

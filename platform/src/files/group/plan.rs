@@ -10,15 +10,25 @@ use super::{Branch, Group};
 use crate::Linux;
 use crate::files::ahead::{Inherited, MANY, Room};
 use crate::files::overlay::{self, OVERLAY};
-use crate::files::remove;
 use crate::files::target::Target;
+use crate::files::{order, remove};
 use crate::open::split;
 use crate::os::wide::{FileSystem, descriptor_limit, fstatfs};
 use crate::writable::remount;
 
 /// Whether there are enough changes for groups, and enough descriptors.
-pub(super) fn may_group(changes: &[PathChange]) -> bool {
-    changes.len() >= MANY && descriptor_limit().is_ok_and(|limit| limit >= DESCRIPTORS)
+pub(super) fn may_group(machine: &Linux, changes: &[PathChange]) -> bool {
+    (changes.len() >= MANY || has_costly_links(machine, changes))
+        && descriptor_limit().is_ok_and(|limit| limit >= DESCRIPTORS)
+}
+
+/// Whether there are several new symlinks on an overlay with an unknown upper layer. Made singly,
+/// each would flush the whole file system, which in a container is that of the host.
+fn has_costly_links(machine: &Linux, changes: &[PathChange]) -> bool {
+    let is_link = |change: &&PathChange| matches!(change.operation, Operation::Link(_));
+    changes.iter().filter(is_link).count() > 1
+        && open(machine, &changes[0].path)
+            .is_some_and(|first| order::has_unknown_upper_layer(first.directory.as_fd()))
 }
 
 /// The group at the start of `changes`. `None` if the first change must be made singly.
@@ -54,7 +64,7 @@ pub(super) fn first_group<'a>(machine: &Linux, changes: &'a [PathChange]) -> Opt
         count += 1 + contents.len();
         (left, checked) = (rest, directory);
     }
-    (count >= SMALLEST).then(|| Group {
+    (count >= SMALLEST || has_costly_links(machine, &changes[..count])).then(|| Group {
         changes: &changes[..count],
         branches,
         first,

@@ -5,14 +5,14 @@
 
 use std::fs::File;
 use std::io::Read;
-use std::os::fd::OwnedFd;
+use std::os::fd::{AsFd, OwnedFd};
 
 use ccm_core::Result;
 use ccm_core::host::{FileKind, OnChange, Operation, PathChange};
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, renameat};
+use nix::fcntl::{AtFlags, OFlag, renameat};
 use nix::sys::stat::{Mode, mkdirat};
-use nix::unistd::symlinkat;
+use nix::unistd::{linkat, symlinkat};
 
 use super::{Branch, Group};
 use crate::Linux;
@@ -20,7 +20,7 @@ use crate::files::attributes::Inode;
 use crate::files::remove::DIRECTORY;
 use crate::files::replace::{self, Privileges};
 use crate::files::target::Target;
-use crate::files::{kind, staging};
+use crate::files::{kind, order, staging};
 use crate::open::{open_directory, open_examined, split};
 use crate::os::errno::fault;
 use crate::os::wide::{drop_cache, openat};
@@ -29,7 +29,7 @@ use crate::os::wide::{drop_cache, openat};
 /// the group could not be staged.
 ///
 /// # Errors
-/// If the staging directory cannot be removed.
+/// If the moves cannot be flushed, or the staging directory cannot be removed.
 pub(super) fn install<'a>(
     machine: &mut Linux,
     group: &'a Group<'a>,
@@ -40,19 +40,24 @@ pub(super) fn install<'a>(
     let Some(last) = group.branches.iter().rfind(|branch| branch.creates()) else {
         return Ok(Some(group.branches.iter().collect()));
     };
-    staging::try_beside(machine, &last.top.path, |machine, tree| {
+    let installed = staging::try_beside(machine, &last.top.path, |machine, tree| {
         let mut stage = Stage {
             machine,
             group,
             tree,
+            has_second_names: false,
         };
         stage.each(Stage::create).ok()?;
         group.flush().ok()?;
         if !group.reports_errors {
             stage.each(Stage::read_back).ok()?;
         }
-        Some(stage.move_all(report))
-    })
+        let left = stage.move_all(report);
+        // The second names go with the staging directory, so the moves must be on the disk by then.
+        let flushed = stage.has_second_names.then(|| group.flush());
+        Some(flushed.transpose().map(|_| left))
+    });
+    installed?.transpose()
 }
 
 /// A group and its staging directory.
@@ -60,6 +65,8 @@ struct Stage<'a, 'm> {
     machine: &'m mut Linux,
     group: &'a Group<'a>,
     tree: OwnedFd,
+    /// Whether the tree keeps any replaced file in use.
+    has_second_names: bool,
 }
 
 impl<'a> Stage<'a, '_> {
@@ -157,7 +164,12 @@ impl<'a> Stage<'a, '_> {
             let (directory, mut unlabelled) = (open_directory(place), Vec::new());
             for (branch, number) in siblings.iter().zip(&mut numbers) {
                 let (staged, (_, name)) = (number.to_string(), split(&branch.top.path));
-                let is_moved = |to| renameat(&self.tree, staged.as_str(), to, name).is_ok();
+                let is_moved = |to| {
+                    if branch.top.found.is_some() {
+                        self.add_second_name(to, name, number);
+                    }
+                    renameat(&self.tree, staged.as_str(), to, name).is_ok()
+                };
                 if !(branch.creates() && directory.as_ref().is_ok_and(is_moved)) {
                     left.push(branch);
                     continue;
@@ -173,6 +185,16 @@ impl<'a> Stage<'a, '_> {
             self.machine.label_all(place, &unlabelled);
         }
         left
+    }
+
+    /// Links a file that is about to be replaced into the tree, where it serves as a
+    /// [`SecondName`](crate::files::temporary::SecondName) does.
+    fn add_second_name(&mut self, directory: &OwnedFd, name: &str, number: usize) {
+        if order::needs_second_name(directory.as_fd(), name) {
+            let second = format!("old-{number}");
+            let linked = linkat(directory, name, &self.tree, &*second, AtFlags::empty());
+            self.has_second_names |= linked.is_ok();
+        }
     }
 }
 

@@ -13,7 +13,7 @@ use ccm_core::text::mount_table::Info;
 use nix::sys::stat::{major, minor};
 
 use crate::os::kernel;
-use crate::os::wide::{fstat, fstatfs, stat};
+use crate::os::wide::{fstatfs, stat};
 use crate::writable::mount_table;
 
 /// Whether the file system of `place`, which is on `device`, is known to keep the order.
@@ -27,15 +27,8 @@ pub(super) fn keeps_order(place: BorrowedFd<'_>, device: u64) -> bool {
     is_listed && kernel::is_at_least([5, 2])
 }
 
-/// Whether `place` may be on an ext2 or ext4 without a journal.
-pub(in crate::files) fn may_lack_journal(place: BorrowedFd<'_>) -> bool {
-    super::deferring_device(place).is_none()
-        && fstatfs(place).is_ok_and(|system| system.magic == EXT4)
-        && fstat(place).is_ok_and(|status| journaled_name(status.st_dev).is_none())
-}
-
 /// The kernel's name of a device, if it has an ext4 that is mounted with an internal journal.
-fn journaled_name(device: u64) -> Option<String> {
+pub(super) fn journaled_name(device: u64) -> Option<String> {
     let link = fs::read_link(format!("/sys/dev/block/{}", number(device))).ok()?;
     let name = link.file_name()?.to_str()?;
     // An internal journal is the inode 8.
@@ -74,7 +67,7 @@ pub(super) fn number(device: u64) -> String {
     format!("{}:{}", major(device as _), minor(device as _))
 }
 
-const EXT4: u32 = 0xef53;
+pub(super) const EXT4: u32 = 0xef53;
 const XFS: u32 = 0x5846_5342;
 /// The offset of `s_feature_compat` on a device with ext4.
 const COMPATIBLE_FEATURES: u64 = 1024 + 0x5c;

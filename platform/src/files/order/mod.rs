@@ -15,6 +15,7 @@
 
 mod file_systems;
 mod mark;
+mod no_journal;
 
 use std::cell::RefCell;
 use std::fs::File;
@@ -29,8 +30,8 @@ use crate::open::split;
 use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{fstat, stat};
 
-pub(super) use file_systems::may_lack_journal;
 pub(super) use mark::flush_after_kill;
+pub(super) use no_journal::{has_unknown_upper_layer, may_lack_journal, needs_second_name};
 
 /// The time in which this thread postpones flushes.
 #[must_use]
@@ -94,6 +95,7 @@ impl Drop for Deferral {
 
 fn finish() -> Result<()> {
     spares::forget();
+    no_journal::forget();
     let mut state = STATE.take().unwrap_or_default();
     state.survives_failure = false;
     state.barrier()
@@ -110,6 +112,7 @@ pub fn barrier() -> Result<()> {
 /// A [`barrier`] that also closes all descriptors, since a command may unmount their file system.
 pub(crate) fn before_command() -> Result<()> {
     spares::close();
+    no_journal::forget();
     with_state(Ok(()), &|state| {
         // The command may give a device another file system.
         state.devices.clear();
