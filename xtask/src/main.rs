@@ -55,8 +55,9 @@ every day:
                            plants one slip of the author at a time in a correct site; none may pass silently
   powercut [--ccm BIN] [--quick] [--way flushed|ordered] [CASE]…
                            cuts the power, lets calls fail and kills runs at every system call
-  powercut-blocks [--ccm BIN] [--on FILE-SYSTEM]… [--story run|trial|undo]… [--fault NAME|none]… [--cuts N] [--seed S]
-                           records the block writes of ext4, XFS and btrfs, and mounts what a power cut leaves of them
+  powercut-blocks [--ccm BIN] [--on FILE-SYSTEM]… [--story run|trial|undo]… [--fault NAME|none]… [--replace DISK]…
+                  [--cuts N] [--seed S]
+                           records the block writes of ext4, XFS, btrfs and FAT, and mounts what a power cut leaves of them
   fuzz [--inputs N] [--seed S] [--from N] [--stack BYTES] [--seeds N] [TARGET…]
                            damaged input, a million of each kind; 2,000 seeds of `combinations` and `archives`
   reference                writes docs/reference and docs/schemas

@@ -5,7 +5,7 @@ busybox mount -t proc proc /proc
 busybox --install /rom/bin
 mount -t devtmpfs dev /dev
 modprobe -a overlay jffs2
-[ "$SCRIPT" != fat ] || modprobe -a virtio_pci virtio_blk vfat nls_cp437 nls_ascii nls_utf8
+[ "$SCRIPT" = full ] || modprobe -a virtio_pci virtio_blk vfat nls_cp437 nls_ascii nls_utf8
 
 new_flash() {
     for module in ubifs ubi mtdram; do [ -z "$device" ] || rmmod $module 2>/dev/null; done

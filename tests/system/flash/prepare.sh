@@ -31,7 +31,7 @@ ln -s tmp var
 ln -s tmp/run run
 install "$2" usr/bin/ccm
 "$here/../../cases/lib/copy-libraries.sh" "$2" .
-install "$here"/{full,fat}.sh .
+install "$here"/{full,fat,replace}.sh .
 echo ID=buildroot >etc/os-release
 echo root:x:0:0::/root:/bin/sh >etc/passwd
 echo root:x:0: >etc/group

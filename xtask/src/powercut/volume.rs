@@ -109,6 +109,13 @@ pub const EXT4: Format = Format {
     needs_repair: false,
 };
 
+pub const NO_JOURNAL: Format = Format {
+    name: "ext4-no-journal",
+    mkfs: "mkfs.ext4 -q -b 4096 -N 2048 -E lazy_itable_init=0 -O ^has_journal",
+    needs_repair: true,
+    ..EXT4
+};
+
 pub const FORMATS: &[Format] = &[
     EXT4,
     Format {
@@ -127,12 +134,7 @@ pub const FORMATS: &[Format] = &[
         options: "noatime,noauto_da_alloc",
         ..EXT4
     },
-    Format {
-        name: "ext4-no-journal",
-        mkfs: "mkfs.ext4 -q -b 4096 -N 2048 -E lazy_itable_init=0 -O ^has_journal",
-        needs_repair: true,
-        ..EXT4
-    },
+    NO_JOURNAL,
     Format {
         name: "xfs",
         mkfs: "mkfs.xfs -q -s size=4096",

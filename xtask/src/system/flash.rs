@@ -17,7 +17,7 @@ use crate::support::debian::Suite;
 use crate::support::flags::choose;
 use crate::support::{left_out, passed, shell};
 
-const NEEDS: &[&str] = &[
+pub const NEEDS: &[&str] = &[
     PC.qemu,
     "cpio",
     "depmod",
@@ -29,12 +29,13 @@ const NEEDS: &[&str] = &[
 
 /// The name of each machine, and its flash for `init.sh`.
 const MACHINES: &[(&str, &str)] = &[
-    ("jffs2", "FS=jffs2 SIZE=1408 BLOCK=64"),
+    ("jffs2", SMALL_JFFS2),
     ("jffs2-large", "FS=jffs2 SIZE=9216 BLOCK=64"),
     ("ubifs", "FS=ubifs SIZE=2048 BLOCK=64"),
     ("ubifs-large", "FS=ubifs SIZE=4096 BLOCK=128"),
-    ("fat", "FS=jffs2 SIZE=1408 BLOCK=64"),
+    ("fat", SMALL_JFFS2),
 ];
+pub const SMALL_JFFS2: &str = "FS=jffs2 SIZE=1408 BLOCK=64";
 
 /// The jobs of `full.sh`.
 const FULL: &str =
@@ -108,7 +109,8 @@ pub fn run(flags: Flags) -> Outcome {
     Ok(())
 }
 
-fn prepare(folder: &Path, ccm: &Path) -> Outcome {
+/// Makes the kernel and the firmware in `folder`.
+pub fn prepare(folder: &Path, ccm: &Path) -> Outcome {
     let kernel = vm::kernel(folder, PC_WITH_DRIVERS)?;
     let busybox = folder.join("busybox");
     if !busybox.join("out/bin/busybox").exists() {
@@ -119,14 +121,15 @@ fn prepare(folder: &Path, ccm: &Path) -> Outcome {
 }
 
 /// A shell in `folder` that also finds the programs of `sbin`.
-fn bash(folder: &Path) -> Result<Command> {
+pub fn bash(folder: &Path) -> Result<Command> {
     let mut bash = Command::new("bash");
     bash.env("PATH", std::env::join_paths(shell::search_path())?);
     bash.current_dir(folder);
     Ok(bash)
 }
 
-fn boot(folder: &Path, name: &str, words: &str, options: &[&str]) -> Result<String> {
+/// Boots the firmware, and returns its console. `words` are for `init.sh`, and `options` for qemu.
+pub fn boot(folder: &Path, name: &str, words: &str, options: &[&str]) -> Result<String> {
     let guest = Guest {
         machine: PC_WITH_DRIVERS,
         memory: "256",

@@ -135,4 +135,4 @@ impl<'a> Replay<'a> {
 
 const CUTS_OF_A_RECORDING: usize = 50;
 /// The chances that a block survives without a flush.
-const PERCENTS: &[usize] = &[10, 50, 50, 90, 100];
+pub const PERCENTS: &[usize] = &[10, 50, 50, 90, 100];
