@@ -178,6 +178,10 @@ impl Machine {
 
     /// Puts an overlay over the disk, since ccm refuses a trial whose journal would be in RAM.
     fn hide_memory(&self) -> io::Result<()> {
+        // Without a number of inodes, ccm knows that the hidden layer is not ext4. It then makes no
+        // second names, which a kill may leave. `powercut-blocks` tests those.
+        let (none, unlimited) = (None::<&str>, Some("nr_inodes=0"));
+        mount(none, &self.root, none, MsFlags::MS_REMOUNT, unlimited)?;
         let mut options = Vec::new();
         for layer in ["lowerdir", "upperdir", "workdir"] {
             DirBuilder::new().mode(0o755).create(self.path(layer))?;
