@@ -14,6 +14,7 @@ use nix::unistd::{UnlinkatFlags, unlinkat};
 use rustix::fs::RenameFlags;
 
 use super::attributes::{Inode, Rights};
+use super::fat::OldFile;
 use super::target::Target;
 use super::temporary::{self, SecondName, Temporary};
 use super::{MAX_KEPT, contents, extended, kind, order, overwrite, remove, spares, unfinished};
@@ -100,9 +101,17 @@ pub(super) fn file(
         order::store_data(&temporary.file, target.path, File::sync_all)?;
     }
     let (directory, name) = (&target.directory, temporary.name.as_str());
-    let _old = (machine.sync && old.is_some()).then(|| SecondName::of(target));
+    let protects_old = machine.sync && old.is_some();
+    let _second_name = protects_old.then(|| SecondName::of(target));
+    let held = protects_old.then(|| OldFile::hold(directory, target.name));
     match renameat(directory, name, directory, target.name) {
-        Ok(()) => temporary.keep(),
+        Ok(()) => {
+            if let Some(Some(held)) = &held {
+                held.flush_source(directory)
+                    .map_err(|errno| fault("fsync", target.path, errno))?;
+            }
+            temporary.keep();
+        }
         // With `--not-booted`, such a file belongs to the build machine or to its container engine.
         Err(Errno::EBUSY) if root::is_assumed_not_booted() => {
             return Err(refusal("write", target.path, Cause::Busy, NOT_IN_THE_IMAGE));
